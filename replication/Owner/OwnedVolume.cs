@@ -36,7 +36,7 @@ public sealed class OwnedVolume : IAsyncDisposable
     private readonly OwnerHost _owner;
     private readonly VolumeWork _work;
     private readonly MembershipChange _change;
-    private readonly HistoryUpkeep _history;
+    private readonly VolumeStatusView _status;
     private readonly TaskCompletionSource<JournalStop> _stopped =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _disposed;
@@ -51,8 +51,9 @@ public sealed class OwnedVolume : IAsyncDisposable
         _work = new VolumeWork(recovered, site.Peers, recovered.Store, housekeeping, site.Options, site.Time, _logger);
         site.ControlRecord.Replaced = _work.NodeCameBack;
         _change = new MembershipChange(site, _owner, recovered, _work, AppendConfigAsync, _logger);
-        _history = new HistoryUpkeep(site.Rows!, recovered.Store, recovered.Slices, site.Time, _logger) { Writers = store };
-        _work.Start(_change.RunAsync, _history.RunAsync);
+        var history = new HistoryUpkeep(site.Rows!, recovered.Store, recovered.Slices, site.Time, _logger) { Writers = store };
+        _status = new VolumeStatusView(site.Options.Volume, _owner, site.Rows!, site.Peers, _work, recovered.Store, history);
+        _work.Start(_change.RunAsync, history.RunAsync);
         _ = FollowAsync();
     }
 
@@ -63,12 +64,7 @@ public sealed class OwnedVolume : IAsyncDisposable
     /// <summary>Completes when the volume is no longer owned, or no longer served.</summary>
     public Task<JournalStop> Stopped => _stopped.Task;
 
-    public VolumeStatus Status =>
-        VolumeStatusView.Read(_site.Options.Volume, _owner, _site.Rows!, _site.Peers, _work, _recovered.Store) with
-        {
-            Change = _change.Progress,
-            History = _history.Status,
-        };
+    public VolumeStatus Status => _status.Read() with { Change = _change.Progress };
 
     /// <summary>False when nothing can be answered, because no majority of the nodes acknowledges.</summary>
     internal bool LeaseValid => _owner.LeaseValid;

@@ -15,18 +15,14 @@ internal sealed class VolumeStatusView(
     IRowStore rows,
     VolumePeers peers,
     VolumeWork work,
-    VolumeStore store)
+    VolumeStore store,
+    HistoryUpkeep history)
 {
     // A node that works answers every heartbeat.
     private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(2);
 
     /// <summary>Used for a node that has not reported its condition yet.</summary>
     private static readonly NodeCondition NotAsked = new() { Outcome = NodeOutcome.Ok };
-
-    public static VolumeStatus Read(
-        string volume, OwnerHost owner, IRowStore rows, VolumePeers peers,
-            VolumeWork work, VolumeStore store) =>
-        new VolumeStatusView(volume, owner, rows, peers, work, store).Read();
 
     /// <summary>Status of a volume that this process does not own.</summary>
     public static VolumeStatus Unowned(string volume, string state, IReadOnlyList<NodePeer> peers) => new()
@@ -53,15 +49,10 @@ internal sealed class VolumeStatusView(
         Nodes = [.. peers.Select(peer => StandingOf(peer, default, 0, TimeSpan.Zero))],
     };
 
-    private VolumeStatus Read()
+    /// <summary>Any thread, also while the volume is given up and afterwards.</summary>
+    public VolumeStatus Read()
     {
-        ulong checkpoint = 0;
-        if (!store.Stopped.IsCompleted)
-        {
-            using var snapshot = store.OpenSnapshot();
-            checkpoint = CheckpointManifest.ReadAll(snapshot).LastOrDefault()?.Position.Index ?? 0;
-        }
-
+        var (checkpoint, past) = ReadRows();
         return new VolumeStatus
         {
             Volume = volume,
@@ -70,6 +61,7 @@ internal sealed class VolumeStatusView(
             CommitIndex = owner.CommitIndex,
             AppliedIndex = rows.Applied.Index,
             CheckpointIndex = checkpoint,
+            History = past,
             Rows = rows.Count,
             LeaseRemaining = owner.LeaseRemaining,
             Space = work.Slices.Space,
@@ -89,6 +81,20 @@ internal sealed class VolumeStatusView(
             Nodes = [.. peers.Select(peer =>
                 StandingOf(peer, owner.ProgressOf(peer.Node), work.Owed.CountOf(peer), owner.SinceReply(peer.Node)))],
         };
+    }
+
+    private (ulong Checkpoint, HistoryStatus? Past) ReadRows()
+    {
+        try
+        {
+            using var present = rows.OpenSnapshot();
+            return (CheckpointManifest.ReadAll(present).LastOrDefault()?.Position.Index ?? 0, history.StatusOf(present));
+        }
+        catch (ObjectDisposedException)
+        {
+            // The volume was lost a moment ago, and its rows are closed. The state says so.
+            return default;
+        }
     }
 
     private string SpillReason

@@ -45,24 +45,20 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     /// <summary>Whose changes wait for space; null for none.</summary>
     public PatientStore? Writers { get; init; }
 
-    /// <summary>Null without a history, or when the rows are closed.</summary>
-    public HistoryStatus? Status
+    /// <summary>Null without a history.</summary>
+    public HistoryStatus? StatusOf(IRowReader present)
     {
-        get
+        if (HistoryRow.Find(present) is not { } history) return null;
+        var bytes = _bytes;
+        return new HistoryStatus
         {
-            using var present = rows.OpenSnapshot();
-            if (HistoryRow.Find(present) is not { } history) return null;
-            var bytes = _bytes;
-            return new HistoryStatus
-            {
-                Window = TimeSpan.FromSeconds(history.WindowSeconds),
-                Since = DateTimeOffset.FromUnixTimeSeconds(history.FloorSecond),
-                Bytes = bytes.Window,
-                IsShortened = Volatile.Read(ref _isShortened),
-                Names = bytes.Alone.Count,
-                NamedBytes = bytes.Named,
-            };
-        }
+            Window = TimeSpan.FromSeconds(history.WindowSeconds),
+            Since = DateTimeOffset.FromUnixTimeSeconds(history.FloorSecond),
+            Bytes = bytes.Window,
+            IsShortened = Volatile.Read(ref _isShortened),
+            Names = bytes.Alone.Count,
+            NamedBytes = bytes.Named,
+        };
     }
 
     public async Task RunAsync(CancellationToken cancellation)

@@ -17,6 +17,7 @@ public sealed class FullRowsTests
         await using var gateway = new TestGateway("gw1", cluster, cluster.Control, Path.Join(disk.Path, "rows"));
         gateway.Start();
         await TestCluster.UntilAsync(() => gateway.Serves, "it serves");
+        var lost = gateway.Seat.Owned!;
         disk.Fill();
 
         var acknowledged = 0;
@@ -25,6 +26,7 @@ public sealed class FullRowsTests
         await TestCluster.UntilAsync(() => !gateway.Serves, "its server has ended");
         await TestCluster.UntilAsync(() => gateway.Status.Waits.Contains("failed: ", StringComparison.Ordinal), "it has tried to go on");
         Assert.That(gateway.Status.Waits, Does.Contain("no room for the rows"));
+        Assert.That(lost.Status.State, Is.EqualTo("stopped"), "a caller that took the volume just before its rows were closed");
 
         disk.MakeRoom();
         await TestCluster.UntilAsync(() => gateway.Serves, "it serves again");
