@@ -1,3 +1,4 @@
+using Gateway.Replication;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 
@@ -10,9 +11,9 @@ namespace Gateway.Sockets;
 /// answers, if possible with one system call, until none is left. Answers that other threads add meanwhile are queued. Bounds: the
 /// reader admits a request only after <see cref="TakeRoomAsync"/>.
 /// </remarks>
-internal abstract partial class AnswerQueue<T> : IDisposable
+internal abstract partial class AnswerQueue<T> : ICorked, IDisposable
 {
-    /// <summary>How many answers may wait for a common system call while the reader starts the next requests.</summary>
+    /// <summary>How many answers may wait for a common system call behind a <see cref="Cork"/>.</summary>
     private const int HeldAnswersMax = 64;
 
     private const int HeldBytesMax = 128 << 10;
@@ -35,8 +36,6 @@ internal abstract partial class AnswerQueue<T> : IDisposable
     private long _roomWanted;
     private TaskCompletionSource? _room;
     private TaskCompletionSource? _drained;
-
-    private int _holdingThread;
 
     /// <param name="connection">The answers are sent to its socket.</param>
     /// <param name="abort">Ends the connection. May be called more than once.</param>
@@ -66,11 +65,6 @@ internal abstract partial class AnswerQueue<T> : IDisposable
         return fits && memory.TryTake(bytes) ? default : TakeRoomLaterAsync(bytes, memory, cancellation);
     }
 
-    /// <summary>Holds back the answers of this thread until <see cref="Flush"/> is called, within bounds.</summary>
-    public void BeginHold() => Volatile.Write(ref _holdingThread, Environment.CurrentManagedThreadId);
-
-    public void EndHold() => Volatile.Write(ref _holdingThread, 0);
-
     /// <summary>Sends the answer, now or together with others. Returns false if the connection has ended.</summary>
     public bool Send(in T answer)
     {
@@ -84,9 +78,7 @@ internal abstract partial class AnswerQueue<T> : IDisposable
             {
                 _ready.Add(answer);
                 _readyBytes += BytesOf(answer).Count;
-                var held = _ready.Count < HeldAnswersMax
-                    && _readyBytes < HeldBytesMax
-                    && Volatile.Read(ref _holdingThread) == Environment.CurrentManagedThreadId;
+                var held = _ready.Count < HeldAnswersMax && _readyBytes < HeldBytesMax && Cork.TryHold(this);
                 send = !_sending && !held;
                 if (send) _sending = true;
             }
@@ -99,7 +91,7 @@ internal abstract partial class AnswerQueue<T> : IDisposable
     }
 
     /// <summary>Sends the answers that were held back.</summary>
-    public void Flush()
+    public void Uncork()
     {
         lock (_gate)
         {
@@ -113,7 +105,7 @@ internal abstract partial class AnswerQueue<T> : IDisposable
     /// <summary>Completes when all admitted requests have ended and their answers are sent.</summary>
     public Task DrainAsync()
     {
-        Flush();
+        Uncork();
         lock (_gate)
         {
             if (_outstanding == 0) return Task.CompletedTask;
@@ -199,8 +191,6 @@ internal abstract partial class AnswerQueue<T> : IDisposable
 
     private async ValueTask TakeRoomLaterAsync(int bytes, TransferBudget memory, CancellationToken cancellation)
     {
-        // The room may only become free when the answers that are held back are sent.
-        Flush();
         await RoomAsync(bytes);
         await memory.TakeAsync(bytes, cancellation);
     }

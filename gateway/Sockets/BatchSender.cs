@@ -63,20 +63,10 @@ internal sealed class BatchSender(Socket socket, BlockSource blocks, Action<Sock
     public bool Send(out SocketError result)
     {
         CloseStretch();
-        if (_segments.Count == 1)
-        {
-            if (BufferList is not null) BufferList = null;
-            SetBuffer(_segments[0].Array, _segments[0].Offset, _segments[0].Count);
-        }
-        else
-        {
-            if (Buffer is not null) SetBuffer(null, 0, 0);
-            BufferList = _segments;
-        }
-
         result = SocketError.Success;
         try
         {
+            SetSegments();
             if (socket.SendAsync(this)) return false;
             result = SocketError;
         }
@@ -99,6 +89,20 @@ internal sealed class BatchSender(Socket socket, BlockSource blocks, Action<Sock
     }
 
     protected override void OnCompleted(SocketAsyncEventArgs e) => sent(e.SocketError);
+
+    private void SetSegments()
+    {
+        if (_segments.Count == 1)
+        {
+            if (BufferList is not null) BufferList = null;
+            SetBuffer(_segments[0].Array, _segments[0].Offset, _segments[0].Count);
+        }
+        else
+        {
+            if (Buffer is not null) SetBuffer(null, 0, 0);
+            BufferList = _segments;
+        }
+    }
 
     private void CloseStretch()
     {

@@ -1,4 +1,6 @@
+using System.Buffers;
 using System.IO.Pipelines;
+using Gateway.Replication;
 
 namespace Gateway.Sockets;
 
@@ -8,7 +10,7 @@ namespace Gateway.Sockets;
 /// client's socket instead of in this process.
 /// </remarks>
 /// <param name="assembler">Makes messages from the bytes.</param>
-/// <param name="answers">The answers of the same connection. They are sent when no more bytes have arrived.</param>
+/// <param name="answers">The answers of the same connection, which count for its limits.</param>
 /// <param name="memory">The memory that the requests of all connections share.</param>
 internal sealed class MessageReader<TMessage, TAnswer>(
     PipeReader input, IMessageAssembler<TMessage> assembler, AnswerQueue<TAnswer> answers, TransferBudget memory, TimeProvider time)
@@ -45,28 +47,35 @@ internal sealed class MessageReader<TMessage, TAnswer>(
             var arrived = rest.Length;
             Volatile.Write(ref _lastReadAt, time.GetTimestamp());
             Volatile.Write(ref _partialSince, 0);
-            while (true)
-            {
-                var step = assembler.Advance(ref rest);
-                if (step == AssemblyStep.NeedBytes) break;
-
-                if (step == AssemblyStep.Complete)
-                {
-                    await start(assembler.Take());
-                }
-                else
-                {
-                    await answers.TakeRoomAsync(assembler.Charge, memory, cancellation);
-                    assembler.Reserve();
-                }
-            }
+            while (!TryStartAll(ref rest, start, cancellation, out var waiting)) await waiting;
 
             received(arrived - rest.Length);
             var isPartial = assembler.IsInMessage || !rest.IsEmpty;
             input.AdvanceTo(rest.Start, rest.End);
-            answers.Flush();
             if (isPartial) Volatile.Write(ref _partialSince, time.GetTimestamp());
             if (read.IsCompleted) break;
         }
+    }
+
+    /// <summary>Starts the messages that have arrived, behind one cork. Returns false with a step that has to be awaited first.</summary>
+    private bool TryStartAll(
+        ref ReadOnlySequence<byte> rest, Func<TMessage, ValueTask> start, CancellationToken cancellation, out ValueTask waiting)
+    {
+        using var cork = Cork.Set();
+        waiting = default;
+        while (assembler.Advance(ref rest) is var step and not AssemblyStep.NeedBytes)
+        {
+            waiting = step == AssemblyStep.Complete ? start(assembler.Take()) : ReserveAsync(cancellation);
+            if (!waiting.IsCompletedSuccessfully) return false;
+            waiting.GetAwaiter().GetResult();
+        }
+
+        return true;
+    }
+
+    private async ValueTask ReserveAsync(CancellationToken cancellation)
+    {
+        await answers.TakeRoomAsync(assembler.Charge, memory, cancellation);
+        assembler.Reserve();
     }
 }

@@ -49,6 +49,7 @@ internal sealed class Completions(SemaphoreSlim room)
 
         public void Execute()
         {
+            using var cork = Cork.Set();
             for (var i = 0; i < Count; i++)
             {
                 var (mutation, outcome, cancelled) = _items[i];

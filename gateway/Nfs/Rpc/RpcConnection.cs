@@ -154,9 +154,7 @@ internal sealed class RpcConnection : IDisposable
         call.Counters?.Count(call.Procedure);
         call.StartedTimestamp = _server.Metrics.RpcDuration.Enabled ? _server.Time.GetTimestamp() : 0;
         _replies.Admit(call);
-        _replies.BeginHold();
         call.Run(program, _completed);
-        _replies.EndHold();
     }
 
     private void OnCompleted(RpcContext call, RpcAcceptStatus status, Exception? error)

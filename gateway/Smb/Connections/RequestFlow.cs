@@ -72,9 +72,7 @@ internal sealed partial class RequestFlow(SmbConnection connection, ResponseQueu
     {
         request.ResponseCharge = responseBytes;
         responses.Admit(request);
-        responses.BeginHold();
         Submit(request);
-        responses.EndHold();
     }
 
     private void InspectLate(SmbRequest request)
