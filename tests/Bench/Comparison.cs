@@ -40,26 +40,25 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size)
         var product = targets[0].Name;
         var peers = targets.Skip(1).Select(target => target.Name).ToList();
         var missed = 0;
-        var header = $"| {"phase",-22} | {product,12} |";
+        var header = $"| {"phase",-22} | {product,18} |";
         foreach (var peer in peers)
-            header += $" {peer,12} | {"ratio",7} | {"mark",-12} |";
+            header += $" {peer,18} | {"ratio",7} | {"mark",-12} |";
         output.WriteLine(header);
         var rules = header.Split('|')[1..^1].Select(cell => new string('-', cell.Length));
         output.WriteLine("|" + string.Join("|", rules) + "|");
         foreach (var phase in size.Phases)
         {
             var own = Median(product, phase);
-            var line = $"| {phase.Title(),-22} | {Format(own, phase),12} |";
+            var line = $"| {phase.Title(),-22} | {Format(product, phase),18} |";
             foreach (var peer in peers)
             {
-                var theirs = Median(peer, phase);
-                var ratio = own / theirs;
+                var ratio = own / Median(peer, phase);
                 var mark = Mark.Of(peer, phase);
                 var met = mark is null ? "" : ratio >= mark ? "met" : "MISSED";
                 missed += met == "MISSED" ? 1 : 0;
                 var promise = mark is null ? "" : string.Create(CultureInfo.InvariantCulture, $"{mark:0.0}x {met}");
                 line += string.Create(
-                    CultureInfo.InvariantCulture, $" {Format(theirs, phase),12} | {ratio,6:0.00}x | {promise,-12} |");
+                    CultureInfo.InvariantCulture, $" {Format(peer, phase),18} | {ratio,6:0.00}x | {promise,-12} |");
             }
 
             output.WriteLine(line);
@@ -68,12 +67,20 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size)
         return missed;
     }
 
-    private static string Format(double rate, Phase phase) =>
-        string.Create(CultureInfo.InvariantCulture, $"{rate:0} {phase.Unit()}");
+    /// <summary>The median, and the spread: half the distance between the quartiles.</summary>
+    private string Format(string name, Phase phase)
+    {
+        var median = Median(name, phase);
+        var spread = (Quantile(name, phase, 0.75) - Quantile(name, phase, 0.25)) / 2 / median;
+        return string.Create(CultureInfo.InvariantCulture, $"{median:0} {phase.Unit()} ±{spread:0%}");
+    }
 
-    private double Median(string name, Phase phase)
+    private double Median(string name, Phase phase) => Quantile(name, phase, 0.5);
+
+    private double Quantile(string name, Phase phase, double share)
     {
         var rates = _rounds[name].Select(round => round[(int)phase]).Order().ToList();
-        return rates.Count == 0 ? 0 : (rates[(rates.Count - 1) / 2] + rates[rates.Count / 2]) / 2;
+        var at = share * (rates.Count - 1);
+        return rates.Count == 0 ? 0 : double.Lerp(rates[(int)at], rates[(int)Math.Ceiling(at)], at % 1);
     }
 }

@@ -15,8 +15,10 @@ internal static class Mark
         (GlusterName, Phase.Create or Phase.SmallWriteSync or Phase.Remove or Phase.Lookup) => 5,
         (GlusterName, Phase.SequentialWrite) => 1.3,
         (GlusterName, _) => 1,
-        (GaneshaName, Phase.Create or Phase.SmallWriteSync or Phase.Remove) => 0.5,
-        (GaneshaName, Phase.Lookup or Phase.GetAttr or Phase.SmallRead) => 1,
+        (GaneshaName, Phase.RandomWriteSync or Phase.Create or Phase.Remove) => 1.1,
+        (GaneshaName, Phase.SmallWriteSync) => 1.3,
+        (GaneshaName, Phase.SequentialRead or Phase.RandomRead or Phase.SmallRead) => 1.5,
+        (GaneshaName, Phase.Lookup or Phase.GetAttr) => 1,
         (PresentOnlyName, _) => 0.9,
         _ => null,
     };
