@@ -6,7 +6,7 @@ namespace Gateway.Lab.Kernel;
 [TestFixture, Category("Lab")]
 public sealed class RestoreTests
 {
-    private const int Files = 1500;
+    private const int Files = 10_000;
     private const int RenamesPerCall = 500;
 
     [Test]
@@ -34,6 +34,7 @@ public sealed class RestoreTests
         var restored = await nasgate.RunAsync("restore", "/work", "--at", before);
         Assert.That(restored.Code, Is.Zero, restored.Output);
         Assert.That(restored.Output, Does.Contain("/work is as it was at ").And.Contain("Undo: nasgate restore /work --at 20"));
+        TestContext.Progress.WriteLine("measured: " + restored.Output.Split('\n')[0]);
 
         Compare("restored", "original");
         var undo = restored.Output.Split("--at ")[1].Trim();
