@@ -43,10 +43,11 @@ need_sdk() {
   return 1
 }
 
+# need_build [OPTION...]
 need_build() {
   need_sdk || { failed=$((failed + 1)); return 1; }
   need_packages "${packages_native[@]}" || { failed=$((failed + 1)); return 1; }
-  build
+  build "$@"
 }
 
 # The kernel client needs its modules where modprobe looks for them.

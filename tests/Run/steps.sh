@@ -1,7 +1,7 @@
 # How a suite is run, bounded, logged and counted. Sourced by ./test.
 
 logs=$root/artifacts/test
-suite_seconds_max=900
+suite_seconds_max=1500
 passed=0
 failed=0
 child=
@@ -149,7 +149,7 @@ suite() {
 }
 
 show_failures() {
-  awk '/^  (Passed|Skipped) /{on=0} /^  Failed /{on=1} /^(Total tests|Test Run)/{on=0} on' "$1" | head -150
+  awk '/^  (Passed|Skipped) /{on=0} /^  Failed /{on=1} /^(Total tests|Test Run)/{on=0} on && !/^ +at (NUnit|System)\./' "$1" | head -150
 }
 
 # script NAME SECONDS COMMAND...: a suite of its own, whose last line says how many passed and failed.

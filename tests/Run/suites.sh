@@ -4,18 +4,22 @@ unit_suites=(Repository.Tests Protocol.Tests Replication.Tests Gateway.Tests)
 sim_seeds=${SIM_SEEDS:-30000}
 sim_seeds_short=500
 
+# The tools of the SDK end before profiles of their code pay.
+sdk=(env DOTNET_TieredPGO=0 dotnet)
+
+# build [OPTION...]
 build() {
-  step restore dotnet restore Gateway.sln -v q || return
-  step build dotnet build Gateway.sln -c Release -v q --no-restore -nologo
+  step restore "${sdk[@]}" restore Gateway.sln -v q || return
+  step build "${sdk[@]}" build Gateway.sln -c Release -v q --no-restore -nologo "$@"
 }
 
 # What the kernel clients mount: published as ./nasgate does it.
 program() { step program ./nasgate --help; }
 
-# The build itself refuses wrong style in C#; this is about white space.
-layout() { step layout dotnet format whitespace . --folder --verify-no-changes --exclude artifacts; }
+# The analyzers of the build refuse wrong style in C#; this is about white space.
+layout() { step layout "${sdk[@]}" format whitespace . --folder --verify-no-changes --exclude artifacts; }
 
-format() { step format dotnet format Gateway.sln --verify-no-changes --no-restore; }
+format() { step format "${sdk[@]}" format Gateway.sln --verify-no-changes --no-restore; }
 
 # unit [NAME]: the unit suites, or the tests whose names contain NAME.
 unit() {
@@ -29,10 +33,13 @@ unit() {
   any_name=
 }
 
-# simulation SEEDS: its tests, which survive that many seeds and find the wrong rules that show in as many.
+# simulation SEEDS [FILTER LABEL]: its tests, which survive that many seeds and find the wrong rules that show in as many.
 simulation() {
-  NASGATE_SIM_SEEDS=$1 suite Simulation
+  NASGATE_SIM_SEEDS=$1 suite Simulation "${@:2}"
 }
+
+# simulate FIXTURE: one of those that take seeds, with all of them.
+simulate() { simulation "$sim_seeds" "FullyQualifiedName~.$1." "$1"; }
 
 # sim [OPTION...]: the tests of the simulator, or a run of its program.
 sim() {

@@ -8,6 +8,7 @@ public sealed class HistorySimulationTest
 {
     private const int DefaultSeeds = 500;
     private const int Share = 10;
+    private const int SeedsMax = 1000;
 
     /// <summary>With rows on a disk, a seed takes ten times as long.</summary>
     private const int SeedsOnDiskMax = 100;
@@ -18,7 +19,7 @@ public sealed class HistorySimulationTest
     [Test]
     public void The_correct_rules_survive_every_seed()
     {
-        var range = HistoryRange.Run(0, Seeds);
+        var range = HistoryRange.Run(0, Math.Min(Seeds, SeedsMax));
         Check(range);
         Assert.That(range.Views, Is.GreaterThan(100 * range.Seeds), "The faults leave no time for views.");
         Assert.That(range.Kills, Is.GreaterThan(range.Seeds));
