@@ -4,6 +4,7 @@ using Gateway.EtcdServer;
 using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Replication.Control.Etcd;
+using Gateway.Replication.Tests.Control.Etcd;
 using Gateway.Tests.Users;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -36,7 +37,7 @@ public sealed class ClusterImportTests
 
         await using var etcd = await EtcdCluster.StartAsync();
         using var there = new EtcdControlPlane(
-            new EtcdOptions { Endpoints = etcd.Addresses }, Cluster, BootTimeProvider.Instance, NullLogger.Instance);
+            PatientOptions.For(etcd.Addresses), Cluster, BootTimeProvider.Instance, NullLogger.Instance);
         Assert.That(await ClusterImport.RunAsync(there, Cluster, ClusterDocument.Parse(text), false, default), Is.EqualTo(2));
         var back = ClusterDocument.Of(Cluster, await there.ListAsync("", default)).Format();
         Assert.That(back, Is.EqualTo(text));

@@ -26,5 +26,5 @@ public sealed class EtcdControlPlaneTests : ControlPlaneContract
     public void TearDown() => _control.Dispose();
 
     private EtcdControlPlane Open(Guid cluster) => new(
-        new EtcdOptions { Endpoints = _etcd.Addresses }, cluster, BootTimeProvider.Instance, NullLogger.Instance);
+        PatientOptions.For(_etcd.Addresses), cluster, BootTimeProvider.Instance, NullLogger.Instance);
 }

@@ -16,7 +16,7 @@ public sealed class EtcdFaultTests
     public async Task Of_three_members_any_may_be_killed_and_come_back()
     {
         await using var etcd = await EtcdCluster.StartAsync(3);
-        using var control = Open(etcd);
+        using var control = Open(etcd, etcd.Addresses[0]);
         foreach (var member in etcd.Members)
         {
             await CountAsync(control);
@@ -34,7 +34,7 @@ public sealed class EtcdFaultTests
     {
         await using var etcd = await EtcdCluster.StartAsync(3);
         using var patience = new CancellationTokenSource(Patience);
-        using var control = Open(etcd);
+        using var control = Open(etcd, etcd.Addresses[0]);
         await CountAsync(control);
         var leader = await etcd.FindLeaderAsync();
 
@@ -135,9 +135,8 @@ public sealed class EtcdFaultTests
         using var certificates = new EtcdCertificates(directory.FullName);
         using var others = new EtcdCertificates(Path.Combine(directory.FullName, "others"));
         await using var etcd = await EtcdCluster.StartAsync(1, certificates);
-        var options = new EtcdOptions
+        var options = PatientOptions.For(etcd.Addresses) with
         {
-            Endpoints = etcd.Addresses,
             AuthorityFile = certificates.AuthorityFile,
             CertificateFile = certificates.ClientCertificateFile,
             KeyFile = certificates.ClientKeyFile,
@@ -192,13 +191,14 @@ public sealed class EtcdFaultTests
         }
     }
 
-    private static EtcdControlPlane Open(EtcdCluster etcd) => Open(new EtcdOptions { Endpoints = etcd.Addresses });
+    private static EtcdControlPlane Open(EtcdCluster etcd) => Open(PatientOptions.For(etcd.Addresses));
 
+    // With the usual time limits, by which a client leaves a member that is silent.
     private static EtcdControlPlane Open(EtcdCluster etcd, Uri first) => Open(
         new EtcdOptions { Endpoints = [first, .. etcd.Addresses.Where(address => address != first)] });
 
     private static EtcdControlPlane Open(EtcdCluster etcd, EtcdCredentials? credentials) => Open(
-        new EtcdOptions { Endpoints = etcd.Addresses, Credentials = credentials });
+        PatientOptions.For(etcd.Addresses) with { Credentials = credentials });
 
     private static EtcdControlPlane Open(EtcdOptions options) =>
         new(options, Guid.Empty, BootTimeProvider.Instance, NullLogger.Instance);

@@ -28,7 +28,7 @@ public sealed class EtcdWatchTests
             if (_lists.Count > 1) _lists.RemoveAt(0);
             return FakeEtcd.SayAsync(call, next);
         };
-        var options = new EtcdOptions { Endpoints = [_fake.Address] };
+        var options = PatientOptions.For([_fake.Address]);
         _store = new EtcdStore(new EtcdClient(options, TimeProvider.System, NullLogger.Instance), "/r/");
         _watch = new EtcdWatch(_store, "w/", TimeProvider.System, NullLogger.Instance);
     }
