@@ -263,7 +263,7 @@ internal sealed partial class WriteBack
         foreach (var taken in removed)
         {
             taken.Done.TrySetResult(isLost ? FileStatus.Unavailable : status);
-            Return(taken);
+            Unpin(taken);
         }
 
         foreach (var done in failed) done.TrySetResult(status);
@@ -286,15 +286,18 @@ internal sealed partial class WriteBack
         EventId = 3001, Level = LogLevel.Error, Message = "Written data of inode {Inode} could not be made durable")]
     private static partial void LogDrainFailed(ILogger logger, ulong inode, Exception exception);
 
-    private static void Take(DirtyFile file, WriteBuffer buffer, List<WriteBuffer> removed)
+    // The room is free before anybody can see the file flushed. Readers, and nodes that are late, may need the bytes longer. They have
+    // limits of their own and hold up no writer.
+    private void Take(DirtyFile file, WriteBuffer buffer, List<WriteBuffer> removed)
     {
         file.Buffers.Remove(buffer);
         file.Bytes -= buffer.Capacity;
+        _budget.Return(buffer.Capacity);
         removed.Add(buffer);
     }
 
     /// <summary>Removes what was written before the epoch changed. It is lost, and the write verifier says so.</summary>
-    private static void TakeLost(DirtyFile file, List<WriteBuffer> removed)
+    private void TakeLost(DirtyFile file, List<WriteBuffer> removed)
     {
         foreach (var buffer in file.Buffers.ToArray())
         {

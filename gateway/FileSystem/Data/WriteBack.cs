@@ -166,7 +166,6 @@ internal sealed partial class WriteBack(
         }
     }
 
-    // Readers, and nodes that are late, may need the bytes longer. They have limits of their own and hold up no writer.
     private void Return(WriteBuffer buffer)
     {
         _budget.Return(buffer.Capacity);
