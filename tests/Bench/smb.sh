@@ -68,8 +68,8 @@ if [ "${GUEST:-no}" = yes ]; then
   "$here/smb-guest.sh" "$work" "$rounds" "$((megabytes / 4))" "$files" >>"$results"
 fi
 
-# Marks: at least 0.5 of Samba on writes and small files, 0.8 on reads.
-awk -F'\t' '
+# The marks are those of docs/performance.md.
+awk -F'\t' -v type="$(stat -f -c %T "$work")" '
   function median(list, n, sorted, i, j, t) {
     n = split(list, sorted, " ")
     for (i = 2; i <= n; i++) { t = sorted[i] + 0; for (j = i - 1; j > 0 && sorted[j] + 0 > t; j--) sorted[j + 1] = sorted[j]; sorted[j + 1] = t }
@@ -82,6 +82,8 @@ awk -F'\t' '
       phase = order[i]
       ours = median(value[phase, "nasgate"]); theirs = median(value[phase, "samba"])
       mark = phase ~ /get|read/ && phase !~ /small/ ? 0.8 : 0.5
+      if (phase ~ /^put/ && type == "tmpfs") mark = 0.8
+      if (phase ~ /^small/) mark = 1
       ratio = theirs ? ours / theirs : 0
       printf "%-22s %12.1f %12.1f %8.2f %6.1f %s %s\n", phase, ours, theirs, ratio, mark, (ratio >= mark ? "met" : "MISSED"), unit[phase]
     }
