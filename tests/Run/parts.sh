@@ -1,7 +1,7 @@
 # The parts of the whole: which there are, in which order they run, and what fits into a time. Sourced by ./test.
 #
-# parts.tsv has a line for each: name, seconds it takes on two cores, whether it needs the machine alone (yes or -), the folders and
-# files whose change calls for it, and the command.
+# parts.tsv has a line for each: name, seconds it takes on two slow cores beside another part, whether it needs the machine alone (yes
+# or -), the folders and files whose change calls for it, and the command.
 
 parts=()
 declare -A part_seconds part_alone part_folders part_command

@@ -7,7 +7,9 @@ namespace Gateway.Lab.Kernel;
 public sealed class RestoreTests
 {
     private const int Files = 10_000;
-    private const int RenamesPerCall = 500;
+    private const int FilesPerDirectory = 500;
+
+    private static readonly string[] Directories = [.. Enumerable.Range(0, Files / FilesPerDirectory).Select(number => $"d{number}")];
 
     [Test]
     public async Task AShareIsAsItWasBeforeItWasEncrypted()
@@ -23,11 +25,12 @@ public sealed class RestoreTests
 
         MakeFiles(client["original"], "plan");
         MakeFiles(client["encrypted"], "noise");
-        MustDo("mkdir work; cd work; lcd original; prompt off; recurse on; mput *");
+        MustDo("mkdir work; " + string.Join("; ", Directories.Select(name => $"mkdir work/{name}")));
+        Transfer("original", "mput");
         var before = await TellTimeAsync();
 
-        MustDo("cd work; lcd encrypted; prompt off; recurse on; mput *");
-        foreach (var some in Enumerable.Range(0, Files).Chunk(RenamesPerCall))
+        Transfer("encrypted", "mput");
+        foreach (var some in Enumerable.Range(0, Files).Chunk(FilesPerDirectory))
             MustDo("cd work; " + string.Join("; ", some.Select(i => $"rename {PathOf(i)} {PathOf(i)}.locked")));
         MustDo("cd work; put original/d0/f0 READ-ME-TO-PAY");
 
@@ -49,10 +52,17 @@ public sealed class RestoreTests
             Assert.That(output, Does.Not.Contain("NT_STATUS"));
         }
 
+        // One directory at a time, as each command has a time limit.
+        void Transfer(string local, string command)
+        {
+            foreach (var name in Directories) MustDo($"cd work/{name}; lcd {local}/{name}; prompt off; {command} *");
+        }
+
         void Compare(string got, string wanted)
         {
-            Directory.CreateDirectory(client[got]);
-            MustDo($"cd work; lcd {got}; prompt off; recurse on; mget *");
+            foreach (var name in Directories) Directory.CreateDirectory(client[$"{got}/{name}"]);
+            Transfer(got, "mget");
+            Assert.That(client.Do(user, "ls work/*").Output, Does.Not.Contain("READ-ME-TO-PAY"));
             var (code, output) = HostCommand.Try("diff", ["-r", client[wanted], client[got]]);
             Assert.That(code, Is.Zero, output);
         }
@@ -156,5 +166,5 @@ public sealed class RestoreTests
         }
     }
 
-    private static string PathOf(int file) => $"d{file / 500}\\f{file}";
+    private static string PathOf(int file) => $"d{file / FilesPerDirectory}\\f{file}";
 }

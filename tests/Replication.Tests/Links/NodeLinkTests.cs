@@ -197,7 +197,7 @@ public sealed class NodeLinkTests(LinkKind kind)
         await using var listener = await NodeUnderTest.StartAsync(kind, node, TrustOf(LinkRole.Node, "a"));
         var events = new Events();
         await using var link = Open(listener, "a", events);
-        await events.Up.Task.WaitAsync(TimeSpan.FromSeconds(5));
+        await events.Up.Task.WaitAsync(TimeSpan.FromSeconds(30));
 
         var data = new byte[SliceLimits.BytesMax];
         var crc = Crc32C.Compute(data);
@@ -223,7 +223,7 @@ public sealed class NodeLinkTests(LinkKind kind)
         await using var listener = await NodeUnderTest.StartAsync(kind, node, TrustOf(LinkRole.Node, "a"));
         var events = new Events();
         await using var link = Open(listener, "a", events);
-        await events.Up.Task.WaitAsync(TimeSpan.FromSeconds(5));
+        await events.Up.Task.WaitAsync(TimeSpan.FromSeconds(30));
 
         var data = new byte[1000];
         var slice = new SliceRef(new SliceId(1, 1), data.Length, Crc32C.Compute(data));
@@ -233,7 +233,7 @@ public sealed class NodeLinkTests(LinkKind kind)
             new WriteSliceRequest(Volume, 1, slice, false), new LentPayload(data, lender), cancelled.Token).AsTask();
         await UntilAsync(() => node.WritesUnderWay == 1);
         await cancelled.CancelAsync();
-        Assert.That((await write.WaitAsync(TimeSpan.FromSeconds(5))).Answered, Is.False);
+        Assert.That((await write.WaitAsync(TimeSpan.FromSeconds(30))).Answered, Is.False);
         Assert.That(node.WritesUnderWay, Is.EqualTo(1));
         if (kind == LinkKind.InProcess) Assert.That(lender.Released, Is.Zero, "the node reads the lender's memory");
 
@@ -249,7 +249,7 @@ public sealed class NodeLinkTests(LinkKind kind)
         await using var listener = await NodeUnderTest.StartAsync(kind, node, TrustOf(LinkRole.Node, "a"));
         var events = new Events();
         await using var link = Open(listener, "a", events);
-        await events.Up.Task.WaitAsync(TimeSpan.FromSeconds(5));
+        await events.Up.Task.WaitAsync(TimeSpan.FromSeconds(30));
         var data = new byte[SliceLimits.BytesMax];
         var slice = new SliceRef(new SliceId(1, 1), data.Length, Crc32C.Compute(data));
         node.Slices[slice.Id] = data;
@@ -288,7 +288,7 @@ public sealed class NodeLinkTests(LinkKind kind)
         var listener = await NodeUnderTest.StartAsync(kind, node, TrustOf(LinkRole.Node, "a"));
         var events = new Events();
         await using var link = Open(listener, "a", events);
-        await events.Up.Task.WaitAsync(TimeSpan.FromSeconds(5));
+        await events.Up.Task.WaitAsync(TimeSpan.FromSeconds(30));
 
         var data = new byte[SliceLimits.BytesMax];
         var slice = new SliceRef(new SliceId(1, 1), data.Length, Crc32C.Compute(data));

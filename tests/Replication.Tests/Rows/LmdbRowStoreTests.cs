@@ -248,7 +248,7 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
     {
         var directory = NewDirectory();
         Directory.CreateDirectory(Path.Join(directory, "history"));
-        foreach (var path in new[] { "data.mdb", "mark" }.Concat(Directory.GetFiles(Path.Join(from, "history")).Select(RunOf)))
+        foreach (var path in new[] { "data.mdb", "mark" }.Concat(Directory.GetFiles(Path.Join(from, "history"), "*.run").Select(RunOf)))
             File.Copy(Path.Join(from, path), Path.Join(directory, path));
         return directory;
 
