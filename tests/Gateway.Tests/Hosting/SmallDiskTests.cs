@@ -141,18 +141,27 @@ public sealed class SmallDiskTests
     /// <summary>Returns how many blocks of the file are durable.</summary>
     private int Write(string name, int blocks)
     {
-        var created = Share.Create(Share.Root, name);
-        if (created.Status == Nfs3Status.NoSpace) return 0;
-        Assert.That(created.Status, Is.EqualTo(Nfs3Status.Ok));
-        var handle = created.Handle!.Value;
-        for (var at = 0; at < blocks; at++)
+        var created = Ask(() => Share.Create(Share.Root, name).Status);
+        if (created == Nfs3Status.NoSpace) return 0;
+        Assert.That(created, Is.EqualTo(Nfs3Status.Ok));
+        var handle = Share.Lookup(Share.Root, name).Handle;
+        var at = 0;
+        for (; at < blocks; at++)
         {
-            var status = Share.Write(handle, (ulong)(at * BlockBytes), _block, Nfs3Stability.Unstable).Status;
-            if (status == Nfs3Status.Ok) continue;
-            Assert.That(status, Is.EqualTo(Nfs3Status.NoSpace));
-            return Share.Commit(handle).Status == Nfs3Status.Ok ? at : 0;
+            var status = Ask(() => Share.Write(handle, (ulong)(at * BlockBytes), _block, Nfs3Stability.Unstable).Status);
+            if (status == Nfs3Status.NoSpace) break;
+            Assert.That(status, Is.EqualTo(Nfs3Status.Ok));
         }
 
-        return Share.Commit(handle).Status == Nfs3Status.Ok ? blocks : 0;
+        return Ask(() => Share.Commit(handle).Status) == Nfs3Status.Ok ? at : 0;
+    }
+
+    /// <summary>Asks again after "try again later", as the kernel does. The past may need longer to give way than one call waits.</summary>
+    private static Nfs3Status Ask(Func<Nfs3Status> call)
+    {
+        var begun = Stopwatch.GetTimestamp();
+        var status = call();
+        while (status == Nfs3Status.JukeBox && Stopwatch.GetElapsedTime(begun) < StepMax) status = call();
+        return status;
     }
 }
