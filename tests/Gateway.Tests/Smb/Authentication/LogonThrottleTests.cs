@@ -61,7 +61,7 @@ public sealed class LogonThrottleTests
     public void What_is_kept_and_what_is_logged_is_bounded()
     {
         var logged = 0;
-        for (var i = 0; i < LogonThrottle.EntriesMax + 1000; i++)
+        for (var i = 0; i < 20_000; i++)
         {
             var address = new IPAddress([10, 0, (byte)(i >> 8), (byte)(i & 0xFF)]);
             _throttle.Failed($"user{i}", address);
