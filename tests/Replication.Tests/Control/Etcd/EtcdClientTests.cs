@@ -275,12 +275,7 @@ public sealed class EtcdClientTests
 
     /// <param name="connectTimeout">On a busy machine even a connection to this process can take seconds.</param>
     private EtcdClient Open(TimeSpan connectTimeout, params Uri[] addresses) => new(
-        new EtcdOptions
-        {
-            Endpoints = addresses.Length == 0 ? [_first.Address, _second.Address] : addresses,
-            ConnectTimeout = connectTimeout,
-            AttemptTimeout = TimeSpan.FromSeconds(30),
-        },
+        PatientOptions.For(addresses.Length == 0 ? [_first.Address, _second.Address] : addresses) with { ConnectTimeout = connectTimeout },
         TimeProvider.System,
         NullLogger.Instance);
 }
