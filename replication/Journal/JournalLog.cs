@@ -137,12 +137,15 @@ public sealed partial class JournalLog : IJournalLog
     /// <summary>True when <see cref="PrepareSpare"/> has something to do. Any thread.</summary>
     public bool IsSpareDue => _supply.IsDue;
 
+    /// <summary>The share of the last segment that is used.</summary>
+    public double UsedShare => 1 - (double)_writer.RoomBytes / _writer.Segment.Bytes;
+
     /// <summary>
     /// Makes the next segment ready and deletes trimmed ones; call it from the background, often. False when the disk
     /// is full.
     /// </summary>
     /// <exception cref="DiskException">The disk failed: the process must end.</exception>
-    public bool PrepareSpare(Action? pause = null) => _supply.Prepare(pause);
+    public bool PrepareSpare(Predicate<double>? pause = null) => _supply.Prepare(pause);
 
     public void Dispose()
     {

@@ -31,7 +31,7 @@ internal sealed class SegmentSupply : IDisposable
     private JournalSegment? _found;
     private JournalSegment? _spare;
     private ulong _nextSequence;
-    private Action? _pause;
+    private Predicate<double>? _pause;
     private volatile bool _isAwaited;
 
     /// <param name="found">A segment found at recovery that nothing was acknowledged in; what a crash left there is overwritten.</param>
@@ -60,11 +60,14 @@ internal sealed class SegmentSupply : IDisposable
 
     public long DiskAvailableBytes => _disk.Space.AvailableBytes;
 
+    private bool HasMuchRoom => DiskAvailableBytes > KeptAboveSegments * _options.SegmentBytes;
+
     /// <summary>Makes a spare segment if there is none, and drops retired ones. False when the disk is full.</summary>
     /// <param name="pause">
-    /// Leaves the disk to others for a while. Called between the parts of a new segment, until somebody waits for it.
+    /// Leaves the disk to others for a while. Called between the parts of a new segment, until somebody waits for it. It gets the share
+    /// that is done, and returns true to be called again. That is ignored on a disk with little room.
     /// </param>
-    public bool Prepare(Action? pause = null)
+    public bool Prepare(Predicate<double>? pause = null)
     {
         _isAwaited |= pause is null;
         lock (_gate)
@@ -121,7 +124,7 @@ internal sealed class SegmentSupply : IDisposable
         }
 
         // One by one, each durable before the next: a gap between the files left would look like a lost segment.
-        var kept = _disk.Space.AvailableBytes > KeptAboveSegments * _options.SegmentBytes ? KeptMax : 0;
+        var kept = HasMuchRoom ? KeptMax : 0;
         while (_retired.Count > kept && _retired.TryDequeue(out var old))
         {
             old.Dispose();
@@ -251,7 +254,8 @@ internal sealed class SegmentSupply : IDisposable
             isFlushed = !_isAwaited;
             if (!isFlushed) continue;
             file.Sync();
-            _pause?.Invoke();
+            var pauses = true;
+            while (pauses && !_isAwaited) pauses = _pause?.Invoke((double)at / to) == true && HasMuchRoom;
         }
 
         if (!isFlushed) file.Sync();

@@ -17,7 +17,6 @@ public sealed class BackendNode : IDisposable
 {
     private const int ReadThreads = 3;
     private static readonly TimeSpan SpareTick = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(50);
 
     private readonly BackendNodeOptions _options;
     private readonly TimeProvider _time;
@@ -26,9 +25,9 @@ public sealed class BackendNode : IDisposable
     private readonly JournalThread _journal;
     private readonly DiskThreads _reads;
     private readonly Thread _spares;
+    private readonly FillPace _pace;
     private readonly AutoResetEvent _spareWanted = new(false);
     private readonly ManualResetEvent _stopping = new(false);
-    private long _partBegan;
     private int _hasFailed;
     private int _isDisposed;
 
@@ -54,6 +53,7 @@ public sealed class BackendNode : IDisposable
         // From here on the superblock records this, so the mark can be removed.
         if (_directory.IsSuspect) SuspectMark.Clear(_directory.Disk);
         LogStart(log.Base.Index, log.LastIndex, log.Damaged.Count);
+        _pace = new FillPace(_stopping, time);
         _journal = new JournalThread(core, log, _directory.Disk, time, logger, WakeSpares, options.Retired, Fail);
         _reads = new DiskThreads("node reads", ReadThreads);
         Requests = new NodeRequests(
@@ -104,7 +104,10 @@ public sealed class BackendNode : IDisposable
     // Called after each flush; most flushes need no new segment.
     private void WakeSpares()
     {
-        if (_directory.Journal.IsSpareDue) _spareWanted.Set();
+        if (!_directory.Journal.IsSpareDue) return;
+
+        _pace.NoteFlush(_directory.Journal);
+        _spareWanted.Set();
     }
 
     /// <summary>Prepares segments and deletes trimmed ones, so that no append waits for that.</summary>
@@ -115,8 +118,7 @@ public sealed class BackendNode : IDisposable
             var wasFull = false;
             while (!_stopping.WaitOne(TimeSpan.Zero))
             {
-                _partBegan = _time.GetTimestamp();
-                var isFull = !_directory.Journal.PrepareSpare(LeaveDisk);
+                var isFull = !_pace.PrepareSpare(_directory.Journal);
                 if (isFull && !wasFull) Log.Full(_logger, _options.Node);
                 wasFull = isFull;
                 _spareWanted.WaitOne(SpareTick);
@@ -126,14 +128,6 @@ public sealed class BackendNode : IDisposable
         {
             Fail(e);
         }
-    }
-
-    // A new segment takes the disk for a third of the time: clients wait for flushes of the same disk.
-    private void LeaveDisk()
-    {
-        var took = _time.GetElapsedTime(_partBegan);
-        _stopping.WaitOne(took * 2 < PauseMax ? took * 2 : PauseMax);
-        _partBegan = _time.GetTimestamp();
     }
 
     private void Fail(Exception failure)
