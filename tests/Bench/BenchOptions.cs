@@ -7,12 +7,11 @@ internal sealed record BenchOptions
 {
     public const string Usage = """
         bench nfs    --target NAME=ADDRESS:NFSPORT:MOUNTPORT:EXPORT ... [--pid PID] [--rounds 5] [--warm-up 1]
-                     [--megabytes 200] [--files 2000] [--depth 16] [--only PHASE] [--check]
+                     [--megabytes 200] [--files 2000] [--depth 16] [--only PHASE] [--directory DIR] [--check]
         bench history --target HISTORY --target WITHOUT --nasgate FILE [--pid PID ...] [--rounds 5] [--warm-up 1]
                      [--megabytes 200] [--files 100000] [--depth 16] [--check]
         bench growth --target ... [--pid PID] [--files 1000000] [--depth 64]
         bench single --target ... --directory DIR [--rounds 5]
-        bench limits --directory DIR [--rounds 5] [--depth 16]
         bench degraded --target ... --pid PID --status URI [--rounds 5]
         The first target is the product; ratios are to the others. --check: exit 1 when a mark is missed.
         """;
@@ -50,18 +49,18 @@ internal sealed record BenchOptions
     /// <summary>An option that the command needs and has not got.</summary>
     private string? Missing => Command switch
     {
-        "single" or "limits" when Directory is null => "--directory",
+        "single" when Directory is null => "--directory",
         "degraded" when Pid == 0 || Status is null => "each of --pid and --status",
         "history" when Nasgate is null => "--nasgate",
-        not "limits" when Targets.Count == 0 => "--target",
+        _ when Targets.Count == 0 => "--target",
         _ => null,
     };
 
     /// <exception cref="FormatException">A wrong option or value.</exception>
     public static BenchOptions Parse(ReadOnlySpan<string> arguments)
     {
-        if (arguments is not [("nfs" or "history" or "single" or "limits" or "growth" or "degraded") and var command, ..])
-            throw new FormatException("the command is nfs, history, single, limits, growth or degraded");
+        if (arguments is not [("nfs" or "history" or "single" or "growth" or "degraded") and var command, ..])
+            throw new FormatException("the command is nfs, history, single, growth or degraded");
 
         var options = new BenchOptions { Command = command };
         if (command == "growth")

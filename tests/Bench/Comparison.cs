@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Gateway.Bench;
 
 /// <summary>Rates of all servers by phase and round; medians; ratios of the first server to the others.</summary>
-internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size)
+internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, bool isInMemory)
 {
     private readonly Dictionary<string, List<double[]>> _rounds =
         targets.ToDictionary(target => target.Name, _ => new List<double[]>());
@@ -53,10 +53,10 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size)
             foreach (var peer in peers)
             {
                 var ratio = own / Median(peer, phase);
-                var mark = Mark.Of(peer, phase);
+                var mark = Mark.Of(peer, phase, isInMemory);
                 var met = mark is null ? "" : ratio >= mark ? "met" : "MISSED";
                 missed += met == "MISSED" ? 1 : 0;
-                var promise = mark is null ? "" : string.Create(CultureInfo.InvariantCulture, $"{mark:0.0}x {met}");
+                var promise = mark is null ? "" : string.Create(CultureInfo.InvariantCulture, $"{mark:0.0#}x {met}");
                 line += string.Create(
                     CultureInfo.InvariantCulture, $" {Format(peer, phase),18} | {ratio,6:0.00}x | {promise,-12} |");
             }
@@ -71,16 +71,11 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size)
     private string Format(string name, Phase phase)
     {
         var median = Median(name, phase);
-        var spread = (Quantile(name, phase, 0.75) - Quantile(name, phase, 0.25)) / 2 / median;
+        var spread = (Rate(name, phase, 0.75) - Rate(name, phase, 0.25)) / 2 / median;
         return string.Create(CultureInfo.InvariantCulture, $"{median:0} {phase.Unit()} ±{spread:0%}");
     }
 
-    private double Median(string name, Phase phase) => Quantile(name, phase, 0.5);
+    private double Median(string name, Phase phase) => Rate(name, phase, 0.5);
 
-    private double Quantile(string name, Phase phase, double share)
-    {
-        var rates = _rounds[name].Select(round => round[(int)phase]).Order().ToList();
-        var at = share * (rates.Count - 1);
-        return rates.Count == 0 ? 0 : double.Lerp(rates[(int)at], rates[(int)Math.Ceiling(at)], at % 1);
-    }
+    private double Rate(string name, Phase phase, double share) => Quantile.Of(_rounds[name].Select(round => round[(int)phase]), share);
 }

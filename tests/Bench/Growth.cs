@@ -49,26 +49,19 @@ internal sealed class Growth(Target target, LoadSize size, int pid)
     private void Report(TextWriter output, int files, List<double> windows) =>
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{files,10} files: {Median(windows[^10..]),7:0.0} us each, {OwnMebibytes} MiB of its own"));
+            $"{files,10} files: {Quantile.Median(windows[^10..]),7:0.0} us each, {OwnMebibytes} MiB of its own"));
 
     private long OwnMebibytes => pid == 0 ? 0 : ProcessMemory.Own(pid) >> 20;
 
     private static bool Verdict(TextWriter output, List<double> windows)
     {
-        var first = Median(windows[1..Math.Min(windows.Count, 6)]);
-        var last = Median(windows[^Math.Min(windows.Count, 10)..]);
+        var first = Quantile.Median(windows[1..Math.Min(windows.Count, 6)]);
+        var last = Quantile.Median(windows[^Math.Min(windows.Count, 10)..]);
         var met = last <= CostRatioMax * first;
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"a file costs {first:0.0} us near the first 10,000, {last:0.0} us at the end: {last / first:0.00}x;"));
         output.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{CostRatioMax}x is {(met ? "met" : "MISSED")}"));
         return met;
-    }
-
-    /// <summary>The upper one of two in the middle.</summary>
-    internal static double Median(IEnumerable<double> values)
-    {
-        var sorted = values.Order().ToList();
-        return sorted[sorted.Count / 2];
     }
 }

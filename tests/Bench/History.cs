@@ -44,7 +44,7 @@ internal sealed class History(NfsShare share, int depth, int pid, TimeProvider c
             past.Add(TimeList(before, files.Count, OldBytes));
         }
 
-        var (now, then) = (Growth.Median(present), Growth.Median(past));
+        var (now, then) = (Quantile.Median(present), Quantile.Median(past));
         var isMet = then <= ListRatioMax * now;
         output.WriteLine(string.Create(
             CultureInfo.InvariantCulture,

@@ -10,8 +10,13 @@ internal static class Mark
     public const string PresentOnlyName = "no history";
 
     /// <summary>Least ratio to <paramref name="peer"/>, or null where nothing is promised.</summary>
-    public static double? Of(string peer, Phase phase) => (peer, phase) switch
+    /// <param name="isInMemory">The servers write to tmpfs. Only sequential writes have a mark there.</param>
+    public static double? Of(string peer, Phase phase, bool isInMemory) =>
+        !isInMemory ? OnDisk(peer, phase) : (peer, phase) is (GaneshaName, Phase.SequentialWrite) ? 0.6 : null;
+
+    private static double? OnDisk(string peer, Phase phase) => (peer, phase) switch
     {
+        (BareServer.Name, Phase.SequentialWrite) => 0.85,
         (GlusterName, Phase.Create or Phase.SmallWriteSync or Phase.Remove or Phase.Lookup) => 5,
         (GlusterName, Phase.SequentialWrite) => 1.3,
         (GlusterName, _) => 1,

@@ -22,19 +22,15 @@ if (options.Command == "growth")
     return new Growth(options.Targets[0], options.Size, options.Pid).Run(Console.Out, xid) ? ExitSuccess : ExitMissed;
 if (options.Command == "single")
     return new SingleWrites(options.Targets[0], options.Directory!, options.Rounds).Run(Console.Out, xid) ? ExitSuccess : ExitMissed;
-if (options.Command == "limits")
-{
-    new Limits(options.Directory!, options.Rounds, options.Size.Depth).Run(Console.Out);
-    return ExitSuccess;
-}
-
 if (options.Command == "degraded")
 {
     var degraded = new Degraded(options.Targets[0], options.Pid, options.Status!, options.Rounds);
     return await degraded.RunAsync(Console.Out, xid) ? ExitSuccess : ExitMissed;
 }
 
-var comparison = new Comparison(options.Targets, options.Size);
+var comparison = options.Directory is { } directory
+    ? new Comparison([.. options.Targets, BareServer.Start(directory)], options.Size, new DriveInfo(directory).DriveType == DriveType.Ram)
+    : new Comparison(options.Targets, options.Size, isInMemory: false);
 xid = comparison.Run(options.WarmUpRounds, options.Rounds, xid);
 var missed = comparison.Print(Console.Out);
 foreach (var (target, pid) in options.Targets.Zip(options.Pids))

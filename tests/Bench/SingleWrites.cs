@@ -27,6 +27,7 @@ internal sealed class SingleWrites(Target target, string directory, int rounds)
     {
         using var share = target.Mount(firstXid);
         using var disk = new DiskFlushes(directory);
+        using var bare = BareServer.Start(directory).Mount(firstXid);
         _random.NextBytes(_content);
         var name = string.Create(CultureInfo.InvariantCulture, $"single.{firstXid}");
         var created = share.Create(share.Root, name);
@@ -34,21 +35,24 @@ internal sealed class SingleWrites(Target target, string directory, int rounds)
         for (var offset = 0; offset < FileBytes; offset += BlockBytes) Write(share, file, offset, BlockBytes);
         var flushes = new List<TimeSpan>();
         var writes = new List<TimeSpan>();
+        var least = new List<TimeSpan>();
         TimeWrites(share, file);
         for (var round = 0; round < rounds; round++)
         {
             flushes.AddRange(disk.Run(FlushesPerRound));
             writes.AddRange(TimeWrites(share, file));
+            least.AddRange(TimeWrites(bare, file));
         }
 
         share.Remove(share.Root, name);
+        output.WriteLine(string.Create(
+            CultureInfo.InvariantCulture,
+            $"the bare server:         median {At(least, 0.5):0.00} ms, 99th percentile {At(least, 0.99):0.00} ms"));
         return Report(output, flushes, writes);
     }
 
     private static bool Report(TextWriter output, List<TimeSpan> flushes, List<TimeSpan> writes)
     {
-        flushes.Sort();
-        writes.Sort();
         var (flush, write, slow) = (At(flushes, 0.5), At(writes, 0.5), At(writes, 0.99));
         var isMet = write / flush <= MedianMax && slow / write <= TailMax;
         output.WriteLine(string.Create(
@@ -61,7 +65,7 @@ internal sealed class SingleWrites(Target target, string directory, int rounds)
         return isMet;
     }
 
-    private static double At(List<TimeSpan> ordered, double share) => ordered[(int)(share * (ordered.Count - 1))].TotalMilliseconds;
+    private static double At(List<TimeSpan> times, double share) => Quantile.Of(times.Select(time => time.TotalMilliseconds), share);
 
     private List<TimeSpan> TimeWrites(NfsShare share, in Nfs3Handle file)
     {

@@ -33,4 +33,5 @@ cat >"$directory/smb.conf" <<CONF
   read only = no
 CONF
 printf '%s\n%s\n' "$5" "$5" | smbpasswd -c "$directory/smb.conf" -s -a "$4" >/dev/null
-exec smbd -F --no-process-group -s "$directory/smb.conf"
+# In a session of its own, because smbd ends its whole process group when it stops.
+exec setsid smbd -F --no-process-group -s "$directory/smb.conf"
