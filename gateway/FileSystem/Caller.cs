@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Opens;
 
 namespace Gateway.FileSystem;
@@ -25,6 +26,9 @@ public readonly struct Caller(uint uid, uint gid, ReadOnlyMemory<uint> groups = 
 
     /// <summary>The open an operation comes by: what its own holder caches is not broken. Null for NFS.</summary>
     public Open? Through { get; init; }
+
+    /// <summary>Null for the server itself.</summary>
+    public Origin? Origin { get; init; }
 
     public bool IsRoot => Uid == 0;
 

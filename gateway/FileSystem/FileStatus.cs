@@ -133,4 +133,10 @@ public enum FileStatus
 
     /// <summary>The extended attributes of the node would be larger than 64 KiB.</summary>
     ExtendedAttributesTooLarge,
+
+    /// <summary>The change would pass the quota of a user, a group or a directory.</summary>
+    QuotaExceeded,
+
+    /// <summary>The node cannot be moved or linked into another quota directory. Clients copy it instead.</summary>
+    CrossDevice,
 }

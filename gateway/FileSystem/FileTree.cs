@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Locks;
@@ -6,6 +7,7 @@ using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Past;
+using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Watches;
@@ -47,7 +49,12 @@ public sealed class FileTree : IAsyncDisposable
         var access = Present is null ? new NodeAccess(Sids) : new PastAccess(Sids, Present._store, Present.Mutations.Volume.Access);
         var times = past is null ? new PastTrees(this, store, identity, clock, OpenPast) : null;
         if (times is not null) History = new TreeHistory(store, times);
-        var volume = new VolumeContext(store, identity, access, Opens, dirty, Changes, options.LinksMax, past) { History = History };
+        var volume = new VolumeContext(store, identity, access, Opens, dirty, Changes, options.LinksMax, past)
+        {
+            History = History,
+            Acts = new TreeActs(store, past is null ? options.Audit : null, clock),
+            Quotas = new QuotaGuard(store, dirty, clock),
+        };
         _content = new FileContent(store, volume, dirty, options, clock, logger);
         Mutations = new MutationRunner(store, volume, _content.WriteBack);
         Attributes = new AttributeTable(store, Mutations, _content);
@@ -58,7 +65,7 @@ public sealed class FileTree : IAsyncDisposable
         Links = new SymbolicLinks(store, Mutations);
         Nodes = new NodeMaker(Mutations, Attributes, _content.WriteBack);
         Names = new NodeNames(Mutations);
-        Ranges = new FileRanges(store, _content, Attributes);
+        Ranges = new FileRanges(store, _content, Attributes, volume.Quotas);
         Slices = new FileSlices(store);
         if (times is not null) Restore = new TreeRestore(this, store, times, _content.DetachedTrees, clock);
         Watches = new WatchTable(Paths);
@@ -132,6 +139,8 @@ public sealed class FileTree : IAsyncDisposable
     public TreeChanges Changes { get; } = new();
 
     internal MutationRunner Mutations { get; }
+
+    internal QuotaTable Quotas => _content.Quotas;
 
     /// <summary>Makes the attributes of nodes.</summary>
     internal NodeView View => Mutations.Volume.View;

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Opens;
 
 namespace Gateway.FileSystem;
@@ -63,4 +64,7 @@ public sealed record FileTreeOptions
 
     /// <summary>Hard links of one file.</summary>
     public int LinksMax { get; init; } = FileSystemLimits.LinksMax;
+
+    /// <summary>Hears who did what; null for nobody.</summary>
+    internal ActListener? Audit { get; init; }
 }

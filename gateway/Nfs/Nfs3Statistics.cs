@@ -27,7 +27,7 @@ internal sealed class Nfs3Statistics(ExportTable exports)
         }
 
         var found = await at.Tree.Attributes.GetStatisticsAsync(node, call.Aborted);
-        var space = found.Statistics;
+        var space = at.Tree.Quotas.Narrow(found.Statistics, node, null);
         new FsStatRes
         {
             Status = found.Status.ToNfs3(),

@@ -22,6 +22,8 @@ internal static class Nfs3Translation
             FileStatus.InvalidArgument => Nfs3Status.Invalid,
             FileStatus.FileTooBig => Nfs3Status.FileTooBig,
             FileStatus.NoSpace => Nfs3Status.NoSpace,
+            FileStatus.QuotaExceeded => Nfs3Status.QuotaExceeded,
+            FileStatus.CrossDevice => Nfs3Status.CrossDevice,
             FileStatus.TooManyLinks => Nfs3Status.TooManyLinks,
             FileStatus.NameTooLong => Nfs3Status.NameTooLong,
             FileStatus.NotEmpty => Nfs3Status.NotEmpty,

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -9,7 +10,7 @@ namespace Gateway.FileSystem.Changes;
 /// Gives a range of one file the content of a range of another file, or of the same one. Extents share their slices; inline bytes are
 /// copied. Each run continues where the last one ended, up to the limits of one mutation.
 /// </summary>
-internal sealed class CloneMutation(NodeId source, long offset, NodeId target, long targetOffset, long length)
+internal sealed class CloneMutation(QuotaGuard quotas, NodeId source, long offset, NodeId target, long targetOffset, long length)
     : Mutation
 {
     /// <summary>Extents copied by one mutation. Each may have 32 KiB of inline bytes.</summary>
@@ -67,7 +68,10 @@ internal sealed class CloneMutation(NodeId source, long offset, NodeId target, l
         to = default;
         if (!NodeRows.TryGet(context, source, out var from) || !NodeRows.TryGet(context, target, out to))
             return FileStatus.Stale;
-        return from.IsFile && to.IsFile && offset + length <= from.Size ? FileStatus.Ok : FileStatus.InvalidArgument;
+        if (!from.IsFile || !to.IsFile || offset + length > from.Size) return FileStatus.InvalidArgument;
+
+        var grown = to with { Size = Math.Max(to.Size, targetOffset + length) };
+        return quotas.Allows(context, to, grown) ? FileStatus.Ok : FileStatus.QuotaExceeded;
     }
 
     /// <summary>Returns how many bytes this run copies, and the extents of the source in that range.</summary>

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -13,6 +14,8 @@ internal sealed class ConvertMutation(VolumeContext volume, Caller caller, NodeI
     : TreeMutation(volume, caller, null)
 {
     private NodeType Type => target is null ? NodeType.File : NodeType.SymbolicLink;
+
+    protected override ActSubject? Subject => new(ActKind.Write, node);
 
     protected override ChangeResult Run(MutationContext context)
     {

@@ -1,5 +1,7 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
+using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -16,6 +18,8 @@ internal sealed class LinkMutation(
     /// <summary>An existing name that matches is replaced, except the name of a directory.</summary>
     public bool Replaces { get; init; }
 
+    protected override ActSubject? Subject => new(ActKind.Link, directory, name);
+
     protected override ValueTask YieldAsync(OpenTable opens, CancellationToken cancellation)
     {
         opens.BreakDirectory(directory, null);
@@ -30,7 +34,7 @@ internal sealed class LinkMutation(
         var status = LoadDirectory(context, directory, out var parent);
         if (status == FileStatus.Ok && !Allows(context, directory.Inode, parent, Permissions.Execute))
             status = FileStatus.AccessDenied;
-        if (status == FileStatus.Ok) status = Suits(inode);
+        if (status == FileStatus.Ok) status = Suits(context, inode, parent);
         Inode target = default;
         var meets = NameRows.TryFind(context, directory.Inode, name, Match, out var met, out var stored);
         if (status == FileStatus.Ok && meets) status = Meet(context, met, out target);
@@ -44,6 +48,7 @@ internal sealed class LinkMutation(
         NodeRows.Link(context, directory.Inode, ref parent, name, node.Inode, inode.Type);
         if (IsTold) Tell(OfName(TreeChangeKind.Added, node, inode.Type, directory, name));
         inode.Links++;
+        QuotaDirectories.Adopt(context, directory.Inode, parent, node.Inode, ref inode);
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
         NodeRows.Put(context, node.Inode, inode);
         return new ChangeResult
@@ -72,10 +77,20 @@ internal sealed class LinkMutation(
         DropLink(context, link.Inode, ref target);
     }
 
-    private FileStatus Suits(in Inode inode)
+    private FileStatus Suits(MutationContext context, in Inode inode, in Inode parent)
     {
         if (inode.IsDirectory) return FileStatus.NotPermitted;
+        if (inode.QuotaDirectory != parent.QuotaDirectory && IsElsewhere(context, inode)) return FileStatus.CrossDevice;
         return inode.Links >= Volume.LinksMax ? FileStatus.TooManyLinks : FileStatus.Ok;
+    }
+
+    // While the volume is counted, the inodes may not say yet where they belong.
+    private bool IsElsewhere(MutationContext context, in Inode inode)
+    {
+        var place = NameRows.TryGetOwn(context, node.Inode, out var above, out _)
+            ? QuotaDirectories.Nearest(context, above)
+            : inode.QuotaDirectory ?? 0;
+        return place != QuotaDirectories.Nearest(context, directory.Inode);
     }
 
     private ChangeResult RefuseBoth(FileStatus status, in Inode inode, in Inode parent) => new()

@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
@@ -8,6 +10,7 @@ namespace Gateway.FileSystem.Changes;
 /// <summary>
 /// Makes a node of any type under a new name: CREATE, MKDIR, SYMLINK, MKNOD (RFC 1813 §3.3.8 to §3.3.11).
 /// </summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "A new node meets every rule of the file system.")]
 internal sealed class MakeMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, NodeId directory, byte[] name, NodeDraft draft)
     : TreeMutation(volume, caller, reply)
@@ -25,6 +28,8 @@ internal sealed class MakeMutation(
 
     /// <summary>An existing file whose size must be set by another mutation. If it is set, this mutation has changed nothing.</summary>
     public NodeId? ToCut { get; private set; }
+
+    protected override ActSubject? Subject => Result.Node.Before is null ? new(ActKind.Create, directory, name) : null;
 
     protected override bool Records => ToCut is null;
 
@@ -86,6 +91,8 @@ internal sealed class MakeMutation(
         var before = parent.Before();
         var counters = NodeRows.GetCounters(context);
         var inode = draft.In(context, Volume, directory.Inode, parent, Caller);
+        if (!Volume.Quotas.Allows(context, default, inode)) return Refuse(FileStatus.QuotaExceeded, directory, parent);
+
         var node = new NodeId(counters.NextInode, inode.Generation);
         var content = draft.Stream.Length == 0 ? node : node with { Inode = node.Inode + 1 };
         var claimed = Claim?.Invoke(context, node, content) ?? FileStatus.Ok;

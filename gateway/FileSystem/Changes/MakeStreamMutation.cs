@@ -40,6 +40,8 @@ internal sealed class MakeStreamMutation(VolumeContext volume, Caller caller, No
             return FileStatus.TooManyStreams;
         }
 
+        if (!Volume.Quotas.Allows(context, default, inode with { Size = 0 })) return FileStatus.QuotaExceeded;
+
         var counters = NodeRows.GetCounters(context);
         var number = counters.NextInode;
         var made = new NodeId(number, Inode.GenerationAt(context.ClockNanoseconds));

@@ -23,6 +23,7 @@ internal sealed class MutationRunner(IVolumeStore store, VolumeContext volume, W
         finally
         {
             if (mutation.Place != 0) volume.Notices.Tell(mutation.Place, outcome == StoreOutcome.Ok ? mutation.Told : []);
+            if (mutation.Act is { } act) volume.Acts.Tell(outcome == StoreOutcome.Ok ? act : act with { Status = StoreStatus.Of(outcome) });
         }
 
         if (outcome != StoreOutcome.Ok)

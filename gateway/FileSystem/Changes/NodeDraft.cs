@@ -51,6 +51,7 @@ internal sealed class NodeDraft(NodeType type, AttributeChanges changes)
             ChangeTime = clock,
             BirthTime = TimeOf(changes.BirthTime, clock),
             Dos = changes.Dos ?? DosAttributes.None,
+            QuotaDirectory = parent.QuotaDirectory,
         };
         inode.Mode = ModeOf(parent, caller, inode.Gid);
         if (type == NodeType.SymbolicLink) inode.Size = inode.Used = Target.Length;

@@ -1,4 +1,5 @@
 using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -19,6 +20,7 @@ internal sealed class NodeRemoval(MutationContext context)
     public void Remove(ulong number, ref Inode inode)
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
+        if (inode.QuotaDirectory is not null) AccountRows.Release(context, number);
         context.Delete(RowKeys.One(key, RowKeys.InodePrefix, number));
         if (!inode.IsStream) NameRows.DeleteOwn(context, number);
         var counters = NodeRows.GetCounters(context);

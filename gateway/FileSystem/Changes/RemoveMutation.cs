@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -11,6 +12,8 @@ internal sealed class RemoveMutation(
 {
     /// <summary>The node that the name must lead to; it may be of any kind. Null accepts any node of the right kind.</summary>
     public NodeId? Expected { get; init; }
+
+    protected override ActSubject? Subject => new(ActKind.Remove, directory, name);
 
     protected override bool Frees => true;
 

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -8,6 +9,8 @@ namespace Gateway.FileSystem.Changes;
 internal sealed class RemoveStreamMutation(VolumeContext volume, Caller caller, NodeId file, byte[] name, NodeId expected)
     : TreeMutation(volume, caller, null)
 {
+    protected override ActSubject? Subject => new(ActKind.Write, file);
+
     protected override bool Frees => true;
 
     protected override ChangeResult Run(MutationContext context)

@@ -1,11 +1,15 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
+using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>RENAME with the rules of POSIX (RFC 1813 §3.3.14).</summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "A rename meets every rule of the file system.")]
 internal sealed class RenameMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, NodeId from, byte[] fromName, NodeId to, byte[] toName)
     : TreeMutation(volume, caller, reply)
@@ -30,6 +34,8 @@ internal sealed class RenameMutation(
     private ReadOnlyMemory<byte> _targetName;
     private bool _hasTarget;
 
+    protected override ActSubject? Subject => new(ActKind.Rename, from, fromName, to, toName);
+
     protected override async ValueTask YieldAsync(OpenTable opens, CancellationToken cancellation)
     {
         await opens.YieldNameAsync(from, fromName, cancellation);
@@ -44,6 +50,7 @@ internal sealed class RenameMutation(
         if (status == FileStatus.Ok) status = CheckSource(context);
         if (status == FileStatus.Ok) status = CheckTarget(context);
         if (status == FileStatus.Ok && _moved.IsDirectory && !_sameDirectory) status = CheckMove(context);
+        if (status == FileStatus.Ok && !_sameDirectory && !ChangesNothing()) status = CheckQuotas(context);
         if (status != FileStatus.Ok) return Finish(status, _from.Before(), _to.Before());
         return ChangesNothing() ? Finish(FileStatus.Ok, _from.Before(), _to.Before()) : Move(context);
     }
@@ -112,6 +119,21 @@ internal sealed class RenameMutation(
         return FileStatus.Ok;
     }
 
+    /// <summary>Only a single node takes its charge along. A tree cannot be counted in one mutation.</summary>
+    private FileStatus CheckQuotas(MutationContext context)
+    {
+        if (!_moved.IsDirectory && _from.QuotaDirectory == _to.QuotaDirectory) return FileStatus.Ok;
+        if (QuotaDirectories.Nearest(context, from.Inode) == QuotaDirectories.Nearest(context, to.Inode)) return FileStatus.Ok;
+
+        var isSingle = _moved.IsDirectory ? _moved.Entries == 0 && _moved.QuotaDirectory != _link.Inode : _moved.Links == 1;
+        if (!isSingle || (_moved.Flags & InodeFlags.HasStreams) != 0) return FileStatus.CrossDevice;
+
+        var freed = _hasTarget && _target.Links == 1 ? _target : default;
+        var moved = _moved with { QuotaDirectory = _to.QuotaDirectory, Size = Volume.View.Describe(_link.Inode, _moved).Size };
+        var before = _moved with { Size = moved.Size };
+        return Volume.Quotas.Allows(context, before, moved, freed) ? FileStatus.Ok : FileStatus.QuotaExceeded;
+    }
+
     private ChangeResult Move(MutationContext context)
     {
         var fromBefore = _from.Before();
@@ -128,8 +150,10 @@ internal sealed class RenameMutation(
         {
             _to.Links++;
             _moved.Parent = to.Inode;
+            Volume.Acts.ForgetPaths();
         }
 
+        if (!_sameDirectory) QuotaDirectories.Adopt(context, to.Inode, _to, _link.Inode, ref _moved);
         _moved.Touch(context.ClockNanoseconds, KeepsDeclared);
         NodeRows.Put(context, _link.Inode, _moved);
         Volume.Opens.RecordMove(context, new NodeId(_link.Inode, _moved.Generation), (from, fromName), (to, toName));

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -9,6 +10,8 @@ internal sealed class ReplaceMutation(VolumeContext volume, Caller caller, Repla
     : TreeMutation(volume, caller, null)
 {
     private NodeId Node => request.Node;
+
+    protected override ActSubject? Subject => new(ActKind.Truncate, Node);
 
     protected override ChangeResult Run(MutationContext context)
     {

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -19,6 +20,14 @@ internal sealed class SetAttributesMutation(
     /// <summary>The directory of the name, when this is the second part of a create.</summary>
     public NodeChange Directory { get; init; }
 
+    protected override ActSubject? Subject => changes switch
+    {
+        _ when MustReclaim => null,
+        { Size: not null } => new(ActKind.Truncate, node),
+        { Mode: null, Uid: null, Gid: null } => null,
+        _ => new(ActKind.Permit, node),
+    };
+
     protected override bool Frees => Shrinks;
 
     protected override bool Records => !MustReclaim;
@@ -27,7 +36,7 @@ internal sealed class SetAttributesMutation(
     {
         if (!NodeRows.TryGet(context, node, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
 
-        var status = Check(context, inode);
+        var status = CheckWithQuotas(context, inode);
         if (status != FileStatus.Ok) return Answer(status, inode.Before(), inode);
 
         MustReclaim = changes.Size > inode.Size && (inode.Flags & InodeFlags.Cutting) != 0;
@@ -46,6 +55,13 @@ internal sealed class SetAttributesMutation(
         if (inode.IsStream && changes.Size is not null) StreamRows.TouchFile(context, inode, KeepsDeclared);
         TellChange(context, node, inode, Parts());
         return Answer(FileStatus.Ok, before, inode);
+    }
+
+    private FileStatus CheckWithQuotas(MutationContext context, in Inode inode)
+    {
+        var status = Check(context, inode);
+        var after = inode with { Uid = changes.Uid ?? inode.Uid, Gid = changes.Gid ?? inode.Gid, Size = changes.Size ?? inode.Size };
+        return status != FileStatus.Ok || Volume.Quotas.Allows(context, inode, after) ? status : FileStatus.QuotaExceeded;
     }
 
     private FileStatus Check(MutationContext context, in Inode inode)

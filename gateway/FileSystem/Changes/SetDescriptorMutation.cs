@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
@@ -11,6 +12,8 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
 {
     private readonly byte[] _bytes = descriptor.ToBytes();
 
+    protected override ActSubject? Subject => new(ActKind.Permit, node);
+
     protected override ChangeResult Run(MutationContext context)
     {
         if (!NodeRows.TryGet(context, node, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
@@ -19,6 +22,7 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
         var status = FileStatus.Ok;
         if (inode.IsStream) status = FileStatus.InvalidArgument;
         else if (!Permissions.IsOwner(inode, Caller)) status = FileStatus.NotPermitted;
+        else if (!FitsNewOwner(context, inode)) status = FileStatus.QuotaExceeded;
         if (status == FileStatus.Ok && !IsSaidByLists(context, inode))
         {
             Set(context, ref inode);
@@ -39,6 +43,12 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
     private bool IsSaidByLists(MutationContext context, in Inode inode) =>
         (inode.Flags & InodeFlags.HasPosixLists) != 0
         && Volume.Access.DescriptorOf(context, node.Inode, inode).ToBytes().AsSpan().SequenceEqual(_bytes);
+
+    private bool FitsNewOwner(MutationContext context, in Inode inode)
+    {
+        var owned = DescriptorOwner.Of(descriptor, Volume.Access.Sids, inode.Uid, inode.Gid, inode.IsDirectory);
+        return Volume.Quotas.Allows(context, inode, inode with { Uid = owned.Uid, Gid = owned.Gid });
+    }
 
     private void Set(MutationContext context, ref Inode inode)
     {

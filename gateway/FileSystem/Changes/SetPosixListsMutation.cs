@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
@@ -10,6 +11,8 @@ internal sealed class SetPosixListsMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, NodeId node, PosixListChanges changes)
     : TreeMutation(volume, caller, reply)
 {
+    protected override ActSubject? Subject => new(ActKind.Permit, node);
+
     protected override ChangeResult Run(MutationContext context)
     {
         if (!NodeRows.TryGet(context, node, out var inode)) return new ChangeResult { Status = FileStatus.Stale };

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
@@ -17,6 +18,9 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     public ChangeResult Result { get; private set; } = null!;
 
     public RecordedReply? Reply => reply;
+
+    /// <summary>For the audit trail; null if there is nothing to tell.</summary>
+    public Act? Act { get; private set; }
 
     /// <summary>Inodes of the files and streams that the change removed.</summary>
     public IReadOnlyList<ulong> Destroyed => _destroyed ?? (IReadOnlyList<ulong>)[];
@@ -41,6 +45,9 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     /// <summary>The change is allowed when the nodes are full.</summary>
     protected virtual bool Frees => false;
 
+    /// <summary>Read after the mutation has run. Null for changes that are not audited.</summary>
+    protected virtual ActSubject? Subject => null;
+
     protected VolumeContext Volume => volume;
 
     protected Caller Caller => caller;
@@ -60,6 +67,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         }
 
         Result = context.IsFull && !Frees ? new ChangeResult { Status = FileStatus.NoSpace } : Change(context);
+        if (Subject is { } subject) Act = volume.Acts.Describe(context, subject, caller, Result.Status);
         if (reply is null) return;
 
         if (Result.Status != FileStatus.Ok) volume.Replies.Refuse(context, reply, Result.Status);

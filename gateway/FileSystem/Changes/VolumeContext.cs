@@ -1,7 +1,9 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Past;
+using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -39,4 +41,9 @@ internal sealed class VolumeContext(
 
     /// <summary>How many hard links a file may have.</summary>
     public int LinksMax => linksMax;
+
+    /// <summary>Decides what fits into the quotas.</summary>
+    public required QuotaGuard Quotas { get; init; }
+
+    public required TreeActs Acts { get; init; }
 }

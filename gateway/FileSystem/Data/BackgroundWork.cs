@@ -5,7 +5,7 @@ namespace Gateway.FileSystem.Data;
 
 /// <summary>
 /// The work on a volume that no request waits for: it writes out buffered data and access times, frees what removed files left
-/// behind, moves small writes out of the rows into slices, and takes the snapshots of the schedule.
+/// behind, moves small writes out of the rows into slices, counts files for quotas, and takes the snapshots of the schedule.
 /// </summary>
 internal sealed partial class BackgroundWork : IAsyncDisposable
 {
@@ -25,7 +25,7 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
         _logger = logger;
         _rounds = period == TimeSpan.Zero
             ? Task.CompletedTask
-            : RepeatAsync(period, [WriteOutAsync, ReclaimAsync, SettleAsync, SnapshotAsync]);
+            : RepeatAsync(period, [WriteOutAsync, ReclaimAsync, SettleAsync, SnapshotAsync, CountAsync]);
     }
 
     /// <summary>Null in the past.</summary>
@@ -38,6 +38,7 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
         await ReclaimAsync();
         await SettleAsync();
         await SnapshotAsync();
+        await CountAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -60,6 +61,8 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
     }
 
     private Task SnapshotAsync() => Snapshots?.RunAsync() ?? Task.CompletedTask;
+
+    private Task CountAsync() => _content.Quotas.CountAsync(_stopping.Token);
 
     private Task SettleAsync() => _settler.RunRoundAsync(_stopping.Token);
 

@@ -55,4 +55,11 @@ internal sealed class DirtyFiles(IVolumeStore store, TimeProvider clock)
         if (!TryGet(number, out var file)) return false;
         lock (file.Sync) return file.Buffers.Count > 0 || file.Exclusive is not null;
     }
+
+    /// <summary>Like <see cref="IsBuffered"/>, but false for a flushed file that somebody works on alone.</summary>
+    public bool HasBuffers(ulong number)
+    {
+        if (!TryGet(number, out var file)) return false;
+        lock (file.Sync) return file.Buffers.Count > 0;
+    }
 }

@@ -1,5 +1,6 @@
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Past;
+using Gateway.FileSystem.Quotas;
 using Gateway.Replication.Store;
 using Microsoft.Extensions.Logging;
 
@@ -12,6 +13,7 @@ internal sealed class FileContent
         IVolumeStore store, VolumeContext volume, DirtyFiles dirty, FileTreeOptions options, TimeProvider clock, ILogger logger)
     {
         Dirty = dirty;
+        Quotas = new QuotaTable(store, volume.Quotas, clock);
         AccessTimes = new AccessTimes(store, clock, options.AccessTimeDelay, options.NotesAccessTimes);
         var settler = new Settler(store, options, clock, dirty);
         Changes = new ContentChanges(store, settler);
@@ -40,4 +42,6 @@ internal sealed class FileContent
     public FileWriter Writer { get; }
 
     public BackgroundWork Background { get; }
+
+    public QuotaTable Quotas { get; }
 }

@@ -1,4 +1,5 @@
 using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -10,9 +11,11 @@ public sealed class FileRanges
     private readonly IVolumeStore _store;
     private readonly FileContent _content;
     private readonly AttributeTable _attributes;
+    private readonly QuotaGuard _quotas;
 
-    internal FileRanges(IVolumeStore store, FileContent content, AttributeTable attributes)
+    internal FileRanges(IVolumeStore store, FileContent content, AttributeTable attributes, QuotaGuard quotas)
     {
+        _quotas = quotas;
         _store = store;
         _content = content;
         _attributes = attributes;
@@ -31,7 +34,7 @@ public sealed class FileRanges
 
         var zero = new ZeroMutation(node, start, end) { KeepsDeclared = caller.KeepsDeclared };
         status = await _content.Changes.ZeroAsync(zero, cancellation);
-        if (status == FileStatus.Ok) _content.Writer.TellWritten(node);
+        if (status == FileStatus.Ok) _content.Writer.TellWritten(node, caller);
         return status;
     }
 
@@ -80,9 +83,9 @@ public sealed class FileRanges
         using var alone = await ExclusiveFiles.EnterAsync(_content.WriteBack, source, target, cancellation);
         if (alone.Status != FileStatus.Ok) return alone.Status;
 
-        var clone = new CloneMutation(source, offset, target, targetOffset, length) { KeepsDeclared = caller.KeepsDeclared };
+        var clone = new CloneMutation(_quotas, source, offset, target, targetOffset, length) { KeepsDeclared = caller.KeepsDeclared };
         status = await _content.Changes.CloneAsync(clone, cancellation);
-        if (status == FileStatus.Ok) _content.Writer.TellWritten(target);
+        if (status == FileStatus.Ok) _content.Writer.TellWritten(target, caller);
         return status;
     }
 

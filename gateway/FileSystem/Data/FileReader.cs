@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
@@ -60,6 +61,7 @@ public sealed class FileReader
             for (var attempt = 1; ; attempt++)
             {
                 var (result, again) = await TryReadAsync(plan, node, offset, destination, caller, access, cancellation);
+                if (!again) _volume.Acts.TellUse(ActKind.Read, node, caller, result.Status);
                 if (again && attempt < AttemptsMax) continue;
                 if (again) return result with { Status = FileStatus.InputOutput, Bytes = 0, EndOfFile = false };
 

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Acts;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
@@ -82,8 +83,9 @@ public sealed class FileWriter
     }
 
     /// <summary>Notifies listeners of a write that clients see, though it may not be durable yet.</summary>
-    internal void TellWritten(NodeId node)
+    internal void TellWritten(NodeId node, in Caller caller)
     {
+        _volume.Acts.TellUse(ActKind.Write, node, caller, FileStatus.Ok);
         if (!_volume.Notices.IsWanted) return;
 
         TreeChange? change = null;
@@ -115,41 +117,47 @@ public sealed class FileWriter
         var verifier = _store.WriteVerifier;
         var epoch = _store.Epoch;
         var status = Check(node, offset, bytes.Length, caller, access, out var inode, out var before);
+        if (status == FileStatus.AccessDenied) _volume.Acts.TellUse(ActKind.Write, node, caller, status);
         if (status != FileStatus.Ok || bytes.IsEmpty)
             return new WriteResult(status, 0, WriteStability.FileSync, verifier, Around(node, before, inode));
+
+        using var reservation = _volume.Quotas.Reserve(node.Inode, inode, offset + bytes.Length);
+        if (reservation.IsRefused) return Refused(FileStatus.QuotaExceeded);
 
         var clears = !caller.IsRoot && Permissions.WithoutPrivileges(inode.Mode) != inode.Mode;
 
         // Refused here and not at the commit, when the client no longer knows which program wrote it.
         var room = await _store.FindRoomAsync(bytes.Length + _content.WriteBack.BufferedBytes, cancellation);
-        if (room != StoreOutcome.Ok) return Written(StoreStatus.Of(room), 0, default, verifier, _volume.View.Since(before, node));
+        if (room != StoreOutcome.Ok) return Refused(StoreStatus.Of(room));
 
         var isUnstable = stability == WriteStability.Unstable;
         var mustBuffer = isUnstable;
         if (!isUnstable)
         {
             (status, mustBuffer) = await _content.WriteBack.PrecedeAsync(node.Inode, cancellation);
-            if (status != FileStatus.Ok) return Written(status, 0, default, verifier, _volume.View.Since(before, node));
+            if (status != FileStatus.Ok) return Refused(status);
         }
 
         if (mustBuffer)
         {
             status = await BufferAsync(node, offset, bytes, isUnstable, inode.ChangeTime, clears, caller.KeepsDeclared, cancellation);
             var reached = isUnstable ? WriteStability.Unstable : WriteStability.FileSync;
-            return Written(status, bytes.Length, reached, verifier, _volume.View.Since(before, node));
+            return Written(node, caller, status, bytes.Length, reached, verifier, _volume.View.Since(before, node));
         }
 
         var placed = await _placement.PlaceAsync(
             node, offset, bytes, source, _placement.IsInline(bytes.Length, inode), epoch, clears, caller.KeepsDeclared,
             cancellation);
         if (placed.Mutation is not { } attach)
-            return Written(placed.Status, 0, default, verifier, _volume.View.Since(before, node));
+            return Refused(placed.Status);
 
         status = await _content.Changes.AttachAsync(attach);
         if (status == FileStatus.NoSpace && attach.Slice is { } unused)
             await _store.ExecuteAsync(new AbandonMutation(unused), CancellationToken.None);
         var change = status == FileStatus.Ok ? attach.File : _volume.View.Since(before, node);
-        return Written(status, bytes.Length, WriteStability.FileSync, verifier, change);
+        return Written(node, caller, status, bytes.Length, WriteStability.FileSync, verifier, change);
+
+        WriteResult Refused(FileStatus cause) => Written(node, caller, cause, 0, default, verifier, _volume.View.Since(before, node));
     }
 
     private async ValueTask<FileStatus> BufferAsync(
@@ -162,12 +170,11 @@ public sealed class FileWriter
     }
 
     private WriteResult Written(
-        FileStatus status, long bytes, WriteStability stability, ulong verifier, NodeChange change)
+        NodeId node, in Caller caller, FileStatus status, long bytes, WriteStability stability, ulong verifier, NodeChange change)
     {
-        if (status != FileStatus.Ok) return new WriteResult(status, 0, stability, verifier, change);
-
-        if (change.After is { Node: var node }) TellWritten(node);
-        return new WriteResult(status, (int)bytes, stability, verifier, change);
+        if (status == FileStatus.Ok) TellWritten(node, caller);
+        else _volume.Acts.TellUse(ActKind.Write, node, caller, status);
+        return new WriteResult(status, status == FileStatus.Ok ? (int)bytes : 0, stability, verifier, change);
     }
 
     private NodeChange Around(NodeId node, AttributesBefore? before, in Inode inode) =>

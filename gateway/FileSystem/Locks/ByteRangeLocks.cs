@@ -207,4 +207,11 @@ public sealed partial class ByteRangeLocks
                 break;
         }
     }
+
+    /// <summary>The locks that belong to no open. The enumeration holds a snapshot of the rows, so it must not wait for anything.</summary>
+    internal IEnumerable<LockRequest> ListAll()
+    {
+        using var rows = _store.OpenSnapshot();
+        foreach (var held in LockRows.ListAll(rows)) yield return held;
+    }
 }

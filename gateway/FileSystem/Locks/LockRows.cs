@@ -54,6 +54,18 @@ internal static class LockRows
         return found;
     }
 
+    /// <summary>The locks of all files. The generations of their nodes are not filled in.</summary>
+    public static IEnumerable<LockRequest> ListAll(IRowReader rows)
+    {
+        var key = new byte[RowKeys.OneNumberBytes];
+        using var cursor = rows.OpenCursor();
+        for (ulong number = 0; cursor.Seek(RowKeys.One(key, RowKeys.LockPrefix, number + 1)) && cursor.Key[0] == RowKeys.LockPrefix;)
+        {
+            number = RowKeys.FirstNumber(cursor.Key);
+            foreach (var stored in ReadLocks(rows, new NodeId(number, 0))) yield return stored.Lock;
+        }
+    }
+
     /// <summary>The shares of a file; their owners without <see cref="LockOwner.ClientState"/>.</summary>
     public static List<StoredShare> ReadShares(IRowReader rows, ulong inode)
     {

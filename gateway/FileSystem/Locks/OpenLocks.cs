@@ -96,6 +96,8 @@ internal sealed class OpenLocks
         Wake();
     }
 
+    public List<OpenLock> ListOf(Open owner) => _held.FindAll(held => held.Owner == owner);
+
     public int CountOf(Open owner) => _held.Count(held => held.Owner == owner);
 
     /// <summary>Completes when a lock was given up. Take it under the lock, await it outside.</summary>

@@ -54,6 +54,20 @@ public sealed class PathWalker
         return Store.ConfirmAsync(path, null, cancellation);
     }
 
+    /// <inheritdoc cref="NodePath.Of"/>
+    internal string TextOf(ulong number)
+    {
+        using var rows = Store.OpenSnapshot();
+        return NodePath.Of(rows, number);
+    }
+
+    /// <summary>The id of the node with a number. It is stale if there is none.</summary>
+    internal NodeId IdOf(ulong number)
+    {
+        using var rows = Store.OpenSnapshot();
+        return new NodeId(number, NodeRows.TryGet(rows, number, out var inode) ? inode.Generation : 0);
+    }
+
     /// <summary>The directories above a node, nearest first, each with the name in it that leads to the node.</summary>
     internal IReadOnlyList<(NodeId Directory, ReadOnlyMemory<byte> Name)> Ascend(NodeId node)
     {

@@ -138,4 +138,9 @@ public sealed partial class Open
 
         return StoreStatus.Of(outcome);
     }
+
+    internal List<OpenLock> ListLocks()
+    {
+        lock (Content.Sync) return Content.Locks.ListOf(this);
+    }
 }

@@ -163,7 +163,8 @@ public sealed partial class Open
     private async ValueTask<FileStatus> RemoveNameAsync()
     {
         var place = _name.Place;
-        var removed = await Tree.Names.RemoveAsync(place.Directory, place.Name, File, Caller, IsPersistent ? this : null);
+        var caller = Caller with { Origin = _name.DeletedBy ?? Caller.Origin };
+        var removed = await Tree.Names.RemoveAsync(place.Directory, place.Name, File, caller, IsPersistent ? this : null);
         if (removed.Status == FileStatus.Ok && Type == NodeType.File) Content.Table.Tunnel.Keep(place.Directory, place.Name);
         Content.Table.BreakDirectory(place.Directory, this);
         return removed.Status;
@@ -199,7 +200,7 @@ public sealed partial class Open
     private void Doom(bool goes)
     {
         if (IsStream) Content.DeletePending = goes;
-        else _name.DeletePending = goes;
+        else (_name.DeletePending, _name.DeletedBy) = (goes, Caller.Origin);
         Content.File.NoteChange(open => IsStream ? open.Content == Content : open._name == _name);
     }
 

@@ -63,7 +63,9 @@ public sealed partial class OpenTable
     {
         try
         {
-            return await new OpenAttempt(this, request).RunAsync(cancellation);
+            var result = await new OpenAttempt(this, request).RunAsync(cancellation);
+            if (result.Status == FileStatus.AccessDenied) Tree.Mutations.Volume.Acts.TellDenied(request);
+            return result;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {

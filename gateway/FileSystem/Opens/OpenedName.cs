@@ -1,3 +1,5 @@
+using Gateway.FileSystem.Acts;
+
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
@@ -14,6 +16,9 @@ internal sealed class OpenedName(NodeId directory, byte[] name)
 
     /// <summary>The name goes when its last open ends; nobody may open it any more.</summary>
     public bool DeletePending { get; set; }
+
+    /// <summary>Who asked for the deletion. The last open, whose end carries it out, may be of somebody else.</summary>
+    public Origin? DeletedBy { get; set; }
 
     /// <summary>Completes when the name is gone; not null while its last open takes it away.</summary>
     public Task? Removal { get; set; }

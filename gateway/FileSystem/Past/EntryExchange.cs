@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows.Past;
 using Gateway.Replication.Store;
@@ -59,6 +60,7 @@ internal sealed class EntryExchange(ulong kept, ulong other)
     private static void Give(MutationContext context, ulong directory, ref Inode inode, byte[] name, in NameLink link)
     {
         NodeRows.Link(context, directory, ref inode, name, link.Inode, link.Type);
+        if (inode.QuotaDirectory is not null) CountMutation.Mark(context, directory);
         if (link.Type != NodeType.Directory) return;
 
         inode.Links++;

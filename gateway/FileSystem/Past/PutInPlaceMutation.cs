@@ -1,6 +1,7 @@
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
+using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows.Past;
 using Gateway.Replication.Store;
@@ -38,6 +39,7 @@ internal sealed class PutInPlaceMutation(VolumeContext volume, ulong number, Nod
         inode.Flags &= ~InodeFlags.IsUnnamed;
         inode.Links += inode.IsDirectory ? 2u : 1u;
         if (inode.IsDirectory) inode.Parent = directory.Inode;
+        QuotaDirectories.Adopt(context, directory.Inode, parent, number, ref inode);
         NodeRows.Put(context, number, inode);
         NodeRows.Link(context, directory.Inode, ref parent, name, number, inode.Type);
         if (inode.IsDirectory) parent.Links++;

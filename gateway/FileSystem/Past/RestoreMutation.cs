@@ -66,6 +66,7 @@ internal sealed class RestoreMutation(IReadOnlyList<PastNode> nodes) : Mutation
         var inode = node.Inode;
         inode.Generation = Inode.GenerationAt(context.ClockNanoseconds);
         inode.Flags &= kept;
+        inode.QuotaDirectory = null;
         inode.Links = node.Inode.IsDirectory ? 2u : 1u;
         inode.ChangeTime = context.ClockNanoseconds;
         if (inode.IsDirectory)

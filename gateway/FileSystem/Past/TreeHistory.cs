@@ -12,6 +12,8 @@ internal sealed class TreeHistory(IVolumeStore store, PastTrees trees)
     /// <summary>How long the past is kept, unless somebody says so.</summary>
     public static readonly TimeSpan UsualWindow = TimeSpan.FromDays(7);
 
+    public static readonly TimeSpan WindowMax = TimeSpan.FromDays(3650);
+
     /// <summary>The directory in every directory in which the times of that one are listed. It is not listed itself.</summary>
     private static ReadOnlySpan<byte> FolderName => ".snapshots"u8;
 

@@ -34,7 +34,7 @@ public sealed class TreeRestore
         var target = to ?? path;
         var place = await FindPlaceAsync(target, cancellation);
         if (place.Status != FileStatus.Ok) return new RestoreResult(place.Status);
-        if (to is not null && place.IsTaken) return new RestoreResult(FileStatus.Exists);
+        if (to is not null && place.Present is not null) return new RestoreResult(FileStatus.Exists);
 
         _detached.BeginBuilding();
         try
@@ -42,7 +42,9 @@ public sealed class TreeRestore
             var (status, made, files) = await _copy.MakeAsync(source.Attributes.Node.Inode, second, cancellation);
             if (status != FileStatus.Ok) return new RestoreResult(status);
 
-            status = await BeginSecondAsync(cancellation);
+            if (place.Present is { } replaced)
+                status = await RestoredQuotas.CopyAsync(_present, replaced, _present.Paths.IdOf(made), cancellation);
+            if (status == FileStatus.Ok) status = await BeginSecondAsync(cancellation);
             if (status != FileStatus.Ok) return new RestoreResult(status);
 
             return target.Count == 0
@@ -59,16 +61,16 @@ public sealed class TreeRestore
     private static FileStatus Explain(FileStatus status) =>
         status is FileStatus.PathNotFound or FileStatus.NotDirectory or FileStatus.StoppedOnSymbolicLink ? FileStatus.NoEntry : status;
 
-    private async ValueTask<(FileStatus Status, NodeId Directory, bool IsTaken)> FindPlaceAsync(
+    private async ValueTask<(FileStatus Status, NodeId Directory, NodeId? Present)> FindPlaceAsync(
         IReadOnlyList<ReadOnlyMemory<byte>> path, CancellationToken cancellation)
     {
-        if (path.Count == 0) return (FileStatus.Ok, _present.Root, true);
+        if (path.Count == 0) return (FileStatus.Ok, _present.Root, _present.Root);
 
         var found = await _present.Paths.WalkAsync(_present.Root, path, NameMatch.Exact, null, cancellation);
-        if (found.Status == FileStatus.Unavailable) return (found.Status, default, false);
+        if (found.Status == FileStatus.Unavailable) return (found.Status, default, null);
         return found.Status is FileStatus.Ok or FileStatus.NoEntry
-            ? (FileStatus.Ok, found.Directory.Node, found.Status == FileStatus.Ok)
-            : (FileStatus.PathNotFound, default, false);
+            ? (FileStatus.Ok, found.Directory.Node, found.Status == FileStatus.Ok ? found.Attributes.Node : null)
+            : (FileStatus.PathNotFound, default, null);
     }
 
     /// <summary>

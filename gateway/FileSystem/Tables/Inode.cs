@@ -5,15 +5,18 @@ namespace Gateway.FileSystem.Tables;
 /// <summary>
 /// The row of a node: 96 bytes, with three words whose meaning depends on the type; 4 more when there are extended
 /// attributes; 20 more, those among them, when a time is beyond 64 bits or a change time was declared (<see cref="InodeTimes"/>).
+/// A node that counts for quotas ends with 8 more.
 /// </summary>
 internal struct Inode
 {
-    public const int BytesMax = BytesWithAttributes + InodeTimes.Bytes;
+    public const int BytesMax = BytesWithTimes + sizeof(ulong);
 
     private const int Bytes = 96;
     private const int BytesWithAttributes = Bytes + 4;
 
+    private const int BytesWithTimes = BytesWithAttributes + InodeTimes.Bytes;
     private const byte Version = 1;
+    private const byte CountedVersion = 2;
 
     private long _changeTime;
     private ulong _word0;
@@ -41,6 +44,9 @@ internal struct Inode
 
     /// <summary>Size of the extended attributes as OS/2 counts it; 0 when there are none.</summary>
     public uint ExtendedAttributeBytes;
+
+    /// <summary>The nearest directory with a quota, which may be this node; 0 for none. Null if the node is not counted.</summary>
+    public ulong? QuotaDirectory;
 
     /// <summary>Of the clock, whatever clients declare.</summary>
     public long ChangeTime
@@ -119,9 +125,16 @@ internal struct Inode
 
     public static Inode Read(ReadOnlySpan<byte> row)
     {
-        var hasTimes = row.Length == BytesMax;
-        if (row.Length is not (Bytes or BytesWithAttributes or BytesMax) || row[0] != Version || row[3] != (hasTimes ? 1 : 0))
+        var isCounted = row.Length > Bytes && row[0] == CountedVersion;
+        ulong? quotaDirectory = isCounted ? BinaryPrimitives.ReadUInt64LittleEndian(row[^sizeof(ulong)..]) : null;
+        if (isCounted) row = row[..^sizeof(ulong)];
+
+        var hasTimes = row.Length == BytesWithTimes;
+        if (row.Length is not (Bytes or BytesWithAttributes or BytesWithTimes) || !(isCounted || row[0] == Version)
+            || row[3] != (hasTimes ? 1 : 0))
+        {
             throw new InvalidDataException($"An inode row of {row.Length} bytes is malformed or of a newer version.");
+        }
 
         var inode = new Inode
         {
@@ -143,6 +156,7 @@ internal struct Inode
             _word1 = BinaryPrimitives.ReadUInt64LittleEndian(row[80..]),
             _word2 = BinaryPrimitives.ReadUInt64LittleEndian(row[88..]),
             ExtendedAttributeBytes = row.Length == Bytes ? 0 : BinaryPrimitives.ReadUInt32LittleEndian(row[Bytes..]),
+            QuotaDirectory = quotaDirectory,
         };
         if (hasTimes) InodeTimes.Read(row[BytesWithAttributes..], ref inode);
         return inode;
@@ -150,6 +164,22 @@ internal struct Inode
 
     /// <summary>Writes the row and tells its length.</summary>
     public readonly int Write(Span<byte> row)
+    {
+        var length = WriteUncounted(row);
+        if (QuotaDirectory is not { } directory) return length;
+
+        row[0] = CountedVersion;
+        BinaryPrimitives.WriteUInt64LittleEndian(row[length..], directory);
+        return length + sizeof(ulong);
+    }
+
+    /// <summary>Lets a stream count for the accounts of its file.</summary>
+    public void CountWith(in Inode file)
+    {
+        if (file.QuotaDirectory is not null) (Uid, Gid, QuotaDirectory) = (file.Uid, file.Gid, file.QuotaDirectory);
+    }
+
+    private readonly int WriteUncounted(Span<byte> row)
     {
         row[0] = Version;
         row[1] = (byte)Type;
@@ -176,7 +206,7 @@ internal struct Inode
         if (row[3] == 0) return BytesWithAttributes;
 
         InodeTimes.Write(row[BytesWithAttributes..], this);
-        return BytesMax;
+        return BytesWithTimes;
     }
 
     /// <summary>Stamps a change of attributes: the change time always grows.</summary>

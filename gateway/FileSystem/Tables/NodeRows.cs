@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Gateway.FileSystem.Quotas;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 
@@ -32,6 +33,7 @@ internal static class NodeRows
 
     public static void Put(MutationContext rows, ulong number, in Inode inode)
     {
+        AccountRows.Follow(rows, number, inode);
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         Span<byte> row = stackalloc byte[Inode.BytesMax];
         rows.Put(RowKeys.One(key, RowKeys.InodePrefix, number), row[..inode.Write(row)]);
@@ -97,12 +99,12 @@ internal static class NodeRows
     }
 
     /// <summary>The first entries of a directory, in the order in which they were made.</summary>
-    public static List<(byte[] Name, NameLink Link)> ListEntries(IRowReader rows, ulong directory, int max)
+    public static List<(byte[] Name, NameLink Link)> ListEntries(IRowReader rows, ulong directory, int max, ulong firstCookie = 0)
     {
         var found = new List<(byte[] Name, NameLink Link)>();
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         using var cursor = rows.OpenCursor();
-        var more = cursor.Seek(RowKeys.Two(key, RowKeys.EntryPrefix, directory, 0));
+        var more = cursor.Seek(RowKeys.Two(key, RowKeys.EntryPrefix, directory, firstCookie));
         for (; more && found.Count < max; more = cursor.MoveNext())
         {
             if (!RowKeys.HasPrefix(cursor.Key, RowKeys.EntryPrefix, directory)) break;

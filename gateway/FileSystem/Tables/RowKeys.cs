@@ -33,6 +33,8 @@ internal static class RowKeys
     public const byte OpenLockPrefix = (byte)'Q';
     public const byte LeasePrefix = (byte)'G';
     public const byte ConnectionPrefix = (byte)'T';
+    public const byte AccountPrefix = (byte)'W';
+    public const byte CountPrefix = (byte)'Y';
 
     /// <summary>
     /// The kinds of rows that a volume with a history keeps. Locks, opens, recorded replies and counters have no past.

@@ -56,6 +56,7 @@ internal static class StreamRows
             ChangeTime = clock,
             BirthTime = clock,
         };
+        stream.CountWith(inode);
         NodeRows.Put(rows, number, stream);
         Put(rows, file, new StreamLink(number, name));
         inode.Flags |= InodeFlags.HasStreams;

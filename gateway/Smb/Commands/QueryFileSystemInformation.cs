@@ -30,7 +30,8 @@ internal static class QueryFileSystemInformation
             case FileSystemInformationClass.Size or FileSystemInformationClass.FullSize:
                 var statistics = await files.Attributes.GetStatisticsAsync(request.Tree.Root, request.Aborted);
                 if (statistics.Status != FileStatus.Ok) return statistics.Status.ToNtStatus();
-                WriteSize(request, informationClass, statistics.Statistics);
+                var space = files.Quotas.Narrow(statistics.Statistics, request.Tree.Root, request.Tree.Session.Token.Caller);
+                WriteSize(request, informationClass, space);
                 break;
             case FileSystemInformationClass.Volume:
                 var root = await files.Attributes.GetAsync(files.Root, request.Aborted);

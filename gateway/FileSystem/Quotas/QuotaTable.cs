@@ -1,0 +1,90 @@
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Quotas;
+
+/// <summary>The quotas of a volume, for those who set and show them. Thread-safe.</summary>
+internal sealed class QuotaTable(IVolumeStore store, QuotaGuard guard, TimeProvider clock)
+{
+    public const int DirectoriesMax = 10_000;
+
+    /// <summary>True while files that were there before a quota are added to its usage.</summary>
+    public bool IsCounting
+    {
+        get
+        {
+            using var rows = store.OpenSnapshot();
+            return CountMutation.IsDue(rows);
+        }
+    }
+
+    public Account Get(AccountId id)
+    {
+        using var rows = store.OpenSnapshot();
+        return AccountRows.Get(rows, id);
+    }
+
+    /// <summary>All accounts with limits, and at most so many users and groups without.</summary>
+    public List<(AccountId Id, Account Account)> List(int unlimitedMax = 0)
+    {
+        using var rows = store.OpenSnapshot();
+        return [.. AccountRows.List(rows).Where(one => one.Account.IsLimited || one.Id.Kind != QuotaKind.Directory && unlimitedMax-- > 0)];
+    }
+
+    /// <inheritdoc cref="SetQuotaMutation.Status"/>
+    public async ValueTask<FileStatus> SetAsync(AccountId id, QuotaLimits limits)
+    {
+        while (true)
+        {
+            var set = new SetQuotaMutation(id, limits);
+            var outcome = await store.ExecuteAsync(set);
+            if (outcome == StoreOutcome.Ok && set.AwaitsCount) outcome = await store.ExecuteAsync(new CountMutation());
+            if (outcome != StoreOutcome.Ok) return StoreStatus.Of(outcome);
+            if (!set.AwaitsCount) return set.Status;
+        }
+    }
+
+    /// <summary>Makes the quotas of a directory the size of the drive.</summary>
+    /// <param name="caller">If given, the quotas of this user and group limit the available space too.</param>
+    public FileSystemStatistics Narrow(FileSystemStatistics space, NodeId node, Caller? caller)
+    {
+        using var rows = store.OpenSnapshot();
+        if (!NodeRows.TryGet(rows, node, out var inode) || inode.QuotaDirectory is not { } directory) return space;
+
+        var now = Timestamp.NanosecondsNow(clock);
+        foreach (var (id, (bytes, files, _)) in new Payers(caller?.Uid ?? 0, caller?.Gid ?? 0, directory).In(rows))
+        {
+            if (id.Kind != QuotaKind.Directory)
+            {
+                if (caller is not null) space = space with { AvailableBytes = Free(space.AvailableBytes, bytes) };
+                continue;
+            }
+
+            space = new FileSystemStatistics(
+                Total(space.TotalBytes, bytes), Free(space.FreeBytes, bytes), Free(space.AvailableBytes, bytes),
+                Total(space.TotalNodes, files), Free(space.FreeNodes, files));
+        }
+
+        return space;
+
+        static long Total(long total, in Allowance allowance) => allowance.Hard == 0 ? total : Math.Min(total, allowance.Hard);
+        long Free(long free, in Allowance allowance) => (long)Int128.Min(free, allowance.Room(now));
+    }
+
+    /// <inheritdoc cref="Recount.Run"/>
+    public List<string> Verify(CancellationToken cancellation)
+    {
+        using var rows = store.OpenSnapshot();
+        return Recount.Run(rows, cancellation);
+    }
+
+    /// <summary>The background's part. Ends when nothing is left to count, or the volume takes no change.</summary>
+    public async Task CountAsync(CancellationToken stopping)
+    {
+        guard.DropIdle();
+        while (!stopping.IsCancellationRequested && IsCounting)
+        {
+            if (await store.ExecuteAsync(new CountMutation(), CancellationToken.None) != StoreOutcome.Ok) return;
+        }
+    }
+}

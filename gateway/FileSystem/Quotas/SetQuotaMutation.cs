@@ -1,0 +1,72 @@
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Quotas;
+
+/// <summary>Sets or removes the limits of an account. The first limit of a volume begins to count all its files.</summary>
+internal sealed class SetQuotaMutation(AccountId id, QuotaLimits limits) : Mutation
+{
+    /// <summary>Ok, Stale, NotDirectory, or TooManyLinks if there would be too many quota directories, in all or in depth.</summary>
+    public FileStatus Status { get; private set; }
+
+    /// <summary>
+    /// True if nothing was done, because a removed quota is still being counted out. A new one could close a circle of accounts with it.
+    /// </summary>
+    public bool AwaitsCount { get; private set; }
+
+    // A full volume is when people set quotas.
+    public override bool FreesSpace => true;
+
+    public override void Execute(MutationContext context)
+    {
+        var account = AccountRows.Get(context, id);
+        var isNew = !account.IsLimited && limits != default;
+        AwaitsCount = isNew && id.Kind == QuotaKind.Directory
+            && CountMutation.IsDue(context) && Directories(context).Any(one => !one.Account.IsLimited);
+        if (AwaitsCount) return;
+
+        Status = isNew && id.Kind == QuotaKind.Directory ? CheckDirectory(context) : FileStatus.Ok;
+        if (Status != FileStatus.Ok || account.Limits == limits) return;
+
+        AccountRows.Put(context, id, account.Limit(limits, context.ClockNanoseconds));
+        if (id.Kind == QuotaKind.Directory && (isNew || limits == default)) MoveDirectory(context, isNew);
+        if (NodeRows.TryGet(context, NodeId.RootInode, out var root) && root.QuotaDirectory is null)
+            CountIn(context, NodeId.RootInode, root, 0);
+    }
+
+    private static IEnumerable<(AccountId Id, Account Account)> Directories(MutationContext context) =>
+        AccountRows.List(context).TakeWhile(one => one.Id.Kind == QuotaKind.Directory);
+
+    private static void CountIn(MutationContext context, ulong number, Inode inode, ulong quotaDirectory)
+    {
+        inode.QuotaDirectory = quotaDirectory;
+        NodeRows.Put(context, number, inode);
+        if (inode.Entries > 0) CountMutation.Mark(context, number);
+    }
+
+    private FileStatus CheckDirectory(MutationContext context)
+    {
+        if (!NodeRows.TryGet(context, id.Number, out var inode)) return FileStatus.Stale;
+        if (!inode.IsDirectory) return FileStatus.NotDirectory;
+
+        var others = Directories(context).Select(one => one.Id.Number).ToList();
+        var isTooDeep = others.Append(id.Number)
+            .Any(other => QuotaDirectories.Above(context, other).Count >= QuotaDirectories.DepthMax && IsAtOrBelow(context, other));
+        return isTooDeep || others.Count >= QuotaTable.DirectoriesMax ? FileStatus.TooManyLinks : FileStatus.Ok;
+    }
+
+    private bool IsAtOrBelow(MutationContext context, ulong number)
+    {
+        while (number != id.Number && NameRows.TryGetOwn(context, number, out var above, out _)) number = above;
+        return number == id.Number;
+    }
+
+    private void MoveDirectory(MutationContext context, bool isNew)
+    {
+        if (!NodeRows.TryGet(context, id.Number, out var inode)) throw new InvalidDataException("A quota has no directory.");
+
+        var outer = QuotaDirectories.Above(context, id.Number).Find(above => above != id.Number);
+        AccountRows.Nest(context, id.Number, outer);
+        CountIn(context, id.Number, inode, isNew ? id.Number : outer);
+    }
+}

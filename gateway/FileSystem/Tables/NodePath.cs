@@ -1,0 +1,31 @@
+using System.Text;
+using Gateway.Replication.Rows;
+
+namespace Gateway.FileSystem.Tables;
+
+/// <summary>Paths as people read them.</summary>
+internal static class NodePath
+{
+    /// <summary>Stands for the beginning of a path that is not known, or too long.</summary>
+    public const string Unknown = "?";
+
+    private const int LettersMax = 4096;
+
+    /// <summary>From the root of the volume, by the youngest name of the node. A stream has the path of its file.</summary>
+    public static string Of(IRowReader rows, ulong number)
+    {
+        if (NodeRows.TryGet(rows, number, out var inode) && inode.IsStream) number = inode.StreamOf;
+
+        var path = "";
+        while (number != NodeId.RootInode)
+        {
+            if (path.Length > LettersMax || !NameRows.TryGetOwn(rows, number, out number, out var name)) return Unknown + path;
+            path = $"/{Encoding.UTF8.GetString(name)}{path}";
+        }
+
+        return path.Length == 0 ? "/" : path;
+    }
+
+    public static string Join(string directory, ReadOnlySpan<byte> name) =>
+        name.IsEmpty ? directory : $"{directory.AsSpan().TrimEnd('/')}/{Encoding.UTF8.GetString(name)}";
+}

@@ -1,0 +1,62 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Quotas;
+using Gateway.Tests.FileSystem.Past;
+
+namespace Gateway.Tests.FileSystem.Quotas;
+
+/// <summary>Every test ends with a recount.</summary>
+public abstract class QuotaFixture : PastFixture
+{
+    private protected static readonly AccountId OfAlice = new(QuotaKind.User, Alice.Uid);
+    private protected static readonly AccountId OfBob = new(QuotaKind.User, Bob.Uid);
+
+    [TearDown]
+    public async Task Recount()
+    {
+        await SettleAsync();
+        Assert.That(Tree.Quotas.Verify(default), Is.Empty);
+    }
+
+    private protected static AccountId Of(NodeId directory) => AccountId.OfDirectory(directory.Inode);
+
+    private protected (long Bytes, long Files) UsageOf(AccountId id) => ((long)Tree.Quotas.Get(id).Bytes.Used, (long)Tree.Quotas.Get(id).Files.Used);
+
+    private protected async Task LimitAsync(AccountId id, QuotaLimits limits)
+    {
+        await OkAsync(Tree.Quotas.SetAsync(id, limits));
+        await SettleAsync();
+    }
+
+    /// <summary>A round removes one level of a replaced tree.</summary>
+    protected async Task SettleAsync()
+    {
+        await OkAsync(Tree.FlushAsync());
+        ulong[] before;
+        do
+        {
+            before = ListUnnamed();
+            await Tree.RunBackgroundRoundAsync();
+        }
+        while (!before.SequenceEqual(ListUnnamed()));
+    }
+
+    protected async Task<FileStatus> SetAsync(NodeId node, AttributeChanges changes) => (await Tree.Attributes.SetAsync(node, changes, null, Root)).Status;
+
+    protected async Task<FileStatus> MoveAsync(NodeId from, string name, NodeId to) =>
+        (await Tree.Names.RenameAsync(from, Bytes(name), to, Bytes(name), Root)).Status;
+
+    /// <summary>A restore waits for the next second.</summary>
+    protected async Task<FileStatus> RestoreAsync(long second, params string[] path)
+    {
+        var restoring = Tree.Restore!.RunAsync([.. path.Select(name => (ReadOnlyMemory<byte>)Bytes(name))], second, null, default);
+        while (await Task.WhenAny(restoring, Task.Delay(5)) != restoring) Advance(1);
+        return (await restoring).Status;
+    }
+
+    private ulong[] ListUnnamed()
+    {
+        using var rows = Store.OpenSnapshot();
+        return [.. UnnamedNodes.List(rows, 0, 1000)];
+    }
+}
