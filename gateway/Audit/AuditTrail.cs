@@ -1,0 +1,139 @@
+using System.Globalization;
+using System.Threading.Channels;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Acts;
+using Gateway.Users;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Audit;
+
+/// <summary>
+/// Takes the records of all protocols and writes them in the background. No request waits for it: if the queue or the disk is full, records
+/// are dropped, and their number is recorded.
+/// </summary>
+/// <remarks>Any thread.</remarks>
+internal sealed class AuditTrail : IAsyncDisposable
+{
+    public const int QueuedMax = 32_768;
+
+    /// <summary>Records gather for this time, so that a busy client does not wake the writer for each.</summary>
+    private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(100);
+
+    private readonly Channel<Entry> _queue = Channel.CreateBounded<Entry>(QueuedMax);
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly string _gateway;
+    private readonly KnownUsers _users;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private readonly Task _writing;
+    private long _lost;
+    private bool _hasFailed;
+
+    public AuditTrail(AuditStore store, string gateway, KnownUsers users, TimeProvider time, ILogger logger)
+    {
+        (Store, _gateway, _users, _time, _logger) = (store, gateway, users, time, logger);
+        _writing = WriteAsync();
+    }
+
+    public AuditStore Store { get; }
+
+    public Func<bool> RecordsReads { private get; init; } = () => false;
+
+    public ActListener ListenerOf(string volume) => new VolumeListener(this, volume);
+
+    /// <summary>Records something that no file system tells.</summary>
+    public void Note(Origin origin, string did, string result, string? detail = null, string? volume = null, string? path = null) =>
+        Add(new Act { Origin = origin, Path = new ActPath(path) }, did, result, volume, detail);
+
+    /// <summary>Completes when the earlier records can be read from the store.</summary>
+    public async Task FlushAsync()
+    {
+        await _turn.WaitAsync();
+        try
+        {
+            WriteQueued();
+            _hasFailed = false;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The records stay in the queue for the next attempt.
+            if (!_hasFailed) Log.NotWritten(_logger, error.Message);
+            _hasFailed = true;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _queue.Writer.Complete();
+        await FlushAsync();
+        while (_queue.Reader.TryRead(out _)) Interlocked.Increment(ref _lost);
+        await _writing;
+        if (_lost > 0) Log.Lost(_logger, _lost);
+        Store.Dispose();
+        _turn.Dispose();
+    }
+
+    private static string ResultOf(FileStatus status) => status switch
+    {
+        FileStatus.Ok => "ok",
+        FileStatus.QuotaExceeded => "quota",
+        FileStatus.NoSpace => "full",
+        FileStatus.Unavailable => "unknown",
+        _ => "denied",
+    };
+
+    private void Add(in Act act, string did, string result, string? volume, string? detail)
+    {
+        if (!_queue.Writer.TryWrite(new Entry(_time.GetUtcNow().UtcDateTime, act, did, result, volume, detail)))
+            Interlocked.Increment(ref _lost);
+    }
+
+    private async Task WriteAsync()
+    {
+        while (await _queue.Reader.WaitToReadAsync())
+        {
+            await Task.WhenAny(Task.Delay(Gathering, _time), _queue.Reader.Completion);
+            await FlushAsync();
+        }
+    }
+
+    private void WriteQueued()
+    {
+        for (var left = _queue.Reader.Count; left > 0 && _queue.Reader.TryPeek(out var entry); left--)
+        {
+            Store.Append(ToRecord(entry));
+            _queue.Reader.TryRead(out _);
+        }
+
+        if (Interlocked.Read(ref _lost) is > 0 and var lost)
+        {
+            var detail = string.Create(CultureInfo.InvariantCulture, $"{lost} records");
+            Store.Append(
+                new AuditRecord(Store.NextNumber, _time.GetUtcNow().UtcDateTime, _gateway, "", "", "", "lose", "full", Detail: detail));
+            Interlocked.Add(ref _lost, -lost);
+        }
+
+        Store.Flush();
+    }
+
+    private AuditRecord ToRecord(in Entry entry)
+    {
+        var (act, origin) = (entry.Act, entry.Act.Origin);
+        return new AuditRecord(
+            Store.NextNumber, entry.Time, _gateway, origin.Protocol, origin.User ?? _users.Newest.NameOf(act.Uid), origin.Address,
+            entry.Did, entry.Result, entry.Volume, act.Path.ToText(), act.To.ToText(), entry.Detail);
+    }
+
+    private readonly record struct Entry(DateTime Time, Act Act, string Did, string Result, string? Volume, string? Detail);
+
+    private sealed class VolumeListener(AuditTrail trail, string volume) : ActListener
+    {
+        public override bool WantsReads => trail.RecordsReads();
+
+        public override void OnAct(in Act act) => trail.Add(act, AuditRecord.Verbs[(int)act.Kind], ResultOf(act.Status), volume, null);
+    }
+}

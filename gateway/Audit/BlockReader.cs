@@ -1,0 +1,43 @@
+using System.Text;
+
+namespace Gateway.Audit;
+
+/// <summary>Reads the records of blocks. Parsing would take most of a search, so it skips lines that cannot match.</summary>
+internal sealed class BlockReader(AuditQuery query) : IDisposable
+{
+    private readonly MemoryStream _lines = new();
+    private readonly byte[] _verb = Encoding.UTF8.GetBytes($"\"did\":\"{query.Did}");
+
+    /// <summary>The path up to the first letter that a line may have escaped.</summary>
+    private readonly byte[] _path =
+        Encoding.ASCII.GetBytes([.. query.Path.TakeWhile(letter => char.IsAsciiLetterOrDigit(letter) || "/.-_ ".Contains(letter))]);
+
+    /// <exception cref="InvalidDataException">The block is damaged.</exception>
+    public List<AuditRecord> Read(AuditBlock block)
+    {
+        _lines.SetLength(0);
+        block.File.Unpack(block, _lines);
+        ReadOnlySpan<byte> lines = _lines.GetBuffer().AsSpan(0, (int)_lines.Length);
+        var records = new List<AuditRecord>();
+        foreach (var range in lines.Split((byte)'\n'))
+        {
+            var line = lines[range];
+            if (line.IndexOf(_verb) < 0 || !(_path.Length == 0 || MayCover(line, "\"path\":\""u8) || MayCover(line, "\"to\":\""u8)))
+                continue;
+
+            var record = AuditLines.TryParse(Encoding.UTF8.GetString(line));
+            records.Add(record ?? throw new InvalidDataException($"{block.File.Path} is damaged."));
+        }
+
+        return records;
+    }
+
+    public void Dispose() => _lines.Dispose();
+
+    private bool MayCover(ReadOnlySpan<byte> line, ReadOnlySpan<byte> field)
+    {
+        var value = line.IndexOf(field) is >= 0 and var at ? line[(at + field.Length)..] : default;
+        return value.Length > _path.Length && Ascii.EqualsIgnoreCase(value[.._path.Length], _path)
+            && (_path.Length < query.Path.Length || value[_path.Length] is (byte)'/' or (byte)'"');
+    }
+}

@@ -1,0 +1,26 @@
+using Gateway.Audit;
+using Gateway.FileSystem.Acts;
+using Gateway.Replication.Tests.Store;
+using Gateway.Tests.Users;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Gateway.Tests.Audit;
+
+public sealed class AuditTrailTests
+{
+    [Test]
+    public async Task A_full_queue_holds_nobody_up_and_the_loss_is_recorded()
+    {
+        using var control = new ControlDirectory();
+        var store = new AuditStore(Path.Combine(control.Path, "audit"), 1 << 30);
+        await using var trail = new AuditTrail(store, "gw", control.Users().Known, new ManualTime(), NullLogger.Instance);
+        for (var i = 0; i < AuditTrail.QueuedMax + 5; i++) trail.Note(Origin.Unknown, "logon", "ok");
+
+        await trail.FlushAsync();
+        Assert.That(store.Find(new AuditQuery { Did = "lose" }, default).Single().Detail, Is.EqualTo("5 records"));
+    }
+
+    [Test]
+    public void Verbs_begin_with_the_kinds_of_acts() =>
+        Assert.That(AuditRecord.Verbs.Take(Enum.GetNames<ActKind>().Length), Is.EqualTo(Enum.GetNames<ActKind>()).IgnoreCase);
+}
