@@ -1,0 +1,140 @@
+import {
+  Bell,
+  Settings as Cog,
+  Folder,
+  Gauge,
+  History,
+  LayoutDashboard,
+  LogOut,
+  Menu,
+  Monitor,
+  ScrollText,
+  Server,
+  Share2,
+  Users,
+} from "lucide";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { type Api, ask, may, origin, session } from "./api";
+import { consoles, useOverview } from "./failover";
+import { Audit } from "./pages/Audit";
+import { Clients } from "./pages/Clients";
+import { Events } from "./pages/Events";
+import { Files } from "./pages/Files";
+import { Nodes } from "./pages/Nodes";
+import { Health, Overview } from "./pages/Overview";
+import { People } from "./pages/People";
+import { Quotas } from "./pages/Quotas";
+import { Settings } from "./pages/Settings";
+import { Shares } from "./pages/Shares";
+import { Snapshots } from "./pages/Snapshots";
+import { link, parameter, place } from "./place";
+import type { Answer } from "./polling";
+import { Dialog } from "./ui/Dialog";
+import { Badge, Brand, Failure, Icon, Person } from "./ui/parts";
+
+const home = { title: "Overview", icon: LayoutDashboard, Page: Overview, hasVolume: true };
+const pages = [
+  home,
+  { title: "Files", icon: Folder, Page: Files, hasVolume: true },
+  { title: "Snapshots", icon: History, Page: Snapshots, hasVolume: true },
+  { title: "Shares", icon: Share2, Page: Shares, hasVolume: false },
+  { title: "People", icon: Users, Page: People, hasVolume: false },
+  { title: "Quotas", icon: Gauge, Page: Quotas, hasVolume: true },
+  { title: "Clients", icon: Monitor, Page: Clients, hasVolume: false },
+  { title: "Nodes", icon: Server, Page: Nodes, hasVolume: true },
+  { title: "Events", icon: Bell, Page: Events, hasVolume: false },
+  { title: "Audit", icon: ScrollText, Page: Audit, hasVolume: false },
+  { title: "Settings", icon: Cog, Page: Settings, hasVolume: false },
+];
+
+export function Shell() {
+  const overview = useOverview();
+  const cluster = overview.value;
+  const { title, Page, hasVolume } = pages.find((page) => `/${page.title.toLowerCase()}` === place.value.pathname) ?? home;
+  const volume = cluster?.volumes.find((one) => one.name === (parameter("volume") || "files")) ?? cluster?.volumes[0];
+  const main = useRef<HTMLElement>(null);
+  useEffect(() => {
+    document.title = `${title} · Nasgate`;
+    main.current?.focus({ preventScroll: true });
+    scrollTo(0, 0);
+  }, [title]);
+  return (
+    <div class="shell">
+      <Navigation key={title} here={title} alerts={cluster?.alerts.length ?? 0} />
+      <main ref={main} tabIndex={-1} aria-busy={!cluster}>
+        <Connection overview={overview} />
+        <header>
+          {title === home.title && cluster && !overview.error ? <Health of={cluster.health} /> : <h1>{title}</h1>}
+          {hasVolume && cluster && cluster.volumes.length > 1 && (
+            <select
+              aria-label="Volume"
+              value={volume?.name}
+              onInput={(event) => location.assign(link(title.toLowerCase(), { volume: event.currentTarget.value }))}
+            >
+              {cluster.volumes.map((one) => (
+                <option>{one.name}</option>
+              ))}
+            </select>
+          )}
+        </header>
+        {cluster && volume && <Page key={volume.name} cluster={cluster} volume={volume} />}
+        <Dialog />
+      </main>
+    </div>
+  );
+}
+
+function Navigation({ here, alerts }: { here: string; alerts: number }) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <nav aria-label="Pages" class={isOpen ? "open" : ""}>
+      <div class="top">
+        <Brand />
+        <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+          <Icon of={Menu} />
+          Menu
+        </button>
+      </div>
+      {pages
+        .filter(({ Page }) => Page !== Audit || may("operator"))
+        .map(({ title, icon, Page }) => (
+          <a href={link(title.toLowerCase())} aria-current={title === here ? "page" : undefined}>
+            <Icon of={icon} />
+            {title}
+            {Page === Events && alerts > 0 && <Badge tone="warning" text={`${alerts}`} />}
+          </a>
+        ))}
+      <div class="visitor">
+        <Person name={session.value?.name ?? ""} />
+        <small>{session.value?.role}</small>
+        <button type="button" class="quiet" onClick={() => ask("DELETE session").finally(() => session.set(null))}>
+          <Icon of={LogOut} />
+          Log off
+        </button>
+      </div>
+    </nav>
+  );
+}
+
+function Connection({ overview: { value, error } }: { overview: Answer<Api["Overview"]> }) {
+  const here = value?.gateways[0]?.name;
+  if (error?.status !== 0) {
+    if (error || origin.value === location.origin) return <Failure error={error} />;
+    return (
+      <p class="note calm" role="status">
+        This page goes on at gateway <a href={origin.value}>{here}</a>.
+      </p>
+    );
+  }
+
+  return (
+    <p class="note bad" role="alert">
+      The gateway does not answer, so this page is out of date. It keeps trying.{" "}
+      {[...consoles]
+        .filter(([name]) => name !== here)
+        .map(([name, address]) => (
+          <a href={address}>Open gateway {name}. </a>
+        ))}
+    </p>
+  );
+}

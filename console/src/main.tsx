@@ -1,0 +1,31 @@
+import { render } from "preact";
+import { logOn, session } from "./api";
+import { LogOn, Welcome } from "./pages/Entrance";
+import { place } from "./place";
+import { Shell } from "./Shell";
+import { Store, useStore } from "./store";
+import "./style/base.css";
+import "./style/layout.css";
+import "./style/parts.css";
+
+const refusal = new Store<Error | undefined>(undefined);
+
+/** A link from the terminal logs on. Its code leaves the address bar first. */
+async function followLink() {
+  const [, kind, code] = location.hash.match(/^#(start|code)=(.+)/) ?? [];
+  if (!code) return;
+
+  location.replace(kind === "start" ? "#/welcome" : "#/");
+  await logOn({ code }).catch((error) => refusal.set(error));
+}
+
+function Console() {
+  const [visitor, { pathname }, error] = [useStore(session), useStore(place), useStore(refusal)];
+  if (!visitor) return <LogOn error={error} />;
+  return pathname === "/welcome" ? <Welcome /> : <Shell />;
+}
+
+document.documentElement.style.colorScheme = localStorage.getItem("colours") ?? "";
+addEventListener("hashchange", followLink);
+await followLink();
+render(<Console />, document.getElementById("console") as HTMLElement);

@@ -1,0 +1,63 @@
+import { type Api, ask } from "../api";
+import type { PageProps } from "../place";
+import { useResource } from "../polling";
+import { age, command, plain, when } from "../text";
+import { Do } from "../ui/Dialog";
+import { action } from "../ui/Form";
+import { Badge, Card, Name } from "../ui/parts";
+import { Table } from "../ui/Table";
+
+const tones = { notice: "calm", warning: "warning", critical: "bad" } as const;
+
+const silence = ({ id, summary }: Api["Alert"]) =>
+  action({
+    title: "Silence an alert",
+    intro: `${summary}. No mail and no webhook is sent about this meanwhile.`,
+    verb: "Silence",
+    fields: { hours: { label: "Hours", type: "number", value: 8, hint: "0 ends the silence." } },
+    command: (options) => command("alert silence", [id], options),
+    run: ({ hours }) => ask("POST alerts/silence", { id, hours: Number(hours) }),
+  });
+
+export const EventTable = ({ limit }: { limit: number }) => (
+  <Table
+    of={useResource<Api["GatheredGatewayEvent"]>(`events?limit=${limit}`, 5)}
+    empty="Nothing has happened yet."
+    columns={{
+      When: (event) => <time>{when(event.time)}</time>,
+      Event: ({ severity, text }) => (
+        <span>
+          {severity !== "notice" && <Badge tone={tones[severity]} text={severity} />} <Name of={text} />
+        </span>
+      ),
+    }}
+  />
+);
+
+export const Events = ({ cluster }: PageProps) => (
+  <>
+    <Card title="Alerts">
+      <Table
+        of={{ value: cluster.alerts }}
+        keyOf={(alert) => alert.id}
+        empty="Nothing is wrong."
+        columns={{
+          Alert: (alert) => (
+            <div>
+              <Name of={alert.summary} />
+              <br />
+              <small>{plain(alert.advice)}</small>
+            </div>
+          ),
+          Severity: ({ severity }) => <Badge tone={tones[severity]} text={severity} />,
+          For: (alert) => age(alert.since),
+          State: (alert) => (alert.silencedUntil ? `silent until ${when(alert.silencedUntil)}` : alert.isFiring ? "firing" : "pending"),
+        }}
+        actions={(alert) => <Do needs="operator" label="Silence" action={silence(alert)} />}
+      />
+    </Card>
+    <Card title="What happened">
+      <EventTable limit={200} />
+    </Card>
+  </>
+);

@@ -1,0 +1,127 @@
+import { Plus } from "lucide";
+import { useRef } from "preact/hooks";
+import { type Api, ask, url } from "../api";
+import type { PageProps } from "../place";
+import { command, count, duration, size } from "../text";
+import { Do } from "../ui/Dialog";
+import { action } from "../ui/Form";
+import { Badge, Card } from "../ui/parts";
+import { Table } from "../ui/Table";
+import { Gateways } from "./Gateways";
+import { Volumes } from "./Volumes";
+
+type Node = Api["NodeReport"];
+
+export const nodeColumns = {
+  Node: (node: Node) => (node.role === "member" ? node.id : `${node.id} (${node.role})`),
+  State: (node: Node) => <Badge tone={node.state === "up" ? "good" : "bad"} text={node.state} />,
+  Content: (node: Node) =>
+    node.problem ||
+    (node.owedSlices
+      ? `${count(node.owedSlices, "slice")} to check or copy`
+      : node.state === "up" && node.role === "member" && "has everything"),
+  Free: (node: Node) => node.state !== "down" && size(node.availableBytes),
+};
+
+const change = (volume: string, members: Partial<Api["MemberChange"]>) => ask(url`POST volumes/${volume}/members`, members);
+
+const join = (volume: string, leaves?: string) =>
+  action({
+    title: leaves ? `Replace ${leaves}` : "Add a node",
+    intro: "Start nasgate node on the new machine first. Clients go on while the content is copied.",
+    verb: leaves ? "Replace" : "Add",
+    fields: {
+      joins: { label: "Name of the new node" },
+      address: { label: "Address", optional: true, hint: "host:port. Leave it empty if the node has registered in etcd." },
+      rate: { label: "Copy at most MiB per second", type: "number", optional: true },
+      witness: { label: "A witness: it votes, and keeps no content", type: "checkbox" },
+    },
+    command: ({ joins, address, rate, witness }) =>
+      command(leaves ? `node replace ${leaves}` : "node add", [address ? `${joins}=${address}` : joins], {
+        rate,
+        witness: !!witness,
+        volume,
+      }),
+    run: ({ joins, address, rate, witness }) =>
+      change(volume, { joins, leaves, address: address || null, witness: !!witness, bytesPerSecond: Number(rate) * 2 ** 20 || null }),
+  });
+
+const drain = (volume: string, leaves: string) =>
+  action({
+    title: `Drain ${leaves}`,
+    intro: "The node leaves the volume once the others have all content. The volume then has one copy less.",
+    verb: "Drain",
+    grave: true,
+    command: () => command("node remove", [leaves], { volume }),
+    run: () => change(volume, { leaves }),
+  });
+
+const cancel = (volume: string) =>
+  action({
+    title: "Give up the change of nodes",
+    verb: "Give up",
+    command: () => command("node cancel", [], { volume }),
+    run: () => change(volume, { cancels: true }),
+  });
+
+const verify = (volume: string) =>
+  action({
+    title: `Verify ${volume}`,
+    intro: "This reads every copy of every file, and counts the quotas again. It may take hours.",
+    verb: "Verify",
+    command: () => command("verify"),
+    async run() {
+      const report = await ask<Api["VerifyReport"]>(url`POST volumes/${volume}/verify`);
+      return (
+        <Table
+          of={{ value: report.differences }}
+          empty={`All copies are equal. ${size(report.bytesRead)} were read.`}
+          columns={{ Node: (one) => one.node, What: (one) => one.what, Problem: (one) => one.problem }}
+        />
+      );
+    },
+  });
+
+function Progress({ volume, of }: { volume: string; of: Api["ChangeReport"] }) {
+  const most = useRef(1);
+  most.current = Math.max(most.current, of.bytesLeft);
+  return (
+    <Card title={`Changing to ${of.members.join(", ")}`} tools={<Do needs="administrator" label="Give up" action={cancel(volume)} />}>
+      <progress aria-label="Copied" value={most.current - of.bytesLeft} max={most.current} />
+      <p>
+        The change is {of.phase}: {size(of.bytesLeft)} to copy at {size(of.bytesPerSecond)}/s
+        {of.secondsLeft !== null && `, about ${duration(of.secondsLeft)} left`}. {of.reason && `It waits: ${of.reason}`}
+      </p>
+    </Card>
+  );
+}
+
+export function Nodes({ cluster, volume }: PageProps) {
+  const tools = (
+    <>
+      <Do needs="operator" label="Verify" action={verify(volume.name)} />
+      <Do needs="administrator" label="Add node" icon={Plus} action={join(volume.name)} />
+    </>
+  );
+  return (
+    <>
+      {volume.change && <Progress volume={volume.name} of={volume.change} />}
+      <Card title={`Nodes of ${volume.name}`} tools={tools}>
+        <Table
+          of={{ value: volume.nodes }}
+          keyOf={(node) => node.id}
+          empty="The volume waits for its nodes."
+          columns={{ ...nodeColumns, Address: (node: Node) => node.address }}
+          actions={(node) => (
+            <>
+              <Do needs="administrator" label="Replace" action={join(volume.name, node.id)} />
+              <Do needs="administrator" label="Drain" action={drain(volume.name, node.id)} />
+            </>
+          )}
+        />
+      </Card>
+      <Gateways cluster={cluster} volume={volume} />
+      <Volumes cluster={cluster} />
+    </>
+  );
+}

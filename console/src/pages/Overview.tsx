@@ -1,0 +1,114 @@
+import { Check, TriangleAlert, X } from "lucide";
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import { type Api, ask, url } from "../api";
+import { link, type PageProps } from "../place";
+import { usePolling, useResource } from "../polling";
+import { count, number, size } from "../text";
+import { Chart } from "../ui/Chart";
+import { Card, Icon, Meter, Tabs } from "../ui/parts";
+import { Table } from "../ui/Table";
+import { clientColumns } from "./Clients";
+import { EventTable } from "./Events";
+import { Mounts } from "./Mounts";
+import { nodeColumns } from "./Nodes";
+
+export function Health({ of: { state, summary, reason } }: { of: Api["Health"] }) {
+  const [tone, icon] = state === "well" ? ["good", Check] : state === "warning" ? ["warning", TriangleAlert] : ["bad", X];
+  return (
+    <div class="health" role="status">
+      <span class={`seal ${tone}`}>
+        <Icon of={icon} />
+      </span>
+      <div>
+        <h1>{summary}</h1>
+        <p>{reason}</p>
+      </div>
+    </div>
+  );
+}
+
+function Figure({ title, value, children }: { title: string; value: string; children: ComponentChildren }) {
+  const [amount, unit] = value.split(" ");
+  return (
+    <section class="card figure">
+      <h2>{title}</h2>
+      <p>
+        <b>{amount}</b> {unit}
+      </p>
+      <small>{children}</small>
+    </section>
+  );
+}
+
+/** Asks only for what is new. The last samples come again, because the part of another gateway may have been missing. */
+const useLoad = (day: boolean) =>
+  usePolling<Api["LoadSample"][]>(`load ${day}`, day ? 30 : 1, async (signal, known = []) => {
+    const kept = known.slice(day ? -1440 : -600, -2);
+    const fresh = await ask<Api["GatheredLoadSample"]>(url`GET load?day=${day}&after=${kept.at(-1)?.second}`, undefined, signal);
+    return kept.concat(fresh.items);
+  }).value ?? [];
+
+export function Overview({ volume }: PageProps) {
+  const [period, setPeriod] = useState("Minutes");
+  const load = useLoad(period === "Day");
+  const clients = useResource<Api["GatheredClientReport"]>("clients");
+  const here = clients.value?.items ?? [];
+  const used = volume.totalBytes - volume.availableBytes;
+  const axis = { times: load.map((sample) => sample.second), span: period === "Day" ? 86400 : 120 };
+  return (
+    <>
+      <div class="figures">
+        <Figure title="Room left" value={volume.totalBytes ? size(volume.availableBytes) : "?"}>
+          <Meter label="Room used" used={used} of={volume.totalBytes} />
+          {size(used)} of {size(volume.totalBytes)} used
+        </Figure>
+        <Figure title="Requests" value={`${number(load.at(-1)?.requests ?? 0)} /s`}>
+          <Tabs label="Period" of={["Minutes", "Day"]} chosen={period} choose={setPeriod} />
+        </Figure>
+        <Figure title="Clients" value={`${here.length}`}>
+          {count(
+            here.reduce((sum, client) => sum + client.opens, 0),
+            "open file",
+          )}
+        </Figure>
+        <Figure title="Damage found" value={`${volume.damageFound}`}>
+          {volume.damageFound ? `${volume.damageRepaired} repaired` : "Copies are checked in the background"}
+        </Figure>
+      </div>
+      <div class="pair" key={period}>
+        <Chart
+          {...axis}
+          title="Throughput"
+          unit="MiB/s"
+          lines={[
+            { name: "read", colour: "#4f6bff", values: load.map((sample) => sample.readBytes / 2 ** 20) },
+            { name: "written", colour: "#e8971e", values: load.map((sample) => sample.writtenBytes / 2 ** 20) },
+          ]}
+        />
+        <Chart
+          {...axis}
+          title="How long clients wait"
+          unit="ms"
+          logarithmic
+          lines={[
+            { name: "slowest 1 %", colour: "#b585f0", values: load.map((sample) => sample.slowWait || null) },
+            { name: "typical", colour: "#14a38f", values: load.map((sample) => sample.typicalWait || null) },
+          ]}
+        />
+      </div>
+      <div class="pair">
+        <Card title="Who is here" tools={<a href={link("clients")}>All clients and locks</a>}>
+          <Table of={clients} arrange={(all) => all.slice(0, 6)} columns={clientColumns} empty="Nobody is connected." />
+        </Card>
+        <Mounts volume={volume.name} />
+        <Card title="Nodes" tools={<a href={link("nodes")}>Add or replace</a>}>
+          <Table of={{ value: volume.nodes }} columns={nodeColumns} empty="The volume waits for its nodes." />
+        </Card>
+        <Card title="What happened" tools={<a href={link("events")}>All events</a>}>
+          <EventTable limit={4} />
+        </Card>
+      </div>
+    </>
+  );
+}

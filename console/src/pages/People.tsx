@@ -1,0 +1,142 @@
+import { Plus } from "lucide";
+import { type Api, ask, may, roles, url } from "../api";
+import { useResource } from "../polling";
+import { command } from "../text";
+import { Do } from "../ui/Dialog";
+import { action } from "../ui/Form";
+import { Badge, Card, Person } from "../ui/parts";
+import { Table } from "../ui/Table";
+import { roleHint, Tokens } from "./Tokens";
+
+type User = Api["UserReport"];
+type Group = Api["GroupReport"];
+
+const teamGid = 100;
+const password = { label: "Password", type: "password", autocomplete: "new-password" } as const;
+const nameOf = (group: Group) => group.name ?? (group.gid === teamGid ? "the team" : `${group.gid}`);
+const gidsOf = (values: Record<string, string>) =>
+  Object.keys(values)
+    .filter((name) => name.startsWith("group ") && values[name])
+    .map((name) => Number(name.slice(6)));
+
+const rightsFields = (groups: Group[], user?: User) => ({
+  role: { label: "Role in the console", value: user?.role, choices: roles, hint: roleHint },
+  ...Object.fromEntries(
+    groups
+      .filter((group) => group.gid !== (user?.gid ?? teamGid))
+      .map((group) => [
+        `group ${group.gid}`,
+        { label: `Member of ${nameOf(group)}`, type: "checkbox", value: user?.groups.includes(group.gid) },
+      ]),
+  ),
+});
+
+const add = (groups: Group[]) =>
+  action({
+    title: "Add a person",
+    verb: "Add",
+    fields: {
+      name: { label: "Name" },
+      password,
+      uid: { label: "User id", type: "number", optional: true, hint: "As on the NFS clients. Leave it empty for the next free one." },
+      ...rightsFields(groups),
+    },
+    command: ({ name, uid, role, ...rest }) =>
+      command("user add", [name], { uid, role: role !== "none" && role, groups: gidsOf(rest).join() }),
+    run: ({ name, password, uid, role, ...rest }) =>
+      ask("POST users", { name, password, role, uid: uid ? Number(uid) : null, groups: gidsOf(rest) }),
+  });
+
+const change = (user: User, groups: Group[]) =>
+  action({
+    title: `Change ${user.name}`,
+    verb: "Save",
+    fields: rightsFields(groups, user),
+    command: (values) => command("user set", [user.name], { role: values.role, groups: [gidsOf(values).join()] }),
+    run: (values) => ask(url`PATCH users/${user.name}`, { role: values.role, groups: gidsOf(values) }),
+  });
+
+const setPassword = ({ name }: User) =>
+  action({
+    title: `Set the password of ${name}`,
+    intro: "All sessions of this person end.",
+    verb: "Save",
+    fields: { password },
+    command: () => command("user passwd", [name]),
+    run: (values) => ask(url`PATCH users/${name}`, values),
+  });
+
+const toggle = ({ name, disabled }: User) =>
+  action({
+    title: `${disabled ? "Enable" : "Disable"} ${name}`,
+    intro: disabled ? "This person can log on again." : "All sessions of this person end, and no new one begins.",
+    verb: disabled ? "Enable" : "Disable",
+    command: () => command(disabled ? "user enable" : "user disable", [name]),
+    run: () => ask(url`PATCH users/${name}`, { disabled: !disabled }),
+  });
+
+const remove = (kind: "user" | "group", name: string) =>
+  action({
+    title: `Remove ${name}`,
+    intro: "The files stay. This cannot be undone.",
+    verb: "Remove",
+    grave: true,
+    command: () => command(`${kind} remove`, [name]),
+    run: () => ask(url`DELETE ${kind}s/${name}`),
+  });
+
+const addGroup = action({
+  title: "Add a group",
+  verb: "Add",
+  fields: {
+    name: { label: "Name" },
+    gid: { label: "Group id", type: "number", optional: true, hint: "Leave it empty for the next free one." },
+  },
+  command: ({ name, gid }) => command("group add", [name], { gid }),
+  run: ({ name, gid }) => ask("POST groups", { name, gid: gid ? Number(gid) : null }),
+});
+
+export function People() {
+  const users = useResource<User[]>("users", 10);
+  const groups = useResource<Group[]>("groups", 10);
+  const known = groups.value;
+  return (
+    <>
+      <Card title="Who may log on" tools={known && <Do needs="administrator" label="Add person" icon={Plus} action={add(known)} />}>
+        <Table
+          of={users}
+          keyOf={(user) => user.name}
+          empty="There is nobody yet."
+          columns={{
+            Name: (user) => <Person name={user.name} />,
+            Id: (user) => user.uid,
+            Groups: (user) =>
+              known
+                ?.filter((group) => group.members.includes(user.name))
+                .map(nameOf)
+                .join(", "),
+            Role: (user) => (user.disabled ? <Badge tone="bad" text="disabled" /> : user.role !== "none" && user.role),
+          }}
+          actions={(user) => (
+            <>
+              {known && <Do needs="administrator" label="Change" action={change(user, known)} />}
+              <Do needs="administrator" label="Password" action={setPassword(user)} />
+              <Do needs="administrator" label={toggle(user).verb} action={toggle(user)} />
+              <Do needs="administrator" label="Remove" action={remove("user", user.name)} />
+            </>
+          )}
+        />
+      </Card>
+      <Card title="Groups" tools={<Do needs="administrator" label="Add group" icon={Plus} action={addGroup} />}>
+        <Table
+          of={groups}
+          keyOf={(group) => `${group.gid}`}
+          empty="There is no group."
+          columns={{ Name: nameOf, Id: (group) => group.gid, Members: (group) => group.members.join(", ") }}
+          actions={({ name }) => name && <Do needs="administrator" label="Remove" action={remove("group", name)} />}
+        />
+      </Card>
+      {may("administrator") && <Tokens />}
+    </>
+  );
+}

@@ -1,0 +1,86 @@
+import { Plus } from "lucide";
+import { type Api, ask, url } from "../api";
+import type { PageProps } from "../place";
+import { useResource } from "../polling";
+import { command, exactSize, moment, number, parseSize, size, sizePattern } from "../text";
+import { Do } from "../ui/Dialog";
+import { action } from "../ui/Form";
+import { Badge, Card, Meter } from "../ui/parts";
+import { Table } from "../ui/Table";
+
+type Quota = Api["QuotaReport"];
+
+const sizeField = (label: string, hint: string, bytes = 0) => ({
+  label,
+  hint,
+  value: exactSize(bytes),
+  pattern: sizePattern,
+  optional: true,
+});
+
+const set = (volume: string, old?: Quota) =>
+  action({
+    title: old ? `Limit ${old.name}` : "Add a quota",
+    verb: "Save",
+    fields: {
+      kind: { label: "For a", value: old?.kind, choices: ["directory", "user", "group"], fixed: !!old },
+      name: { label: "Path or name", value: old?.name, fixed: !!old },
+      hard: sizeField("Hard limit", "Such as 50G. Nothing more can be written.", old?.limits.hardBytes),
+      soft: sizeField("Soft limit", "It may be passed for seven days.", old?.limits.softBytes),
+      hardFiles: { label: "Hard limit of files", type: "number", value: old?.limits.hardFiles, optional: true },
+      softFiles: { label: "Soft limit of files", type: "number", value: old?.limits.softFiles, optional: true },
+    },
+    command: ({ kind, name, hard, soft, hardFiles, softFiles }) =>
+      command("quota set", [kind, name], { hard, soft, "hard-files": hardFiles, "soft-files": softFiles, volume }),
+    async run({ kind, name, hard, soft, hardFiles, softFiles }) {
+      const limits = { hardBytes: parseSize(hard), softBytes: parseSize(soft), hardFiles: Number(hardFiles), softFiles: Number(softFiles) };
+      if (!Object.values(limits).some(Boolean)) throw new Error("name at least one limit");
+      await ask(url`PUT volumes/${volume}/quotas/${kind}?name=${name}`, limits);
+    },
+  });
+
+const remove = (volume: string, { kind, name }: Quota) =>
+  action({
+    title: `Remove the quota of ${name}`,
+    verb: "Remove",
+    command: () => command("quota remove", [kind, name], { volume }),
+    run: () => ask(url`DELETE volumes/${volume}/quotas/${kind}?name=${name}`),
+  });
+
+const usage = (used: number, soft: number, hard: number, format: (value: number) => string) => (
+  <span>
+    {format(used)}{" "}
+    <small>
+      {hard > 0 && `of ${format(hard)}`} {soft > 0 && `(soft ${format(soft)})`}
+    </small>
+    {hard + soft > 0 && <Meter label="Used" used={used} of={hard || soft} />}
+  </span>
+);
+
+export function Quotas({ volume: { name: volume } }: PageProps) {
+  const quotas = useResource<Api["QuotaList"]>(url`volumes/${volume}/quotas`);
+  return (
+    <Card title="Limits and usage" tools={<Do needs="operator" label="Add quota" icon={Plus} action={set(volume)} />}>
+      {quotas.value?.isCounting && <p class="note calm">The files that were there before are still being counted.</p>}
+      <Table
+        of={quotas}
+        keyOf={(quota) => quota.kind + quota.name}
+        arrange={(all) => all.toSorted((one, other) => other.bytes - one.bytes)}
+        empty="There is no quota. After the first one, this also shows what each person and group uses."
+        columns={{
+          Name: (quota) => quota.name,
+          Kind: (quota) => quota.kind,
+          Size: ({ bytes, limits }) => usage(bytes, limits.softBytes, limits.hardBytes, size),
+          Files: ({ files, limits }) => usage(files, limits.softFiles, limits.hardFiles, number),
+          Grace: ({ graceEnds }) => graceEnds && <Badge tone="warning" text={`until ${moment(graceEnds).slice(0, 10)}`} />,
+        }}
+        actions={(quota) => (
+          <>
+            {Object.values(quota.limits).some(Boolean) && <Do needs="operator" label="Remove" action={remove(volume, quota)} />}
+            <Do needs="operator" label="Limit" action={set(volume, quota)} />
+          </>
+        )}
+      />
+    </Card>
+  );
+}

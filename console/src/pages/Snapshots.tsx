@@ -1,0 +1,101 @@
+import { Camera } from "lucide";
+import { type Api, ask, url } from "../api";
+import { link, type PageProps, parameter } from "../place";
+import { useResource } from "../polling";
+import { command, duration, moment, size, when } from "../text";
+import { Do } from "../ui/Dialog";
+import { action } from "../ui/Form";
+import { Card } from "../ui/parts";
+import { Table } from "../ui/Table";
+import { Timeline } from "./Timeline";
+
+const take = (volume: string) =>
+  action({
+    title: "Take a snapshot",
+    intro: "It keeps the files as they are now, until you delete it.",
+    verb: "Take",
+    fields: { name: { label: "Name" } },
+    command: ({ name }) => command("snapshot create", [name], { volume }),
+    run: ({ name }) => ask(url`PUT volumes/${volume}/snapshots/${name}`),
+  });
+
+const remove = (volume: string, name: string) =>
+  action({
+    title: `Delete the snapshot ${name}`,
+    intro: "This cannot be undone.",
+    verb: "Delete",
+    grave: true,
+    command: () => command("snapshot delete", [name], { volume }),
+    run: () => ask(url`DELETE volumes/${volume}/snapshots/${name}`),
+  });
+
+const plan = (volume: string, schedule: Api["ScheduleReport"]) =>
+  action({
+    title: "Take snapshots by a schedule",
+    intro: "Say how many of each kind are kept. Older ones are deleted.",
+    verb: "Save",
+    fields: Object.fromEntries(
+      Object.entries(schedule).map(([label, kept]) => [label, { label, type: "number" as const, value: `${kept}` }]),
+    ),
+    command: (counts) => command("snapshot schedule", [], { ...counts, volume }),
+    run: (counts) =>
+      ask(url`PUT volumes/${volume}/schedule`, Object.fromEntries(Object.entries(counts).map(([kind, kept]) => [kind, Number(kept)]))),
+  });
+
+const keep = ({ name: volume, history }: Api["VolumeReport"]) =>
+  action({
+    title: "Keep every second",
+    intro: "What is older is forgotten, unless a snapshot has it. That cannot be undone.",
+    verb: "Save",
+    fields: {
+      days: { label: "Days", type: "number", value: history ? Math.ceil(history.windowSeconds / 86400) : 7, hint: "0 keeps no past." },
+    },
+    command: ({ days }) =>
+      Number(days) ? command("history on", [], { keep: `${days}d`, volume }) : command("history off", [], { volume }),
+    run: ({ days }) =>
+      Number(days)
+        ? ask(url`PUT volumes/${volume}/history`, { seconds: Number(days) * 86400 })
+        : ask(url`DELETE volumes/${volume}/history`),
+  });
+
+export function Snapshots({ volume }: PageProps) {
+  const { name, history } = volume;
+  const snapshots = useResource<Api["SnapshotList"]>(url`volumes/${name}/snapshots`, 30);
+  const schedule = useResource<Api["ScheduleReport"]>(url`volumes/${name}/schedule`, 0).value;
+  const planned = Object.entries(schedule ?? {}).flatMap(([kind, kept]) => (kept ? `${kept} ${kind}` : []));
+  const tools = (
+    <>
+      <Do needs="administrator" label="History" action={keep(volume)} />
+      {history && schedule && <Do needs="administrator" label="Schedule" action={plan(name, schedule)} />}
+      {history && <Do needs="operator" label="Take snapshot" icon={Camera} action={take(name)} />}
+    </>
+  );
+  return (
+    <>
+      {history && <Timeline volume={name} since={Date.parse(history.since) + 1000} snapshots={snapshots.value?.items ?? []} />}
+      <Card title="What is kept" tools={tools}>
+        <p>
+          {history
+            ? `Every second since ${moment(history.since)}, for ${duration(history.windowSeconds)}. That takes ${size(history.bytes)}.`
+            : "The past is not kept."}
+          {planned.length > 0 && ` The schedule keeps ${planned.join(", ")}.`}
+        </p>
+        <Table
+          of={snapshots}
+          keyOf={(one) => one.name}
+          arrange={(all) => all.toReversed()}
+          empty="There is no snapshot."
+          columns={{ Snapshot: (one) => one.name, Taken: (one) => when(one.made), "Would free": (one) => size(one.bytes) }}
+          actions={(one) => (
+            <>
+              <a class="button" href={link("snapshots", { path: parameter("path"), at: one.name })}>
+                Browse
+              </a>
+              <Do needs="administrator" label="Delete" action={remove(name, one.name)} />
+            </>
+          )}
+        />
+      </Card>
+    </>
+  );
+}

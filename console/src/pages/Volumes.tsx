@@ -1,0 +1,46 @@
+import { Plus } from "lucide";
+import { type Api, ask, url } from "../api";
+import { command, size } from "../text";
+import { Do } from "../ui/Dialog";
+import { action } from "../ui/Form";
+import { Badge, Card } from "../ui/parts";
+import { Table } from "../ui/Table";
+
+const create = action({
+  title: "Add a volume",
+  intro: "A volume has its own files, history and quotas. Afterwards, see under Shares who may reach it.",
+  verb: "Add",
+  fields: { name: { label: "Name" } },
+  command: ({ name }) => command("volume create", [name]),
+  run: (values) => ask("POST volumes", values),
+});
+
+const remove = (volume: string) =>
+  action({
+    title: `Delete the volume ${volume}`,
+    intro: "All its files and snapshots are deleted on all nodes. This cannot be undone.",
+    verb: "Delete",
+    grave: true,
+    fields: { name: { label: "Type its name" }, force: { label: "Even if clients use it", type: "checkbox" } },
+    command: ({ force }) => command("volume delete", [volume], { force: !!force }),
+    async run({ name, force }) {
+      if (name !== volume) throw new Error("that is not its name");
+      await ask(url`DELETE volumes/${volume}?force=${!!force}`);
+    },
+  });
+
+export const Volumes = ({ cluster }: { cluster: Api["Overview"] }) => (
+  <Card title="Volumes" tools={<Do needs="administrator" label="Add volume" icon={Plus} action={create} />}>
+    <Table
+      of={{ value: cluster.volumes }}
+      keyOf={(volume) => volume.name}
+      empty=""
+      columns={{
+        Volume: (volume) => volume.name,
+        State: ({ state }) => <Badge tone={state === "serving" ? "good" : "warning"} text={state} />,
+        Free: (volume) => volume.waits || `${size(volume.availableBytes)} of ${size(volume.totalBytes)}`,
+      }}
+      actions={({ name }) => cluster.volumes.length > 1 && <Do needs="administrator" label="Delete" action={remove(name)} />}
+    />
+  </Card>
+);

@@ -1,0 +1,59 @@
+const units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
+const invisible = /[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
+const codeOf = (letter: string) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`;
+
+/** Spells out line breaks and direction marks, so that a name cannot pose as another. */
+export const plain = (text: string) => text.replace(invisible, codeOf);
+
+export const number = (value: number) => value.toLocaleString("en", { maximumFractionDigits: value < 1 ? 2 : value < 100 ? 1 : 0 });
+
+export const count = (value: number, noun: string) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
+
+export function size(bytes: number) {
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+  return `${number(bytes / 1024 ** power)} ${units[power]}`;
+}
+
+export const sizePattern = "[0-9]+([KMGTkmgt]i?B?)?";
+
+/** Reads a text of `sizePattern`. An empty one is 0. */
+export const parseSize = (text: string) =>
+  Number.parseInt(text || "0", 10) * 1024 ** " KMGT".indexOf(text.toUpperCase().match(/[KMGT]/)?.[0] ?? " ");
+
+/** The opposite, without rounding. */
+export function exactSize(bytes: number) {
+  const power = [4, 3, 2, 1].find((one) => bytes % 1024 ** one === 0) ?? 0;
+  return bytes ? `${bytes / 1024 ** power}${" KMGT"[power]}`.trim() : "";
+}
+
+export function duration(seconds: number) {
+  if (seconds < 90) return `${Math.max(0, Math.round(seconds))} s`;
+  if (seconds < 5400) return `${Math.round(seconds / 60)} min`;
+  return seconds < 129600 ? `${Math.round(seconds / 3600)} h` : `${Math.round(seconds / 86400)} days`;
+}
+
+export const age = (since: string) => duration((Date.now() - Date.parse(since)) / 1000);
+
+/** In the visitor's time zone: 2026-12-18 14:05:00. */
+export const moment = (time: string | number) => new Date(time).toLocaleString("sv");
+
+/** The same, without the date if that is today. */
+export const when = (time: string) => moment(time).replace(moment(Date.now()).slice(0, 11), "");
+
+/** As the API and the commands take a time. */
+export const utc = (time: string | number) => new Date(time).toISOString().replace(/\.\d+/, "");
+
+export const join = (directory: string, name: string) => `${directory.replace(/\/$/, "")}/${name}`;
+
+export function quote(word: string) {
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  return plain(word) === word ? `'${word.replaceAll("'", "'\\''")}'` : `$'${plain(word.replace(/[\\']/g, "\\$&"))}'`;
+}
+
+/** A command for a shell. Options that are empty or false are left out, and so is the default volume. */
+export function command(verb: string, words: string[] = [], options: Record<string, string | string[] | boolean | undefined> = {}) {
+  const given = Object.entries(options)
+    .filter(([name, value]) => value && !(name === "volume" && value === "files"))
+    .flatMap(([name, value]) => (value === true ? [`--${name}`] : [value].flat().map((one) => `--${name} ${quote(`${one}`)}`)));
+  return ["nasgate", verb, ...words.map(quote), ...given].join(" ");
+}

@@ -1,0 +1,46 @@
+import { useId } from "preact/hooks";
+import { plain } from "../text";
+
+export interface FieldForm {
+  label: string;
+  /** A checkbox has the value "on", or an empty one. */
+  type?: "password" | "number" | "checkbox" | "lines" | "url" | "search" | "datetime-local";
+  value?: string | number | boolean | null;
+  /** The values, alone or with their labels. */
+  choices?: (string | [string, string])[];
+  hint?: string;
+  pattern?: string;
+  autocomplete?: string;
+  optional?: boolean;
+  fixed?: boolean;
+}
+
+export const firstValue = ({ value, choices }: FieldForm) => (value === true ? "on" : `${value || [choices?.[0] ?? ""].flat()[0]}`);
+
+export function Field({ form, value, change }: { form: FieldForm; value: string; change: (value: string) => void }) {
+  const id = useId();
+  const common = { id, "aria-describedby": form.hint && `${id}-hint`, disabled: form.fixed };
+  const typed = { ...common, value, onInput: (event: Event) => change((event.target as HTMLInputElement).value) };
+  const text = { ...typed, required: !form.optional, spellcheck: false, autocomplete: form.autocomplete ?? "off" };
+  return (
+    <div class={`field ${form.type ?? ""}`}>
+      <label for={id}>{plain(form.label)}</label>
+      {form.type === "checkbox" ? (
+        <input {...common} type="checkbox" checked={!!value} onInput={(event) => change(event.currentTarget.checked ? "on" : "")} />
+      ) : form.choices ? (
+        <select {...typed}>
+          {form.choices
+            .map((choice) => [choice].flat())
+            .map(([key, label]) => (
+              <option value={key}>{label ?? key}</option>
+            ))}
+        </select>
+      ) : form.type === "lines" ? (
+        <textarea {...text} rows={5} />
+      ) : (
+        <input {...text} type={form.type as "text"} pattern={form.pattern} min={0} step={1} autocapitalize="off" />
+      )}
+      {form.hint && <small id={`${id}-hint`}>{form.hint}</small>}
+    </div>
+  );
+}

@@ -1,0 +1,64 @@
+import { type ComponentChildren, isValidElement } from "preact";
+import { useState } from "preact/hooks";
+import { refresh } from "../polling";
+import { plain } from "../text";
+import { Field, type FieldForm, firstValue } from "./Field";
+import { Copyable, Failure } from "./parts";
+
+/** Something that a person can do. Each has a command that does the same. */
+export interface Action<Name extends string = string> {
+  title: string;
+  intro?: string;
+  fields?: Record<Name, FieldForm>;
+  verb: string;
+  /** It cannot be undone, or disturbs people. */
+  grave?: boolean;
+  command(values: Record<Name, string>): string;
+  /** An element as the result is shown in place of the form. */
+  run(values: Record<Name, string>): Promise<unknown>;
+}
+
+/** Checks the names of the fields against their use. */
+export const action = <Name extends string>(one: Action<Name>) => one as Action;
+
+export function Form({ of, done, cancel }: { of: Action; done?: (result: ComponentChildren) => void; cancel?: () => void }) {
+  const fields = Object.entries(of.fields ?? {});
+  const [values, setValues] = useState(() => Object.fromEntries(fields.map(([name, field]) => [name, firstValue(field)])));
+  const [state, setState] = useState<{ busy?: boolean; error?: Error }>({});
+  async function submit(event: Event) {
+    event.preventDefault();
+    if (state.busy) return;
+
+    setState({ busy: true });
+    try {
+      const result = await of.run(values);
+      done?.(isValidElement(result) ? result : null);
+    } catch (error) {
+      setState({ error: error as Error });
+    }
+    refresh();
+  }
+  return (
+    <form onSubmit={submit}>
+      {of.intro && <p>{plain(of.intro)}</p>}
+      {fields.map(([name, form]) => (
+        <Field form={form} value={values[name] ?? ""} change={(value) => setValues((others) => ({ ...others, [name]: value }))} />
+      ))}
+      <Failure error={state.error} />
+      <div class="tools">
+        {cancel && (
+          <button type="button" onClick={cancel}>
+            {state.busy ? "Hide" : "Cancel"}
+          </button>
+        )}
+        <button type="submit" class={of.grave ? "grave" : "first"} aria-disabled={state.busy}>
+          {state.busy ? "Working…" : of.verb}
+        </button>
+      </div>
+      <div class="command">
+        <small>The same as a command</small>
+        <Copyable text={of.command(values)} />
+      </div>
+    </form>
+  );
+}
