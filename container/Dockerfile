@@ -36,7 +36,7 @@ ENV NASGATE_DATA=/var/lib/nasgate \
 USER 1654:1654
 VOLUME /var/lib/nasgate
 # NFS (with MOUNT, NLM and NSM), SMB, portmap, links of nodes, readiness, metrics.
-EXPOSE 2049 445 111 7001 9000 9464
+EXPOSE 2049 445 111 7001 8443 9000 9464
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 CMD ["nasgate-health"]
 ENTRYPOINT ["nasgate"]

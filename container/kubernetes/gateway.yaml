@@ -111,6 +111,7 @@ spec:
             - {name: portmap-udp, containerPort: 111, protocol: UDP}
             - {name: readiness, containerPort: 9000}
             - {name: metrics, containerPort: 9464}
+            - {name: console, containerPort: 8443}
           # It answers from the start, whether etcd does or not.
           startupProbe:
             httpGet: {path: /live, port: readiness}

@@ -4,13 +4,14 @@ using Gateway.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Admin;
 
 /// <summary>
-/// The administration of a gateway over HTTP, for <c>nasgate status</c>, <c>verify</c>, <c>user</c> and <c>node add</c>. Loopback only.
+/// The HTTP port of a gateway, with the routes from before <c>/api/v1</c>, on which scripts rely. Loopback only.
 /// </summary>
 internal sealed class AdminEndpoint : IAsyncDisposable
 {
@@ -48,20 +49,14 @@ internal sealed class AdminEndpoint : IAsyncDisposable
     }
 
     /// <exception cref="StartException">The port is in use.</exception>
-    public static async Task<AdminEndpoint> ListenAsync(int port, IAnswers answers, ILoggerFactory loggers)
+    /// <param name="others">Answers the requests for all other paths.</param>
+    public static async Task<AdminEndpoint> ListenAsync(
+        int port, IAnswers answers, ILoggerFactory loggers, Action<ListenOptions>? listen = null, RequestDelegate? others = null)
     {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton(loggers).AddRoutingCore();
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(options =>
-        {
-            options.Listen(IPAddress.Loopback, port);
-            options.AddServerHeader = false;
-            options.Limits.MaxConcurrentConnections = 100;
-            options.Limits.MaxRequestBodySize = RequestBytesMax;
-        });
-
-        var application = builder.Build();
+        var application = Build(new IPEndPoint(IPAddress.Loopback, port), listen ?? (_ => { }), loggers);
         application.Use(RefuseForeignHosts);
+        if (others is not null) application.MapWhen(context => !IsOwn(context.Request.Path), branch => branch.Run(others));
+        application.UseRouting();
         application.Use(SayWhatIsWaitedForAsync);
         application.MapGet("/api/status", () => Results.Json(answers.Status(), StatusJson.Default.StatusReport));
         application.MapPost("/api/verify", (string? path, CancellationToken aborted) =>
@@ -87,6 +82,21 @@ internal sealed class AdminEndpoint : IAsyncDisposable
         return new AdminEndpoint(application);
     }
 
+    /// <summary>An HTTP server with the bounds of the administration, not yet started.</summary>
+    public static WebApplication Build(IPEndPoint address, Action<ListenOptions> listen, ILoggerFactory loggers)
+    {
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Services.AddSingleton(loggers).AddRoutingCore();
+        builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.MaxReadBufferSize = 64 << 10).ConfigureKestrel(options =>
+        {
+            options.Listen(address, listen);
+            options.AddServerHeader = false;
+            options.Limits.MaxConcurrentConnections = 512;
+            options.Limits.MaxRequestBodySize = RequestBytesMax;
+        });
+        return builder.Build();
+    }
+
     /// <summary>Calling it twice does no harm.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -95,10 +105,14 @@ internal sealed class AdminEndpoint : IAsyncDisposable
         await _application.DisposeAsync();
     }
 
-    // A web page in a browser on this host must not reach this port through a name that resolves to loopback.
+    private static bool IsOwn(PathString path) => path.StartsWithSegments("/api") && !path.StartsWithSegments("/api/v1");
+
+    // A web page in a browser on this host must not reach this port through a name that resolves to loopback. Over TLS the
+    // certificate prevents that.
     private static Task RefuseForeignHosts(HttpContext context, RequestDelegate next)
     {
-        if (HostsAllowed.Contains(context.Request.Host.Host, StringComparer.OrdinalIgnoreCase)) return next(context);
+        if (context.Request.IsHttps || HostsAllowed.Contains(context.Request.Host.Host, StringComparer.OrdinalIgnoreCase))
+            return next(context);
 
         context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;
         return Task.CompletedTask;

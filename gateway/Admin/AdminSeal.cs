@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using Gateway.Replication.Links;
 
 namespace Gateway.Admin;
@@ -48,4 +49,12 @@ internal sealed class AdminSeal(ClusterSecret secret)
         text = opened;
         return true;
     }
+
+    /// <summary>Seals a secret setting, so that a copy of the control plane does not reveal it.</summary>
+    public string SealSetting(string text) => Convert.ToBase64String(Seal(Encoding.UTF8.GetBytes(text), "setting"u8));
+
+    /// <exception cref="FormatException">This cluster has not sealed the text.</exception>
+    public string OpenSetting(string stored) => TryOpen(Convert.FromBase64String(stored), "setting"u8, out var text)
+        ? Encoding.UTF8.GetString(text)
+        : throw new FormatException("The setting was sealed with another secret.");
 }

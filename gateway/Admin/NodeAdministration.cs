@@ -23,8 +23,8 @@ internal sealed class NodeAdministration(
     public Task<byte[]?> AnswerAsync(byte[] message, CancellationToken cancellation) =>
         _requests.AnswerAsync(message, async request => new NodeChangeAnswer(await DoAsync(request, cancellation)));
 
-    // Returns what is wrong with the request, or null.
-    private async Task<string?> DoAsync(NodeChangeRequest request, CancellationToken cancellation)
+    /// <summary>Returns what is wrong with the request, or null.</summary>
+    public async Task<string?> DoAsync(NodeChangeRequest request, CancellationToken cancellation)
     {
         if (find(request.Volume) is not { } change) return $"this gateway does not own a volume {request.Volume}";
 

@@ -3,7 +3,7 @@ using Gateway.Users;
 
 namespace Gateway.Admin;
 
-/// <summary>Carries out the requests of <c>nasgate user</c>: in the gateway, or in the command itself if no gateway runs.</summary>
+/// <summary>Carries out the sealed requests of <c>/api/users</c>.</summary>
 internal static class UserAdministration
 {
     public static async Task<UserAnswer> DoAsync(UserDirectory users, UserRequest request, CancellationToken cancellation)
@@ -47,5 +47,5 @@ internal static class UserAdministration
         }
     }
 
-    private static UserReport Report(UserRecord user) => new(user.Name, user.Uid, user.Gid, user.Groups, user.Disabled);
+    public static UserReport Report(UserRecord user) => new(user.Name, user.Uid, user.Gid, user.Groups, user.Disabled, user.Role);
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Gateway.Users;
 
 namespace Gateway.Admin;
 
@@ -39,7 +40,7 @@ internal enum UserAction
 internal sealed record UserAnswer(string? Problem, IReadOnlyList<UserReport> Users);
 
 /// <summary>A user as <c>nasgate user list --json</c> prints it. Scripts rely on the names.</summary>
-internal sealed record UserReport(string Name, uint Uid, uint Gid, IReadOnlyList<uint> Groups, bool Disabled);
+internal sealed record UserReport(string Name, uint Uid, uint Gid, IReadOnlyList<uint> Groups, bool Disabled, Role Role = Role.None);
 
 [JsonSerializable(typeof(UserRequest))]
 [JsonSerializable(typeof(UserAnswer))]

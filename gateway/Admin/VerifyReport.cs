@@ -24,6 +24,17 @@ internal sealed record VerifyReport
 
     /// <summary>Null unless the path leads to a file.</summary>
     public FileReport? File { get; init; }
+
+    /// <summary>Joins the reports of whole volumes.</summary>
+    public static VerifyReport Sum(List<VerifyReport> reports) => new()
+    {
+        Clean = reports.All(report => report.Clean),
+        SlicesChecked = reports.Sum(report => report.SlicesChecked),
+        SlicesSpilled = reports.Sum(report => report.SlicesSpilled),
+        EntriesChecked = reports.Sum(report => report.EntriesChecked),
+        BytesRead = reports.Sum(report => report.BytesRead),
+        Differences = [.. reports.SelectMany(report => report.Differences)],
+    };
 }
 
 /// <summary>One replica that is missing, damaged or different.</summary>

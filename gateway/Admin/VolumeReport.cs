@@ -115,6 +115,9 @@ internal sealed record ChangeReport
 /// <summary>The status of one node of a volume.</summary>
 internal sealed record NodeReport
 {
+    /// <summary>The address of a node of <c>nasgate up</c>.</summary>
+    public const string InProcess = "in process";
+
     public required string Id { get; init; }
 
     public required string Address { get; init; }

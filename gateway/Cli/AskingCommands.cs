@@ -2,13 +2,14 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Gateway.Admin;
+using Gateway.Cli.Calls;
 using Gateway.Settings;
 using Spectre.Console;
 
 namespace Gateway.Cli;
 
 /// <summary>The commands that ask a running gateway for its status, or to verify or heal.</summary>
-internal sealed class AskingCommands(CommonSettings common, Func<string, string?> environment)
+internal sealed class AskingCommands(CommonSettings common, GatewayAccess access)
 {
     private readonly Option<bool> _json = new("--json") { Description = "print JSON" };
     private readonly Argument<string?> _path = new("PATH")
@@ -27,7 +28,7 @@ internal sealed class AskingCommands(CommonSettings common, Func<string, string?
         var command = AskingCommand("status", "Show nodes, epoch, committed index per node, owed slices, clients and rates");
         command.SetAction(async (parse, stop) =>
         {
-            var report = await AdminClient.GetStatusAsync(ReadPort(parse), stop);
+            var report = await access.GetStatusAsync(parse, stop);
             Print(parse, report, StatusJson.Default.StatusReport, StatusTables.Write);
             return ExitCode.Success;
         });
@@ -41,7 +42,9 @@ internal sealed class AskingCommands(CommonSettings common, Func<string, string?
         command.SetAction(async (parse, stop) =>
         {
             var path = parse.GetValue(_path);
-            var report = await AdminClient.VerifyAsync(ReadPort(parse), path, stop);
+            var report = access.FindLogin(parse) is { } login
+                ? await RemoteUpkeep.VerifyAsync(login, path, stop)
+                : await AdminClient.VerifyAsync(access.PortOf(parse), path, stop);
             Print(parse, report, VerifyJson.Default.VerifyReport, VerifyTables.Write);
             return report.Clean ? ExitCode.Success : ExitCode.Failure;
         });
@@ -56,7 +59,9 @@ internal sealed class AskingCommands(CommonSettings common, Func<string, string?
         command.SetAction(async (parse, stop) =>
         {
             var now = parse.GetValue(_now);
-            var report = await AdminClient.HealAsync(ReadPort(parse), parse.GetValue(_path), now, stop);
+            var report = access.FindLogin(parse) is { } login
+                ? await RemoteUpkeep.HealAsync(login, parse.GetValue(_path), now, stop)
+                : await AdminClient.HealAsync(access.PortOf(parse), parse.GetValue(_path), now, stop);
             Print(parse, report, HealJson.Default.HealReport, VolumeTables.Write);
             return now && report.OwedSlices > 0 ? ExitCode.Failure : ExitCode.Success;
         });
@@ -69,7 +74,7 @@ internal sealed class AskingCommands(CommonSettings common, Func<string, string?
         var command = AskingCommand("history", "Show how much of the past is kept, and change it");
         command.SetAction(async (parse, stop) =>
         {
-            var report = await AdminClient.GetStatusAsync(ReadPort(parse), stop);
+            var report = await access.GetStatusAsync(parse, stop);
             Print(parse, report.Volumes, StatusJson.Default.IReadOnlyListVolumeReport, (console, volumes) =>
             {
                 foreach (var volume in volumes) HistoryCommands.Write(console, volume);
@@ -85,7 +90,7 @@ internal sealed class AskingCommands(CommonSettings common, Func<string, string?
         var command = AskingCommand("list", "Show all volumes, with their gateways, room, and where they are mounted");
         command.SetAction(async (parse, stop) =>
         {
-            var report = await AdminClient.GetStatusAsync(ReadPort(parse), stop);
+            var report = await access.GetStatusAsync(parse, stop);
             Print(parse, report.Volumes, StatusJson.Default.IReadOnlyListVolumeReport, VolumeTables.Write);
             return ExitCode.Success;
         });
@@ -99,7 +104,7 @@ internal sealed class AskingCommands(CommonSettings common, Func<string, string?
         command.Arguments.Add(name);
         command.SetAction(async (parse, stop) =>
         {
-            var (wanted, status) = (parse.GetRequiredValue(name), await AdminClient.GetStatusAsync(ReadPort(parse), stop));
+            var (wanted, status) = (parse.GetRequiredValue(name), await access.GetStatusAsync(parse, stop));
             var volume = status.Volumes.FirstOrDefault(volume => volume.Name == wanted)
                 ?? throw new StartException($"there is no volume '{wanted}'");
             Print(parse, volume, StatusJson.Default.VolumeReport, StatusTables.Write);
@@ -116,9 +121,6 @@ internal sealed class AskingCommands(CommonSettings common, Func<string, string?
         command.Options.Add(common.Config);
         return command;
     }
-
-    private int ReadPort(ParseResult parse) =>
-        common.HttpPort.Read(parse, SettingSources.Open(parse.GetValue(common.Config), environment));
 
     private void Print<T>(ParseResult parse, T report, JsonTypeInfo<T> type, Action<IAnsiConsole, T> write)
     {

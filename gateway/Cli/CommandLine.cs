@@ -9,7 +9,7 @@ internal static class CommandLine
 {
     public static async Task<int> RunAsync(string[] arguments, Func<string, string?> environment)
     {
-        var parse = Root(environment).Parse(arguments);
+        var parse = Commands.Root(environment).Parse(arguments);
         if (UsageMistake.Of(parse) is { } mistake) return await ComplainAsync(mistake, ExitCode.Usage);
 
         try
@@ -32,25 +32,6 @@ internal static class CommandLine
             // No signal cancelled the command, so a time limit did.
             return await ComplainAsync($"it took too long: {error.Message}", ExitCode.Failure);
         }
-    }
-
-    /// <summary>All commands with their options.</summary>
-    public static RootCommand Root(Func<string, string?> environment)
-    {
-        var common = new CommonSettings();
-        var serving = new ServingCommands(common, environment);
-        var asking = new AskingCommands(common, environment);
-        var users = new UserCommands(common, environment);
-        var cluster = new ClusterCommands(common, environment);
-        return new RootCommand("Nasgate: a shared drive that survives a dead machine")
-        {
-            serving.Up(), new NodeCommands(common, environment).Under(new NodeCommand(common, environment).Node()), serving.Serve(),
-            asking.Status(), asking.Verify(), asking.Heal(), users.User(), cluster.Cluster(),
-            new VolumeCommands(common, environment).Volume(), new HistoryCommands(common, environment).History(),
-            new RestoreCommand(common, environment).Restore(), new SnapshotCommands(common, environment).Snapshot(),
-            new DeletedCommand(common, environment).Deleted(),
-            new DrillCommands(common, environment).Drill(),
-        };
     }
 
     private static async Task<int> ComplainAsync(string message, int exitCode)

@@ -18,8 +18,7 @@ internal static class DeletedTables
         var table = TextTable.Of("deleted at", "size", "name");
         foreach (var one in deleted)
         {
-            // A name may have anything in it that moves the cursor of a terminal.
-            var name = string.Concat(one.Name.Select(letter => char.IsControl(letter) ? '?' : letter));
+            var name = PlainText.Of(one.Name);
             table.AddRow(
                 PastTimeText.Format(one.At.ToUnixTimeSeconds()),
                 one.IsDirectory ? "" : StatusTables.Size(one.Size),

@@ -1,27 +1,19 @@
 using System.CommandLine;
 using System.Net;
-using Gateway.Admin;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
 using Gateway.Drills;
 using Gateway.Settings;
 
 namespace Gateway.Cli;
 
 /// <summary>The commands under <c>drill</c>: they cause a failure in the running cluster and measure its cost.</summary>
-internal sealed class DrillCommands(CommonSettings common, Func<string, string?> environment)
+internal sealed class DrillCommands(Verbs verbs)
 {
-    private readonly VolumeQuestions _questions = new(common, environment);
-
-    private readonly Option<string> _volume = new("--volume")
-    {
-        Description = "the volume",
-        DefaultValueFactory = _ => GatewayOptions.FirstVolume,
-    };
-
     private readonly Option<string> _servers = new("--server")
     {
-        Description = "where clients find the volume over NFS, before and after",
+        Description = "where clients find the volume over NFS, before and after; without it the owner runs the drill",
         HelpName = "ADDRESS:PORT,…",
-        Required = true,
     };
 
     private readonly Option<string?> _to = new("--to")
@@ -30,31 +22,23 @@ internal sealed class DrillCommands(CommonSettings common, Func<string, string?>
         HelpName = "GATEWAY",
     };
 
-    public Command Drill()
+    public Command Drill() => new("drill", "Try a failure on the running cluster")
     {
-        var command = new Command("failover", "Let a volume change its gateway, and measure how long clients wait");
-        foreach (var option in (Option[])[_volume, _servers, _to, .. common.PlaceOptions]) command.Options.Add(option);
+        verbs.Make(
+            "failover", "Let a volume change its gateway, and measure how long clients wait", [verbs.Volume, _servers, _to], RunAsync),
+    };
 
-        command.SetAction(FailoverAsync);
-        return new Command("drill", "Try a failure on the running cluster") { command };
+    private async Task RunAsync(Invocation run)
+    {
+        var result = run.Get(_servers) is { } servers
+            ? await FailoverDrill.RunAsync(ReadServers(servers), run.Volume, () => ChangeOwnerAsync(run), TimeProvider.System, run.Stop)
+            : ResultOf(await run.AskAsync<DrillReport>($"POST volumes/{run.Volume}/drill", new Drill(run.Get(_to) ?? "")));
+        Console.Out.WriteLine(result);
+        if (!result.ContentIsRight) throw new StartException("an acknowledged write was lost");
     }
 
-    private async Task<int> FailoverAsync(ParseResult parse, CancellationToken stop)
-    {
-        var servers = ReadServers(parse.GetRequiredValue(_servers));
-        var volume = parse.GetRequiredValue(_volume);
-        try
-        {
-            var result = await FailoverDrill.RunAsync(
-                servers, volume, () => ChangeOwnerAsync(parse, volume, stop), TimeProvider.System, stop);
-            Console.Out.WriteLine(result);
-            return result.ContentIsRight ? ExitCode.Success : ExitCode.Failure;
-        }
-        catch (IOException error)
-        {
-            throw new StartException(error.Message, error);
-        }
-    }
+    private static DrillResult ResultOf(DrillReport report) =>
+        new(TimeSpan.FromMilliseconds(report.LongestGapMilliseconds), report.Acknowledged, report.ContentIsRight);
 
     private static List<IPEndPoint> ReadServers(string text)
     {
@@ -68,15 +52,7 @@ internal sealed class DrillCommands(CommonSettings common, Func<string, string?>
         return servers;
     }
 
-    private async Task ChangeOwnerAsync(ParseResult parse, string volume, CancellationToken stop)
-    {
-        var to = parse.GetValue(_to);
-        var request = new VolumeRequest
-        {
-            Action = to is null ? VolumeAction.Abandon : VolumeAction.Move,
-            Volume = volume,
-            Gateway = to ?? "",
-        };
-        await _questions.AskAsync(parse, request, stop);
-    }
+    private Task ChangeOwnerAsync(Invocation run) => run.Get(_to) is { } to
+        ? run.SendAsync($"POST volumes/{run.Volume}/move", new Move(to))
+        : run.SendAsync($"POST volumes/{run.Volume}/abandon");
 }

@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Gateway.Admin;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
 using Gateway.FileSystem.Past;
 using Gateway.Settings;
 using Spectre.Console;
@@ -8,23 +10,19 @@ using Spectre.Console;
 namespace Gateway.Cli;
 
 /// <summary>The command <c>history</c>: how much of the past is kept.</summary>
-internal sealed class HistoryCommands(CommonSettings common, Func<string, string?> environment)
+internal sealed class HistoryCommands(Verbs verbs)
 {
-    private static readonly TimeSpan KeptMax = TimeSpan.FromDays(3650);
-
-    private readonly VolumeQuestions _questions = new(common, environment);
 
     private readonly Option<TimeSpan> _keep = new("--keep")
     {
-        Description = "how long: 12h, 7d, 4000d",
+        Description = "how long: 12h, 7d, 400d",
         HelpName = "TIME",
         DefaultValueFactory = _ => TreeHistory.UsualWindow,
         CustomParser = Parse,
     };
 
-    public Command History()
+    public Command Under(Command command)
     {
-        var command = new AskingCommands(common, environment).History();
         command.Subcommands.Add(On());
         command.Subcommands.Add(Off());
         return command;
@@ -46,45 +44,21 @@ internal sealed class HistoryCommands(CommonSettings common, Func<string, string
 
     private static TimeSpan Parse(ArgumentResult result)
     {
-        if (DurationText.TryParse(result.Tokens[0].Value, out var duration) && duration <= KeptMax) return duration;
-        result.AddError($"'{result.Tokens[0].Value}' is no time: write 12h or 7d, up to {KeptMax.TotalDays:0}d");
+        if (DurationText.TryParse(result.Tokens[0].Value, out var duration) && duration <= TreeHistory.WindowMax) return duration;
+        result.AddError($"'{result.Tokens[0].Value}' is no time: write 12h or 7d, up to {TreeHistory.WindowMax.TotalDays:0}d");
         return default;
     }
 
-    private Command On()
+    private Command On() => verbs.Make("on", "Keep every second of the past, or change for how long", [verbs.Volume, _keep], async run =>
     {
-        var command = Command("on", "Keep what files were at every second, or change for how long");
-        command.Options.Add(_keep);
-        command.SetAction(async (parse, stop) =>
-        {
-            var (volume, kept) = (parse.GetRequiredValue(_questions.Volume), parse.GetValue(_keep));
-            await AskAsync(parse, volume, kept, stop);
-            Console.Out.WriteLine($"{volume}: every second is kept for {DurationText.Format(kept)}. Files as they were: ls .snapshots");
-        });
-        return command;
-    }
+        var kept = run.Get(_keep);
+        await run.SendAsync($"PUT volumes/{run.Volume}/history", new Window((long)kept.TotalSeconds));
+        Console.Out.WriteLine($"{run.Volume}: every second is kept for {DurationText.Format(kept)}. Files as they were: ls .snapshots");
+    });
 
-    private Command Off()
+    private Command Off() => verbs.Make("off", "Forget the past, and free its space", [verbs.Volume], async run =>
     {
-        var command = Command("off", "Forget the past, and free its space");
-        command.SetAction(async (parse, stop) =>
-        {
-            var volume = parse.GetRequiredValue(_questions.Volume);
-            await AskAsync(parse, volume, null, stop);
-            Console.Out.WriteLine($"{volume}: the past is not kept any more");
-        });
-        return command;
-    }
-
-    private async Task AskAsync(ParseResult parse, string volume, TimeSpan? kept, CancellationToken stop) => await _questions.AskAsync(
-        parse,
-        new VolumeRequest { Action = VolumeAction.KeepHistory, Volume = volume, HistorySeconds = (long?)kept?.TotalSeconds },
-        stop);
-
-    private Command Command(string verb, string description)
-    {
-        var command = new Command(verb, description);
-        _questions.AddOptions(command);
-        return command;
-    }
+        await run.SendAsync($"DELETE volumes/{run.Volume}/history");
+        Console.Out.WriteLine($"{run.Volume}: the past is not kept any more");
+    });
 }

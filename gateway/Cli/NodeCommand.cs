@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Net;
-using Gateway.Hosting;
+using Gateway.Processes;
 using Gateway.Settings;
 using Gateway.Sockets;
 

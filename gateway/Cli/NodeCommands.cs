@@ -1,20 +1,14 @@
 using System.CommandLine;
-using Gateway.Admin;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
 using Gateway.Settings;
 
 namespace Gateway.Cli;
 
 /// <summary>The commands under <c>node</c> that change the members of a volume while it is served.</summary>
-internal sealed class NodeCommands(CommonSettings common, Func<string, string?> environment)
+internal sealed class NodeCommands(Verbs verbs)
 {
     private const long MebibytesMax = 1 << 20;
-
-    private readonly NodeQuestions _questions = new(common, environment);
-    private readonly Option<string> _volume = new("--volume")
-    {
-        Description = "the volume",
-        DefaultValueFactory = _ => GatewayOptions.FirstVolume,
-    };
 
     private readonly Option<bool> _witness = new("--witness") { Description = "the node votes and takes no content" };
     private readonly Option<long?> _rate = new("--rate") { Description = "MiB per second that may be copied", HelpName = "MIB" };
@@ -27,36 +21,22 @@ internal sealed class NodeCommands(CommonSettings common, Func<string, string?> 
     {
         node.Subcommands.Add(Command("add", "Make a node a member of a volume", [_joins], [_witness]));
         node.Subcommands.Add(Command("replace", "Replace a member of a volume by another node", [_leaves, _joins], [_witness]));
-        node.Subcommands.Add(Command("remove", "Remove a member of a volume", [_leaves], []));
+        node.Subcommands.Add(Command("remove", "Drain a member of a volume, and remove it", [_leaves], []));
         node.Subcommands.Add(Command("cancel", "Give up the change of members that is under way", [], []));
         return node;
     }
 
-    private Command Command(string verb, string description, Argument<string>[] arguments, Option[] options)
-    {
-        var command = new Command(verb, description);
-        foreach (var argument in arguments) command.Arguments.Add(argument);
-        foreach (var option in (Option[])[.. options, _volume, _rate, _wait, .. common.PlaceOptions]) command.Options.Add(option);
-
-        command.SetAction((parse, stop) =>
+    private Command Command(string verb, string description, Argument<string>[] arguments, Option[] options) =>
+        verbs.Make(verb, description, [.. arguments, .. options, verbs.Volume, _rate, _wait], run =>
         {
-            var (name, address) = arguments.Contains(_joins) ? NameAndAddress(parse.GetRequiredValue(_joins)) : ("", null);
-            var rate = parse.GetValue(_rate);
+            var (name, address) = arguments.Contains(_joins) ? NameAndAddress(run.Get(_joins)) : ("", null);
+            var rate = run.Get(_rate);
             if (rate is < 1 or > MebibytesMax) throw new SettingException($"--rate takes 1 to {MebibytesMax} MiB per second");
-            var request = new NodeChangeRequest
-            {
-                Volume = parse.GetRequiredValue(_volume),
-                Joins = name,
-                Address = address,
-                Witness = options.Contains(_witness) && parse.GetValue(_witness),
-                Leaves = arguments.Contains(_leaves) ? parse.GetRequiredValue(_leaves) : "",
-                Cancels = arguments.Length == 0,
-                BytesPerSecond = rate * 1024 * 1024,
-            };
-            return _questions.AskAsync(parse, request, parse.GetValue(_wait), stop);
+
+            var leaves = arguments.Contains(_leaves) ? run.Get(_leaves) : "";
+            var change = new MemberChange(name, address, run.Get(_witness), leaves, Cancels: arguments.Length == 0, rate << 20);
+            return NodeQuestions.AskAsync(run, change, run.Get(_wait));
         });
-        return command;
-    }
 
     private static (string Name, string? Address) NameAndAddress(string text)
     {

@@ -1,37 +1,24 @@
-using System.CommandLine;
 using Gateway.Admin;
-using Gateway.Settings;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
 
 namespace Gateway.Cli;
 
-/// <summary>Asks the gateway that owns a volume to change its members.</summary>
-internal sealed class NodeQuestions(CommonSettings common, Func<string, string?> environment)
+/// <summary>Asks for a change of the members of a volume.</summary>
+internal static class NodeQuestions
 {
     private static readonly TimeSpan PollPause = TimeSpan.FromMilliseconds(500);
 
-    /// <param name="parse">Says which gateway to ask.</param>
     /// <param name="waits">Whether to wait until the change is complete.</param>
-    /// <exception cref="StartException">The gateway refused the request. The message says why.</exception>
-    public async Task<int> AskAsync(ParseResult parse, NodeChangeRequest request, bool waits, CancellationToken stop)
+    public static async Task AskAsync(Invocation run, MemberChange change, bool waits)
     {
-        var place = GatewayPlace.Find(common, parse, environment);
-        var answer = await AdminClient.ChangeNodesAsync(place.HttpPort, place.Secret, request, stop);
-        if (answer.Problem is not null) throw new StartException(answer.Problem);
+        await run.SendAsync($"POST volumes/{run.Volume}/members", change);
+        if (!waits) return;
 
-        while (waits)
-        {
-            var status = await AdminClient.GetStatusAsync(place.HttpPort, stop);
-            var volume = status.Volumes.FirstOrDefault(volume => volume.Name == request.Volume);
-            if (volume?.Change is null)
-            {
-                if (volume is not null) Console.Out.WriteLine(WordOf(volume));
-                break;
-            }
-
-            await Task.Delay(PollPause, stop);
-        }
-
-        return ExitCode.Success;
+        VolumeReport volume;
+        while ((volume = await run.AskAsync<VolumeReport>($"GET volumes/{run.Volume}")).Change is not null)
+            await Task.Delay(PollPause, run.Stop);
+        Console.Out.WriteLine(WordOf(volume));
     }
 
     /// <summary>Describes the result: the members, and where clients mount the volume.</summary>

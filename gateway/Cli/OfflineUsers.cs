@@ -1,8 +1,6 @@
 using System.Runtime.InteropServices;
-using Gateway.Admin;
 using Gateway.Cluster;
 using Gateway.Replication.Control;
-using Gateway.Replication.Links;
 using Gateway.Users;
 
 namespace Gateway.Cli;
@@ -16,9 +14,9 @@ internal static partial class OfflineUsers
     private const int CurrentDirectory = -100; // AT_FDCWD
 
     /// <exception cref="StartException">No gateway has run in the directory, or one runs and does not answer.</exception>
-    public static async Task<UserAnswer> DoAsync(
-        string data, ClusterSecret secret, UserRequest request, CancellationToken stop)
+    public static async Task UseAsync(GatewayPlace place, Func<UserDirectory, ValueTask> use)
     {
+        var (data, _, secret) = place;
         var directory = ClusterControl.DirectoryIn(data);
         if (!Directory.Exists(directory))
             throw new StartException($"no gateway answers, and none has run in {data}");
@@ -27,7 +25,11 @@ internal static partial class OfflineUsers
         {
             using var control = EmbeddedControlPlane.Open(directory);
             var users = new UserDirectory(control, new UserSecrets(secret), TimeProvider.System);
-            return await UserAdministration.DoAsync(users, request, stop);
+            await use(users);
+        }
+        catch (UserException error)
+        {
+            throw new StartException(error.Message, error);
         }
         catch (Exception error) when (error is ControlPlaneException or UnauthorizedAccessException)
         {

@@ -28,6 +28,9 @@ internal static class PastTimeText
     public static string Format(long second) =>
         DateTimeOffset.FromUnixTimeSeconds(second).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 
+    /// <summary>A time as the API takes it. Any other text is the name of a snapshot.</summary>
+    public static string ForApi(string text) => TryParse(text, TimeProvider.System, out var second) ? Format(second) : text;
+
     private static bool TryParseLocal(string text, TimeZoneInfo zone, out long second)
     {
         var isTime = DateTime.TryParseExact(text, LocalFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time);

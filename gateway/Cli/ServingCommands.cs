@@ -1,5 +1,7 @@
 using System.CommandLine;
-using Gateway.Hosting;
+using Gateway.Cli.Calls;
+using Gateway.Cli.Checks;
+using Gateway.Processes;
 using Gateway.Settings;
 
 namespace Gateway.Cli;
@@ -20,7 +22,7 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
         command.SetAction((parse, stop) =>
         {
             var sources = Sources(parse);
-            var options = _gateway.Read(parse, sources, []);
+            var options = _gateway.ReadForUp(parse, sources);
             var (count, witness) = _nodes.ReadOwn(parse, sources);
             return UpProcess.RunAsync(WithPlace(WithOwnSecret(options, parse, sources)), count, witness, stop);
         });
@@ -50,6 +52,8 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
         });
         return command;
     }
+
+    public Command Check(Verbs verbs) => new CheckCommand(verbs, _gateway, Sources).Check();
 
     private StartingCommand GatewayCommand(string name, string description)
     {

@@ -1,14 +1,13 @@
 using System.CommandLine;
-using Gateway.Admin;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
 using Gateway.FileSystem.Past;
-using Gateway.Settings;
 
 namespace Gateway.Cli;
 
 /// <summary>The commands under <c>snapshot</c>.</summary>
-internal sealed class SnapshotCommands(CommonSettings common, Func<string, string?> environment)
+internal sealed class SnapshotCommands(Verbs verbs)
 {
-    private readonly VolumeQuestions _questions = new(common, environment);
     private readonly Argument<string> _name = new("NAME") { Description = "the snapshot's name" };
     private readonly Argument<string?> _newName = new("NAME")
     {
@@ -18,38 +17,27 @@ internal sealed class SnapshotCommands(CommonSettings common, Func<string, strin
 
     public Command Snapshot() => new("snapshot", "Keep what the files are now, beyond the history")
     {
-        Create(), List(), Delete(), new ScheduleCommand(common, environment).Schedule(),
+        Create(), List(), Delete(), new ScheduleCommand(verbs).Schedule(),
     };
 
-    private Command Create() => Command("create", "Take a snapshot", async (parse, stop) =>
+    private Command Create() => verbs.Make("create", "Take a snapshot", [_newName, verbs.Volume], async run =>
     {
-        var name = parse.GetValue(_newName) ?? $"at-{TimeName.Format(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds())}";
-        await AskAsync(parse, new VolumeRequest { Action = VolumeAction.TakeSnapshot, Volume = "", Snapshot = name }, stop);
-        Console.Out.WriteLine($"snapshot {name} is taken: ls {RestoreCommand.Quote($".snapshots/{name}")}");
-    }, _newName);
+        var name = run.Parse.GetValue(_newName) ?? $"at-{TimeName.Format(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds())}";
+        if (SnapshotName.Check(name) is { } problem) throw new StartException(problem);
 
-    private Command List() => Command("list", "Show the snapshots, and what each would free", async (parse, stop) =>
-    {
-        var answer = await AskAsync(parse, new VolumeRequest { Action = VolumeAction.ListSnapshots, Volume = "" }, stop);
-        SnapshotTables.Write(Terminal.Open(Console.IsOutputRedirected, Console.Out), answer);
+        await run.SendAsync($"PUT volumes/{run.Volume}/snapshots/{name}");
+        Console.Out.WriteLine($"snapshot {name} is taken: ls {RestoreCommand.Quote($".snapshots/{name}")}");
     });
 
-    private Command Delete() => Command("delete", "Delete a snapshot", async (parse, stop) =>
+    private Command List() => verbs.Make("list", "Show the snapshots, and what each would free", [verbs.Volume], async run =>
     {
-        var name = parse.GetRequiredValue(_name);
-        await AskAsync(parse, new VolumeRequest { Action = VolumeAction.DeleteSnapshot, Volume = "", Snapshot = name }, stop);
-        Console.Out.WriteLine($"snapshot {name} is deleted");
-    }, _name);
+        var snapshots = await run.AskAsync<SnapshotList>($"GET volumes/{run.Volume}/snapshots");
+        SnapshotTables.Write(Terminal.Open(Console.IsOutputRedirected, Console.Out), snapshots);
+    });
 
-    private Task<VolumeAnswer> AskAsync(ParseResult parse, VolumeRequest request, CancellationToken stop) =>
-        _questions.AskAsync(parse, request with { Volume = parse.GetRequiredValue(_questions.Volume) }, stop);
-
-    private Command Command(string verb, string description, Func<ParseResult, CancellationToken, Task> run, Argument? name = null)
+    private Command Delete() => verbs.Make("delete", "Delete a snapshot", [_name, verbs.Volume], async run =>
     {
-        var command = new Command(verb, description);
-        if (name is not null) command.Arguments.Add(name);
-        _questions.AddOptions(command);
-        command.SetAction(run);
-        return command;
-    }
+        await run.SendAsync($"DELETE volumes/{run.Volume}/snapshots/{run.Get(_name)}");
+        Console.Out.WriteLine($"snapshot {run.Get(_name)} is deleted");
+    });
 }

@@ -1,4 +1,4 @@
-using Gateway.Admin;
+using Gateway.Api.Resources;
 using Spectre.Console;
 
 namespace Gateway.Cli;
@@ -6,13 +6,13 @@ namespace Gateway.Cli;
 /// <summary>Prints snapshots for people.</summary>
 internal static class SnapshotTables
 {
-    public static void Write(IAnsiConsole console, VolumeAnswer answer)
+    public static void Write(IAnsiConsole console, SnapshotList answer)
     {
         var table = TextTable.Of("name", "made", "would free");
-        foreach (var one in answer.Snapshots ?? []) table.AddRow(Markup.Escape(one.Name), $"{one.Made:u}", StatusTables.Size(one.Bytes));
+        foreach (var one in answer.Items) table.AddRow(Markup.Escape(one.Name), $"{one.Made:u}", StatusTables.Size(one.Bytes));
         console.Write(table);
 
         // What several snapshots need is not freed with one of them.
-        console.MarkupLineInterpolated($"all together: {StatusTables.Size(answer.SnapshotBytes)}");
+        console.MarkupLineInterpolated($"all together: {StatusTables.Size(answer.Bytes)}");
     }
 }

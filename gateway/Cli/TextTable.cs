@@ -1,3 +1,4 @@
+using Gateway.Api;
 using Spectre.Console;
 
 namespace Gateway.Cli;
@@ -11,4 +12,21 @@ internal static class TextTable
         foreach (var title in titles) table.AddColumn(title, column => column.NoWrap().PadLeft(0).PadRight(2));
         return table;
     }
+
+    /// <summary>A table of values that users may have written. On a narrow terminal its last column wraps.</summary>
+    /// <param name="titles">Separated by commas.</param>
+    public static Table Filled(string titles, IEnumerable<object?[]> rows)
+    {
+        var table = Of(titles.Split(','));
+        table.Columns[^1].NoWrap = false;
+        foreach (var row in rows) table.AddRow(row.Select(value => new Text(PlainText.Of(Format(value)))));
+        return table;
+    }
+
+    private static string Format(object? value) => value switch
+    {
+        DateTimeOffset time => PastTimeText.Format(time.ToUnixTimeSeconds()),
+        Enum choice => ApiJson.NameOf(choice),
+        _ => $"{value}",
+    };
 }

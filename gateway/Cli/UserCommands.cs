@@ -1,99 +1,70 @@
 using System.CommandLine;
 using Gateway.Admin;
-using Gateway.Settings;
+using Gateway.Cli.Calls;
+using Gateway.Users;
 
 namespace Gateway.Cli;
 
-/// <summary>The commands under <c>user</c>: they manage who may use the shares over SMB.</summary>
-internal sealed class UserCommands(CommonSettings common, Func<string, string?> environment)
+/// <summary>The commands under <c>user</c>. If the gateway of this machine does not run, they change its files.</summary>
+internal sealed class UserCommands(Verbs verbs)
 {
-    private readonly UserQuestions _questions = new(common, environment);
-    private readonly Argument<string> _name = new("NAME") { Description = "the user's name" };
-    private readonly Option<uint?> _uid = new("--uid") { Description = "number over NFS; the next free one from 1000 when absent" };
-    private readonly Option<uint?> _gid = new("--gid") { Description = "number of the user's group; 100, that of the shares, when absent" };
-    private readonly Option<string?> _groups = new("--groups") { Description = "numbers of further groups", HelpName = "N,N,…" };
-    private readonly Option<bool> _json = new("--json") { Description = "print JSON" };
-
-    private readonly Option<bool> _passwordFromInput = new("--password-stdin")
-    {
-        Description = "read the password from the first line of standard input",
-    };
+    private readonly Argument<string> _name = Verbs.Argument("NAME", "the user's name");
+    private readonly Option<uint?> _uid = Verbs.Option<uint?>("--uid", "number over NFS; the next free one from 1000 when absent");
+    private readonly Option<uint?> _gid =
+        Verbs.Option<uint?>("--gid", "number of the user's group; a new user gets 100, that of the shares");
+    private readonly Option<string> _groups = Verbs.Option<string>("--groups", "numbers of further groups", "N,N,…");
+    private readonly Option<Role?> _role = Verbs.Option<Role?>("--role", "in the console: none, viewer, operator or administrator", "ROLE");
+    private readonly Option<bool> _fromInput =
+        Verbs.Option<bool>("--password-stdin", "read the password from the first line of standard input");
 
     public Command User() => new("user", "Add, change, list and remove the users of the shares")
     {
-        Add(), Password(), List(),
-        Simple("remove", "Remove a user; its files stay", UserAction.Remove),
-        Simple("disable", "Let a user in no more", UserAction.Disable),
-        Simple("enable", "Let a disabled user in again", UserAction.Enable),
+        verbs.Make("add", "Add a user", [_name, _uid, _gid, _groups, _role, _fromInput], AddAsync),
+        Change("passwd", "Set a user's password", [_fromInput], run => new(UserInput.ReadPassword(run.Get(_fromInput)))),
+        Change("set", "Set a user's role or groups", [_role, _gid, _groups], run =>
+            new(Role: run.Get(_role), Gid: run.Get(_gid), Groups: run.Get(_groups) is { } groups ? UserInput.ParseGroups(groups) : null)),
+        verbs.Make("list", "List the users", [verbs.Json], run => AskAsync(
+            run,
+            async () => UserTable.Write(run, await run.AskAsync<List<UserReport>>($"GET users")),
+            async users => UserTable.Write(run, [.. (await users.ListAsync(run.Stop)).Select(UserAdministration.Report)]))),
+        verbs.Make("remove", "Remove a user; its files stay", [_name], run =>
+            AskAsync(run, () => run.SendAsync($"DELETE users/{run.Get(_name)}"), users => users.RemoveAsync(run.Get(_name), run.Stop))),
+        Change("disable", "Let a user in no more", [], _ => new(Disabled: true)),
+        Change("enable", "Let a disabled user in again", [], _ => new(Disabled: false)),
     };
 
-    private Command Add()
+    private Task AddAsync(Invocation run)
     {
-        var command = NamedCommand("add", "Add a user");
-        foreach (var option in new Option[] { _uid, _gid, _groups, _passwordFromInput }) command.Options.Add(option);
-        command.SetAction((parse, stop) =>
+        var groups = UserInput.ParseGroups(run.Get(_groups));
+        var user = new NewUser(run.Get(_name), UserInput.ReadPassword(run.Get(_fromInput)))
         {
-            var request = new UserRequest
-            {
-                Action = UserAction.Add,
-                Name = parse.GetRequiredValue(_name),
-                Uid = parse.GetValue(_uid),
-                Gid = parse.GetValue(_gid),
-                Groups = UserInput.ParseGroups(parse.GetValue(_groups)),
-                Password = UserInput.ReadPassword(parse.GetValue(_passwordFromInput)),
-            };
-            return _questions.AskAsync(parse, request, UserTable.WriteAdded, stop);
-        });
-        return command;
+            Uid = run.Get(_uid),
+            Gid = run.Get(_gid),
+            Groups = groups,
+            Role = run.Get(_role) ?? Role.None,
+        };
+        return AskAsync(
+            run,
+            async () => UserTable.WriteAdded(await run.AskAsync<UserReport>($"POST users", user)),
+            async users => UserTable.WriteAdded(UserAdministration.Report(await users.AddAsync(user, run.Stop))));
     }
 
-    private Command Password()
-    {
-        var command = NamedCommand("passwd", "Set a user's password");
-        command.Options.Add(_passwordFromInput);
-        command.SetAction((parse, stop) =>
+    private Command Change(string verb, string description, Symbol[] options, Func<Invocation, UserChange> read) =>
+        verbs.Make(verb, description, [_name, .. options], run =>
         {
-            var request = new UserRequest
-            {
-                Action = UserAction.SetPassword,
-                Name = parse.GetRequiredValue(_name),
-                Password = UserInput.ReadPassword(parse.GetValue(_passwordFromInput)),
-            };
-            return _questions.AskAsync(parse, request, null, stop);
+            var (name, change) = (run.Get(_name), read(run));
+            return AskAsync(run, () => run.SendAsync($"PATCH users/{name}", change), users => users.ChangeAsync(name, change, run.Stop));
         });
-        return command;
-    }
 
-    private Command List()
+    private async Task AskAsync(Invocation run, Func<Task> ask, Func<UserDirectory, ValueTask> offline)
     {
-        var command = WithPlaces(new Command("list", "List the users"));
-        command.Options.Add(_json);
-        command.SetAction((parse, stop) => _questions.AskAsync(
-            parse,
-            new UserRequest { Action = UserAction.List },
-            parse.GetValue(_json) ? UserTable.WriteJson : UserTable.Write,
-            stop));
-        return command;
-    }
-
-    private Command Simple(string verb, string description, UserAction action)
-    {
-        var command = NamedCommand(verb, description);
-        command.SetAction((parse, stop) => _questions.AskAsync(
-            parse, new UserRequest { Action = action, Name = parse.GetRequiredValue(_name) }, null, stop));
-        return command;
-    }
-
-    private Command NamedCommand(string verb, string description)
-    {
-        var command = WithPlaces(new Command(verb, description));
-        command.Arguments.Add(_name);
-        return command;
-    }
-
-    private Command WithPlaces(Command command)
-    {
-        foreach (var option in common.PlaceOptions) command.Options.Add(option);
-        return command;
+        try
+        {
+            await ask();
+        }
+        catch (StartException error) when (ApiClient.IsAbsence(error) && verbs.Access.FindLogin(run.Parse) is null)
+        {
+            await OfflineUsers.UseAsync(verbs.Access.PlaceOf(run.Parse), offline);
+        }
     }
 }

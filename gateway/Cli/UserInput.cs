@@ -23,13 +23,15 @@ internal static class UserInput
     }
 
     /// <exception cref="SettingException">There is no terminal or input to read from, or the two passwords differ.</exception>
-    public static string ReadPassword(bool fromInput)
+    public static string ReadPassword(bool fromInput, bool isNew = true)
     {
         if (fromInput) return WrittenText.ReadLine(Console.In) ?? throw new SettingException("--password-stdin: standard input is empty");
         if (Console.IsInputRedirected)
             throw new SettingException("there is no terminal to ask for the password on: use --password-stdin");
 
         var password = AnsiConsole.Prompt(new TextPrompt<string>("Password:").Secret(null));
+        if (!isNew) return password;
+
         var again = AnsiConsole.Prompt(new TextPrompt<string>("Again:").Secret(null));
         return password == again ? password : throw new SettingException("the two passwords differ");
     }

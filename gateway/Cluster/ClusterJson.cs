@@ -95,6 +95,13 @@ internal sealed record GatewayRecord
 
     /// <summary>Where clients reach it.</summary>
     public required string Address { get; init; }
+
+    /// <summary>The URL of its console and API; null if others cannot reach them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Console { get; init; }
+
+    /// <summary>It can read inodes that count for quotas.</summary>
+    public bool KnowsQuotas { get; init; }
 }
 
 /// <summary>Key <c>exports</c>: the exports over NFS, in the form of the configuration file.</summary>

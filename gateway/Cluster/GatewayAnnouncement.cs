@@ -17,10 +17,12 @@ internal sealed class GatewayAnnouncement : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly Task _announcing;
 
-    public GatewayAnnouncement(IControlPlane control, string gateway, string address, TimeProvider time, ILogger logger)
+    public GatewayAnnouncement(
+        IControlPlane control, string gateway, string address, TimeProvider time, ILogger logger, string? console = null)
     {
         (_control, _gateway, _time, _logger) = (control, gateway, time, logger);
-        _json = ClusterJson.Write(new GatewayRecord { Address = address }, ClusterJson.Default.GatewayRecord);
+        var record = new GatewayRecord { Address = address, Console = console, KnowsQuotas = true };
+        _json = ClusterJson.Write(record, ClusterJson.Default.GatewayRecord);
         _announcing = AnnounceAsync();
     }
 

@@ -45,6 +45,7 @@ internal static class RecordCheck
         else if (key == ExportsRecord.Key) SharingRecords.ReadExports(value, Source);
         else if (key == SharesRecord.Key) SharingRecords.ReadShares(value, Source);
         else if (key == UserDirectory.Key) RequireUsers(value);
+        else if (key == AdministrationRecord.Key) Administration.Parse(value.Json);
         else if (NameIn(key, RootRecord.Prefix) is not null) ClusterJson.Read(key, value, ClusterJson.Default.RootRecord, Source);
         else if (NameIn(key, VolumeRecords.Prefix) is { } volume) RequireVolume(volume, value);
         else if (NameIn(key, NodeRecord.Prefix) is { } node)

@@ -137,10 +137,10 @@ internal static class SharingRecords
         }
     }
 
-    private static string Write(IReadOnlyList<ExportOptions> exports) =>
+    public static string Write(IReadOnlyList<ExportOptions> exports) =>
         ClusterJson.Write(new ExportsRecord { Exports = exports }, ClusterJson.Default.ExportsRecord);
 
-    private static string Write(IReadOnlyList<ShareOptions> shares) =>
+    public static string Write(IReadOnlyList<ShareOptions> shares) =>
         ClusterJson.Write(new SharesRecord { Shares = shares }, ClusterJson.Default.SharesRecord);
 
     // Ignores a record that cannot be read. Whoever follows the record logs the error.

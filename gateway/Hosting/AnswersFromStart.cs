@@ -10,11 +10,14 @@ namespace Gateway.Hosting;
 /// <param name="waits">Returns what the process waits for now; null for nothing.</param>
 internal sealed class AnswersFromStart(Func<string?> waits) : AdminEndpoint.IAnswers
 {
+    public const string NotStarted = "the gateway has not started yet";
+
     private volatile AdminEndpoint.IAnswers? _answers;
 
     /// <exception cref="StartException">The gateway has not started yet.</exception>
-    private AdminEndpoint.IAnswers Now =>
-        _answers ?? throw new StartException($"the gateway has not started yet{(waits() is { } what ? $", it waits for {what}" : "")}");
+    private AdminEndpoint.IAnswers Now => _answers ?? throw new StartException(Excuse);
+
+    public string Excuse => $"{NotStarted}{(waits() is { } what ? $", it waits for {what}" : "")}";
 
     /// <summary>Passes all further requests to <paramref name="answers"/>.</summary>
     public void Begin(AdminEndpoint.IAnswers answers) => _answers = answers;

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Gateway.Audit;
 using Gateway.Cluster;
 using Gateway.FileSystem;
 using Gateway.Nfs.Exports;
@@ -33,6 +34,11 @@ internal sealed class FileServer(
 
     /// <summary>Finds the owners of the root directories of new volumes; without it they belong to root.</summary>
     public VolumeRoots? Roots { private get; init; }
+
+    public AuditTrail? Audit { private get; init; }
+
+    /// <summary>With the present address, exports and shares.</summary>
+    public GatewayOptions Options => _options;
 
     /// <summary>The protocols that clients use; null while no volume is served.</summary>
     public ProtocolServer? Protocols => _protocols;
@@ -133,6 +139,27 @@ internal sealed class FileServer(
         }
     }
 
+    /// <summary>Listens on another address. Connections end, and their clients connect again.</summary>
+    /// <exception cref="StartException">A port cannot be used there. The server listens where it did.</exception>
+    public async Task MoveAsync(IPAddress address)
+    {
+        await _gate.WaitAsync();
+        try
+        {
+            if (_protocols is { } protocols) await protocols.MoveAsync(address);
+            _options = _options with { Listen = address };
+        }
+        catch (StartException)
+        {
+            await _protocols!.MoveAsync(_options.Listen);
+            throw;
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
     /// <summary>Begins to serve a volume.</summary>
     /// <exception cref="StartException">A port is in use, or the volume refuses a change that the server needs.</exception>
     public async Task OpenAsync(string volume, IVolumeStore store, CancellationToken cancellation)
@@ -144,6 +171,7 @@ internal sealed class FileServer(
             var treeOptions = new FileTreeOptions
             {
                 SidAuthority = secret.Cluster,
+                Audit = Audit?.ListenerOf(volume),
                 RootOwner = Roots is not null && FileTree.IsNew(store) ? await Roots.FindOwnerAsync(volume, cancellation) : 0,
             };
             tree = await FileTree.OpenAsync(store, treeOptions, time, loggers.CreateLogger<FileTree>(), cancellation);
@@ -234,7 +262,7 @@ internal sealed class FileServer(
     // Publishes the new server before it copies the declared volumes. So a volume that is declared at the same time is not missed.
     private ProtocolServer Create()
     {
-        var created = new ProtocolServer(_options, secret, users, time, loggers) { ShareMissed = NoteMissedShare };
+        var created = new ProtocolServer(_options, secret, users, time, loggers) { ShareMissed = NoteMissedShare, Audit = Audit };
         _protocols = created;
         created.Expire(_expired);
         foreach (var withdrawn in _withdrawn.Keys) created.Withdraw(withdrawn);

@@ -30,6 +30,12 @@ internal sealed class GatewayAnswers(
 
     private readonly RateWindow _rates = new(time, () => Count(server, volumes));
 
+    public NodeAdministration Nodes => _nodes;
+
+    public VolumeAdministration Volumes => _volumes;
+
+    public IReadOnlyList<CertificateReport> ListCertificates() => CertificateReport.Of(trust, time.GetUtcNow());
+
     public StatusReport Status() => new()
     {
         ClusterId = secret.Cluster.ToString(),
@@ -46,21 +52,34 @@ internal sealed class GatewayAnswers(
         },
         Rates = _rates.Read(),
         ResidentBytes = Environment.WorkingSet,
-        Certificates = CertificateReport.Of(trust, time.GetUtcNow()),
+        Certificates = ListCertificates(),
     };
 
     public async Task<VerifyReport?> VerifyAsync(string? path, CancellationToken cancellation)
     {
         if (path is not null) return await VerifyPathAsync(path, cancellation);
 
-        var results = new List<VerifyResult>();
-        foreach (var (_, seat) in volumes.Seats)
+        var reports = new List<VerifyReport>();
+        foreach (var (volume, seat) in volumes.Seats)
         {
-            if (seat.Owned is { } owned) results.Add(await owned.VerifyAsync(null, cancellation));
+            if (seat.Owned is not null) reports.Add(await VerifyVolumeAsync(volume, cancellation));
         }
 
-        return results.Count > 0 ? Report(results) : throw OtherOwner.Of(volumes.Statuses);
+        return reports.Count > 0 ? VerifyReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
     }
+
+    /// <exception cref="StartException">Another gateway owns the volume.</exception>
+    public async Task<VerifyReport> VerifyVolumeAsync(string volume, CancellationToken cancellation)
+    {
+        var owned = volumes.Find(volume)?.Owned ?? throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
+        var report = Report(await owned.VerifyAsync(null, cancellation));
+        var miscounts = (server.Find(volume)?.Quotas.Verify(cancellation) ?? [])
+            .ConvertAll(problem => new DifferenceReport("", $"quotas of {volume}", problem));
+        return report with { Clean = report.Clean && miscounts.Count == 0, Differences = [.. report.Differences, .. miscounts] };
+    }
+
+    public Task<HealReport> HealVolumeAsync(string volume, bool now, CancellationToken cancellation) =>
+        _heal.AnswerForVolumeAsync(volume, now, cancellation);
 
     public Task<HealReport?> HealAsync(string? path, bool now, CancellationToken cancellation) =>
         _heal.AnswerAsync(path, now, cancellation);
@@ -82,22 +101,21 @@ internal sealed class GatewayAnswers(
 
         var digest = collected.Content is { } content ? await tree.Slices.DigestAsync(content, cancellation) : null;
         var result = await owned.VerifyAsync(collected.Slices, collected.Rows, cancellation);
-        return Report([result]) with
+        return Report(result) with
         {
             FilesChecked = collected.Inodes.Count,
             File = collected.Content is null ? null : FileReport.Of(collected.Content, digest, result, owned.Status.Nodes),
         };
     }
 
-    private static VerifyReport Report(IReadOnlyList<VerifyResult> results) => new()
+    private static VerifyReport Report(VerifyResult result) => new()
     {
-        Clean = results.All(result => result.Clean),
-        SlicesChecked = results.Sum(result => result.SlicesChecked),
-        SlicesSpilled = results.Sum(result => result.SlicesSpilled),
-        EntriesChecked = results.Sum(result => result.EntriesChecked),
-        BytesRead = results.Sum(result => result.BytesRead),
-        Differences = [.. results.SelectMany(result => result.Differences)
-            .Select(found => new DifferenceReport(found.Node, found.What, found.Problem))],
+        Clean = result.Clean,
+        SlicesChecked = result.SlicesChecked,
+        SlicesSpilled = result.SlicesSpilled,
+        EntriesChecked = result.EntriesChecked,
+        BytesRead = result.BytesRead,
+        Differences = [.. result.Differences.Select(found => new DifferenceReport(found.Node, found.What, found.Problem))],
     };
 
     private static RateCounts Count(FileServer server, GatewayVolumes volumes)

@@ -85,7 +85,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         .. _awaited.Values.Where(wait => !_seats.ContainsKey(wait.Volume)).DistinctBy(wait => wait.Volume)
             .Select(wait => VolumeStatus.Starting(wait.Volume) with
             {
-                Gateway = _options.Id ?? GatewayProcess.OnlyGateway,
+                Gateway = _options.Name,
                 Waits = wait.Reason,
             }),
     ];
@@ -224,7 +224,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         var address = _options.ReachedAt.ToString();
         return new VolumeSeatOptions
         {
-            Gateway = _options.Id ?? GatewayProcess.OnlyGateway,
+            Gateway = _options.Name,
             Addresses = [address],
             Replication = new ReplicationOptions
             {

@@ -34,6 +34,12 @@ internal sealed class HealAnswers(GatewayVolumes volumes, FileServer server)
         return await AnswerAsync(volume, owned, files, names, only, now, cancellation);
     }
 
+    /// <exception cref="StartException">Another gateway owns the volume.</exception>
+    public Task<HealReport> AnswerForVolumeAsync(string volume, bool now, CancellationToken cancellation) =>
+        volumes.Find(volume)?.Owned is { } owned && server.Find(volume) is { } tree
+            ? AnswerAsync(volume, owned, tree, [], null, now, cancellation)
+            : throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
+
     private static async Task<HealReport> AnswerAsync(
         string volume, OwnedVolume owned, FileTree tree, IReadOnlyList<byte[]> names, HashSet<SliceId>? only, bool now,
         CancellationToken cancellation)
@@ -68,7 +74,7 @@ internal sealed class HealAnswers(GatewayVolumes volumes, FileServer server)
             [.. copies.Select(copy => copy.Node).Distinct().Order(StringComparer.Ordinal)]);
     }
 
-    private static HealReport Sum(List<HealReport> reports) => new()
+    public static HealReport Sum(List<HealReport> reports) => new()
     {
         OwedSlices = reports.Sum(report => report.OwedSlices),
         OwedBytes = reports.Sum(report => report.OwedBytes),

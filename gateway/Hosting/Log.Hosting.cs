@@ -4,21 +4,9 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Hosting;
 
-// Log messages of processes: event ids 1 to 99.
+// Log messages of hosting: event ids 1 to 99.
 internal static partial class Log
 {
-    [LoggerMessage(1, LogLevel.Information, "Starting {Role}: data {Directory}, listening on {Listen}.")]
-    public static partial void Starting(ILogger logger, string role, string directory, string listen);
-
-    [LoggerMessage(2, LogLevel.Information, "Serving after {Milliseconds} ms.")]
-    public static partial void Serving(ILogger logger, long milliseconds);
-
-    [LoggerMessage(3, LogLevel.Information, "Stopping.")]
-    public static partial void Stopping(ILogger logger);
-
-    [LoggerMessage(4, LogLevel.Information, "Stopped after {Milliseconds} ms.")]
-    public static partial void Stopped(ILogger logger, long milliseconds);
-
     [LoggerMessage(5, LogLevel.Warning, "Not everything written could be flushed before the end: {Status}.")]
     public static partial void FlushIncomplete(ILogger logger, string status);
 
@@ -31,9 +19,6 @@ internal static partial class Log
 
     [LoggerMessage(7, LogLevel.Critical, "The volume is no longer served: {Reason}.")]
     public static partial void VolumeStopped(ILogger logger, string reason);
-
-    [LoggerMessage(8, LogLevel.Critical, "The node's disk failed: {Reason}")]
-    public static partial void NodeFailed(ILogger logger, string reason);
 
     [LoggerMessage(
         9, LogLevel.Warning,
@@ -74,4 +59,7 @@ internal static partial class Log
         "The control plane has several users with one name: {Names}. The first of each counts, and the next change of a user removes the "
         + "others.")]
     public static partial void UsersRepeated(ILogger logger, string names);
+
+    [LoggerMessage(21, LogLevel.Error, "Looking for alerts has failed.")]
+    public static partial void MonitorFailed(ILogger logger, Exception error);
 }

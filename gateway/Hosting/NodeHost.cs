@@ -50,7 +50,7 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
     /// <summary>Completes when the node's disk has failed and the node does not open it again.</summary>
     public Task<Exception> Failed => _failed.Task;
 
-    public string Address => "in process";
+    public string Address => Admin.NodeReport.InProcess;
 
     /// <summary>The condition of the node's copies.</summary>
     public IEnumerable<NodeCopy> Copies() =>

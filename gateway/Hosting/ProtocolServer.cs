@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
+using Gateway.Audit;
 using Gateway.FileSystem;
 using Gateway.Nfs;
 using Gateway.Nfs.AccessLists;
@@ -10,6 +11,7 @@ using Gateway.Nfs.Locks;
 using Gateway.Nfs.Rpc;
 using Gateway.Replication.Links;
 using Gateway.Settings;
+using Gateway.Smb;
 using Gateway.Sockets;
 using Gateway.Telemetry;
 using Gateway.Users;
@@ -30,7 +32,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
 
     private static readonly RpcLimits Limits = new();
 
-    private readonly GatewayOptions _options;
+    private GatewayOptions _options;
     private readonly ClusterSecret _secret;
     private readonly UserDirectory _users;
     private readonly KnownGroups _groups;
@@ -61,7 +63,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
         Mount = new MountProgram(_exports);
         _locks = new LockServer(_exports, time, loggers);
         var nfs = new Nfs3Program(_exports, time);
-        Programs = [nfs, new NfsAclProgram(_exports, nfs.Changes, time), Mount, .. _locks.Programs];
+        Programs = [nfs, new NfsAclProgram(_exports, nfs.Changes, time), Mount, .. _locks.Programs, new RquotaProgram(_exports, time)];
         _connections = new RpcConnectionHandler(
             Programs, Limits, _memory, Metrics, time, loggers.CreateLogger<RpcConnectionHandler>(), _groups);
     }
@@ -85,6 +87,13 @@ internal sealed class ProtocolServer : IAsyncDisposable
     /// Called when an SMB client asks for a share that is not here, with the name of the share and the client's address.
     /// </summary>
     public Action<string, IPAddress>? ShareMissed { private get; init; }
+
+    public AuditTrail? Audit { private get; init; }
+
+    /// <summary>Null without SMB.</summary>
+    public SmbServer? Smb => _smb?.Server;
+
+    public IEnumerable<RpcPeer> NfsPeers => _connections.Peers;
 
     public int OpenConnections => _connections.OpenConnections + (_smb?.OpenConnections ?? 0);
 
@@ -152,13 +161,32 @@ internal sealed class ProtocolServer : IAsyncDisposable
         await _services.DisposeAsync();
     }
 
-    private async Task ListenAsync(string volume, FileTree tree, CancellationToken cancellation)
+    /// <summary>Listens on another address. Connections end, and their clients connect again.</summary>
+    /// <exception cref="StartException">A port cannot be used there. Some ports stay closed until the next call.</exception>
+    public async Task MoveAsync(IPAddress address)
+    {
+        _options = _options with { Listen = address };
+        if (_portmap is not null) await _portmap.DisposeAsync();
+        if (_notices is not null) await _notices.DisposeAsync();
+        (_portmap, _notices) = (null, null);
+        await _endpoint!.DisposeAsync();
+        await ListenForNfsAsync();
+        if (_smb is not null) await _smb.MoveAsync(_options, _loggers);
+        _portmap = await PortmapPresence.StartAsync(_options, Programs, Metrics, _time, _loggers, CancellationToken.None);
+    }
+
+    private async Task ListenForNfsAsync()
     {
         var listen = new IPEndPoint(_options.Listen, _options.NfsPort);
         _endpoint = await TcpEndpoint.ListenAsync(
             PortUse.Nfs, listen, Limits.ConnectionsMax, _connections.OnConnectedAsync, _loggers, TcpTransport.Configure);
         _notices = ListenForNotices(_endpoint.Address);
-        _smb = await SmbPresence.StartAsync(_options, volume, tree, _secret, _users, _memory, Metrics, _time, _loggers);
+    }
+
+    private async Task ListenAsync(string volume, FileTree tree, CancellationToken cancellation)
+    {
+        await ListenForNfsAsync();
+        _smb = await SmbPresence.StartAsync(_options, volume, tree, _secret, _users, _memory, Metrics, _time, _loggers, Audit);
         if (_smb is not null) _smb.Server.ShareMissed = ShareMissed;
         if (_options.IsRehearsal) return;
 

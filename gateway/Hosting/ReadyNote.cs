@@ -130,10 +130,6 @@ internal sealed record ReadyNote
         foreach (var path in Exports) Append(note, $"  {MountCommand.NfsWithLocks(Place, path)}");
     }
 
-    // A colon is not possible in \\server\share. Windows understands this name as the address, without a query.
-    private static string WindowsName(string host) =>
-        host.Contains(':', StringComparison.Ordinal) ? host.Replace(':', '-') + ".ipv6-literal.net" : host;
-
     private void AppendSmb(StringBuilder note, IPEndPoint smb, string share)
     {
         var user = User ?? FirstUser.Name;
@@ -149,12 +145,9 @@ internal sealed record ReadyNote
             Append(note, $"  {Command($"user add {user}{uid}")}");
         }
 
-        var standard = smb.Port == SmbOptions.StandardPort;
-        var windowsPort = standard ? "" : string.Create(CultureInfo.InvariantCulture, $" /TCPPORT:{smb.Port}");
-        var macPort = standard ? "" : string.Create(CultureInfo.InvariantCulture, $":{smb.Port}");
         Append(note, $"SMB on {smb}; from Linux, from Windows, and from a Mac (Finder, Go, Connect to server):");
         Append(note, $"  {MountCommand.Smb(place, share, user)}");
-        Append(note, $"  net use Z: \\\\{WindowsName(place.Host)}\\{share} /user:{user}{windowsPort}");
-        Append(note, $"  smb://{Uri.EscapeDataString(user)}@{MountCommand.Bracketed(place.Host)}{macPort}/{Uri.EscapeDataString(share)}");
+        Append(note, $"  {MountCommand.Windows(place, share, user)}");
+        Append(note, $"  {MountCommand.Finder(place, share, user)}");
     }
 }

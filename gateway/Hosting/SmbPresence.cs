@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Gateway.Audit;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.Replication.Links;
@@ -21,7 +22,7 @@ namespace Gateway.Hosting;
 internal sealed class SmbPresence : IAsyncDisposable
 {
     private readonly SmbConnectionHandler _connections;
-    private readonly TcpEndpoint _endpoint;
+    private TcpEndpoint _endpoint;
 
     private readonly Dictionary<string, FileTree> _volumes;
     private readonly UserDirectory _users;
@@ -57,11 +58,15 @@ internal sealed class SmbPresence : IAsyncDisposable
         TransferMemory memory,
         GatewayMetrics metrics,
         TimeProvider time,
-        ILoggerFactory loggers)
+        ILoggerFactory loggers,
+        AuditTrail? audit = null)
     {
         if (options.Smb.Port == 0) return null;
 
-        var authenticator = new Authenticator(users, Dns.GetHostName(), metrics, time, loggers.CreateLogger<Authenticator>());
+        var authenticator = new Authenticator(users, Dns.GetHostName(), metrics, time, loggers.CreateLogger<Authenticator>())
+        {
+            Audit = audit,
+        };
         var server = new SmbServer(
             OptionsOf(options.Smb, secret, authenticator),
             new ShareTable([]),
@@ -116,6 +121,14 @@ internal sealed class SmbPresence : IAsyncDisposable
         await Server.ReplaceSharesAsync(
             [.. _volumes.SelectMany(volume => SharesOf(shares, volume.Key, volume.Value))],
             ended.ToHashSet(StringComparer.OrdinalIgnoreCase));
+    }
+
+    /// <summary>Listens on another address. Connections end, and their clients connect again.</summary>
+    /// <exception cref="StartException">The port cannot be used there.</exception>
+    public async Task MoveAsync(GatewayOptions options, ILoggerFactory loggers)
+    {
+        await _endpoint.DisposeAsync();
+        _endpoint = await ListenAsync(options, _connections, Server.Limits, loggers);
     }
 
     /// <summary>Accepts no more requests. Running requests may end until the deadline.</summary>

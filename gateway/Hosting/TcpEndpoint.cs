@@ -23,6 +23,7 @@ internal sealed class TcpEndpoint : IAsyncDisposable
 
     private readonly KestrelServer _server;
     private readonly WebApplication _services;
+    private bool _isClosed;
 
     private TcpEndpoint(KestrelServer server, WebApplication services, IPEndPoint address)
     {
@@ -78,6 +79,9 @@ internal sealed class TcpEndpoint : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        if (_isClosed) return;
+
+        _isClosed = true;
         _server.Dispose();
         await _services.DisposeAsync();
     }

@@ -15,7 +15,7 @@ internal sealed class VolumeAdministration(AdminSeal seal, GatewayVolumes volume
     public Task<byte[]?> AnswerAsync(byte[] message, CancellationToken cancellation) =>
         _requests.AnswerAsync(message, request => TryAsync(request, cancellation));
 
-    private async Task<VolumeAnswer> TryAsync(VolumeRequest request, CancellationToken cancellation)
+    public async Task<VolumeAnswer> TryAsync(VolumeRequest request, CancellationToken cancellation)
     {
         try
         {

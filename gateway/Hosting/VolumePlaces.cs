@@ -20,14 +20,17 @@ internal sealed class VolumePlaces(GatewayOptions options, Func<string, VolumeSt
     /// </summary>
     private static readonly TimeSpan SettledAfter = TimeSpan.FromSeconds(10);
 
+    /// <summary>To be set when the gateway listens on another address.</summary>
+    public GatewayOptions Options { private get; set; } = options;
+
     /// <summary>Returns null if no gateway serves the volume, or if its address is unknown.</summary>
     public HostPort? Of(VolumeStatus volume)
     {
-        if (options.Addresses.Addresses.FirstOrDefault(address => GoesWith(address, volume)) is { } own)
-            return new HostPort(new IPEndPoint(own.Address, options.NfsPort));
+        if (Options.Addresses.Addresses.FirstOrDefault(address => GoesWith(address, volume)) is { } own)
+            return new HostPort(new IPEndPoint(own.Address, Options.NfsPort));
 
         if (volume.Role == "owner")
-            return IsAny(options.ReachedAt) ? OwnAddress.Of(options) : options.ReachedAt;
+            return IsAny(Options.ReachedAt) ? OwnAddress.Of(Options) : Options.ReachedAt;
 
         return HostPort.TryParse(volume.OwnerAddress ?? "", out var place) && !IsAny(place) ? place : null;
     }

@@ -39,6 +39,13 @@ internal sealed record GatewayOptions
     /// <summary>The port of the HTTP administration, which always listens on loopback.</summary>
     public required int HttpPort { get; init; }
 
+    public HttpsOptions Https { get; init; } = new();
+
+    /// <summary>Nobody has set <see cref="Listen"/>, so the console may.</summary>
+    public bool MayChooseNetwork { get; init; }
+
+    public string AuditDirectory => Path.Combine(Process.DataDirectory, "audit");
+
     /// <summary>Answer portmap requests on port 111 instead of registering with a running rpcbind.</summary>
     public required bool Portmap { get; init; }
 
@@ -52,6 +59,8 @@ internal sealed record GatewayOptions
 
     /// <summary>The gateway's name in its cluster; null when it is the only gateway.</summary>
     public string? Id { get; init; }
+
+    public string Name => Id ?? "gateway";
 
     /// <summary>
     /// Where clients reach the gateway, if that is not where it listens. The value is only shown to people and to other gateways.

@@ -6,6 +6,7 @@ namespace Gateway.Settings;
 internal sealed class GatewaySettings(CommonSettings common, Func<string, string?> environment)
 {
     private readonly SmbSettings _smb = new();
+    private readonly HttpsSettings _https = new();
     private readonly AddressSettings _addresses = new();
 
     private readonly Setting<MemoryPlan> _memory = new(
@@ -16,7 +17,7 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
     public IEnumerable<Option> Options =>
     [
         common.Data.Option, common.Listen.Option, common.NfsPort.Option, common.HttpPort.Option, common.Portmap.Option, common.Owner.Option,
-        .. _smb.Options, .. _addresses.Options, _memory.Option, common.SecretFile.Option, .. common.ProcessOptions,
+        .. _https.Options, .. _smb.Options, .. _addresses.Options, _memory.Option, common.SecretFile.Option, .. common.ProcessOptions,
     ];
 
     public GatewayOptions Read(ParseResult parse, SettingSources sources, IReadOnlyList<NodeEndPoint> nodes) => new()
@@ -28,9 +29,19 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
         Portmap = common.Portmap.Read(parse, sources),
         Memory = _memory.Read(parse, sources),
         Nodes = nodes,
+        Https = _https.Read(parse, sources),
         RootOwner = common.ReadOwner(parse, sources, environment),
         Smb = _smb.Read(parse, sources),
         Addresses = _addresses.Read(parse, sources, common.Listen.Read(parse, sources)),
         Exports = ExportSettings.Read(sources.File, GatewayOptions.FirstVolume),
     };
+
+    /// <summary>The options of <c>up</c>. Without <c>--listen</c>, it listens where the console has said.</summary>
+    public GatewayOptions ReadForUp(ParseResult parse, SettingSources sources)
+    {
+        var options = Read(parse, sources, []);
+        return common.Listen.IsSet(parse, sources)
+            ? options
+            : options with { Listen = NetworkChoice.Read(options.Process.DataDirectory), MayChooseNetwork = true };
+    }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Gateway.Sockets;
 
 namespace Gateway.Settings;
@@ -13,7 +12,6 @@ internal readonly record struct MemoryPlan(long Bytes)
     public const long LeastBytes = 600L << 20;
 
     private const long CachedBytesMin = 64 << 20;
-    private const string Units = "KMGT";
 
     /// <summary>An eighth of what the machine or the container has.</summary>
     public static MemoryPlan Default { get; } = new(Math.Max(LeastBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8));
@@ -27,20 +25,9 @@ internal readonly record struct MemoryPlan(long Bytes)
     /// <param name="volumes">How many volumes the gateway has.</param>
     public long CachedBytes(int volumes) => CachedBytesMin + MoreBytes * 3 / 4 / Math.Max(1, volumes);
 
-    /// <summary>Reads <c>600M</c>, <c>2G</c> or <c>2GiB</c>. A unit is a power of 1024.</summary>
     public static bool TryParse(string text, out MemoryPlan plan)
     {
-        plan = default;
-        var digits = text.AsSpan().TrimEnd("iB");
-        var power = digits.IsEmpty ? 0 : Units.IndexOf(char.ToUpperInvariant(digits[^1])) + 1;
-        if (power > 0) digits = digits[..^1];
-        if (!long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            || number > long.MaxValue >> (10 * power))
-        {
-            return false;
-        }
-
-        plan = new MemoryPlan(number << (10 * power));
+        plan = SizeText.TryParse(text, out var bytes) ? new MemoryPlan(bytes) : default;
         return plan.Bytes >= LeastBytes;
     }
 }

@@ -15,7 +15,7 @@ internal sealed class SettingSources
         "smb-port", "shares", "smb-encrypt", "smb-signing", "allow-anonymous-list", "smb-test-fsctl",
         "control", "control-ca", "control-cert", "control-key", "control-credentials", "advertise", "replicas", "witness",
         "tls-ca", "tls-cert", "tls-key", "address", "on-acquire", "on-release", "ready-port", "metrics-port", "majority-reads",
-        "owner", "memory",
+        "owner", "memory", "https-port", "https-cert", "https-key",
     ];
 
     private readonly Func<string, string?> _environment;

@@ -83,7 +83,11 @@ internal static partial class ShareSettings
         return null;
     }
 
-    private static bool TryParseOne(string text, out ShareOptions share)
+    /// <summary>The options of a share, as <see cref="Form"/> has them.</summary>
+    public static string OptionsOf(ShareOptions share) => string.Join(
+        ':', Switches.Where(one => one.Value(share) == share).Select(one => one.Key).Concat(share.Hide.Select(name => HideOption + name)));
+
+    public static bool TryParseOne(string text, out ShareOptions share)
     {
         var equals = text.IndexOf('=', StringComparison.Ordinal);
         share = new ShareOptions { Name = equals < 0 ? text : text[..equals] };

@@ -96,8 +96,9 @@ internal sealed partial class SmbServer(
     }
 
     /// <summary>Who the user is to access checks.</summary>
-    public SecurityToken TokenOf(AuthenticatedUser user) =>
-        new(new Caller(user.Uid, user.Gid, user.Groups.ToArray()), Sids, user.IsAnonymous);
+    public SecurityToken TokenOf(AuthenticatedUser user, SmbSession session) => new(
+        new Caller(user.Uid, user.Gid, user.Groups.ToArray()) { Origin = new("SMB", user.Name, session.ClientAddress.ToPlainText()) },
+        Sids, user.IsAnonymous);
 
     /// <summary>
     /// Ends a session, once: nothing is let in any more, its trees are disconnected and its opens closed, or kept for their

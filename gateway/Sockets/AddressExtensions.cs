@@ -10,4 +10,7 @@ internal static class AddressExtensions
         /// <summary>Whether a listener at this address listens on all addresses of the machine: 0.0.0.0 or ::.</summary>
         public bool IsAny => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
     }
+
+    /// <summary>An IPv4 client of an IPv6 socket is written as IPv4.</summary>
+    public static string ToPlainText(this IPAddress address) => (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address).ToString();
 }

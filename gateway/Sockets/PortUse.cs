@@ -19,6 +19,8 @@ internal sealed record PortUse(string Purpose, string Setting, int UsualPort = 0
 
     public static PortUse Administration { get; } = new("administration", "--http-port");
 
+    public static PortUse Console { get; } = new("the console", "--https-port");
+
     public static PortUse Metrics { get; } = new("metrics", "--metrics-port");
 
     public static PortUse Readiness { get; } = new("readiness", "--ready-port");

@@ -72,6 +72,8 @@ internal sealed partial class GatewayMetrics
 
     public void SmbAnswered(Smb2Command command, TimeSpan elapsed)
     {
+        // These two wait for other clients, not for the server.
+        if (command is not (Smb2Command.ChangeNotify or Smb2Command.Lock)) Waits.Add(elapsed);
         var name = (int)command < SmbCommandCount ? SmbCommands[(int)command] : "other";
         SmbDuration.Record(elapsed.TotalSeconds, new KeyValuePair<string, object?>("smb.command", name));
     }

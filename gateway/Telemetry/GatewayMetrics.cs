@@ -23,5 +23,12 @@ internal sealed partial class GatewayMetrics : IDisposable
         CreateAuthenticationInstruments();
     }
 
+    /// <summary>How long clients of both protocols have waited. Unlike the histograms, this counts without Prometheus too.</summary>
+    public WaitCounts Waits { get; } = new();
+
+    public long BytesSent => RpcBytesOut + Volatile.Read(ref _smbBytesOut);
+
+    public long BytesReceived => RpcBytesIn + Volatile.Read(ref _smbBytesIn);
+
     public void Dispose() => _meter.Dispose();
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using Gateway.Replication.Control;
 
@@ -8,8 +9,17 @@ namespace Gateway.Users;
 /// <param name="Users">The users by name.</param>
 internal sealed record UserSnapshot(long Version, Dictionary<string, UserRecord> Users)
 {
+    /// <summary>What uid 0 is called, unless a user has that uid or this name.</summary>
+    public const string RootName = "root";
+
     /// <summary>The names that the list has more than once.</summary>
     public IReadOnlyList<string> Repeated { get; init; } = [];
+
+    private ILookup<uint, string> Names => field ??= Users.Values.ToLookup(user => user.Uid, user => user.Name);
+
+    /// <summary>The name of the user with a uid, or else the number.</summary>
+    public string NameOf(uint uid) =>
+        Names[uid].FirstOrDefault() ?? (uid == 0 && !Users.ContainsKey(RootName) ? RootName : uid.ToString(CultureInfo.InvariantCulture));
 }
 
 /// <summary>The latest known users. They are still used for a while when the control plane does not answer.</summary>

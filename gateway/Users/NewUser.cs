@@ -9,5 +9,7 @@ internal sealed record NewUser(string Name, string Password)
 
     public IReadOnlyList<uint> Groups { get; init; } = [];
 
+    public Role Role { get; init; }
+
     public override string ToString() => Name;
 }

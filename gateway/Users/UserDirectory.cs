@@ -1,5 +1,3 @@
-using System.Text.Json;
-using System.Text.Json.Serialization;
 using Gateway.FileSystem;
 using Gateway.Replication.Control;
 
@@ -76,6 +74,13 @@ internal sealed class UserDirectory
     /// <summary>Opens a user's secret. Returns false if it was sealed with another cluster's secret.</summary>
     public bool TryOpenSecret(UserRecord user, Span<byte> ntHash) => _secrets.TryOpen(user.Name, user.Secret, ntHash);
 
+    /// <summary>False for no user, after the same steps.</summary>
+    public bool HasPassword(UserRecord? user, string password)
+    {
+        var decoy = MakeDecoy();
+        return _secrets.IsPassword((user ?? decoy).Name, (user ?? decoy).Secret, password);
+    }
+
     /// <summary>Makes a user who does not exist, with an unknown password. Checking it takes as long as for a real user.</summary>
     public UserRecord MakeDecoy() =>
         new() { Name = "-", Uid = 0, Gid = 0, Disabled = true, Secret = _secrets.SealRandom("-") };
@@ -107,6 +112,7 @@ internal sealed class UserDirectory
                     Uid = uid,
                     Gid = gid,
                     Groups = added.Groups,
+                    Role = added.Role,
                     Secret = secret,
                 };
                 users[made.Name] = made;
@@ -116,12 +122,30 @@ internal sealed class UserDirectory
     }
 
     /// <exception cref="UserException">There is no such user.</exception>
-    public ValueTask SetPasswordAsync(string name, string password, CancellationToken cancellation) => ChangeAsync(
-        name, user => user with { Secret = SealPassword(user.Name, password) }, cancellation);
+    public ValueTask SetPasswordAsync(string name, string password, CancellationToken cancellation) =>
+        ChangeAsync(name, new UserChange(password), cancellation);
 
     /// <exception cref="UserException">There is no such user.</exception>
-    public ValueTask SetDisabledAsync(string name, bool disabled, CancellationToken cancellation) => ChangeAsync(
-        name, user => user with { Disabled = disabled }, cancellation);
+    public ValueTask SetDisabledAsync(string name, bool disabled, CancellationToken cancellation) =>
+        ChangeAsync(name, new UserChange(Disabled: disabled), cancellation);
+
+    /// <exception cref="UserException">There is no such user, or a value is invalid.</exception>
+    public ValueTask ChangeAsync(string name, UserChange change, CancellationToken cancellation) => ChangeAsync(
+        users =>
+        {
+            var user = users.GetValueOrDefault(name) ?? throw NoSuchUser(name);
+            RequireId(change.Gid ?? 0, "gid");
+            RequireGroups(change.Groups ?? []);
+            users[user.Name] = user with
+            {
+                Secret = change.Password is null ? user.Secret : SealPassword(user.Name, change.Password),
+                Role = change.Role ?? user.Role,
+                Disabled = change.Disabled ?? user.Disabled,
+                Gid = change.Gid ?? user.Gid,
+                Groups = change.Groups ?? user.Groups,
+            };
+        },
+        cancellation);
 
     /// <exception cref="UserException">There is no such user.</exception>
     public ValueTask RemoveAsync(string name, CancellationToken cancellation) => ChangeAsync(
@@ -138,7 +162,7 @@ internal sealed class UserDirectory
         if (UserName.MistakeIn(name) is { } mistake) throw new UserException(mistake);
     }
 
-    private static void RequireId(uint id, string kind)
+    public static void RequireId(uint id, string kind)
     {
         if (id >= IdsEnd || id == AuthenticatedUser.Anonymous.Uid) throw new UserException($"{id} cannot be a {kind}");
     }
@@ -170,14 +194,6 @@ internal sealed class UserDirectory
             ? throw new UserException($"a password has 1 to {PasswordLettersMax} letters")
             : _secrets.SealPassword(name, password);
 
-    private ValueTask ChangeAsync(string name, Func<UserRecord, UserRecord> change, CancellationToken cancellation) => ChangeAsync(
-        users =>
-        {
-            var user = users.GetValueOrDefault(name) ?? throw NoSuchUser(name);
-            users[user.Name] = change(user);
-        },
-        cancellation);
-
     private async ValueTask ChangeAsync(Action<Dictionary<string, UserRecord>> change, CancellationToken cancellation)
     {
         while (true)
@@ -185,9 +201,7 @@ internal sealed class UserDirectory
             var before = await _known.ReadAsync(cancellation);
             var users = new Dictionary<string, UserRecord>(before.Users, UserName.Comparer);
             change(users);
-            var list = new UserList([.. users.Values.OrderBy(user => user.Uid)]);
-            var json = JsonSerializer.Serialize(list, UserJson.Default.UserList);
-            var written = await _control.CompareAndSetAsync(Key, before.Version, json, cancellation);
+            var written = await _control.CompareAndSetAsync(Key, before.Version, UserJson.Write(users.Values), cancellation);
             if (written is null) continue;
 
             _known.Publish(new UserSnapshot(written.Version, users));
@@ -195,8 +209,3 @@ internal sealed class UserDirectory
         }
     }
 }
-
-[JsonSerializable(typeof(UserList))]
-[JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
-internal sealed partial class UserJson : JsonSerializerContext;

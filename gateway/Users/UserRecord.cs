@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Gateway.Users;
 
@@ -16,6 +17,9 @@ internal sealed record UserRecord
     public IReadOnlyList<uint> Groups { get; init; } = [];
 
     public bool Disabled { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public Role Role { get; init; }
 
     /// <summary>The hash of the password, sealed by <see cref="UserSecrets"/>.</summary>
     public required byte[] Secret { get; init; }

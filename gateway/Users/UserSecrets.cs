@@ -26,6 +26,12 @@ internal sealed class UserSecrets(ClusterSecret secret)
         return secret;
     }
 
+    public bool IsPassword(string user, ReadOnlySpan<byte> secret, string password)
+    {
+        Span<byte> hash = stackalloc byte[NtHash.Bytes];
+        return TryOpen(user, secret, hash) && CryptographicOperations.FixedTimeEquals(hash, NtHash.Of(password));
+    }
+
     /// <summary>Makes a secret that no password matches.</summary>
     public byte[] SealRandom(string user) => Seal(user, RandomNumberGenerator.GetBytes(NtHash.Bytes));
 

@@ -9,7 +9,8 @@ public sealed partial class LayeringTests
     /// <summary>Each folder of the gateway may use those before it, and none after it.</summary>
     private static readonly string[] GatewayFolders =
     [
-        "FileSystem", "Sockets", "Users", "Telemetry", "Nfs", "Smb", "Addresses", "Settings", "Cluster", "Drills", "Admin", "Hosting", "Cli",
+        "FileSystem", "Sockets", "Users", "Audit", "Telemetry", "Nfs", "Smb", "Addresses", "Settings", "Cluster", "Drills", "Admin", "Alerts",
+        "Hosting", "Api", "Processes", "Cli",
     ];
 
     [TestCase("protocol")]

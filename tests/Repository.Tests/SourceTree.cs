@@ -3,7 +3,7 @@ namespace Gateway.Repository.Tests;
 /// <summary>The files of the repository, as a reader of the sources sees them.</summary>
 internal static class SourceTree
 {
-    private static readonly string[] Skipped = [".git", "artifacts", "data", "TestResults"];
+    private static readonly string[] Skipped = [".git", "artifacts", "data", "TestResults", "node_modules"];
 
     /// <summary>The directory that holds <c>Gateway.sln</c>.</summary>
     public static string Root { get; } = FindRoot();

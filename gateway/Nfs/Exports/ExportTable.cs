@@ -1,5 +1,6 @@
 using System.Net;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Acts;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Wire;
 
@@ -213,7 +214,8 @@ internal sealed class ExportTable
 
         if (volume.Find(peer) is not { } client || !client.AcceptsPort(peer)) return Admission.Refused;
 
-        var admitted = new Admission(volume, credentials, client.ToCaller(credentials), client.IsReadOnly);
+        var caller = client.ToCaller(credentials) with { Origin = new Origin("NFS", null, peer.Address.ToString()) };
+        var admitted = new Admission(volume, credentials, caller, client.IsReadOnly);
 
         // In place of what earlier rules said. Of others it stays, so that whoever has used a volume is known by it.
         peer.Admissions =

@@ -42,6 +42,9 @@ internal sealed class LockClient
     /// <summary>The key as text, for tables.</summary>
     public string KeyText => Convert.ToHexString(_key);
 
+    /// <summary>The address in a <see cref="Key"/>.</summary>
+    public static IPAddress AddressIn(ReadOnlySpan<byte> key) => new(key.Slice(1, AddressBytes));
+
     /// <summary>
     /// True for the same name in another spelling: hosts notify under their full name, their short one, or both.
     /// </summary>

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nsm;
 using Gateway.Protocol.Portmap;
+using Gateway.Protocol.Rquota;
 using Gateway.Protocol.Wire;
 using Gateway.Telemetry;
 using Microsoft.Extensions.Logging;
@@ -37,7 +38,7 @@ internal sealed class RpcbindRegistration(
     /// <summary>
     /// Whether a client that asks rpcbind is led here with all it needs. Another status monitor does as well as ours.
     /// </summary>
-    public bool IsComplete => services.Where(service => service.Program != NsmProtocol.Program)
+    public bool IsComplete => services.Where(service => service.Program is not (NsmProtocol.Program or RquotaProtocol.Program))
         .All(service => _registered.Exists(mapping => mapping.Program == service.Program && mapping.Version == service.Version));
 
     /// <summary>Registers everything; false when there is no rpcbind. What could not be registered is logged.</summary>

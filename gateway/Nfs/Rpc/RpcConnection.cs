@@ -152,7 +152,7 @@ internal sealed class RpcConnection : IDisposable
     {
         call.ReplyCharge = replyBytes;
         call.Counters?.Count(call.Procedure);
-        call.StartedTimestamp = _server.Metrics.RpcDuration.Enabled ? _server.Time.GetTimestamp() : 0;
+        call.StartedTimestamp = _server.Time.GetTimestamp();
         _replies.Admit(call);
         call.Run(program, _completed);
     }

@@ -62,11 +62,14 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
 
     internal long LastCallTimestamp => Volatile.Read(ref _lastCall);
 
+    internal long Calls { get; private set; }
+
     /// <summary>Called by the connection's reader only.</summary>
     internal void NoteCall(long timestamp)
     {
         if (FirstCallTimestamp == 0) FirstCallTimestamp = timestamp;
         Volatile.Write(ref _lastCall, timestamp);
+        Calls++;
     }
 
     internal void Close() => _closed = true;

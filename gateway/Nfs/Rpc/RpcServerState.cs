@@ -72,8 +72,8 @@ internal sealed class RpcServerState(
         if (status != RpcAcceptStatus.Success) call.Counters?.CountFailure(call.Procedure);
         if (call.StartedTimestamp == 0) return;
 
-        Metrics.RpcDuration.Record(
-            Time.GetElapsedTime(call.StartedTimestamp).TotalSeconds,
-            new KeyValuePair<string, object?>("rpc.program", call.Counters?.Program));
+        var elapsed = Time.GetElapsedTime(call.StartedTimestamp);
+        Metrics.Waits.Add(elapsed);
+        Metrics.RpcDuration.Record(elapsed.TotalSeconds, new KeyValuePair<string, object?>("rpc.program", call.Counters?.Program));
     }
 }

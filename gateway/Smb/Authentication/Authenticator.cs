@@ -1,8 +1,11 @@
 using System.Net;
+using Gateway.Audit;
+using Gateway.FileSystem.Acts;
 using Gateway.Protocol.Ntlm;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Spnego;
 using Gateway.Replication.Control;
+using Gateway.Sockets;
 using Gateway.Telemetry;
 using Gateway.Users;
 using Microsoft.Extensions.Logging;
@@ -38,6 +41,8 @@ internal sealed class Authenticator
 
     /// <summary>Who may log on.</summary>
     public UserDirectory Users => _users;
+
+    public AuditTrail? Audit { private get; init; }
 
     public string NetBiosName { get; }
 
@@ -129,6 +134,7 @@ internal sealed class Authenticator
     {
         _metrics.LoggedOn();
         _logger.LoggedOn(user.Name, client);
+        Audit?.Note(new Origin("SMB", user.Name, client.ToPlainText()), "logon", "ok");
         return new LogonResult(NtStatus.Success, AuthenticatedUser.Of(user), attempt.SessionKey);
     }
 
@@ -144,6 +150,9 @@ internal sealed class Authenticator
         LogonAttempt attempt, IPAddress client, NtStatus status, LogonFailure cause, bool isWorthLogging = false)
     {
         _metrics.LogonFailed(cause);
+        // Attempts that the throttle refuses come fast enough to push the rest out of the trail.
+        if (cause != LogonFailure.Throttled)
+            Audit?.Note(new Origin("SMB", UserName.ForLog(attempt.User), client.ToPlainText()), "logon", "denied");
         if (isWorthLogging) _logger.LogonFailed(UserName.ForLog(attempt.User), client, cause);
         return new LogonResult(status, null, []);
     }

@@ -178,7 +178,8 @@ internal sealed partial class RequestFlow(SmbConnection connection, ResponseQueu
             _server.Metrics.SmbRequest(request.Header.Command);
             if (command is null) continue;
 
-            request.StartedTimestamp = _server.Metrics.SmbDuration.Enabled ? _server.Time.GetTimestamp() : 0;
+            request.StartedTimestamp = _server.Time.GetTimestamp();
+            request.Connection.CountRequest();
             if (!request.TryRun(command.Handler, _ended ??= OnEnded, out status)) return;
         }
         while (Finish(request, status));

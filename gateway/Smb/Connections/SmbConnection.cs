@@ -23,6 +23,7 @@ internal sealed partial class SmbConnection : IDisposable
     private readonly ResponseQueue _responses;
     private readonly CancellationTokenSource _abort = new();
     private readonly long _openedTimestamp;
+    private long _requests;
 
     private int _refusals;
     private int _aborted;
@@ -161,6 +162,10 @@ internal sealed partial class SmbConnection : IDisposable
         else if (Server.IsOver(_responses.SendingSince, now, Server.StallMax))
             Stall("it does not take its responses");
     }
+
+    public long Requests => Volatile.Read(ref _requests);
+
+    public void CountRequest() => Interlocked.Increment(ref _requests);
 
     public void Dispose()
     {

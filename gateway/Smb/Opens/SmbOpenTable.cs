@@ -149,6 +149,8 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
     }
 
     /// <summary>Forgets an open that is closed.</summary>
+    public IEnumerable<SmbOpen> ListAll() => _byPersistent.Select(open => open.Value);
+
     internal void Remove(SmbOpen open)
     {
         if (_byVolatile.TryRemove(open.Id.Volatile, out _))

@@ -139,7 +139,7 @@ internal static class SessionSetup
         var negotiation = connection.Negotiation;
         var keys = Smb2Keys.Derive(
             negotiation.Dialect, step.SessionKey, setup.Transcript is null ? default : setup.Transcript.Value, negotiation.Cipher);
-        session.Establish(user, server.TokenOf(user), keys);
+        session.Establish(user, server.TokenOf(user, session), keys);
         if (!user.IsAnonymous)
         {
             session.SigningRequired = server.Options.SigningRequired
@@ -164,7 +164,7 @@ internal static class SessionSetup
     // it keeps what it has open and gets at no other share.
     private static NtStatus Reauthenticate(SmbRequest request, SmbSession session, AuthenticatedUser user)
     {
-        if (!session.TryReplaceUser(user, request.Server.TokenOf(user))) return NtStatus.UserSessionDeleted;
+        if (!session.TryReplaceUser(user, request.Server.TokenOf(user, session))) return NtStatus.UserSessionDeleted;
 
         request.ResponseSigner ??= session.ChannelOf(request.Connection)?.Signer;
         return NtStatus.Success;

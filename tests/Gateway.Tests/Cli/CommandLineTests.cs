@@ -22,6 +22,7 @@ public sealed class CommandLineTests
         ("up", "listen", ["nowhere", "1.2.3", "10.0.0.1:80", "host.example"]),
         ("up", "nfs-port", ["many", "0", "-1", "65536", "1.5", " 80", "0x50"]),
         ("up", "http-port", ["many", "0", "65536"]),
+        ("up", "https-port", ["many", "65536"]),
         ("up", "nodes", ["0", "2", "9", "-3", "three", "a=127.0.0.1:1"]),
         ("up", "witness", ["perhaps", "node3"]),
         ("up", "smb-port", ["0", "65536", "445x"]),
@@ -42,6 +43,7 @@ public sealed class CommandLineTests
         ("serve", "listen", ["nowhere"]),
         ("serve", "nfs-port", ["70000"]),
         ("serve", "http-port", ["x"]),
+        ("serve", "https-port", ["x"]),
         ("serve", "smb-port", ["0", "65536", "445x"]),
         ("serve", "memory", ["0"]),
         ("serve", "shares", ["IPC$", "a,A", "a=../b", "a=b:nonsense"]),
@@ -79,6 +81,12 @@ public sealed class CommandLineTests
         ("history", "http-port", ["0", "http"]),
         ("restore", "http-port", ["0", "http"]),
         ("deleted", "http-port", ["0", "http"]),
+        ("console", "http-port", ["0"]),
+        ("top", "http-port", ["0"]),
+        ("clients", "http-port", ["0"]),
+        ("opens", "http-port", ["0"]),
+        ("locks", "http-port", ["0"]),
+        ("audit", "http-port", ["0"]),
     ];
 
     [SetUp]
@@ -220,20 +228,21 @@ public sealed class CommandLineTests
         string[] free =
         [
             "config", "data", "secret-file", "json", "now", "help", "version", "control-ca", "control-cert", "control-key", "control-credentials",
-            "tls-ca", "tls-cert", "tls-key",
+            "tls-ca", "tls-cert", "tls-key", "https-cert", "https-key",
         ];
         // What a command is asked for is no setting.
-        string[] asked = ["at", "to", "since", "volume"];
-        var root = CommandLine.Root(_ => null);
+        string[] asked = ["at", "to", "since", "volume", "limit", "find", "path", "did", "user", "before", "csv", "fingerprint", "password-stdin", "token-stdin"];
+        var root = Commands.Root(_ => null);
         var tested = Settings.Select(setting => (setting.Command, setting.Name));
         var all =
             from command in root.Subcommands
             from option in command.Options
             let name = option.Name.TrimStart('-')
-            where !free.Contains(name) && !(command.Name is "restore" or "deleted" && asked.Contains(name))
-            select (command.Name, name);
+            where !free.Contains(name) && (command.Name is "up" or "serve" or "node" || !asked.Contains(name))
+            select (command.Name is "check" ? "up" : command.Name, name);
 
-        Assert.That(all, Is.EquivalentTo(tested));
+        // The check takes the settings of the start that it checks.
+        Assert.That(all.Distinct(), Is.EquivalentTo(tested));
         foreach (var (_, name) in all)
             Assert.That(() => SettingSources.Open(Write($$"""{ "{{Camel(name)}}": "1" }"""), _ => null), Throws.Nothing);
     }

@@ -3,8 +3,8 @@ using System.Globalization;
 using System.Net;
 using System.Security.Cryptography;
 using Gateway.EtcdServer;
-using Gateway.Hosting;
 using Gateway.NfsClient;
+using Gateway.Processes;
 using Gateway.Protocol.Nfs3;
 
 namespace Gateway.Tests.Hosting;

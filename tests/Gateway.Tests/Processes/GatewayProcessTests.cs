@@ -3,12 +3,12 @@ using System.Net.Sockets;
 using Gateway.Addresses;
 using Gateway.Cli;
 using Gateway.EtcdServer;
-using Gateway.Hosting;
+using Gateway.Processes;
 using Gateway.Replication.Control.Etcd;
 using Gateway.Settings;
 using Microsoft.Extensions.Logging;
 
-namespace Gateway.Tests.Hosting;
+namespace Gateway.Tests.Processes;
 
 /// <summary>A gateway process that cannot serve yet.</summary>
 [NonParallelizable]

@@ -1,5 +1,6 @@
 using System.Net;
 using Gateway.Cluster;
+using Gateway.Hosting;
 using Gateway.Replication;
 using Gateway.Replication.Links;
 using Gateway.Replication.Links.Tls;
@@ -7,7 +8,7 @@ using Gateway.Settings;
 using Gateway.Sockets;
 using Gateway.Telemetry;
 
-namespace Gateway.Hosting;
+namespace Gateway.Processes;
 
 /// <summary><c>nasgate node</c>: runs one backend node until it is told to stop or its disk fails.</summary>
 internal static class NodeProcess

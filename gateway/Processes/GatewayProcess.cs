@@ -1,7 +1,12 @@
 using System.Net;
 using Gateway.Addresses;
 using Gateway.Admin;
+using Gateway.Api;
+using Gateway.Api.Access;
+using Gateway.Api.Transport;
+using Gateway.Audit;
 using Gateway.Cluster;
+using Gateway.Hosting;
 using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
@@ -11,15 +16,14 @@ using Gateway.Settings;
 using Gateway.Sockets;
 using Gateway.Telemetry;
 using Gateway.Users;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
 
-namespace Gateway.Hosting;
+namespace Gateway.Processes;
 
 /// <summary><c>nasgate serve</c>, and the gateway half of <c>up</c>: takes and serves volumes until told to stop.</summary>
 internal static class GatewayProcess
 {
-    /// <summary>The name of the gateway if the cluster has only one.</summary>
-    public const string OnlyGateway = "gateway";
-
     public static async Task<int> RunAsync(GatewayOptions options, CancellationToken stop)
     {
         using var log = ProcessLog.Open(options.Process);
@@ -57,7 +61,11 @@ internal static class GatewayProcess
                 options.Control, options.Process.DataDirectory, secret.Cluster, time, log.Factory);
             var answersFromStart = new AnswersFromStart(
                 () => cluster.Problem is { } problem ? $"the control plane to answer: {problem}" : null);
-            await using var admin = await AdminEndpoint.ListenAsync(options.HttpPort, answersFromStart, log.Factory);
+            var certificates = new ConsoleCertificates(options, secret, time, logger);
+            RequestDelegate answerApi = http => Problems.WriteAsync(http, new ApiException(503, answersFromStart.Excuse));
+            await using var admin = await AdminEndpoint.ListenAsync(
+                options.HttpPort, answersFromStart, log.Factory, listen => TlsListening.IfAsked(listen, certificates),
+                http => answerApi(http));
             await cluster.WaitAsync(stop);
             var control = cluster.Plane;
             var configured = options;
@@ -68,16 +76,19 @@ internal static class GatewayProcess
             options = await SharingRecords.ApplyAsync(control, options, logger, stop);
             var users = new UserDirectory(control, new UserSecrets(secret), time);
             await using var watch = new UserWatch(control, users, time, logger);
-            await using var announcement = options.Id is null
-                ? null
-                : new GatewayAnnouncement(control, options.Id, options.ReachedAt.ToString(), time, logger);
+            await using var administration = new Administration(control, time, logger);
+            await using var gateways = new KnownGateways(control, options.Name, time, logger);
+            await using var audit = new AuditTrail(OpenAudit(options), options.Name, users.Known, time, logger)
+            {
+                RecordsReads = () => administration.Known.AuditsReads,
+            };
             var roots = new VolumeRoots(control, options.RootOwner);
-            await using var server = new FileServer(options, secret, users, time, log.Factory) { Roots = roots };
+            await using var server = new FileServer(options, secret, users, time, log.Factory) { Roots = roots, Audit = audit };
             readiness?.AnswerBy(server.ServesAsync);
             await using var sharing = new SharingWatch(control, configured, server, time, logger);
             await using var addresses = new ServiceAddresses(
                 options.Addresses,
-                options.Id ?? OnlyGateway,
+                options.Name,
                 options.Listen,
                 new LinuxNetwork(),
                 server.Find,
@@ -92,12 +103,17 @@ internal static class GatewayProcess
                 : null;
             using var answers = new GatewayAnswers(
                 secret, trust, volumes, server, users, new NodeRegistry(control, logger), time);
+            var parts = new GatewayParts(secret, control, users, server, volumes, answers, administration, gateways, audit, time);
+            await using var api = new ApiParts(parts, certificates, log.Factory);
+            answerApi = api.Server.HandleAsync;
             answersFromStart.Begin(answers);
 
             // Disposed before the objects that answer its requests.
             await using var closesFirst = admin;
             if (options.Id is not null) await Rehearsal.RunAsync(options, secret, users, time, logger, stop);
             ClientPorts.Try(options, logger);
+            await api.ListenAsync();
+            await using var announcement = Announce(api, logger);
             volumes.Start();
             if (options.Id is not null) await Console.Out.WriteLineAsync($"nasgate: ready, gateway {options.Id} stands by");
             if (await volumes.FirstStart.WaitAsync(stop) is { } failure)
@@ -108,7 +124,7 @@ internal static class GatewayProcess
 
             // Null if the volume has been lost again meanwhile.
             if (await ReadyNote.TryMakeAsync(options, server, volumes, users.Known, password) is { } note)
-                await Console.Out.WriteLineAsync(note.ToString());
+                await Console.Out.WriteLineAsync($"{note}\n\n{DescribeConsole(api, isFirstStart: password is not null)}");
             await Task.Delay(Timeout.Infinite, stop).ContinueWith(
                 _ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
             var stopping = time.GetTimestamp();
@@ -126,6 +142,31 @@ internal static class GatewayProcess
         {
             throw new StartException(error.Message, error);
         }
+    }
+
+    // A gibibyte, or less of a small disk: the nodes may be on the same one.
+    private static AuditStore OpenAudit(GatewayOptions options) =>
+        new(options.AuditDirectory, Math.Clamp(new DriveInfo(options.Process.DataDirectory).TotalSize / 50, 2 << 20, 1 << 30));
+
+    private static GatewayAnnouncement? Announce(ApiParts api, ILogger logger)
+    {
+        var options = api.Gateway.Options;
+        return options.Id is null
+            ? null
+            : new GatewayAnnouncement(
+                api.Gateway.Control, options.Id, options.ReachedAt.ToString(), api.Gateway.Time, logger, api.SharedAddress);
+    }
+
+    private static string DescribeConsole(ApiParts api, bool isFirstStart)
+    {
+        var code = isFirstStart ? "#start=" + api.Logons.Links.Make(new Identity(IdentityKind.Machine, "start", Role.Administrator)) : "";
+        var network = api.NetworkAddress is { } address
+            ? $"\n  {address}/{code}\n  (its key has the SHA-256 {api.Certificates.Fingerprint})"
+            : "";
+        var how = isFirstStart
+            ? "The link works once, for an hour"
+            : $"{api.Gateway.Options.CommandOf("console")} prints a link that logs you on";
+        return $"Open the console in a browser. {how}:\n  {api.LocalAddress}/{code}{network}";
     }
 
     private static NodeAddress Address(NodeEndPoint node) =>

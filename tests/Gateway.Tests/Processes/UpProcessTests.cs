@@ -2,16 +2,16 @@ using System.Net;
 using System.Net.Sockets;
 using Gateway.Cli;
 using Gateway.EtcdServer;
-using Gateway.Hosting;
 using Gateway.Nfs.Exports;
 using Gateway.NfsClient;
+using Gateway.Processes;
 using Gateway.Protocol.Nfs3;
 using Gateway.Released;
 using Gateway.Settings;
 using Gateway.Tests.Nfs.Rpc;
 using Microsoft.Extensions.Logging;
 
-namespace Gateway.Tests.Hosting;
+namespace Gateway.Tests.Processes;
 
 /// <summary><c>nasgate up</c> with the data directory of an earlier version.</summary>
 [TestFixture("aae9440")]

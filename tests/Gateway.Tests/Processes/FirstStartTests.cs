@@ -1,9 +1,10 @@
 using Gateway.EtcdServer;
-using Gateway.Hosting;
+using Gateway.Processes;
 using Gateway.Settings;
+using Gateway.Tests.Hosting;
 using Microsoft.Extensions.Logging;
 
-namespace Gateway.Tests.Hosting;
+namespace Gateway.Tests.Processes;
 
 /// <summary>What <c>nasgate up</c> prints when it has started.</summary>
 [NonParallelizable]

@@ -1,12 +1,13 @@
 using System.Globalization;
 using Gateway.Cluster;
+using Gateway.Hosting;
 using Gateway.Replication;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 using Gateway.Settings;
 using Gateway.Telemetry;
 
-namespace Gateway.Hosting;
+namespace Gateway.Processes;
 
 /// <summary>
 /// <c>nasgate up</c>: runs backend nodes and a gateway in one process. They use the same protocol as separate machines, but in

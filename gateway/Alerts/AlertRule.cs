@@ -1,0 +1,27 @@
+namespace Gateway.Alerts;
+
+/// <summary>A kind of alert. Those of <c>container/alerts.yml</c> have the same names and times.</summary>
+/// <param name="For">How long it must last before people are told.</param>
+/// <param name="IsSeenByAll">Every gateway finds it, so only one of them tells.</param>
+internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, bool IsSeenByAll = false)
+{
+    public static readonly AlertRule NobodyServes = new(nameof(NobodyServes), Severity.Critical, TimeSpan.FromSeconds(10), true);
+    public static readonly AlertRule NodeAway = new(nameof(NodeAway), Severity.Warning, TimeSpan.FromMinutes(5));
+    public static readonly AlertRule EtcdHasNoLeader = new(nameof(EtcdHasNoLeader), Severity.Warning, TimeSpan.FromMinutes(1), true);
+    public static readonly AlertRule Unreachable = new(nameof(Unreachable), Severity.Warning, TimeSpan.FromMinutes(1), true);
+    public static readonly AlertRule Damage = new(nameof(Damage), Severity.Warning, TimeSpan.Zero);
+    public static readonly AlertRule LittleRoom = new(nameof(LittleRoom), Severity.Warning, TimeSpan.FromMinutes(5));
+    public static readonly AlertRule Owed = new(nameof(Owed), Severity.Warning, TimeSpan.FromHours(1));
+    public static readonly AlertRule CertificateEnds = new(nameof(CertificateEnds), Severity.Warning, TimeSpan.Zero);
+    public static readonly AlertRule AuditNotShipped = new(nameof(AuditNotShipped), Severity.Warning, TimeSpan.FromMinutes(5));
+    public static readonly AlertRule OverQuota = new(nameof(OverQuota), Severity.Notice, TimeSpan.Zero);
+
+    /// <summary>The worst first.</summary>
+    public static readonly AlertRule[] All =
+        [NobodyServes, NodeAway, EtcdHasNoLeader, Unreachable, Damage, LittleRoom, Owed, CertificateEnds, AuditNotShipped, OverQuota];
+
+    /// <summary>The place of an alert's rule in <see cref="All"/>.</summary>
+    public static int RankOf(Alert alert) => Array.FindIndex(All, rule => rule.Name == alert.Rule);
+
+    public Alert Raise(string subject, string summary, string advice) => new(Name, subject, Severity, summary, advice);
+}

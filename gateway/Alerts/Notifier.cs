@@ -1,0 +1,99 @@
+using System.Net.Mail;
+using System.Security.Authentication;
+using System.Threading.Channels;
+using Gateway.Admin;
+using Gateway.Cluster;
+
+namespace Gateway.Alerts;
+
+/// <summary>Sends alerts by mail and by webhook, in order. A way that fails is tried again, and holds up only itself. Any thread.</summary>
+internal sealed class Notifier : IAsyncDisposable
+{
+    private const int QueuedMax = 256;
+    private const int AttemptsMax = 6;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(5);
+
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly EventLog _events;
+    private readonly TimeProvider _time;
+    private readonly Way[] _ways;
+    private readonly Task _sending;
+
+    public Notifier(Func<AdministrationRecord> settings, AdminSeal seal, EventLog events, TimeProvider time)
+    {
+        (_events, _time) = (events, time);
+        _ways =
+        [
+            new("mail", (message, cancellation) => settings().Mail is { } mail
+                ? message.MailAsync(mail with { Password = seal.OpenSetting(mail.Password) }, cancellation)
+                : Task.CompletedTask),
+            new("webhook", (message, cancellation) =>
+                settings().Webhook is { } url ? message.PostAsync(seal.OpenSetting(url), cancellation) : Task.CompletedTask),
+        ];
+        _sending = Task.WhenAll(_ways.Select(SendQueuedAsync));
+    }
+
+    public void Post(AlertMessage message)
+    {
+        foreach (var way in _ways)
+        {
+            if (!way.Queue.Writer.TryWrite(message)) _events.Add(Severity.Warning, $"An alert was not sent by {way.Name}: too many wait");
+        }
+    }
+
+    /// <summary>Sends once by all ways that are set, and returns what went wrong.</summary>
+    public async Task<List<string>> TryAsync(AlertMessage message) =>
+        [.. (await Task.WhenAll(_ways.Select(way => TrySendAsync(way, message)))).OfType<string>()];
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _sending;
+        _stopping.Dispose();
+    }
+
+    private async Task SendQueuedAsync(Way way)
+    {
+        try
+        {
+            await foreach (var message in way.Queue.Reader.ReadAllAsync(_stopping.Token))
+            {
+                var problem = await TrySendAsync(way, message);
+                for (var attempt = 1; problem is not null && attempt < AttemptsMax; attempt++)
+                {
+                    await Task.Delay(FirstPause * attempt * attempt, _time, _stopping.Token);
+                    problem = await TrySendAsync(way, message);
+                }
+
+                if (problem is not null) _events.Add(Severity.Warning, $"An alert was not sent by {problem}");
+            }
+        }
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        {
+            // The gateway ends. An alert that still holds is sent after its next start.
+        }
+    }
+
+    private async Task<string?> TrySendAsync(Way way, AlertMessage message)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
+        limit.CancelAfter(Patience);
+        try
+        {
+            await way.Send(message, limit.Token);
+            return null;
+        }
+        catch (Exception error) when (
+            error is SmtpException or HttpRequestException or AuthenticationException or FormatException or OperationCanceledException)
+        {
+            return $"{way.Name}: {(limit.IsCancellationRequested ? "no answer in time" : error.GetBaseException().Message)}";
+        }
+    }
+
+    private sealed record Way(string Name, Func<AlertMessage, CancellationToken, Task> Send)
+    {
+        public Channel<AlertMessage> Queue { get; } = Channel.CreateBounded<AlertMessage>(QueuedMax);
+    }
+}

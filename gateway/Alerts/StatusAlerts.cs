@@ -1,0 +1,73 @@
+using Gateway.Admin;
+
+namespace Gateway.Alerts;
+
+/// <summary>Finds the alerts in the status of a gateway. For one thread.</summary>
+internal sealed class StatusAlerts
+{
+    private static readonly TimeSpan DamageShown = TimeSpan.FromHours(1);
+    private static readonly TimeSpan CertificateWarning = TimeSpan.FromDays(14);
+
+    private readonly Dictionary<string, (long Count, DateTimeOffset At)> _damage = [];
+
+    public static IEnumerable<Alert> Find(IEnumerable<CertificateReport> certificates) =>
+        from certificate in certificates
+        where certificate.SecondsLeft < CertificateWarning.TotalSeconds
+        select AlertRule.CertificateEnds.Raise(
+            $"{certificate.Role}/{certificate.Name}",
+            $"The certificate of {certificate.Role} {certificate.Name} is valid until {certificate.Expires:yyyy-MM-dd}",
+            certificate.Role == "console" ? "Replace the file of --https-cert." : "Renew it: nasgate cluster renew --out DIR");
+
+    /// <summary>How many more nodes may fail before the volume stops.</summary>
+    public static int CountSpareNodes(VolumeReport volume)
+    {
+        var members = volume.Nodes.Where(node => node.Role != "learner").ToList();
+        return members.Count(node => node.State is "up" or "full") - (members.Count / 2 + 1);
+    }
+
+    public static Alert NotServed(VolumeReport volume) => AlertRule.NobodyServes.Raise(
+        volume.Name, $"Volume {volume.Name} cannot be reached",
+        (volume.Waits.Length > 0 ? $"It waits for {volume.Waits}. " : "")
+        + "Start the nodes and gateways that are down. Clients wait meanwhile.");
+
+    public IEnumerable<Alert> Find(VolumeReport volume, DateTimeOffset now)
+    {
+        var isOwned = volume.Role == "owner";
+        if (isOwned ? volume.State != "serving" : volume.Owner is null) yield return NotServed(volume);
+        if (!isOwned) yield break;
+
+        foreach (var alert in volume.Nodes.SelectMany(node => Find(volume, node, now))) yield return alert;
+        if (volume.AvailableBytes < volume.TotalBytes / 10)
+        {
+            yield return AlertRule.LittleRoom.Raise(
+                volume.Name, $"Volume {volume.Name} is more than nine tenths full",
+                "Delete files or snapshots, or replace the nodes by larger ones.");
+        }
+    }
+
+    private IEnumerable<Alert> Find(VolumeReport volume, NodeReport node, DateTimeOffset now)
+    {
+        var subject = $"{volume.Name}/{node.Id}";
+        if (node.State != "up")
+        {
+            var risk = CountSpareNodes(volume) == 0 ? "No other node may fail now. " : "";
+            yield return AlertRule.NodeAway.Raise(
+                subject, $"Node {node.Id} of volume {volume.Name} is {node.State}",
+                $"{risk}Bring it back, or replace it: nasgate node replace {node.Id} NEW --volume {volume.Name}");
+        }
+        else if (node.OwedSlices > 0 && volume.Change is null)
+        {
+            yield return AlertRule.Owed.Raise(
+                subject, $"{node.Id} lacks some content of {volume.Name}", "It is copied in the background. To hurry: nasgate heal --now");
+        }
+
+        if (node.DamageFound == 0) _damage.Remove(subject);
+        else if (node.DamageFound != _damage.GetValueOrDefault(subject).Count) _damage[subject] = (node.DamageFound, now);
+        if (_damage.TryGetValue(subject, out var last) && now - last.At < DamageShown)
+        {
+            yield return AlertRule.Damage.Raise(
+                subject, $"Content of {volume.Name} was damaged on {node.Id}",
+                "It is repaired from the other nodes. Check the disk, then run: nasgate verify");
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using System.Text.Json.Serialization;
+using Gateway.FileSystem.Acts;
+using Gateway.Users;
+
+namespace Gateway.Api.Access;
+
+/// <summary>Who calls the API. A token is this, signed.</summary>
+/// <param name="From">The address of the client.</param>
+internal sealed record Identity(IdentityKind Kind, string Name, Role Role, string From = "")
+{
+    /// <summary>Tells the tokens of one name apart, so that each can be revoked.</summary>
+    public string Id { get; init; } = "";
+
+    public DateTimeOffset Expires { get; init; }
+
+    /// <summary>Changes with the password of a person, which ends the sessions.</summary>
+    public string Stamp { get; init; } = "";
+
+    /// <summary>Another gateway has checked the caller. The request is answered here, and for this gateway alone.</summary>
+    public bool IsForwarded { get; init; }
+
+    [JsonIgnore]
+    public Origin Origin =>
+        new("HTTP", Kind is IdentityKind.Script or IdentityKind.Machine ? $"{ApiJson.NameOf(Kind)}:{Name}" : Name, From);
+}
+
+internal enum IdentityKind
+{
+    Nobody,
+
+    /// <summary>A user who has logged on with a password.</summary>
+    Person,
+
+    /// <summary>A named token.</summary>
+    Script,
+
+    /// <summary>Somebody who can read the cluster's secret, or has a link from there.</summary>
+    Machine,
+}

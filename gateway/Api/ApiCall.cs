@@ -1,0 +1,78 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Globalization;
+using System.Text.Json;
+using Gateway.Api.Access;
+using Gateway.Api.Transport;
+using Gateway.Cluster;
+using Gateway.FileSystem;
+using Gateway.Hosting;
+using Microsoft.AspNetCore.Http;
+
+namespace Gateway.Api;
+
+/// <summary>One request, as its handler sees it.</summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "The facade through which handlers reach everything.")]
+internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
+{
+    public HttpContext Http => http;
+
+    public Identity Identity => identity;
+
+    public ApiParts Api => api;
+
+    public GatewayParts Gateway => api.Gateway;
+
+    public CancellationToken Aborted => http.RequestAborted;
+
+    public DateTimeOffset Now => Gateway.Time.GetUtcNow();
+
+    /// <summary>For the audit record: what the request is about, if only its body says that.</summary>
+    public string? Subject { get; set; }
+
+    /// <summary>The path below the prefix, and the query, both escaped.</summary>
+    public string Target => http.Request.Path.ToUriComponent()[Route.Prefix.Length..] + http.Request.QueryString;
+
+    /// <summary>The gateway that serves the volume of the path; null if none is known.</summary>
+    public string? Owner => Gateway.Volumes.Find(this["volume"]) is { Owned: null } seat ? seat.Status.Owner : null;
+
+    /// <summary>The files of the volume of the path.</summary>
+    public FileTree Tree => Gateway.Server.Find(this["volume"]) ?? throw (Gateway.Volumes.Find(this["volume"]) is null
+        ? ApiException.Missing("volume", this["volume"])
+        : new ApiException(503, $"no gateway serves the volume {this["volume"]} now", "nasgate status says what it waits for"));
+
+    /// <summary>A part of the path or of the query; empty if it is missing.</summary>
+    public string this[string name] => http.Request.RouteValues[name] as string ?? http.Request.Query[name].LastOrDefault() ?? "";
+
+    public T Read<T>(string name, T otherwise)
+        where T : IParsable<T> =>
+        this[name].Length == 0 ? otherwise
+        : T.TryParse(this[name], CultureInfo.InvariantCulture, out var value) ? value
+        : throw ApiException.Invalid($"'{this[name]}' is no value for {name}");
+
+    public int ReadLimit(int usual, int max) =>
+        Read("limit", usual) is > 0 and var limit && limit <= max ? limit : throw ApiException.Invalid($"the limit is from 1 to {max}");
+
+    public async Task<T> ReadAsync<T>()
+    {
+        // A form on another site cannot send this type.
+        if (!http.Request.HasJsonContentType()) throw new ApiException(415, "the request must have Content-Type: application/json");
+
+        try
+        {
+            return await JsonSerializer.DeserializeAsync<T>(http.Request.Body, ApiJson.Strict, Aborted)
+                ?? throw ApiException.Invalid("the request is null");
+        }
+        catch (JsonException error)
+        {
+            throw ApiException.Invalid(ClusterJson.Complaint(error));
+        }
+    }
+
+    public Task WriteAsync<T>(T answer) => http.Response.WriteAsJsonAsync(answer, ApiJson.Options, Aborted);
+
+    /// <inheritdoc cref="Administration.ChangeAsync"/>
+    public Task ChangeAsync(Func<AdministrationRecord, AdministrationRecord> change) => Gateway.Administration.ChangeAsync(change, Aborted);
+
+    /// <summary>Joins the items of this gateway with those that the others have for the same request.</summary>
+    public Task<Gathered<T>> GatherAsync<T>(IEnumerable<T> own) => api.Peers.GatherAsync(this, Target, own);
+}

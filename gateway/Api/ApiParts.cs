@@ -1,0 +1,94 @@
+using System.Net;
+using Gateway.Admin;
+using Gateway.Api.Access;
+using Gateway.Api.Transport;
+using Gateway.Hosting;
+using Gateway.Settings;
+using Gateway.Sockets;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Api;
+
+/// <summary>Puts the API of a gateway together.</summary>
+internal sealed class ApiParts : IAsyncDisposable
+{
+    private readonly SemaphoreSlim _moving = new(1);
+    private readonly ILoggerFactory _loggers;
+    private HttpsEndpoint? _https;
+
+    public ApiParts(GatewayParts gateway, ConsoleCertificates certificates, ILoggerFactory loggers)
+    {
+        (Gateway, Certificates, _loggers) = (gateway, certificates, loggers);
+        Logons = new Logons(gateway);
+        Peers = new Peers(gateway);
+        Monitor = new GatewayMonitor(gateway, ListCertificates, loggers.CreateLogger<GatewayMonitor>());
+        Server = new ApiServer(this, loggers.CreateLogger<ApiServer>());
+    }
+
+    public GatewayParts Gateway { get; }
+
+    public ConsoleCertificates Certificates { get; }
+
+    public Logons Logons { get; }
+
+    public Peers Peers { get; }
+
+    public GatewayMonitor Monitor { get; }
+
+    public ApiServer Server { get; }
+
+    public RequestLimits Limits { get; } = new();
+
+    /// <summary>Where browsers on this machine find the console.</summary>
+    public string LocalAddress => $"http://{IPAddress.Loopback}:{Gateway.Options.HttpPort}";
+
+    /// <summary>Where others find it; null without HTTPS.</summary>
+    public string? NetworkAddress { get; private set; }
+
+    /// <summary>Where other gateways find it. Those of a cluster on loopback are on this machine.</summary>
+    public string? SharedAddress => IPAddress.IsLoopback(Gateway.Options.Listen) ? LocalAddress : NetworkAddress;
+
+    public IEnumerable<CertificateReport> ListCertificates() => [.. Gateway.Answers.ListCertificates(), .. Certificates.ListGiven()];
+
+    /// <summary>Opens HTTPS if the gateway listens beyond loopback.</summary>
+    /// <exception cref="StartException">The port that was asked for cannot be used.</exception>
+    public async Task ListenAsync()
+    {
+        var options = Gateway.Options;
+        if (IPAddress.IsLoopback(options.Listen) || options.Https.Port == 0) return;
+
+        _https = await HttpsEndpoint.ListenAsync(options, Certificates, Server.HandleAsync, _loggers);
+        var host = options.Listen.IsAny ? (options.Advertise ?? OwnAddress.Of(options)).Host : options.Listen.ToString();
+        NetworkAddress = $"https://{new HostPort(host, _https.Port)}";
+    }
+
+    /// <summary>Opens all ports to the network, or closes them. The choice outlasts a restart.</summary>
+    /// <exception cref="StartException">A port cannot be used.</exception>
+    public async Task ServeNetworkAsync(bool serves)
+    {
+        await _moving.WaitAsync();
+        try
+        {
+            if (Gateway.Options.Listen.Equals(NetworkChoice.AddressOf(serves))) return;
+
+            await Gateway.Server.MoveAsync(NetworkChoice.AddressOf(serves));
+            Gateway.Volumes.Places.Options = Gateway.Options;
+            NetworkChoice.Write(Gateway.Options.Process.DataDirectory, serves);
+            if (_https is not null) await _https.DisposeAsync();
+            (_https, NetworkAddress) = (null, null);
+            await ListenAsync();
+        }
+        finally
+        {
+            _moving.Release();
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_https is not null) await _https.DisposeAsync();
+        await Monitor.DisposeAsync();
+        Peers.Dispose();
+        _moving.Dispose();
+    }
+}

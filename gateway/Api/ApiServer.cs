@@ -1,0 +1,84 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.Api.Access;
+using Gateway.Sockets;
+using Gateway.Users;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Api;
+
+/// <summary>Takes a request through its steps: operation, log-on, limits, role, the gateway that must answer, audit.</summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Names each step of a request.")]
+internal sealed class ApiServer(ApiParts api, ILogger logger)
+{
+    public async Task HandleAsync(HttpContext http)
+    {
+        var headers = http.Response.Headers;
+        (headers.XContentTypeOptions, headers["Referrer-Policy"], headers.CacheControl) = ("nosniff", "no-referrer", "no-store");
+        headers.ContentSecurityPolicy = "default-src 'none'; frame-ancestors 'none'; sandbox allow-downloads";
+        try
+        {
+            if (http.Request.Path.StartsWithSegments("/api")) await AnswerAsync(http);
+            else await ConsoleFiles.SendAsync(http, api.Gateway.Gateways.Others.Select(other => other.Record.Console));
+        }
+        catch (Exception error)
+        {
+            var problem = http.RequestAborted.IsCancellationRequested ? null : Problems.Explain(error, http, logger);
+            if (problem is null || http.Response.HasStarted) http.Abort();
+            else await Problems.WriteAsync(http, problem);
+        }
+    }
+
+    // A page goes on at another gateway when its own dies. Other sites gain nothing by this: they have no token, and there are no cookies.
+    private static void AllowOtherOrigins(IHeaderDictionary headers, Route route)
+    {
+        (headers.AccessControlAllowOrigin, headers.AccessControlAllowMethods) = ("*", route.Method);
+        (headers.AccessControlAllowHeaders, headers.AccessControlMaxAge) = ("authorization, content-type", "600");
+    }
+
+    private async Task AnswerAsync(HttpContext http)
+    {
+        var isPreflight = HttpMethods.IsOptions(http.Request.Method);
+        var route = Routes.Find(http.Request, isPreflight ? $"{http.Request.Headers.AccessControlRequestMethod}" : http.Request.Method);
+        if (route.Role > Role.None) AllowOtherOrigins(http.Response.Headers, route);
+        if (isPreflight) return;
+
+        var from = http.Connection.RemoteIpAddress!.ToPlainText();
+        var identity = await api.Logons.IdentifyAsync(http.Request, from) ?? new Identity(IdentityKind.Nobody, "", Role.None, from);
+        api.Limits.Count(identity, api.Gateway.Time);
+        if (identity.Role == Role.None && route.Role > Role.None) throw new ApiException(401, "you are not logged on", "run nasgate login");
+        if (http.Request.Query.Keys.Except(route.Query).FirstOrDefault() is { } unknown)
+            throw ApiException.Invalid($"this operation has no parameter '{unknown}'");
+
+        await RunAsync(route, new ApiCall(http, identity, api));
+    }
+
+    private async Task RunAsync(Route route, ApiCall call)
+    {
+        if (call.Identity.Role < route.Role)
+        {
+            Audit(call, "denied");
+            throw new ApiException(
+                403, $"this needs the role {ApiJson.NameOf(route.Role)}", "an administrator can give it: nasgate user set");
+        }
+
+        using var transfer = route.Body == typeof(Stream) || route.Query.Contains("ticket") ? api.Limits.BeginTransfer(call) : null;
+        if (await api.Peers.TryForwardAsync(call, route.Place(call), route.HintAtSilence)) return;
+
+        var result = "failed";
+        try
+        {
+            await route.Run(call);
+            if (route.Answer is null) call.Http.Response.StatusCode = StatusCodes.Status204NoContent;
+            result = "ok";
+        }
+        finally
+        {
+            if (route.IsAudited) Audit(call, result);
+        }
+    }
+
+    private void Audit(ApiCall call, string result) => api.Gateway.Audit.Note(
+        call.Identity.Origin, "administer", result,
+        $"{call.Http.Request.Method} {Uri.UnescapeDataString(call.Target)} {call.Subject}".TrimEnd());
+}

@@ -1,0 +1,34 @@
+using Gateway.FileSystem;
+
+namespace Gateway.Api.Files;
+
+/// <summary>Some entries of a directory, with their attributes.</summary>
+internal sealed class DirectoryPage(int max) : DirectoryVisitor
+{
+    public List<(byte[] Name, NodeAttributes Attributes)> Entries { get; } = [];
+
+    /// <summary>The cookie to go on with; null at the end.</summary>
+    public ulong? Next { get; private set; }
+
+    public override bool WantsAttributes => true;
+
+    public static async Task<DirectoryPage> ReadAsync(FileVisit visit, NodeId directory, ulong after, int max, string path)
+    {
+        var page = new DirectoryPage(max);
+        var read = await visit.Tree.Directories.ListAsync(
+            directory, Math.Max(after, FileSystemLimits.CookieOfParent), page, visit.Caller, visit.Aborted);
+        ApiException.Require(read.Status, path);
+        if (read.EndOfDirectory) page.Next = null;
+        return page;
+    }
+
+    public override bool Visit(in DirectoryEntry entry)
+    {
+        if (Entries.Count == max) return false;
+
+        // Who may read a directory but not enter it gets no attributes.
+        Entries.Add((entry.Name.ToArray(), entry.Attributes ?? default(NodeAttributes) with { Type = entry.Type }));
+        Next = entry.Cookie;
+        return true;
+    }
+}

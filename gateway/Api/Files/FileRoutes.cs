@@ -1,0 +1,52 @@
+using Gateway.Api.Access;
+using Gateway.FileSystem;
+using Gateway.Users;
+
+namespace Gateway.Api.Files;
+
+/// <summary>The files of a volume. The file system makes the audit records, as for the other protocols.</summary>
+internal static class FileRoutes
+{
+    public static IEnumerable<Route> All =>
+    [
+        .. OfOwner.Select(route => route.AtOwner().Unaudited()),
+        new Route("POST volumes/{volume}/tickets?path&at", Role.Viewer, "", "A code for one download within a minute, without a token")
+            .Unaudited().Shows(call => new Ticket(call.Api.Logons.Tickets.Make(call.Identity, Logons.PurposeOf("GET", call.Http.Request)))),
+    ];
+
+    private static IEnumerable<Route> OfOwner =>
+    [
+        new Route("GET volumes/{volume}/files?path&at&after&limit", Role.Viewer, "file list", "A directory, now or at a time or snapshot")
+            .Answers(Listings.ListAsync),
+        new Route("DELETE volumes/{volume}/files?path&recursive", Role.Operator, "file remove", "Delete a file or a directory")
+            .Does(call => Removal.RunAsync(FileVisit.Of(call), call["path"], call.Read("recursive", false))),
+        new Route("POST volumes/{volume}/rename", Role.Operator, "file move", "Rename or move. Nothing is replaced")
+            .Does<Rename>(RenameAsync),
+        new Route("POST volumes/{volume}/directories?path", Role.Operator, "file mkdir", "Make a directory").Does(MakeDirectoryAsync),
+        new Route("GET volumes/{volume}/content?path&at&ticket", Role.Viewer, "file get", "Download a file") { Answer = typeof(Stream) }
+            .Does(Download.RunAsync),
+        new Route("PUT volumes/{volume}/content?path&replace", Role.Operator, "file put", "Upload a file. It appears whole, or not at all")
+        {
+            Body = typeof(Stream),
+        }.Does(Upload.RunAsync),
+    ];
+
+    private static async Task MakeDirectoryAsync(ApiCall call)
+    {
+        var visit = FileVisit.Of(call);
+        var draft = visit.Draft(await visit.LocateAsync(call["path"]), NodeType.Directory);
+        ApiException.Require((await visit.Tree.Nodes.MakeAsync(draft, visit.Caller, call.Aborted)).Status, call["path"]);
+    }
+
+    private static async Task RenameAsync(ApiCall call, Rename rename)
+    {
+        var visit = FileVisit.Of(call);
+        var (from, to) = (await visit.LocateAsync(rename.From), await visit.LocateAsync(rename.To));
+        var status = await visit.RenameAsync(from, (await visit.FindAsync(rename.From)).Node, to, replace: false);
+        ApiException.Require(status, status == FileStatus.Exists ? rename.To : rename.From);
+    }
+}
+
+internal sealed record Ticket(string Code);
+
+internal sealed record Rename(string From, string To);

@@ -1,0 +1,87 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text;
+using Gateway.Api.Access;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Security;
+using Gateway.Users;
+
+namespace Gateway.Api.Files;
+
+/// <summary>
+/// A volume as one caller sees it. Administrators act as root. Everybody else has only the permissions of their own user.
+/// </summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of two vocabularies.")]
+internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken Aborted)
+{
+    /// <summary>Who owns what is made. If null, root leaves it to the owner of the directory.</summary>
+    private uint? Maker { get; init; }
+
+    public static FileVisit Of(ApiCall call)
+    {
+        var identity = call.Identity;
+        var user = identity.Kind == IdentityKind.Person ? call.Gateway.Users.Known.Newest.Users.GetValueOrDefault(identity.Name) : null;
+        var caller = identity.Role == Role.Administrator ? Caller.Root
+            : user is null ? new Caller(Caller.Nobody, Caller.Nobody)
+            : new Caller(user.Uid, user.Gid, user.Groups.ToArray());
+        return new FileVisit(call.Tree, caller with { Origin = identity.Origin }, call.Aborted) { Maker = user?.Uid };
+    }
+
+    /// <param name="at">A time or the name of a snapshot; empty for the present.</param>
+    public FileVisit At(string at) => at.Length == 0
+        ? this
+        : this with { Tree = Tree.History!.Find(Encoding.UTF8.GetBytes(at)) ?? throw new ApiException(404, $"nothing is kept of '{at}'") };
+
+    /// <summary>Symbolic links are not followed.</summary>
+    public async ValueTask<WalkResult> WalkAsync(string path)
+    {
+        var token = Caller.IsRoot ? null : new SecurityToken(Caller, Tree.Sids, Caller.Uid == Caller.Nobody);
+        return await Tree.Paths.WalkAsync(Tree.Root, Split(path), NameMatch.Exact, token, Aborted);
+    }
+
+    public async Task<NodeAttributes> FindAsync(string path)
+    {
+        var found = await WalkAsync(path);
+        ApiException.Require(found.Status, path);
+        return found.Attributes;
+    }
+
+    /// <summary>Finds the directory of a path that need not exist.</summary>
+    public async Task<FilePlace> LocateAsync(string path)
+    {
+        if (Split(path) is not [.., var name]) throw ApiException.Invalid("the path must name something below the root directory");
+
+        var found = await WalkAsync(path);
+        if (found.Status != FileStatus.NoEntry) ApiException.Require(found.Status, path);
+        return new FilePlace(found.Directory, name, found.Status == FileStatus.Ok ? found.Attributes : null);
+    }
+
+    public NewNode Draft(FilePlace place, NodeType type) => new()
+    {
+        Directory = place.Directory.Node,
+        Name = place.Name,
+        Type = type,
+        Uid = Caller.IsRoot ? Maker ?? place.Directory.Uid : null,
+        Gid = Caller.IsRoot ? place.Directory.Gid : null,
+    };
+
+    public async Task<FileStatus> RenameAsync(FilePlace from, NodeId node, FilePlace to, bool replace)
+    {
+        var request = new RenameRequest
+        {
+            From = from.Directory.Node,
+            FromName = from.Name,
+            Expected = node,
+            To = to.Directory.Node,
+            ToName = to.Name,
+            Replace = replace,
+        };
+        return (await Tree.Names.RenameAsync(request, Caller, Aborted)).Status;
+    }
+
+    private static ReadOnlyMemory<byte>[] Split(string path) => path.Split('/').Any(name => name is "." or "..")
+        ? throw ApiException.Invalid("a path must not have . or .. in it")
+        : Hosting.FileRestores.Split(path);
+}
+
+/// <param name="Present">What has the name now; null for nothing.</param>
+internal sealed record FilePlace(NodeAttributes Directory, ReadOnlyMemory<byte> Name, NodeAttributes? Present);

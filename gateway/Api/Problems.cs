@@ -1,0 +1,40 @@
+using Gateway.Replication.Control;
+using Gateway.Users;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Api;
+
+/// <summary>Tells a caller why a request has failed (RFC 9457).</summary>
+internal static partial class Problems
+{
+    public static Task WriteAsync(HttpContext http, ApiException error)
+    {
+        http.Response.StatusCode = error.Status;
+        http.Response.ContentLength = null;
+        http.Response.Headers.ContentDisposition = default;
+        if (error.Status == 401) http.Response.Headers.WWWAuthenticate = "Bearer";
+        if (error.Status is 429 or 503) http.Response.Headers.RetryAfter = "1";
+        var problem = new Problem(error.Status, ReasonPhrases.GetReasonPhrase(error.Status), error.Message, error.Hint);
+        return http.Response.WriteAsJsonAsync(problem, ApiJson.Options, "application/problem+json");
+    }
+
+    public static ApiException Explain(Exception error, HttpContext http, ILogger logger)
+    {
+        var known = error switch
+        {
+            ApiException problem => problem,
+            BadHttpRequestException bad => new ApiException(bad.StatusCode, bad.Message),
+            UserException or StartException => new ApiException(409, error.Message),
+            ControlPlaneException or IOException => new ApiException(503, error.Message),
+            ObjectDisposedException => new ApiException(503, "the volume has just left this gateway; try again"),
+            _ => null,
+        };
+        if (known is null) LogFailed(logger, http.Request.Method, http.Request.Path, error);
+        return known ?? new ApiException(500, "the gateway has failed to answer", "its log says why");
+    }
+
+    [LoggerMessage(230, LogLevel.Error, "{Method} {Path} failed.")]
+    private static partial void LogFailed(ILogger logger, string method, PathString path, Exception error);
+}

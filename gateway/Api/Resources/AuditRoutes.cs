@@ -1,0 +1,61 @@
+using Gateway.Api.Transport;
+using Gateway.Audit;
+using Gateway.Users;
+using Microsoft.AspNetCore.Http;
+
+namespace Gateway.Api.Resources;
+
+/// <summary>Searches in the audit trails of all gateways.</summary>
+internal static class AuditRoutes
+{
+    private const string Query = "?path&did&user&volume&since&before&limit";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+
+    /// <summary>A search keeps a processor busy, and clients need the others.</summary>
+    private static readonly SemaphoreSlim Turn = new(1);
+
+    public static IEnumerable<Route> All =>
+    [
+        new Route("GET audit" + Query, Role.Operator, "audit", "Who did what, the newest first").Answers(FindAsync),
+        new Route("GET audit.csv" + Query, Role.Operator, "audit", "The same for spreadsheets") { Answer = typeof(Stream) }.Does(
+            async call => await Results.Text(AuditCsv.Format((await FindAsync(call)).Items), "text/csv; charset=utf-8")
+                .ExecuteAsync(call.Http)),
+    ];
+
+    private static async Task<Gathered<AuditRecord>> FindAsync(ApiCall call)
+    {
+        if (call["did"].Length > 0 && !AuditRecord.Verbs.Contains(call["did"]))
+            throw ApiException.Invalid($"did is one of {string.Join(", ", AuditRecord.Verbs)}");
+
+        var query = new AuditQuery
+        {
+            Path = call["path"],
+            Did = call["did"],
+            User = call["user"],
+            Volume = call["volume"],
+            Since = call.Read("since", DateTimeOffset.MinValue).UtcDateTime,
+            Before = call.Read("before", DateTimeOffset.MaxValue).UtcDateTime,
+            Limit = call.ReadLimit(100, AuditQuery.LimitMax),
+        };
+        var all =
+            await call.Api.Peers.GatherAsync(call, $"audit{call.Http.Request.QueryString}", await FindOwnAsync(call, query), Patience);
+        return all.Arrange(records => records.OrderByDescending(record => record.Time).Take(query.Limit));
+    }
+
+    private static async Task<List<AuditRecord>> FindOwnAsync(ApiCall call, AuditQuery query)
+    {
+        await call.Gateway.Audit.FlushAsync();
+        await Turn.WaitAsync(call.Aborted);
+        try
+        {
+            return await Task.Factory.StartNew(
+                () => call.Gateway.Audit.Store.Find(query, call.Aborted), call.Aborted, TaskCreationOptions.LongRunning,
+                TaskScheduler.Default);
+        }
+        finally
+        {
+            Turn.Release();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using Gateway.Users;
+
+namespace Gateway.Api.Resources;
+
+/// <summary>Who is connected, and what they have open and locked.</summary>
+internal static class ClientRoutes
+{
+    private const int ItemsUsual = 1000;
+    private const int ItemsMax = 20_000;
+
+    public static IEnumerable<Route> All =>
+    [
+        new Route("GET clients?limit", Role.Viewer, "clients", "The SMB sessions, and the hosts that use NFS")
+            .Answers(call => call.GatherAsync(SmbClients.List(call.Gateway).Concat(NfsClients.List(call.Gateway)).Take(LimitOf(call)))),
+        new Route("GET opens?find&limit", Role.Viewer, "opens", "The files that are open over SMB, by a part of a path, name or address")
+            .Answers(call => call.GatherAsync(
+                SmbOpens.List(call.Gateway).Where(open => IsWanted(call, open.Path, open.User, open.From)).Take(LimitOf(call)))),
+        new Route("GET locks?find&limit", Role.Viewer, "locks", "The byte-range locks of both protocols, likewise")
+            .Answers(call => call.GatherAsync(SmbOpens.ListLocks(call.Gateway).Concat(NfsClients.ListLocks(call.Gateway))
+                .Where(held => IsWanted(call, held.Path, held.User, held.From)).Take(LimitOf(call)))),
+        new Route("DELETE clients/{id}", Role.Operator, "clients disconnect", "End an SMB session") { Place = GatewayOf }
+            .Does(call => RequireAsync(SmbClients.TryDisconnectAsync(call.Gateway, call["id"]), "SMB session", call)),
+        new Route("DELETE opens/{id}", Role.Operator, "opens close", "Close an open file, with its locks") { Place = GatewayOf }
+            .Does(call => RequireAsync(SmbOpens.TryCloseAsync(call.Gateway, call["id"]), "open", call)),
+        new Route("DELETE locks/{id}", Role.Operator, "locks release", "Release all locks of a holder") { Place = GatewayOf }
+            .Does(call => RequireAsync(TryReleaseAsync(call), "holder of locks", call)),
+    ];
+
+    private static int LimitOf(ApiCall call) => call.ReadLimit(ItemsUsual, ItemsMax);
+
+    private static bool IsWanted(ApiCall call, params string[] texts) =>
+        texts.Any(text => text.Contains(call["find"], StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>An id is the name of a gateway, a colon, and what that gateway knows it by.</summary>
+    private static string GatewayOf(ApiCall call) => call["id"].Split(':')[0];
+
+    private static async Task<bool> TryReleaseAsync(ApiCall call) =>
+        await NfsClients.TryReleaseAsync(call.Gateway, call["id"]) || await SmbOpens.TryCloseAsync(call.Gateway, call["id"]);
+
+    private static async Task RequireAsync(Task<bool> found, string what, ApiCall call)
+    {
+        if (!await found) throw ApiException.Missing(what, call["id"]);
+    }
+}
+
+/// <param name="Protection">"encrypted", "signed", or empty.</param>
+/// <param name="Requests">Of its connections, since they began.</param>
+internal sealed record ClientReport(
+    string Id, string Protocol, string User, string From, string Protection, DateTimeOffset Since, int Opens, long Requests);
+
+/// <param name="IsAway">The client has lost its connection, and may come back for the open.</param>
+internal sealed record OpenReport(string Id, string User, string From, string Volume, string Path, bool Writes, bool IsAway);
+
+/// <param name="Holder">The id of an SMB open or of an NFS host.</param>
+/// <param name="Range">The first and the last byte, or "end". As text, because JSON numbers lose digits of 64 bits.</param>
+internal sealed record LockReport(
+    string Holder, string Protocol, string User, string From, string Volume, string Path, string Range, bool Exclusive)
+{
+    public static string RangeOf(FileSystem.Locks.LockRange range) =>
+        $"{range.Start}-{(range.Last >= long.MaxValue - 1 ? "end" : range.Last)}";
+}

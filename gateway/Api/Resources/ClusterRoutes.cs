@@ -1,0 +1,69 @@
+using Gateway.Admin;
+using Gateway.Alerts;
+using Gateway.Api.Transport;
+using Gateway.Telemetry;
+using Gateway.Users;
+
+namespace Gateway.Api.Resources;
+
+/// <summary>How the cluster stands.</summary>
+internal static class ClusterRoutes
+{
+    public static IEnumerable<Route> All =>
+    [
+        new Route("GET health", Role.None, "check", "The state of the cluster. The sentence and its reason need a log-on")
+            .Answers(JudgeAsync),
+        new Route("GET overview", Role.Viewer, "top", "Health, gateways, alerts, and each volume as its owner sees it")
+            .Answers(SurveyAsync),
+        new Route("GET status", Role.Viewer, "status", "The status of this gateway").Shows(call => call.Gateway.Answers.Status()),
+        new Route("GET gateways", Role.Viewer, "gateway list", "The gateways, with their certificates").Answers(ListAsync),
+        new Route("GET load?after&day", Role.Viewer, "top", "Rates and waits: ten minutes by seconds, or a day by minutes")
+            .Answers(SumLoadAsync),
+    ];
+
+    public static async Task<Overview> SurveyAsync(ApiCall call)
+    {
+        var (gateways, silent) = await ListAsync(call);
+        List<VolumeReport> volumes =
+        [
+            .. gateways.SelectMany(gateway => gateway.Status.Volumes).GroupBy(volume => volume.Name)
+                .Select(views => views.MaxBy(view => (view.Role == "owner", view.Epoch))!)
+                .OrderBy(volume => volume.Name, StringComparer.Ordinal),
+        ];
+        List<Alert> alerts = [.. gateways.SelectMany(gateway => gateway.Alerts).DistinctBy(alert => alert.Id).OrderBy(AlertRule.RankOf)];
+        return new Overview(Health.Of(volumes, alerts), volumes, alerts, gateways, silent);
+    }
+
+    private static async Task<Health> JudgeAsync(ApiCall call)
+    {
+        var asViewer = new ApiCall(call.Http, new(Access.IdentityKind.Machine, "health", Role.Viewer, call.Identity.From), call.Api);
+        var health = (await SurveyAsync(asViewer)).Health;
+        return call.Identity.Role == Role.None ? new Health(health.State, "", "") : health;
+    }
+
+    private static Task<Gathered<GatewayReport>> ListAsync(ApiCall call)
+    {
+        var api = call.Api;
+        var status = call.Gateway.Answers.Status() with { Certificates = [.. api.ListCertificates()] };
+        var own =
+            new GatewayReport(call.Gateway.Options.Name, api.SharedAddress, api.Certificates.Fingerprint, status, api.Monitor.Alerts.Shown);
+        return api.Peers.GatherAsync(call, "gateways", [own]);
+    }
+
+    private static async Task<Gathered<LoadSample>> SumLoadAsync(ApiCall call)
+    {
+        var all = await call.GatherAsync(call.Api.Monitor.Load.List(call.Read("day", false), call.Read("after", 0L)));
+        return all.Arrange(samples => samples.GroupBy(sample => sample.Second).OrderBy(same => same.Key).Select(same => new LoadSample(
+            same.Key, same.Sum(one => one.Requests), same.Sum(one => one.ReadBytes), same.Sum(one => one.WrittenBytes),
+            same.Max(one => one.TypicalWait), same.Max(one => one.SlowWait))));
+    }
+}
+
+/// <param name="Gateways">The one that answers is first.</param>
+/// <param name="Silent">The gateways that did not answer.</param>
+internal sealed record Overview(
+    Health Health, IReadOnlyList<VolumeReport> Volumes, IReadOnlyList<Alert> Alerts, IReadOnlyList<GatewayReport> Gateways,
+    IReadOnlyList<string> Silent);
+
+/// <param name="Console">The URL of its console; null if it cannot be reached from elsewhere.</param>
+internal sealed record GatewayReport(string Name, string? Console, string Fingerprint, StatusReport Status, IReadOnlyList<Alert> Alerts);

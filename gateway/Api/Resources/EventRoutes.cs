@@ -1,0 +1,53 @@
+using Gateway.Alerts;
+using Gateway.Api.Transport;
+using Gateway.Users;
+
+namespace Gateway.Api.Resources;
+
+/// <summary>Events and alerts.</summary>
+internal static class EventRoutes
+{
+    private const int HoursMax = 24 * 365;
+    private const int IdLettersMax = 256;
+
+    public static IEnumerable<Route> All =>
+    [
+        new Route("GET events?limit", Role.Viewer, "event list", "What has happened, the newest first").Answers(ListAsync),
+        new Route("GET alerts", Role.Viewer, "alert list", "What is wrong now").Answers(async call =>
+            (await call.GatherAsync(call.Api.Monitor.Alerts.Shown))
+                .Arrange(all => all.DistinctBy(one => one.Id).OrderBy(AlertRule.RankOf))),
+        new Route("POST alerts/silence", Role.Operator, "alert silence", "Send nothing about an alert for some hours. 0 ends that")
+            .Does<Silence>(SilenceAsync),
+        new Route("POST alerts/test", Role.Administrator, "alert test", "Send a test by mail and webhook").Does(TestAsync),
+    ];
+
+    private static async Task<Gathered<GatewayEvent>> ListAsync(ApiCall call)
+    {
+        var limit = call.ReadLimit(100, EventLog.EventsMax);
+        var all = await call.GatherAsync(call.Api.Monitor.Events.Events.Take(limit));
+        return all.Arrange(events => events.OrderByDescending(one => one.Time).Take(limit));
+    }
+
+    private static Task SilenceAsync(ApiCall call, Silence silence)
+    {
+        if (silence.Hours is < 0 or > HoursMax) throw ApiException.Invalid($"an alert can be silenced for 0 to {HoursMax} hours");
+        if (silence.Id.Length > IdLettersMax || !AlertRule.All.Any(rule => rule.Name == silence.Id.Split(':')[0]))
+            throw ApiException.Missing("alert", silence.Id);
+
+        call.Subject = silence.Id;
+        return call.ChangeAsync(known => known with { Silences = known.Silences.SetItem(silence.Id, call.Now.AddHours(silence.Hours)) });
+    }
+
+    private static async Task TestAsync(ApiCall call)
+    {
+        if (await call.Gateway.Administration.ReadAsync(call.Aborted) is { Mail: null, Webhook: null })
+            throw new ApiException(409, "neither mail nor a webhook is set", "see nasgate setting --help");
+
+        var test = new Alert("Test", "test", Severity.Notice, $"A test by {call.Identity.Name}", "Nothing is wrong.");
+        var message = new AlertMessage(test with { Since = call.Now, IsFiring = true }, call.Gateway.Options.Name);
+        if (await call.Api.Monitor.Notifier.TryAsync(message) is { Count: > 0 } problems)
+            throw new ApiException(502, string.Join("; ", problems));
+    }
+}
+
+internal sealed record Silence(string Id, int Hours);

@@ -1,0 +1,51 @@
+using System.Net;
+using Gateway.Api.Access;
+using Gateway.Hosting;
+using Gateway.Sockets;
+using Gateway.Users;
+
+namespace Gateway.Api.Resources;
+
+/// <summary>What people type to mount a volume.</summary>
+internal static class MountLines
+{
+    public static List<MountLine> Of(ApiCall call)
+    {
+        var (volume, server) = (VolumeRoutes.Find(call), call.Gateway.Server);
+        if (server.Protocols is not { } protocols || server.Find(volume.Name) is null) return [];
+        if (!HostPort.TryParse(volume.Address ?? "", out var place)) return [];
+
+        place = place with { Host = HostOfVisitor(call) ?? place.Host };
+        var nfs = volume.Exports.Select(path => new MountLine(
+            "Linux", "NFS", path, protocols.IsInPortmap ? MountCommand.NfsWithLocks(place, path) : MountCommand.Nfs(place, path)));
+        if (protocols.SmbAddress is not { Port: var port }) return [.. nfs];
+
+        var (smb, user) = (place with { Port = port }, UserOf(call));
+        return
+        [
+            .. nfs,
+            .. server.SharesOf(volume.Name).SelectMany<string, MountLine>(share =>
+            [
+                new("Linux", "SMB", share, MountCommand.Smb(smb, share, user)),
+                new("Windows", "SMB", share, MountCommand.Windows(smb, share, user)),
+                new("macOS", "SMB", share, MountCommand.Finder(smb, share, user)),
+            ]),
+        ];
+    }
+
+    private static string UserOf(ApiCall call) =>
+        UserName.IsValid(call["user"]) ? call["user"] : call.Identity.Kind == IdentityKind.Person ? call.Identity.Name : FirstUser.Name;
+
+    // A single gateway on all addresses can only guess which one a visitor reaches. The visitor knows.
+    private static string? HostOfVisitor(ApiCall call)
+    {
+        var (options, host) = (call.Gateway.Options, call["host"].Trim('[', ']'));
+        var isLocal = host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
+        var guesses = options is { Id: null, Advertise: null, Addresses.Addresses.Count: 0 } && options.Listen.IsAny;
+        return guesses && !isLocal && Uri.CheckHostName(host) != UriHostNameType.Unknown ? host : null;
+    }
+}
+
+/// <param name="System">"Linux", "Windows" or "macOS".</param>
+/// <param name="Name">Of the export or the share.</param>
+internal sealed record MountLine(string System, string Protocol, string Name, string Line);

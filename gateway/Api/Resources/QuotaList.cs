@@ -1,0 +1,25 @@
+using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
+using Gateway.Users;
+
+namespace Gateway.Api.Resources;
+
+/// <summary>The quotas of a volume.</summary>
+/// <param name="IsCounting">Files that were there before a quota are still being added.</param>
+internal sealed record QuotaList(IReadOnlyList<QuotaReport> Items, bool IsCounting)
+{
+    public static QuotaList Of(ApiCall call)
+    {
+        var tree = call.Tree;
+        var isCounting = tree.Quotas.IsCounting;
+        var quotas = tree.Quotas.List(UserList.UsersMax).Select(one => new QuotaReport(
+            one.Id.Kind, call.Gateway.NameOf(one.Id, tree), long.CreateSaturating(one.Account.Bytes.Used), (long)one.Account.Files.Used,
+            one.Account.Limits, new[] { one.Account.Bytes.GraceEnds, one.Account.Files.GraceEnds }.Min()));
+
+        // A directory that a restore has replaced keeps its quota until it is removed.
+        return new QuotaList([.. quotas.Where(quota => !quota.Name.StartsWith(NodePath.Unknown, StringComparison.Ordinal))], isCounting);
+    }
+}
+
+/// <param name="GraceEnds">When a soft limit that is passed begins to bind.</param>
+internal sealed record QuotaReport(QuotaKind Kind, string Name, long Bytes, long Files, QuotaLimits Limits, DateTimeOffset? GraceEnds);

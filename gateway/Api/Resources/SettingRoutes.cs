@@ -1,0 +1,103 @@
+using System.Net;
+using System.Net.Mail;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Gateway.Admin;
+using Gateway.Audit;
+using Gateway.Cluster;
+using Gateway.Sockets;
+using Gateway.Users;
+
+namespace Gateway.Api.Resources;
+
+/// <summary>Settings that change while the gateways run. Secrets go in, and never come out.</summary>
+internal static class SettingRoutes
+{
+    public static IEnumerable<Route> All =>
+    [
+        new Route("GET settings", Role.Administrator, "setting list", "The settings, without their secrets").Answers(ShowAsync),
+        new Route("PUT settings/mail", Role.Administrator, "setting mail", "Send alerts by mail").Does<MailSettings>(SetMailAsync),
+        new Route("PUT settings/webhook", Role.Administrator, "setting webhook", "Post alerts to a URL").Does<Webhook>(SetWebhookAsync),
+        new Route("PUT settings/syslog", Role.Administrator, "setting syslog", "Send the audit trail over TLS")
+            .Does<SyslogTarget>(SetSyslogAsync),
+        new Route("PUT settings/audit-reads", Role.Administrator, "setting audit-reads", "Record reads too")
+            .Does<Switch>((call, reads) => call.ChangeAsync(known => known with { AuditsReads = reads.On })),
+        new Route("PUT settings/network", Role.Administrator, "setting network", "Serve the network, or only the gateway's machine")
+            .Does<Switch>(SetNetworkAsync),
+        new Route("DELETE settings/{name}", Role.Administrator, "setting remove", "Turn mail, webhook or syslog off")
+            .Does(call => call.ChangeAsync(known => call["name"] switch
+            {
+                "mail" => known with { Mail = null },
+                "webhook" => known with { Webhook = null },
+                "syslog" => known with { Syslog = null },
+                var name => throw ApiException.Missing("setting", name),
+            })),
+    ];
+
+    private static AdminSeal SealOf(ApiCall call) => new(call.Gateway.Secret);
+
+    private static async Task<SettingsReport> ShowAsync(ApiCall call)
+    {
+        var (known, options) = (await call.Gateway.Administration.ReadAsync(call.Aborted), call.Gateway.Options);
+        return new SettingsReport(
+            known.Mail is null ? null : known.Mail with { Password = "" },
+            known.Webhook is null ? null : new Uri(SealOf(call).OpenSetting(known.Webhook)).Host,
+            known.Syslog, known.AuditsReads, !IPAddress.IsLoopback(options.Listen), options.MayChooseNetwork);
+    }
+
+    private static void RequireServer(string server)
+    {
+        if (!HostPort.TryParse(server, portMissing: 1, out _)) throw ApiException.Invalid($"'{server}' is no host or host:port");
+    }
+
+    private static Task SetMailAsync(ApiCall call, MailSettings mail)
+    {
+        RequireServer(mail.Server);
+        var addresses = mail.To.Split(',').Append(mail.From);
+        if (addresses.FirstOrDefault(one => one.Any(char.IsControl) || !MailAddress.TryCreate(one, out _)) is { } wrong)
+            throw ApiException.Invalid($"'{wrong}' is no mail address");
+        if (mail is { StartTls: false, User.Length: > 0 }) throw ApiException.Invalid("a password is only sent after STARTTLS");
+
+        return call.ChangeAsync(known => known with { Mail = mail with { Password = SealOf(call).SealSetting(mail.Password) } });
+    }
+
+    private static Task SetWebhookAsync(ApiCall call, Webhook webhook) =>
+        Uri.TryCreate(webhook.Url, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
+            ? call.ChangeAsync(known => known with { Webhook = SealOf(call).SealSetting(webhook.Url) })
+            : throw ApiException.Invalid("a webhook is a URL with http or https");
+
+    private static Task SetSyslogAsync(ApiCall call, SyslogTarget target)
+    {
+        RequireServer(target.Server);
+        try
+        {
+            var authorities = new X509Certificate2Collection();
+            authorities.ImportFromPem(target.Authority);
+            if (authorities.Count == 0 && target.Authority.Length > 0) throw new CryptographicException();
+
+            // Only the certificates are kept, even if the text had a key too.
+            return call.ChangeAsync(known => known with { Syslog = target with { Authority = authorities.ExportCertificatePems() } });
+        }
+        catch (CryptographicException)
+        {
+            throw ApiException.Invalid("the authority is no certificate in PEM");
+        }
+    }
+
+    private static Task SetNetworkAsync(ApiCall call, Switch network)
+    {
+        if (!call.Gateway.Options.MayChooseNetwork)
+            throw new ApiException(409, "--listen decides this", "start the gateway with another value");
+        if (!network.On && call.Http.Connection.LocalPort != call.Gateway.Options.HttpPort)
+            throw new ApiException(409, "this would lock you out", "do it on the gateway's machine");
+        return call.Api.ServeNetworkAsync(network.On);
+    }
+}
+
+/// <param name="MayChooseNetwork">False if <c>--listen</c> decides.</param>
+internal sealed record SettingsReport(
+    MailSettings? Mail, string? WebhookHost, SyslogTarget? Syslog, bool AuditsReads, bool ServesNetwork, bool MayChooseNetwork);
+
+internal sealed record Webhook(string Url);
+
+internal sealed record Switch(bool On);

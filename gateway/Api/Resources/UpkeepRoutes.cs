@@ -1,0 +1,62 @@
+using System.Net;
+using System.Net.Sockets;
+using Gateway.Admin;
+using Gateway.Drills;
+using Gateway.Sockets;
+using Gateway.Users;
+
+namespace Gateway.Api.Resources;
+
+/// <summary>Work that checks a volume. The answers come when it is done.</summary>
+internal static class UpkeepRoutes
+{
+    public static IEnumerable<Route> All =>
+    [
+        new Route(
+            "POST volumes/{volume}/verify?path", Role.Operator, "verify", "Compare all copies. Without a path, recount the quotas too")
+            .AtOwner().Answers(async call => (call["path"].Length == 0
+                ? await call.Gateway.Answers.VerifyVolumeAsync(VolumeRoutes.Find(call).Name, call.Aborted)
+                : await call.Gateway.Answers.VerifyAsync(PathOf(call), call.Aborted)) ?? throw NothingAt(call)),
+        new Route("POST volumes/{volume}/heal?path&now", Role.Operator, "heal", "What nodes lack. With now, copy it first")
+            .AtOwner().Answers(async call => (call["path"].Length == 0
+                ? await call.Gateway.Answers.HealVolumeAsync(VolumeRoutes.Find(call).Name, call.Read("now", false), call.Aborted)
+                : await call.Gateway.Answers.HealAsync(PathOf(call), call.Read("now", false), call.Aborted)) ?? throw NothingAt(call)),
+        new Route("POST volumes/{volume}/drill", Role.Operator, "drill failover", "Fail over while a client writes, and measure its wait")
+            .AtOwner().Answers<Drill, DrillReport>(DrillAsync),
+    ];
+
+    private static string PathOf(ApiCall call) => $"/{VolumeRoutes.Find(call).Name}/{call["path"]}";
+
+    private static ApiException NothingAt(ApiCall call) => new(404, $"there is nothing at '{call["path"]}'");
+
+    private static async Task<DrillReport> DrillAsync(ApiCall call, Drill drill)
+    {
+        var volume = VolumeRoutes.Find(call);
+        var request =
+            VolumeRoutes.Request(call, drill.To.Length == 0 ? VolumeAction.Abandon : VolumeAction.Move) with { Gateway = drill.To };
+        var others = call.Gateway.Gateways.Others.Where(other => other.GoneSince is null).Select(other => other.Record.Address);
+        var servers = await Task.WhenAll(others.Prepend(volume.Address ?? "").Select(ResolveAsync));
+        var result =
+            await FailoverDrill.RunAsync(servers, volume.Name, () => VolumeRoutes.AskAsync(call, request), call.Gateway.Time, call.Aborted);
+        return new DrillReport(Math.Round(result.LongestGap.TotalMilliseconds), result.Acknowledged, result.ContentIsRight);
+    }
+
+    private static async Task<IPEndPoint> ResolveAsync(string address)
+    {
+        if (!HostPort.TryParse(address, out var place)) throw new ApiException(503, "no gateway serves the volume now");
+
+        try
+        {
+            return new IPEndPoint((await Dns.GetHostAddressesAsync(place.Host))[0], place.Port);
+        }
+        catch (SocketException error)
+        {
+            throw new ApiException(409, $"{place.Host}: {error.Message}");
+        }
+    }
+}
+
+/// <param name="To">The gateway that gets the volume in good order. If empty, the owner loses it as by a crash.</param>
+internal sealed record Drill(string To = "");
+
+internal sealed record DrillReport(double LongestGapMilliseconds, ulong Acknowledged, bool ContentIsRight);

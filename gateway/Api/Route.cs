@@ -1,0 +1,52 @@
+using Gateway.Users;
+
+namespace Gateway.Api;
+
+/// <summary>One operation of the API. The server and the OpenAPI document are both made from these.</summary>
+/// <param name="Form">The method, the path below <c>/api/v1</c> and the names of the query: <c>GET users/{name}?a&amp;b</c>.</param>
+/// <param name="Role">The least role that may call it.</param>
+/// <param name="Command">The command that calls it; empty if only pages need it.</param>
+internal sealed record Route(string Form, Role Role, string Command, string Summary)
+{
+    public const string Prefix = "/api/v1/";
+
+    public string Method { get; } = Form.Split(' ')[0];
+
+    public string Path { get; } = Form.Split(' ', '?')[1];
+
+    public IReadOnlyList<string> Query { get; } = Form.Split('?', '&')[1..];
+
+    /// <summary>The type of the request's JSON, or <see cref="Stream"/> for content. Null for no body.</summary>
+    public Type? Body { get; init; }
+
+    /// <inheritdoc cref="Body"/>
+    public Type? Answer { get; init; }
+
+    /// <summary>Names the gateway that must answer. With null this one does.</summary>
+    public Func<ApiCall, string?> Place { get; init; } = _ => null;
+
+    /// <summary>What helps if that gateway does not answer.</summary>
+    public string HintAtSilence { get; init; } = "try again; if it has failed, another takes over";
+
+    /// <summary>False for what changes nothing, and for what makes its own audit record.</summary>
+    public bool IsAudited { get; init; } = !Form.StartsWith("GET", StringComparison.Ordinal);
+
+    public Func<ApiCall, Task> Run { get; private init; } = _ => throw new InvalidOperationException($"{Form} has no handler.");
+
+    public Route AtOwner() => this with { Place = call => call.Owner };
+
+    public Route Unaudited() => this with { IsAudited = false };
+
+    public Route Does(Func<ApiCall, Task> run) => this with { Run = run };
+
+    public Route Does<TBody>(Func<ApiCall, TBody, Task> run) =>
+        Does(async call => await run(call, await call.ReadAsync<TBody>())) with { Body = typeof(TBody) };
+
+    public Route Shows<TAnswer>(Func<ApiCall, TAnswer> find) => Answers(call => Task.FromResult(find(call)));
+
+    public Route Answers<TAnswer>(Func<ApiCall, Task<TAnswer>> run) =>
+        Does(async call => await call.WriteAsync(await run(call))) with { Answer = typeof(TAnswer) };
+
+    public Route Answers<TBody, TAnswer>(Func<ApiCall, TBody, Task<TAnswer>> run) =>
+        Answers(async call => await run(call, await call.ReadAsync<TBody>())) with { Body = typeof(TBody) };
+}

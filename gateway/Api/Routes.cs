@@ -1,0 +1,41 @@
+using Gateway.Api.Files;
+using Gateway.Api.Resources;
+using Gateway.Users;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Routing.Template;
+
+namespace Gateway.Api;
+
+/// <summary>All operations of version 1. It only grows.</summary>
+internal static class Routes
+{
+    public static readonly Route[] All =
+    [
+        new Route("GET openapi.json", Role.None, "", "This document") { Answer = typeof(Stream) }
+            .Does(call => Results.Text(OpenApi.Document, "application/json").ExecuteAsync(call.Http)),
+        .. SessionRoutes.All, .. TokenRoutes.All, .. ClusterRoutes.All, .. EventRoutes.All, .. UserRoutes.All,
+        .. GroupRoutes.All, .. SharingRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,
+        .. QuotaRoutes.All, .. FileRoutes.All, .. ClientRoutes.All, .. AuditRoutes.All, .. SettingRoutes.All,
+    ];
+
+    private static readonly TemplateMatcher[] Matchers =
+        Array.ConvertAll(All, route => new TemplateMatcher(TemplateParser.Parse(Route.Prefix + route.Path), []));
+
+    /// <summary>Finds the operation of a request, and puts the parts of its path into the request.</summary>
+    public static Route Find(HttpRequest request, string method)
+    {
+        // An empty name, or one of dots, leaves a slash at the end. It must not lead from a snapshot to its volume.
+        if (request.Path.Value is [.., '/']) throw new ApiException(404, "a name is missing at the end of the path");
+
+        var isKnownPath = false;
+        foreach (var (route, matcher) in All.Zip(Matchers))
+        {
+            if (!matcher.TryMatch(request.Path, request.RouteValues)) continue;
+            if (route.Method == method) return route;
+            isKnownPath = true;
+        }
+
+        throw new ApiException(
+            isKnownPath ? 405 : 404, $"there is no operation {method} {request.Path}", $"see {Route.Prefix}openapi.json");
+    }
+}

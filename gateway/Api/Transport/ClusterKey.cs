@@ -1,0 +1,52 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Gateway.Replication.Links;
+
+namespace Gateway.Api.Transport;
+
+/// <summary>The TLS key that all gateways derive from the cluster's secret. Whoever has the secret knows whom to trust.</summary>
+internal static class ClusterKey
+{
+    /// <summary>A client that asks for this name gets the cluster's key, even if the gateway was given another certificate.</summary>
+    public const string ServerName = "cluster.nasgate.invalid";
+
+    public static ECDsa Of(ClusterSecret secret)
+    {
+        // Without its highest bit the number is below the order of the curve.
+        var number = secret.DeriveKey("nasgate api certificate");
+        number[0] &= 0x7F;
+        return ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = number });
+    }
+
+    /// <summary>SHA-256 of the public key, as browsers show it.</summary>
+    public static string FingerprintOf(X509Certificate2 certificate) => Hash(certificate.PublicKey.ExportSubjectPublicKeyInfo());
+
+    public static string FingerprintOf(ClusterSecret secret)
+    {
+        using var key = Of(secret);
+        return Hash(key.ExportSubjectPublicKeyInfo());
+    }
+
+    /// <summary>A client that talks only to gateways of this cluster. It has no time limit beyond that for connecting.</summary>
+    public static HttpClient Connect(ClusterSecret secret)
+    {
+        var fingerprint = FingerprintOf(secret);
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            ConnectTimeout = TimeSpan.FromSeconds(30),
+            SslOptions = new SslClientAuthenticationOptions
+            {
+                // Only the key counts. Reading the authorities of the system would only take time.
+                CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, DisableCertificateDownloads = true },
+                RemoteCertificateValidationCallback = (_, shown, _, _) => shown is X509Certificate2 one
+                    && FingerprintOf(one) == fingerprint,
+            },
+        };
+        return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan, DefaultRequestHeaders = { Host = ServerName } };
+    }
+
+    private static string Hash(byte[] key) => Convert.ToHexStringLower(SHA256.HashData(key));
+}

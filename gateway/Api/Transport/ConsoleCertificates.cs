@@ -1,0 +1,102 @@
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Gateway.Admin;
+using Gateway.Replication.Links;
+using Gateway.Settings;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Api.Transport;
+
+/// <summary>The certificates that the API shows. A given one is read again when its file changes. Any thread.</summary>
+internal sealed partial class ConsoleCertificates
+{
+    private readonly Lock _gate = new();
+    private readonly GatewayOptions _options;
+    private readonly ClusterSecret _secret;
+    private readonly TimeProvider _time;
+    private readonly ILogger _logger;
+    private SslStreamCertificateContext? _own;
+    private SslStreamCertificateContext? _given;
+    private (DateTime, DateTime) _givenTimes;
+
+    /// <exception cref="StartException">The given certificate cannot be used.</exception>
+    public ConsoleCertificates(GatewayOptions options, ClusterSecret secret, TimeProvider time, ILogger logger)
+    {
+        (_options, _secret, _time, _logger) = (options, secret, time, logger);
+        FindGiven();
+    }
+
+    /// <summary>Of the key that browsers see.</summary>
+    public string Fingerprint => FindGiven() is { } given
+        ? ClusterKey.FingerprintOf(given.TargetCertificate)
+        : ClusterKey.FingerprintOf(_secret);
+
+    public SslStreamCertificateContext Choose(string serverName) => (serverName == ClusterKey.ServerName ? null : FindGiven()) ?? FindOwn();
+
+    /// <summary>The self-made certificate is not listed: it renews itself.</summary>
+    public IEnumerable<CertificateReport> ListGiven()
+    {
+        if (FindGiven() is not { } given) yield break;
+
+        var left = given.TargetCertificate.NotAfter - _time.GetUtcNow();
+        yield return new CertificateReport
+        {
+            Role = "console",
+            Name = _options.Name,
+            Expires = given.TargetCertificate.NotAfter,
+            SecondsLeft = Math.Round(left.TotalSeconds),
+            State = left <= TimeSpan.Zero ? "ended" : left < SelfMadeCertificate.RenewedBefore ? "ending" : "valid",
+        };
+    }
+
+    private SslStreamCertificateContext FindOwn()
+    {
+        lock (_gate)
+        {
+            if (_own is not null && _own.TargetCertificate.NotAfter - _time.GetUtcNow() > SelfMadeCertificate.RenewedBefore) return _own;
+
+            var file = Path.Combine(_options.Process.DataDirectory, "console.crt");
+            var made = SelfMadeCertificate.Open(file, _secret, _time.GetUtcNow(), cause => LogUnusable(_logger, file, cause));
+            return _own =
+                SslStreamCertificateContext.Create(made, null, offline: true, SslCertificateTrust.CreateForX509Collection([made]));
+        }
+    }
+
+    private SslStreamCertificateContext? FindGiven()
+    {
+        if (_options.Https is not { CertificateFile: { } file, KeyFile: var key }) return null;
+
+        var times = (TimeOf(file), TimeOf(key ?? file));
+        lock (_gate)
+        {
+            if (times == _givenTimes) return _given;
+
+            _givenTimes = times;
+            try
+            {
+                var chain = new X509Certificate2Collection();
+                chain.ImportFromPemFile(file);
+                _given = SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(file, key), chain, offline: true);
+            }
+            catch (Exception error) when (
+                error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+            {
+                if (_given is null) throw new StartException($"--https-cert {file} cannot be used: {error.Message}", error);
+                LogUnusable(_logger, file, error.Message);
+            }
+
+            return _given;
+        }
+    }
+
+    // Programs that renew certificates often keep a link to the newest file.
+    private static DateTime TimeOf(string file)
+    {
+        var found = new FileInfo(file);
+        return (found.LinkTarget is null ? found : found.ResolveLinkTarget(returnFinalTarget: true)!).LastWriteTimeUtc;
+    }
+
+    [LoggerMessage(231, LogLevel.Warning, "The certificate file {File} cannot be used: {Cause}")]
+    private static partial void LogUnusable(ILogger logger, string file, string cause);
+}

@@ -1,0 +1,27 @@
+using Gateway.Api.Files;
+using Microsoft.AspNetCore.Http;
+
+namespace Gateway.Api.Transport;
+
+/// <summary>Passes the body of a request to another gateway, and its answer back. Neither is kept in memory.</summary>
+internal static class Forwarding
+{
+    public static async Task RunAsync(HttpClient client, HttpRequestMessage request, HttpContext http, CancellationToken cancellation)
+    {
+        if (!HttpMethods.IsGet(http.Request.Method))
+        {
+            request.Content = new StreamContent(http.Request.Body) { Headers = { ContentLength = http.Request.ContentLength } };
+            if (http.Request.HasJsonContentType()) request.Content.Headers.ContentType = new("application/json");
+            else request.Headers.ExpectContinue = http.Request.ContentLength > 0;
+        }
+
+        using var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellation);
+        http.Response.StatusCode = (int)response.StatusCode;
+        if (http.Response.StatusCode == StatusCodes.Status204NoContent) return;
+
+        foreach (var (name, values) in response.Content.Headers.NonValidated) http.Response.Headers[name] = values.ToString();
+        await using var answer = await response.Content.ReadAsStreamAsync(cancellation);
+        using var transfer = new Transfer(http);
+        while (await answer.ReadAsync(transfer.Buffer, cancellation) is > 0 and var count) await transfer.SendAsync(count);
+    }
+}

@@ -1,0 +1,53 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Gateway.Replication.Links;
+
+namespace Gateway.Api.Transport;
+
+/// <summary>The certificate for the <see cref="ClusterKey"/>. It is kept in a file, because browsers remember an exception by it.</summary>
+internal static class SelfMadeCertificate
+{
+    public static readonly TimeSpan RenewedBefore = TimeSpan.FromDays(30);
+
+    /// <summary>Apple's systems refuse more than 825 days.</summary>
+    private static readonly TimeSpan Life = TimeSpan.FromDays(800);
+
+    /// <param name="warn">Gets the reason if the file cannot be used. The certificate works without it.</param>
+    public static X509Certificate2 Open(string file, ClusterSecret secret, DateTimeOffset now, Action<string> warn)
+    {
+        using var key = ClusterKey.Of(secret);
+        try
+        {
+            using var kept = File.Exists(file) ? X509Certificate2.CreateFromPem(File.ReadAllText(file)) : null;
+            if (kept is not null && kept.NotAfter - now > RenewedBefore) return kept.CopyWithPrivateKey(key);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
+        {
+            warn(error.Message);
+        }
+
+        var made = Make(key, secret.Cluster, now);
+        try
+        {
+            File.WriteAllText(file, made.ExportCertificatePem());
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            warn(error.Message);
+        }
+
+        return made;
+    }
+
+    private static X509Certificate2 Make(ECDsa key, Guid cluster, DateTimeOffset now)
+    {
+        var request = new CertificateRequest($"CN=Nasgate {cluster}", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName(ClusterKey.ServerName);
+        names.AddIpAddress(IPAddress.Loopback);
+        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1", "serverAuth")], critical: false));
+        return request.CreateSelfSigned(now.AddDays(-1), now + Life);
+    }
+}

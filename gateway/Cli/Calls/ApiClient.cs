@@ -1,0 +1,86 @@
+using System.Globalization;
+using System.Net.Http.Json;
+using System.Text.Json;
+using Gateway.Api;
+
+namespace Gateway.Cli.Calls;
+
+/// <summary>Calls the API. An operation is written as <c>$"DELETE users/{name}"</c>, and the values in it are escaped.</summary>
+/// <param name="place">Where the gateway is, for messages.</param>
+/// <param name="distrust">Says what it means if TLS fails.</param>
+internal sealed class ApiClient(HttpClient http, string address, Func<string?> token, string place, string distrust) : IDisposable
+{
+    /// <summary>True if a call has failed because nothing listens there.</summary>
+    public static bool IsAbsence(StartException error) =>
+        error.InnerException is HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError };
+
+    /// <inheritdoc cref="OpenAsync"/>
+    public async Task<T> AskAsync<T>(FormattableString operation, object? body, CancellationToken stop)
+    {
+        using var response = await OpenAsync(operation, body, stop);
+        return await ReadAsync<T>(response, stop);
+    }
+
+    /// <inheritdoc cref="OpenAsync"/>
+    public async Task SendAsync(FormattableString operation, object? body, CancellationToken stop) =>
+        (await OpenAsync(operation, body, stop)).Dispose();
+
+    /// <param name="body">A stream is sent as it is, and anything else as JSON.</param>
+    /// <exception cref="StartException">No gateway answers, or it refuses. The message says why.</exception>
+    public async Task<HttpResponseMessage> OpenAsync(FormattableString operation, object? body, CancellationToken stop)
+    {
+        using var request = RequestOf(operation, body);
+        try
+        {
+            var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
+            if (response.IsSuccessStatusCode) return response;
+
+            using (response)
+            {
+                var problem = await ReadAsync<Problem>(response, stop);
+                throw new StartException(PlainText.Of(problem.Hint is null ? $"{problem.Detail}" : $"{problem.Detail}; {problem.Hint}"));
+            }
+        }
+        catch (HttpRequestException error)
+        {
+            var isDistrusted = error.HttpRequestError == HttpRequestError.SecureConnectionError;
+            throw new StartException(isDistrusted ? $"what answers {place} {distrust}" : $"no gateway answers {place}", error);
+        }
+    }
+
+    public void Dispose() => http.Dispose();
+
+    private HttpRequestMessage RequestOf(FormattableString operation, object? body)
+    {
+        object[] values =
+            [.. operation.GetArguments().Select(value => Uri.EscapeDataString(Convert.ToString(value, CultureInfo.InvariantCulture)!))];
+        var words = string.Format(CultureInfo.InvariantCulture, operation.Format, values).Split(' ');
+
+        // Such a name would lead to another operation: from a snapshot to its volume.
+        if (words[1].Split('?')[0].Split('/').FirstOrDefault(name => name is "" or "." or "..") is { } wrong)
+            throw new StartException($"'{wrong}' is no name");
+
+        return new HttpRequestMessage(HttpMethod.Parse(words[0]), address + Route.Prefix + words[1])
+        {
+            Headers = { Authorization = token() is { } bearer ? new("Bearer", bearer) : null, ExpectContinue = body is Stream },
+            Content = body switch
+            {
+                null => null,
+                Stream content => new StreamContent(content),
+                _ => JsonContent.Create(body, body.GetType(), options: ApiJson.Options),
+            },
+        };
+    }
+
+    private async Task<T> ReadAsync<T>(HttpResponseMessage response, CancellationToken stop)
+    {
+        try
+        {
+            return await response.Content.ReadFromJsonAsync<T>(ApiJson.Options, stop) ?? throw new JsonException();
+        }
+        catch (JsonException error)
+        {
+            throw new StartException($"what answers {place} is no gateway", error);
+        }
+    }
+}

@@ -1,0 +1,59 @@
+using System.CommandLine;
+using System.Text.Json;
+using Gateway.Api;
+using Gateway.Api.Transport;
+
+namespace Gateway.Cli.Calls;
+
+/// <summary>One run of a command: its values, its gateway, and its output.</summary>
+internal sealed class Invocation(Verbs verbs, ParseResult parse, CancellationToken stop) : IDisposable
+{
+    private static readonly JsonSerializerOptions Indented = new(ApiJson.Options) { WriteIndented = true };
+
+    private ApiClient? _api;
+
+    public ParseResult Parse => parse;
+
+    public CancellationToken Stop => stop;
+
+    public ApiClient Api => _api ??= verbs.Access.Open(parse);
+
+    public string Volume => parse.GetRequiredValue(verbs.Volume);
+
+    public static void WarnOfSilent(IReadOnlyList<string> gateways)
+    {
+        if (gateways.Count > 0) Console.Error.WriteLine($"nasgate: this is incomplete; no answer from {string.Join(", ", gateways)}");
+    }
+
+    public T Get<T>(Argument<T> argument) => parse.GetRequiredValue(argument);
+
+    public T? Get<T>(Option<T> option) => parse.GetValue(option);
+
+    public Task<T> AskAsync<T>(FormattableString operation, object? body = null) => Api.AskAsync<T>(operation, body, stop);
+
+    public Task SendAsync(FormattableString operation, object? body = null) => Api.SendAsync(operation, body, stop);
+
+    /// <summary>Prints an answer as JSON if that was asked for, and else a table.</summary>
+    /// <param name="titles">Separated by commas.</param>
+    public void Print<T>(T answer, string titles, IEnumerable<object?[]> rows)
+    {
+        if (Get(verbs.Json)) Console.Out.WriteLine(JsonSerializer.Serialize(answer, Indented));
+        else Terminal.Open(Console.IsOutputRedirected, Console.Out).Write(TextTable.Filled(titles, rows));
+    }
+
+    public async Task ListAsync<T>(FormattableString operation, string titles, Func<T, object?[]> row)
+    {
+        var items = await AskAsync<List<T>>(operation);
+        Print(items, titles, items.Select(row));
+    }
+
+    /// <summary>For a list from all gateways.</summary>
+    public async Task GatherAsync<T>(FormattableString operation, string titles, Func<T, object?[]> row)
+    {
+        var all = await AskAsync<Gathered<T>>(operation);
+        Print(all, titles, all.Items.Select(row));
+        WarnOfSilent(all.Silent);
+    }
+
+    public void Dispose() => _api?.Dispose();
+}

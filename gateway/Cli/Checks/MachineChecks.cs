@@ -1,0 +1,58 @@
+using System.Runtime.InteropServices;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Checks;
+
+/// <summary>Checks the library, the memory, the clock and the disk. Changes nothing.</summary>
+internal static partial class MachineChecks
+{
+    private const long RoomMin = 256L << 20;
+    private const int ClockNotSynchronised = 5; // TIME_ERROR
+    private const int MayWriteAndEnter = 3; // W_OK | X_OK
+
+    public static IEnumerable<Finding> Run(GatewayOptions options)
+    {
+        yield return NativeLibrary.TryLoad("liblmdb.so.0", typeof(MachineChecks).Assembly, null, out _)
+            ? new(Verdict.Ok, "library", "LMDB is installed")
+            : new(Verdict.Problem, "library", "LMDB is missing", "sudo apt-get install liblmdb0");
+
+        var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        var planned = $"the gateway uses up to {StatusTables.Size(options.Memory.Bytes)} of {StatusTables.Size(memory)}";
+        yield return memory >= options.Memory.Bytes
+            ? new(Verdict.Ok, "memory", planned)
+            : new(Verdict.Problem, "memory", planned, "lower --memory, or give the machine more");
+
+        // A struct timex of zeros only asks.
+        yield return AdjTimeX(new byte[256]) is >= 0 and < ClockNotSynchronised
+            ? new(Verdict.Ok, "clock", "it is synchronised")
+            : new(Verdict.Warning, "clock", "it is not synchronised, so the times of files may be wrong", "sudo timedatectl set-ntp true");
+        yield return CheckDisk(options.Process.DataDirectory);
+    }
+
+    private static Finding CheckDisk(string data)
+    {
+        var existing = data;
+        while (!Path.Exists(existing)) existing = Path.GetDirectoryName(existing)!;
+        if (!Directory.Exists(existing) || Access(existing, MayWriteAndEnter) != 0)
+        {
+            return new(
+                Verdict.Problem, "disk", $"you cannot make files in {existing}", "run this as the gateway's user, or name another --data");
+        }
+
+        var drive = new DriveInfo(existing);
+        var room = $"{data} has {StatusTables.Size(drive.AvailableFreeSpace)} free";
+        if (drive.DriveFormat is "tmpfs" or "ramfs" or "udev" || drive.DriveType == DriveType.Network)
+            return new(Verdict.Problem, "disk", $"{data} is in memory or on the network", "name a directory on a local disk by --data");
+
+        return drive.AvailableFreeSpace >= Math.Max(RoomMin, drive.TotalSize / 10)
+            ? new(Verdict.Ok, "disk", room)
+            : new(
+                drive.AvailableFreeSpace < RoomMin ? Verdict.Problem : Verdict.Warning, "disk", room, "make room, or name another --data");
+    }
+
+    [LibraryImport("libc", EntryPoint = "adjtimex")]
+    private static partial int AdjTimeX(Span<byte> timex);
+
+    [LibraryImport("libc", EntryPoint = "access", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int Access(string path, int mode);
+}

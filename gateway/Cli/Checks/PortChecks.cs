@@ -1,0 +1,46 @@
+using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
+using Gateway.Protocol.Portmap;
+using Gateway.Settings;
+using Gateway.Sockets;
+
+namespace Gateway.Cli.Checks;
+
+/// <summary>Checks the ports of a gateway.</summary>
+internal static class PortChecks
+{
+    /// <summary>For a gateway that does not run yet.</summary>
+    public static IEnumerable<Finding> Run(GatewayOptions options)
+    {
+        yield return Try(PortUse.Administration, IPAddress.Loopback, options.HttpPort);
+        yield return Try(PortUse.Nfs, options.Listen, options.NfsPort);
+        if (options.Smb.Port != 0) yield return Try(PortUse.Smb, options.Listen, options.Smb.Port, SmbOptions.StandardPort);
+        if (options.Portmap) yield return Try(PortUse.Portmap, options.Listen, PortmapProtocol.Port);
+        if (options.Process.MetricsPort is { } metrics) yield return Try(PortUse.Metrics, options.Listen, metrics);
+        if (options.Https.Port != 0 && !IPAddress.IsLoopback(options.Listen))
+            yield return Try(PortUse.Console, options.Listen, options.Https.Port, HttpsOptions.UsualPort);
+    }
+
+    public static Finding CheckPortmap(GatewayOptions options) =>
+        options.Portmap || IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(one => one.Port == PortmapProtocol.Port)
+            ? new(Verdict.Ok, "rpcbind", "NFS clients have a port mapper to ask")
+            : new(Verdict.Warning, "rpcbind", "NFS locks count on each client alone", "sudo apt-get install rpcbind, or --portmap");
+
+    /// <param name="asked">Null if the gateway takes another port when the usual one is in use.</param>
+    private static Finding Try(PortUse use, IPAddress address, int? asked, int usual = 0)
+    {
+        var port = asked ?? usual;
+        try
+        {
+            use.Try(new IPEndPoint(address, port), SocketType.Stream);
+            return new(Verdict.Ok, "port", $"{port} is free for {use.Purpose}");
+        }
+        catch (StartException error)
+        {
+            var isInUse = error.InnerException is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse };
+            var verdict = asked is null ? Verdict.Warning : Verdict.Problem;
+            return new(verdict, "port", error.Message, isInUse ? $"sudo ss -ltnp sport = :{port}" : null);
+        }
+    }
+}

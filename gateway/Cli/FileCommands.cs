@@ -1,0 +1,55 @@
+using System.CommandLine;
+using Gateway.Api.Files;
+using Gateway.Cli.Calls;
+using Gateway.FileSystem;
+
+namespace Gateway.Cli;
+
+/// <summary>The commands under <c>file</c>.</summary>
+internal sealed class FileCommands(Verbs verbs)
+{
+    private readonly Argument<string> _path = Verbs.Argument("PATH", "from the root of the volume");
+    private readonly Argument<string> _to = Verbs.Argument("TO", "the new path");
+    private readonly Option<string> _at = Verbs.Option<string>("--at", "as it was at a time, such as 2h (ago), or in a snapshot", "TIME");
+    private readonly Option<bool> _replace = Verbs.Option<bool>("--replace", "also if the file exists");
+    private readonly Option<bool> _recursive = Verbs.Option<bool>("--recursive", "with everything in it");
+
+    public Command File() => new("file", "Work with files without a mount")
+    {
+        verbs.Make("list", "List a directory", [_path, _at, verbs.Volume, verbs.Json], ListAsync),
+        verbs.Make("get", "Write a file to standard output", [_path, _at, verbs.Volume], GetAsync),
+        verbs.Make("put", "Store standard input as a file", [_path, _replace, verbs.Volume], run =>
+            run.SendAsync(
+                $"PUT volumes/{run.Volume}/content?path={run.Get(_path)}&replace={run.Get(_replace)}", Console.OpenStandardInput())),
+        verbs.Make("mkdir", "Make a directory", [_path, verbs.Volume], run =>
+            run.SendAsync($"POST volumes/{run.Volume}/directories?path={run.Get(_path)}")),
+        verbs.Make("move", "Rename or move", [_path, _to, verbs.Volume], run =>
+            run.SendAsync($"POST volumes/{run.Volume}/rename", new Rename(run.Get(_path), run.Get(_to)))),
+        verbs.Make("remove", "Delete a file or a directory", [_path, _recursive, verbs.Volume], run =>
+            run.SendAsync($"DELETE volumes/{run.Volume}/files?path={run.Get(_path)}&recursive={run.Get(_recursive)}")),
+    };
+
+    private static object?[] Row(FileEntry one) => one.Type == NodeType.Directory
+        ? [one.Modified, one.Owner, "", one.Fate, one.Name + "/"]
+        : [one.Modified, one.Owner, StatusTables.Size(one.Bytes), one.Fate, one.Name];
+
+    private async Task ListAsync(Invocation run)
+    {
+        var (entries, at) = (new List<FileEntry>(), PastTimeText.ForApi(run.Get(_at) ?? ""));
+        for (ulong? after = 0; after is not null;)
+        {
+            (var items, after) = await run.AskAsync<Listing>($"GET volumes/{run.Volume}/files?path={run.Get(_path)}&at={at}&after={after}");
+            entries.AddRange(items);
+        }
+
+        run.Print(entries, "changed,owner,size,,name", entries.OrderBy(entry => entry.Name, StringComparer.Ordinal).Select(Row));
+    }
+
+    private async Task GetAsync(Invocation run)
+    {
+        var at = PastTimeText.ForApi(run.Get(_at) ?? "");
+        using var response = await run.Api.OpenAsync($"GET volumes/{run.Volume}/content?path={run.Get(_path)}&at={at}", null, run.Stop);
+        await using var output = Console.OpenStandardOutput();
+        await (await response.Content.ReadAsStreamAsync(run.Stop)).CopyToAsync(output, run.Stop);
+    }
+}

@@ -1,0 +1,22 @@
+using System.CommandLine;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
+
+namespace Gateway.Cli;
+
+/// <summary>The commands under <c>group</c>.</summary>
+internal static class GroupCommands
+{
+    public static Command Group(Verbs verbs)
+    {
+        var name = Verbs.Argument("NAME", "the group's name");
+        var gid = Verbs.Option<uint?>("--gid", "number over NFS; the next free one from 10000 when absent");
+        return new Command("group", "Name groups; user set --groups makes people members")
+        {
+            verbs.Make("list", "List the groups", [verbs.Json], run =>
+                run.ListAsync<GroupReport>($"GET groups", "name,gid,members", one => [one.Name, one.Gid, string.Join(", ", one.Members)])),
+            verbs.Make("add", "Add a group", [name, gid], run => run.SendAsync($"POST groups", new NewGroup(run.Get(name), run.Get(gid)))),
+            verbs.Make("remove", "Remove a group without members", [name], run => run.SendAsync($"DELETE groups/{run.Get(name)}")),
+        };
+    }
+}

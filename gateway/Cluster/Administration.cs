@@ -1,0 +1,79 @@
+using System.Text.Json;
+using Gateway.Replication.Control;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Cluster;
+
+/// <summary>Follows and changes the <see cref="AdministrationRecord"/>. Any thread.</summary>
+internal sealed class Administration : IAsyncDisposable
+{
+    private readonly IControlPlane _control;
+    private readonly TimeProvider _time;
+    private readonly ControlWatch _watch;
+    private readonly Lock _gate = new();
+    private volatile AdministrationRecord _known = new();
+    private long _version = -1;
+
+    public Administration(IControlPlane control, TimeProvider time, ILogger logger)
+    {
+        (_control, _time) = (control, time);
+        _watch = new ControlWatch(
+            control, AdministrationRecord.Key, (view, _) => Task.FromResult(Learn(view.Values.GetValueOrDefault(AdministrationRecord.Key))),
+            time, logger);
+    }
+
+    /// <summary>The last known record. It stays in use while the control plane does not answer.</summary>
+    public AdministrationRecord Known => _known;
+
+    /// <summary>False until the control plane has answered once.</summary>
+    public bool IsKnown => Volatile.Read(ref _version) >= 0;
+
+    /// <exception cref="JsonException">The text is no such record.</exception>
+    public static AdministrationRecord Parse(string json) =>
+        JsonSerializer.Deserialize(json, ClusterJson.TypeWithDefaults<AdministrationRecord>()) ?? throw new JsonException("it is empty");
+
+    /// <exception cref="ControlPlaneException">The control plane does not answer.</exception>
+    public async Task<AdministrationRecord> ReadAsync(CancellationToken cancellation) =>
+        Learn(await _control.ReadAsync(AdministrationRecord.Key, cancellation));
+
+    /// <param name="change">Is called again if somebody else has changed the record meanwhile.</param>
+    /// <exception cref="ControlPlaneException">It is unknown whether the record was changed.</exception>
+    /// <exception cref="StartException">A collection is full.</exception>
+    public async Task ChangeAsync(Func<AdministrationRecord, AdministrationRecord> change, CancellationToken cancellation)
+    {
+        ControlValue? written = null;
+        while (written is null)
+        {
+            var value = await _control.ReadAsync(AdministrationRecord.Key, cancellation);
+            var next = change(Learn(value).WithoutExpired(_time.GetUtcNow()));
+            int[] counts = [next.Groups.Count, next.Tokens.Count, next.EndedSessions.Count, next.Silences.Count];
+            if (counts.Max() > AdministrationRecord.EntriesMax)
+                throw new StartException($"there are {AdministrationRecord.EntriesMax} of these already, which is the limit");
+
+            var json = ClusterJson.Write(next, ClusterJson.TypeWithDefaults<AdministrationRecord>());
+            written = await _control.CompareAndSetAsync(AdministrationRecord.Key, value?.Version ?? 0, json, cancellation);
+        }
+
+        Learn(written);
+    }
+
+    public ValueTask DisposeAsync() => _watch.DisposeAsync();
+
+    private AdministrationRecord Learn(ControlValue? value)
+    {
+        try
+        {
+            var (record, version) = value is null ? (new AdministrationRecord(), 0) : (Parse(value.Json), value.Version);
+            lock (_gate)
+            {
+                if (version > _version) (_known, _version) = (record, version);
+            }
+
+            return record;
+        }
+        catch (JsonException error)
+        {
+            throw new ControlPlaneException($"{AdministrationRecord.Key} cannot be read: {ClusterJson.Complaint(error)}", error);
+        }
+    }
+}

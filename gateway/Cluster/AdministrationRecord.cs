@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using Gateway.Audit;
+using Gateway.Users;
+
+namespace Gateway.Cluster;
+
+/// <summary>Key <c>administration</c>: what administrators have set through the API, beside users, exports and shares.</summary>
+internal sealed record AdministrationRecord
+{
+    public const string Key = "administration";
+
+    /// <summary>The bound of each collection.</summary>
+    public const int EntriesMax = 1000;
+
+    /// <summary>The gids of named groups.</summary>
+    public ImmutableDictionary<string, uint> Groups { get; init; } = [];
+
+    /// <summary>Lower gids are not given to new groups.</summary>
+    public uint NextGid { get; init; }
+
+    /// <summary>The valid tokens of scripts, by name. The tokens themselves are not stored.</summary>
+    public ImmutableDictionary<string, TokenRecord> Tokens { get; init; } = [];
+
+    /// <summary>The ids of sessions that were logged off, with the time at which they end anyway.</summary>
+    public ImmutableDictionary<string, DateTimeOffset> EndedSessions { get; init; } = [];
+
+    /// <summary>Until when nobody is told of an alert, by its id.</summary>
+    public ImmutableDictionary<string, DateTimeOffset> Silences { get; init; } = [];
+
+    /// <summary>Its password is sealed.</summary>
+    public MailSettings? Mail { get; init; }
+
+    /// <summary>The URL, sealed: it usually contains a secret.</summary>
+    public string? Webhook { get; init; }
+
+    public SyslogTarget? Syslog { get; init; }
+
+    public bool AuditsReads { get; init; }
+
+    public AdministrationRecord WithoutExpired(DateTimeOffset now) => this with
+    {
+        EndedSessions = EndedSessions.Where(session => session.Value > now).ToImmutableDictionary(),
+        Silences = Silences.Where(silence => silence.Value > now).ToImmutableDictionary(),
+    };
+}
+
+internal sealed record TokenRecord(string Id, Role Role, DateTimeOffset Expires);
+
+/// <param name="Server">A host, with a port unless that is 587.</param>
+/// <param name="To">Addresses, separated by commas.</param>
+/// <param name="StartTls">False sends in clear, and is only possible without a password.</param>
+internal sealed record MailSettings(string Server, string From, string To, string User = "", string Password = "", bool StartTls = true)
+{
+    public const int UsualPort = 587;
+
+    // The generated method would print the password too.
+    public override string ToString() => Server;
+}

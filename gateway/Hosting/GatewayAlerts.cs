@@ -1,0 +1,70 @@
+using Gateway.Admin;
+using Gateway.Alerts;
+using Gateway.Cluster;
+using Gateway.FileSystem.Quotas;
+using Gateway.Replication.Control;
+
+namespace Gateway.Hosting;
+
+/// <summary>Finds all that is wrong now, as this gateway sees it. For one thread.</summary>
+internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<CertificateReport>> certificates)
+{
+    private const int QuotasMax = 100;
+
+    /// <summary>For what costs more than a look into memory.</summary>
+    private static readonly TimeSpan SlowPeriod = TimeSpan.FromSeconds(10);
+
+    private readonly StatusAlerts _status = new();
+    private Task<Alert[]> _probe = Task.FromResult<Alert[]>([]);
+    private Alert[] _control = [];
+    private Alert[] _slow = [];
+    private long _slowAt;
+
+    public List<Alert> Find(IEnumerable<VolumeReport> volumes)
+    {
+        if (_probe.IsCompletedSuccessfully) _control = _probe.Result;
+        if (_slowAt == 0 || gateway.Time.GetElapsedTime(_slowAt) >= SlowPeriod)
+        {
+            _slowAt = gateway.Time.GetTimestamp();
+            _slow = [.. StatusAlerts.Find(certificates()), .. FindOverQuota().Take(QuotasMax)];
+            if (_probe.IsCompleted && gateway.Options.Control.Etcd is not null) _probe = ProbeAsync();
+        }
+
+        var gone = gateway.Gateways.Others.Where(other => other.GoneSince is not null).Select(other => AlertRule.Unreachable.Raise(
+            other.Name, $"Gateway {other.Name} is gone", "Start it again. If it was removed on purpose, this ends after a day."));
+        return [.. volumes.SelectMany(volume => _status.Find(volume, gateway.Time.GetUtcNow())), .. gone, .. _control, .. _slow];
+    }
+
+    private static bool IsFull(Allowance allowance) => allowance.Hard != 0 && allowance.Used >= allowance.Hard - allowance.Hard / 100;
+
+    private IEnumerable<Alert> FindOverQuota()
+    {
+        foreach (var (volume, tree) in gateway.Trees)
+        {
+            foreach (var (id, account) in tree.Quotas.List())
+            {
+                var (isFull, ends) = (IsFull(account.Bytes) || IsFull(account.Files), account.Bytes.GraceEnds ?? account.Files.GraceEnds);
+                if (!isFull && ends is null) continue;
+
+                yield return AlertRule.OverQuota.Raise(
+                    $"{volume}/{id.Kind}/{id.Number}",
+                    $"{id.Kind} {gateway.NameOf(id, tree)} {(isFull ? "has reached its" : "is over its soft")} quota in {volume}",
+                    (isFull ? "" : $"Writes are refused from {ends:yyyy-MM-dd}. ") + "Delete files, or raise the limit: nasgate quota set");
+            }
+        }
+    }
+
+    private async Task<Alert[]> ProbeAsync()
+    {
+        try
+        {
+            await gateway.Control.ReadAsync(ClusterRecord.Key, CancellationToken.None);
+            return [];
+        }
+        catch (ControlPlaneException)
+        {
+            const string advice = "Volumes are served, but cannot change their gateway. Start a majority of etcd's members.";
+            return [AlertRule.EtcdHasNoLeader.Raise("etcd", "etcd does not answer", advice)];
+        }
+    }
+}

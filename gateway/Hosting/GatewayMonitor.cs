@@ -1,0 +1,114 @@
+using Gateway.Admin;
+using Gateway.Alerts;
+using Gateway.Audit;
+using Gateway.Telemetry;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Hosting;
+
+/// <summary>Looks at the gateway once a second: samples its load, keeps alerts and events, and follows the syslog setting.</summary>
+internal sealed class GatewayMonitor : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly GatewayParts _gateway;
+    private readonly GatewayAlerts _finder;
+    private readonly ILogger _logger;
+    private readonly Task _running;
+    private HashSet<string> _facts = [];
+    private HashSet<string> _owned = [];
+    private SyslogShipper? _shipper;
+
+    public GatewayMonitor(GatewayParts gateway, Func<IEnumerable<CertificateReport>> certificates, ILogger logger)
+    {
+        (_gateway, _logger, _finder) = (gateway, logger, new GatewayAlerts(gateway, certificates));
+        Events = new EventLog(FileOf("events.json"), gateway.Options.Name, gateway.Time, logger);
+        Notifier = new Notifier(() => gateway.Administration.Known, new AdminSeal(gateway.Secret), Events, gateway.Time);
+        Alerts = new AlertBook(Events.Add, Tell);
+        Events.Add(Severity.Notice, $"{Title} has started");
+        _running = RunAsync();
+    }
+
+    public LoadHistory Load { get; } = new();
+
+    public EventLog Events { get; }
+
+    public AlertBook Alerts { get; }
+
+    public Notifier Notifier { get; }
+
+    private string Title => _gateway.Options.Id is { } id ? $"Gateway {id}" : "The gateway";
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _running;
+        await Notifier.DisposeAsync();
+        if (_shipper is not null) await _shipper.DisposeAsync();
+        Events.Add(Severity.Notice, $"{Title} has stopped");
+        Events.Save();
+        _stopping.Dispose();
+    }
+
+    private string FileOf(string name) => Path.Combine(_gateway.Options.AuditDirectory, name);
+
+    private async Task RunAsync()
+    {
+        while (!_stopping.IsCancellationRequested)
+        {
+            try
+            {
+                // Just after a whole second, so that the samples of all gateways have the same times.
+                await Task.Delay(TimeSpan.FromMilliseconds(1020 - _gateway.Time.GetUtcNow().Millisecond), _gateway.Time, _stopping.Token);
+                var now = _gateway.Time.GetUtcNow();
+                Load.Sample(now.ToUnixTimeSeconds(), _gateway.Server.Protocols?.Metrics);
+                await ApplySettingsAsync();
+                if (now.Second % 2 == 0) Look(now);
+            }
+            catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
+            {
+                // The gateway ends, or has just closed a volume.
+            }
+            catch (Exception error)
+            {
+                Log.MonitorFailed(_logger, error);
+            }
+        }
+    }
+
+    private async ValueTask ApplySettingsAsync()
+    {
+        var settings = _gateway.Administration.Known;
+        if (settings.Syslog == _shipper?.Target) return;
+
+        if (_shipper is not null) await _shipper.DisposeAsync();
+        _shipper = settings.Syslog is { } target
+            ? new SyslogShipper(_gateway.Audit.Store, target, FileOf("shipped"), _gateway.Time, _logger)
+            : null;
+    }
+
+    private void Look(DateTimeOffset now)
+    {
+        var volumes = _gateway.Volumes.Statuses.Select(status => status.ToReport()).ToList();
+        _owned = [.. volumes.Where(volume => volume.Role == "owner").Select(volume => volume.Name)];
+        var facts = volumes.Where(volume => volume is { Role: "owner", State: "serving" }).Select(Describe).ToHashSet();
+        foreach (var fact in facts.Except(_facts)) Events.Add(Severity.Notice, fact);
+        _facts = facts;
+
+        var found = _finder.Find(volumes);
+        if (_shipper?.Problem is { } problem)
+            found.Add(AlertRule.AuditNotShipped.Raise(_gateway.Options.Name, $"{Title} cannot send its audit trail", problem));
+        Alerts.Update(found, _gateway.Administration.Known.Silences, now);
+        Events.Save();
+    }
+
+    private string Describe(VolumeReport volume) => volume.Change is { } change
+        ? $"{volume.Name} moves to the nodes {string.Join(", ", change.Members)}"
+        : $"{Title} serves {volume.Name} from {string.Join(", ", volume.Nodes.Select(node => node.Id))}";
+
+    // An owner that has lost its majority may be the only one who knows.
+    private void Tell(Alert alert)
+    {
+        if (!AlertRule.All[AlertRule.RankOf(alert)].IsSeenByAll || _gateway.Gateways.IsFirst || _owned.Contains(alert.Subject))
+            Notifier.Post(new AlertMessage(alert, _gateway.Options.Name));
+    }
+}

@@ -1,0 +1,30 @@
+using Gateway.Audit;
+using Gateway.Cluster;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Quotas;
+using Gateway.Replication.Control;
+using Gateway.Replication.Links;
+using Gateway.Settings;
+using Gateway.Users;
+
+namespace Gateway.Hosting;
+
+/// <summary>The parts of a running gateway, for those that watch and administer it.</summary>
+internal sealed record GatewayParts(
+    ClusterSecret Secret, IControlPlane Control, UserDirectory Users, FileServer Server, GatewayVolumes Volumes, GatewayAnswers Answers,
+    Administration Administration, KnownGateways Gateways, AuditTrail Audit, TimeProvider Time)
+{
+    public GatewayOptions Options => Server.Options;
+
+    /// <summary>The volumes that are served here.</summary>
+    public IEnumerable<(string Volume, FileTree Tree)> Trees =>
+        from volume in Server.Volumes let tree = Server.Find(volume) where tree is not null select (volume, tree);
+
+    /// <summary>The path of a directory, or the name of a user or group. An id that has no name is its number.</summary>
+    public string NameOf(AccountId account, FileTree tree) => account.Kind switch
+    {
+        QuotaKind.Directory => tree.Paths.TextOf(account.Number),
+        QuotaKind.User => Users.Known.Newest.NameOf((uint)account.Number),
+        _ => Administration.Known.Groups.FirstOrDefault(group => group.Value == account.Number).Key ?? $"{account.Number}",
+    };
+}

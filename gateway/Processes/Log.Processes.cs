@@ -1,0 +1,22 @@
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Processes;
+
+// Log messages of processes. They share the event ids 1 to 99 with hosting.
+internal static partial class Log
+{
+    [LoggerMessage(1, LogLevel.Information, "Starting {Role}: data {Directory}, listening on {Listen}.")]
+    public static partial void Starting(ILogger logger, string role, string directory, string listen);
+
+    [LoggerMessage(2, LogLevel.Information, "Serving after {Milliseconds} ms.")]
+    public static partial void Serving(ILogger logger, long milliseconds);
+
+    [LoggerMessage(3, LogLevel.Information, "Stopping.")]
+    public static partial void Stopping(ILogger logger);
+
+    [LoggerMessage(4, LogLevel.Information, "Stopped after {Milliseconds} ms.")]
+    public static partial void Stopped(ILogger logger, long milliseconds);
+
+    [LoggerMessage(8, LogLevel.Critical, "The node's disk failed: {Reason}")]
+    public static partial void NodeFailed(ILogger logger, string reason);
+}

@@ -1,0 +1,15 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Gateway.Users;
+
+[JsonSerializable(typeof(UserList))]
+[JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[SuppressMessage("Maintainability", "CA1506", Justification = "Generated code.")]
+internal sealed partial class UserJson : JsonSerializerContext
+{
+    public static string Write(IEnumerable<UserRecord> users) =>
+        JsonSerializer.Serialize(new UserList([.. users.OrderBy(user => user.Uid)]), Default.UserList);
+}

@@ -1,0 +1,60 @@
+using System.Security.Cryptography.X509Certificates;
+using Gateway.Api.Transport;
+using Gateway.Replication.Tests.Store;
+using Gateway.Settings;
+using Gateway.Tests.Hosting;
+using Gateway.Tests.Users;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Gateway.Tests.Api.Transport;
+
+public sealed class ConsoleCertificatesTests
+{
+    private readonly ManualTime _time = new();
+    private string _directory = "";
+
+    [SetUp]
+    public void MakeDirectory() => _directory = Directory.CreateTempSubdirectory("nasgate-https").FullName;
+
+    [TearDown]
+    public void Clean() => Directory.Delete(_directory, recursive: true);
+
+    [Test]
+    public void The_self_made_certificate_outlasts_a_restart_and_is_renewed_with_the_same_key()
+    {
+        var first = Open(new()).Choose("").TargetCertificate;
+        var running = Open(new());
+        Assert.That(running.Choose("").TargetCertificate.Thumbprint, Is.EqualTo(first.Thumbprint));
+        _time.Advance(TimeSpan.FromDays(790));
+        Assert.That(running.Choose("").TargetCertificate.NotAfter, Is.GreaterThan(first.NotAfter));
+        Assert.That(KeyFor(running, ""), Is.EqualTo(ClusterKey.FingerprintOf(first)));
+    }
+
+    [Test]
+    public void A_given_certificate_is_for_browsers_and_follows_its_file()
+    {
+        var file = Path.Combine(_directory, "given.pem");
+        Assert.That(() => Open(new(null, file)), Throws.TypeOf<StartException>());
+        Write(file, 2);
+        var certificates = Open(new(null, file));
+        Assert.That((KeyFor(certificates, "nas"), KeyFor(certificates, ClusterKey.ServerName)), Is.EqualTo((KeyOf(2), KeyOf(1))));
+        File.WriteAllText(file, "half");
+        Assert.That(KeyFor(certificates, "nas"), Is.EqualTo(KeyOf(2)));
+        Write(file, 3);
+        Assert.That(KeyFor(certificates, "nas"), Is.EqualTo(KeyOf(3)));
+    }
+
+    private static string KeyOf(byte secret) => ClusterKey.FingerprintOf(ControlDirectory.Secret(secret));
+
+    private static string KeyFor(ConsoleCertificates certificates, string name) => ClusterKey.FingerprintOf(certificates.Choose(name).TargetCertificate);
+
+    private ConsoleCertificates Open(HttpsOptions https) =>
+        new(LocalGateway.Options(_directory) with { Https = https }, ControlDirectory.Secret(), _time, NullLogger.Instance);
+
+    private void Write(string file, byte secret)
+    {
+        using var made = SelfMadeCertificate.Open($"{file}.{secret}", ControlDirectory.Secret(secret), _time.GetUtcNow(), Assert.Fail);
+        File.WriteAllText(file, $"{made.ExportCertificatePem()}\n{made.GetECDsaPrivateKey()!.ExportPkcs8PrivateKeyPem()}");
+        File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch.AddDays(secret));
+    }
+}

@@ -1,0 +1,34 @@
+using System.Diagnostics;
+using Gateway.Audit;
+using Gateway.Tests.Api;
+
+namespace Gateway.Tests.Audit;
+
+[Explicit("A measurement: it writes ten million records.")]
+public sealed class AuditSearchCost : ApiFixture
+{
+    [TestCase("path=/team&did=remove")]
+    [TestCase("path=/team/%C3%84rger 17/report-17.xlsx")]
+    [TestCase("path=/teamwork&did=remove")]
+    [TestCase("user=user3")]
+    public async Task Among_ten_million_records(string query)
+    {
+        var times = new List<long>();
+        while (times.Count < 5)
+        {
+            var watch = Stopwatch.StartNew();
+            Assert.That((await AskAsync($"GET audit?{query}"))["items"]!.AsArray(), Is.Not.Empty);
+            times.Add(watch.ElapsedMilliseconds);
+        }
+
+        var bytes = new DirectoryInfo(Options.AuditDirectory).GetFiles().Sum(file => file.Length);
+        await TestContext.Out.WriteLineAsync($"measured: {string.Join(", ", times)} ms, in {bytes >> 20} MiB");
+    }
+
+    protected override void Prepare()
+    {
+        using var store = new AuditStore(Options.AuditDirectory, 1 << 30);
+        while (store.NextNumber <= 10_000_000) store.Append(AuditStoreTests.RecordOf(store.NextNumber, rarity: 99_999));
+        store.Flush();
+    }
+}
