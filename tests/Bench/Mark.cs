@@ -9,6 +9,9 @@ internal static class Mark
     /// <summary>The product without a history, beside one with it.</summary>
     public const string PresentOnlyName = "no history";
 
+    /// <summary>The product without quotas, beside one with them.</summary>
+    public const string UnlimitedName = "no quotas";
+
     /// <summary>Least ratio to <paramref name="peer"/>, or null where nothing is promised.</summary>
     /// <param name="isInMemory">The servers write to tmpfs. Only sequential writes have a mark there.</param>
     public static double? Of(string peer, Phase phase, bool isInMemory) =>
@@ -24,7 +27,7 @@ internal static class Mark
         (GaneshaName, Phase.SmallWriteSync) => 1.3,
         (GaneshaName, Phase.SequentialRead or Phase.RandomRead or Phase.SmallRead) => 1.5,
         (GaneshaName, Phase.Lookup or Phase.GetAttr) => 1,
-        (PresentOnlyName, _) => 0.9,
+        (PresentOnlyName, _) or (UnlimitedName, Phase.Create) => 0.9,
         _ => null,
     };
 }
