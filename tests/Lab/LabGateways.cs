@@ -39,6 +39,8 @@ internal sealed class LabGateways : IDisposable
     /// <summary>The port of a gateway's administration.</summary>
     public static string HttpPortOf(int gateway) => $"{8080 + gateway}";
 
+    public static string ConsoleOf(int gateway) => $"https://{LabNetwork.HostAddress}:{8443 + gateway}";
+
     public async Task StartAsync()
     {
         _etcd.Start();
@@ -95,7 +97,7 @@ internal sealed class LabGateways : IDisposable
         _gateways[gateway] = Nasgate.Start(
         [
             "serve", "--id", $"gw{gateway}", "--data", _directory[$"gw{gateway}"], "--listen", LabNetwork.HostAddress,
-            "--nfs-port", $"{PortOf(gateway)}", "--http-port", HttpPortOf(gateway), "--smb-port",
+            "--nfs-port", $"{PortOf(gateway)}", "--http-port", HttpPortOf(gateway), "--https-port", $"{8443 + gateway}", "--smb-port",
             _withSmb ? $"{SmbPortOf(gateway)}" : "none", .. LabEtcd.Options,
         ]);
     }

@@ -10,7 +10,8 @@ internal sealed class Nasgate(LabNetwork network, LabDirectory directory)
     /// <summary>Time to a ready line, generous: the first start builds.</summary>
     public static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60);
 
-    private readonly Dictionary<string, string> _environment = new() { ["NASGATE_SECRET_FILE"] = directory["secret"] };
+    private readonly Dictionary<string, string> _environment =
+        new() { ["NASGATE_SECRET_FILE"] = directory["secret"], ["NASGATE_LOGIN"] = directory["login.json"] };
 
     public HostProcess Start(params ReadOnlySpan<string> arguments) =>
         new([.. network.Prefix, LabRun.Program, .. arguments], _environment);
@@ -50,6 +51,15 @@ internal sealed class Nasgate(LabNetwork network, LabDirectory directory)
         using var process = Start(arguments);
         var code = await process.EndAsync(TimeSpan.FromSeconds(120));
         return (code ?? -1, string.Join('\n', process.Lines));
+    }
+
+    /// <summary>Runs lines of bash in which <c>nasgate</c> is the product, and returns their output. All must succeed.</summary>
+    public async Task<string> ShellAsync(string script)
+    {
+        using var shell = new HostProcess(
+            [.. network.Prefix, "env", "LC_ALL=C.UTF-8", "bash", "-ec", $"nasgate() {{ \"$0\" \"$@\"; }}\n{script}", LabRun.Program], _environment, directory.Root);
+        Assert.That(await shell.EndAsync(TimeSpan.FromMinutes(4)), Is.Zero, $"{script}\n{shell.Tail}");
+        return string.Join('\n', shell.Lines);
     }
 
     public async Task<JsonElement> StatusAsync()

@@ -73,6 +73,19 @@ fixture() {
   suite Lab "FullyQualifiedName~.$1." "$1"
 }
 
+# browser NAME: one class of the lab that needs Chromium.
+browser() {
+  need_packages "${packages_browser[@]}" || { fail "$1" "Chromium is missing"; return; }
+  fixture "$1"
+}
+
+# The types and the linter of the console, and that the committed bundle is made from its sources.
+console() {
+  command -v npm >/dev/null || need_packages npm || { fail console "npm is missing"; return; }
+  step console sh -ec 'cd console; npm ci --ignore-scripts --no-audit; npm run check; rm -rf ../artifacts/console
+    npm run build ../artifacts/console; diff -rq ../artifacts/console ../gateway/Api/Console'
+}
+
 # smbtorture [--update] [SUITE...]: against gateways in network namespaces.
 smbtorture() {
   need_lab && need_packages "${packages_smbtorture[@]}" || { fail smbtorture "it cannot run here"; return; }

@@ -1,0 +1,243 @@
+using Gateway.Protocol.Nfs3;
+using Gateway.Protocol.Smb2;
+using Gateway.SmbClient;
+using Microsoft.Playwright;
+using static Microsoft.Playwright.Assertions;
+
+namespace Gateway.Lab.Browser;
+
+/// <summary>Each action of the console, with its effect on real clients.</summary>
+[TestFixture, Category("Browser")]
+public sealed class ConsoleActionTests : ConsoleFixture
+{
+    private const string Now = "As they are now";
+    private const string Markup = "<script>alert(1)<script><img src=x onerror=alert(2)> \"it's\" & 100%#?";
+
+    [Test]
+    public async Task Files_are_uploaded_replaced_downloaded_renamed_and_deleted()
+    {
+        var content = System.Security.Cryptography.RandomNumberGenerator.GetBytes(700_000);
+        using var smb = Admin.Open();
+        await Console.GoAsync("Files");
+        await DoAsync("New folder", "Name=inbox");
+        await Console.FollowAsync("inbox");
+        await Expect(Console.Main).ToContainTextAsync("This folder is empty.");
+        await UploadAsync("a.bin", []);
+        await SeeAsync(Now, "a.bin", "0 B");
+        await UploadAsync("a.bin", content);
+        await ConsolePage.SubmitAsync(Console.Dialog);
+        await SeeAsync(Now, "a.bin", "684 KiB");
+        await DoInRowAsync(Now, "a.bin", "Rename", "Name=b.bin");
+
+        Assert.That(smb.ReadAll(@"inbox\b.bin", 1000), Is.EqualTo(content[..1000]));
+        Assert.That(await DownloadAsync(Console.Row(Now, "b.bin"), "Download", "b.bin"), Is.EqualTo(content));
+        await Console.FollowAsync("files");
+        await DoInRowAsync(Now, "inbox", "Delete");
+        Assert.That(smb.Exists("inbox"), Is.False);
+    }
+
+    [Test]
+    public async Task Names_stay_text_in_pages_downloads_commands_and_the_audit()
+    {
+        using var nfs = Network.Mount(1);
+        const string name = Markup + "\r\nSet-Cookie: a=b \u202Egpj.exe";
+        const string shown = Markup + @"\u000d\u000aSet-Cookie: a=b \u202egpj.exe";
+        nfs.Write(nfs.Create(nfs.Root, name).Handle!.Value, 0, "<script>alert(3)</script>"u8, Nfs3Stability.FileSync);
+
+        await Console.GoAsync("Files");
+        await SeeAsync(Now, "onerror", shown);
+        Assert.That(await DownloadAsync(Console.Row(Now, "onerror"), "Download", "gpj.exe"), Is.EqualTo("<script>alert(3)</script>"u8.ToArray()));
+        await DoInRowAsync(Now, "onerror", "Delete");
+        Assert.That(nfs.Create(nfs.Root, name).Status, Is.EqualTo(Nfs3Status.Ok));
+        await ReplayAsync();
+        Assert.That(nfs.Lookup(nfs.Root, name).Status, Is.EqualTo(Nfs3Status.NoEntry));
+
+        await using (var stranger = await Browser.OpenAsync(Address))
+        {
+            await ConsolePage.SubmitAsync(stranger.Main, "Name==1+<b>x</b>", "Password=guess");
+            await Expect(stranger.Main).ToContainTextAsync("is wrong");
+        }
+
+        await Console.GoAsync("Audit");
+        await SeeAsync("Who did what", "onerror", shown);
+        await SeeAsync("Who did what", "=1+<b>x</b>", "denied");
+        var csv = System.Text.Encoding.UTF8.GetString(await DownloadAsync(Console.Main, "CSV", "audit.csv"));
+        Assert.That(csv, Does.Contain($"\"/{name.Replace("\"", "\"\"")}\"").And.Contain("\"'=1+"));
+    }
+
+    [Test]
+    public async Task The_past_is_browsed_compared_and_restored()
+    {
+        using var smb = Admin.Open();
+        smb.WriteAll("plan.txt", "one\ntwo\n"u8);
+        smb.WriteAll("lost.txt", "lost"u8);
+        await Console.GoAsync("Snapshots");
+        await DoAsync("Take snapshot", "Name=before");
+        smb.WriteAll("plan.txt", "one\nthree\n"u8);
+        smb.CloseFile(smb.CreateFile("lost.txt", access: 0x13019F, options: 0x1000));
+
+        await Console.FollowAsync("Browse");
+        await SeeAsync("In the snapshot", "lost.txt", "deleted");
+        await ConsolePage.PressAsync(Console.Row("In the snapshot", "plan.txt"), "Compare");
+        await Expect(Console.Dialog).ToContainTextAsync("-two+three");
+        await Console.InspectAsync("Compare");
+        await ConsolePage.PressAsync(Console.Dialog, "Close");
+        Assert.That(await Console.TryAsync(Console.Row("In the snapshot", "plan.txt"), "Restore"), Does.Contain("Restored 1 file"));
+        Assert.That(await Console.TryAsync(Console.Row("Deleted in", "lost.txt"), "Bring back"), Does.Contain("Restored 1 file"));
+        Assert.That(smb.ReadAll("plan.txt", 100), Is.EqualTo("one\ntwo\n"u8.ToArray()));
+        Assert.That(smb.ReadAll("lost.txt", 100), Is.EqualTo("lost"u8.ToArray()));
+
+        await Console.Page.GetByLabel("Timeline").PressAsync("Home");
+        await SeeAsync("As they were", "plan.txt", "new");
+        await DoInRowAsync("What is kept", "before", "Delete");
+        await DoAsync("History", "Days=3");
+        await DoAsync("Schedule", "monthly=2");
+        await Expect(Console.Main).ToContainTextAsync("for 3 days");
+        await Expect(Console.Main).ToContainTextAsync("2 monthly");
+
+        await Console.GoAsync("Audit");
+        await ConsolePage.SubmitAsync(Console.Main, "Path=/lost.txt", "Did=remove");
+        await Expect(Console.Row("Who did what", "ok")).ToHaveCountAsync(1);
+        await SeeAsync("Who did what", "lost.txt", $"admin{LabNetwork.HostAddress} SMB");
+    }
+
+    [Test]
+    public async Task Shares_and_exports_reach_clients()
+    {
+        await Console.GoAsync("Shares");
+        await DoAsync("Add share", "Name=archive", $"Comment={Markup}");
+        await SeeAsync("Shares over SMB", "archive", Markup);
+        await DoInRowAsync("Shares over SMB", "archive", "Change", "Read only=on");
+        await DoAsync("Add export", "Path that clients mount=/second", "Who may mount=10.77.0.0/24, root_squash");
+        await SeeAsync("Exports", "/second", "10.77.0.0/24,root_squash");
+        using (var smb = Admin.Open(share: "archive")) Assert.That(() => smb.WriteAll("no", "x"u8), Throws.TypeOf<SmbStatusException>());
+        Network.Mount(1000, path: "/second").Dispose();
+
+        await DoInRowAsync("Exports", "/second", "Change", "Who may mount=10.99.0.0/24");
+        await DoInRowAsync("Shares over SMB", "archive", "Remove");
+        Assert.That(() => Network.Mount(2000, path: "/second"), Throws.TypeOf<IOException>());
+        await DoInRowAsync("Exports", "/second", "Remove");
+        Assert.That(() => Admin.Open(share: "archive"), Throws.TypeOf<SmbStatusException>());
+        await ReplayAsync();
+    }
+
+    [Test]
+    public async Task People_groups_and_tokens_come_and_go()
+    {
+        const string people = "Who may log on";
+        var clerk = new SmbTarget(Network, SmbUser.New(Directory, "clerk"));
+        await Console.GoAsync("People");
+        await DoAsync("Add group", "Name=accounts");
+        await SeeAsync("Groups", "accounts");
+        await DoAsync("Add person", "Name=clerk", "Password=first", "Member of accounts=on");
+        await SeeAsync("Groups", "accounts", "clerk");
+        await DoInRowAsync(people, "clerk", "Password", $"Password={clerk.User.Password}");
+        await DoInRowAsync(people, "clerk", "Change", "Role in the console=operator", "Member of accounts=off");
+        await using var own = await OpenAsync(clerk.User);
+
+        await DoInRowAsync(people, "clerk", "Disable");
+        await Expect(own.Main).ToContainTextAsync("Forgotten?");
+        Assert.That(() => clerk.Open(), Throws.TypeOf<SmbStatusException>());
+        await DoInRowAsync(people, "clerk", "Enable");
+        clerk.Open().Dispose();
+        await DoInRowAsync(people, "clerk", "Remove");
+        await DoInRowAsync("Groups", "accounts", "Remove");
+        Assert.That(await Console.TryAsync(Console.Main, "Make token", "Name=backup"), Does.Contain("nasgate_"));
+        await DoInRowAsync("Tokens", "backup", "Revoke");
+        await SeeNoAsync("Tokens", "backup");
+
+        foreach (var command in Console.Commands)
+            await Nasgate.ShellAsync(command.Contains("user add") || command.Contains("passwd") ? $"echo x | {command} --password-stdin" : command);
+        await ConsolePage.PressAsync(Console.Page.GetByLabel("Pages"), "Log off");
+        await Expect(Console.Main).ToContainTextAsync("Forgotten?");
+    }
+
+    [Test]
+    public async Task A_quota_binds_and_raises_an_alert_that_can_be_silenced()
+    {
+        using var smb = Admin.Open();
+        smb.CloseFile(smb.CreateDirectory("small"));
+        await Console.GoAsync("Quotas");
+        await DoAsync("Add quota", "Path or name=/small", "Hard limit=8K", "Soft limit=1K");
+        smb.WriteAll(@"small\a", new byte[4096]);
+        Assert.That(Assert.Throws<SmbStatusException>(() => smb.WriteAll(@"small\b", new byte[5000]))!.Status, Is.EqualTo(NtStatus.DiskFull));
+        await SeeAsync("Limits", "/small", "4 KiB of 8 KiB");
+        await DoInRowAsync("Limits", "/small", "Limit", "Hard limit=1M");
+        smb.WriteAll(@"small\b", new byte[5000]);
+
+        await Console.GoAsync("Events");
+        await DoInRowAsync("Alerts", "/small", "Silence");
+        await SeeAsync("Alerts", "/small", "silent until");
+        await Console.GoAsync("Quotas");
+        await DoInRowAsync("Limits", "/small", "Remove");
+        await SeeNoAsync("Limits", "/small");
+        await ReplayAsync();
+    }
+
+    [Test]
+    public async Task Locks_are_released_files_closed_and_sessions_ended()
+    {
+        using var smb = new SmbTarget(Network, await Nasgate.AddUserAsync("holder")).Open();
+        using var other = Admin.Open();
+        var (locked, open) = (smb.CreateFile("locked.db"), smb.CreateFile("open.odt", share: 0));
+        smb.Ask(Smb2Command.Lock, Bodies.Lock(locked, (0UL, 100UL, 0x12u))).Require(NtStatus.Success);
+
+        await Console.GoAsync("Clients");
+        await Console.Page.GetByLabel("Find a person").FillAsync("holder");
+        await SeeNoAsync("Connected", "admin");
+        await SeeAsync("Locks", "locked.db", "0-99, exclusive");
+        await DoInRowAsync("Locks", "locked.db", "Release");
+        other.Ask(Smb2Command.Lock, Bodies.Lock(other.CreateFile("locked.db"), (0UL, 100UL, 0x12u))).Require(NtStatus.Success);
+        await DoInRowAsync("Open files", "open.odt", "Close");
+        smb.Ask(Smb2Command.Flush, Bodies.Flush(open)).Require(NtStatus.FileClosed);
+        await DoInRowAsync("Connected", "holder", "Disconnect");
+        Assert.That(() => smb.CreateFile("more"), Throws.InstanceOf<IOException>());
+    }
+
+    [Test]
+    public async Task Volumes_are_made_verified_and_deleted()
+    {
+        await Console.GoAsync("Nodes");
+        Assert.That(await Console.TryAsync(Console.Main, "Verify"), Does.Contain("All copies are equal"));
+        await DoAsync("Add volume", "Name=scratch");
+        await SeeAsync("Volumes", "scratch", "serving");
+        await Console.Page.GetByLabel("Volume", new() { Exact = true }).SelectOptionAsync("scratch");
+        await SeeAsync("Nodes of scratch", "node1", "up");
+        Assert.That(await Console.TryAsync(Console.Row("Volumes", "scratch"), "Delete", "Type its name=files"), Does.Contain("not its name"));
+        await DoInRowAsync("Volumes", "scratch", "Delete", "Type its name=scratch");
+        await SeeNoAsync("Volumes", "scratch");
+    }
+
+    [Test]
+    public async Task Settings_are_kept_and_a_failed_test_says_why()
+    {
+        const string card = "The cluster";
+        await Console.GoAsync("Settings");
+        await DoInRowAsync(card, "by mail", "Change", "Mail server=127.0.0.1:2525", "From=nas@example.org", "To=ops@example.org");
+        await DoInRowAsync(card, "by webhook", "Change", "URL=http://127.0.0.1:2526/secret");
+        await DoInRowAsync(card, "to syslog", "Change", "Syslog server=127.0.0.1:2527");
+        await DoInRowAsync(card, "of reads", "Change", "Record who reads which file=on");
+        Assert.That(await Nasgate.ShellAsync("nasgate setting list"), Does.Contain("ops@example.org").And.Contain(":2527").And.Not.Contain("secret"));
+        Assert.That(await Console.TryAsync(Console.Main, "Send a test alert"), Does.Contain("mail: ").And.Contain("webhook: "));
+        foreach (var row in new[] { "by mail", "by webhook", "to syslog" }) await DoInRowAsync(card, row, "Turn off");
+
+        await ConsolePage.PressAsync(Console.Main, "dark");
+        await Console.Page.ReloadAsync();
+        await Expect(Console.Page.Locator("html")).ToHaveCSSAsync("color-scheme", "dark");
+        Console.Commands.RemoveAll(command => command.Contains("alert test") || command.Contains("url.txt"));
+        await ReplayAsync();
+    }
+
+    private async Task UploadAsync(string name, byte[] content)
+    {
+        var chooser = await Console.Page.RunAndWaitForFileChooserAsync(() => ConsolePage.PressAsync(Console.Main, "Upload"));
+        await chooser.SetFilesAsync(new FilePayload { Name = name, MimeType = "application/octet-stream", Buffer = content });
+    }
+
+    private async Task<byte[]> DownloadAsync(ILocator within, string button, string nameEnd)
+    {
+        var download = await Console.Page.RunAndWaitForDownloadAsync(() => ConsolePage.PressAsync(within, button));
+        Assert.That(download.SuggestedFilename, Does.EndWith(nameEnd));
+        return await File.ReadAllBytesAsync(await download.PathAsync());
+    }
+}

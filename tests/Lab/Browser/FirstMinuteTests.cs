@@ -1,0 +1,57 @@
+using Gateway.Protocol.Nfs3;
+using Gateway.SmbClient;
+using static Microsoft.Playwright.Assertions;
+
+namespace Gateway.Lab.Browser;
+
+/// <summary>From <c>nasgate up</c> to a mounted drive, with nothing but what the terminal and the page say.</summary>
+[TestFixture, Category("Browser")]
+public sealed class FirstMinuteTests
+{
+    [Test]
+    public async Task The_printed_link_leads_to_a_drive_that_another_computer_mounts()
+    {
+        using var directory = new LabDirectory();
+        using var network = new LabNetwork();
+        using var guest = await GuestKernel.BootAsync(network, directory, "typed.sh", memoryMebibytes: 256);
+        Assert.That(await guest.MarkedAsync("ready", Nasgate.StartMax));
+        var nasgate = new Nasgate(network, directory);
+        using var gateway = nasgate.Start("up", "--data", directory["data"]);
+        var link = (await gateway.LineAsync("  http://", Nasgate.StartMax)).Trim();
+        Assert.That(() => network.Mount(1), Throws.Exception, "only loopback is served at first");
+
+        var user = SmbUser.New(directory, "nas");
+        await using var browser = await LabBrowser.StartAsync(network, directory);
+        await using var page = await browser.OpenAsync(link, "Mozilla/5.0 (Windows NT 10.0; Win64; x64)");
+        await Expect(page.Main).ToContainTextAsync("Who may mount");
+        await page.InspectAsync("Welcome");
+        await ConsolePage.SubmitAsync(page.Main, $"Password for \"nas\"={user.Password}", "Who may mount=My network");
+        await Expect(page.Main).ToContainTextAsync($@"net use Z: \\{LabNetwork.HostAddress}\files /user:nas");
+        await page.InspectAsync("Ready");
+        await ConsolePage.PressAsync(page.Main, "Linux");
+        await ConsolePage.PressAsync(page.Main, "Copy");
+        await Expect(page.Main).ToContainTextAsync("Copied");
+
+        await File.WriteAllTextAsync(Path.Combine(guest.Work, "line"), await page.Page.EvaluateAsync<string>("navigator.clipboard.readText()"));
+        await using (var second = await browser.OpenAsync(link))
+        {
+            await Expect(second.Main).ToContainTextAsync("this link is used");
+            await second.InspectAsync("LogOn");
+        }
+
+        await using (var remote = await browser.OpenAsync($"https://{LabNetwork.HostAddress}:8443")) await remote.LogOnAsync(user);
+        guest.Go("line");
+        (await guest.ReportAsync(Nasgate.StartMax)).AssertPassed("typed");
+        using (var smb = new SmbTarget(network, user).Open()) Assert.That(smb.Exists("hello"));
+
+        await gateway.KillAsync();
+        using var again = nasgate.Start("up", "--data", directory["data"]);
+        Assert.That(await again.LineAsync("  https://", Nasgate.StartMax), Does.Not.Contain("#start"));
+        using (var nfs = network.Mount(100)) Assert.That(nfs.Lookup(nfs.Root, "hello").Status, Is.EqualTo(Nfs3Status.Ok));
+
+        await page.FollowAsync("Open the console");
+        await page.GoAsync("Settings");
+        await page.DoAsync(page.Row("The cluster", "Network"), "Change", "Who may mount=off");
+        Assert.That(() => network.Mount(200), Throws.Exception);
+    }
+}
