@@ -8,8 +8,6 @@ namespace Gateway.Api.Transport;
 /// <summary>Sends a request to one other gateway. Any thread.</summary>
 internal sealed class PeerClient(GatewayParts gateway) : IDisposable
 {
-    private static readonly TimeSpan WatchPeriod = TimeSpan.FromSeconds(1);
-
     private readonly Lazy<HttpClient> _client = new(() => ClusterKey.Connect(gateway.Secret));
 
     /// <summary>Null if the gateway does not answer in time, or refuses.</summary>
@@ -32,26 +30,10 @@ internal sealed class PeerClient(GatewayParts gateway) : IDisposable
         }
     }
 
-    /// <summary>An answer may take hours. So this waits as long as the other gateway is known to live.</summary>
-    public async Task ForwardAsync(ApiCall call, KnownGateway other, string hint)
+    public async Task ForwardAsync(ApiCall call, KnownGateway other, CancellationToken cancellation)
     {
         using var request = RequestOf(call, other, HttpMethod.Parse(call.Http.Request.Method), call.Target);
-        using var gone = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted);
-        await using var watch = gateway.Time.CreateTimer(CancelIfGone, null, WatchPeriod, WatchPeriod);
-        try
-        {
-            await Forwarding.RunAsync(_client.Value, request, call.Http, gone.Token);
-        }
-        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
-        {
-            var cause = error is HttpRequestException ? $": {error.Message}" : "";
-            throw new ApiException(503, $"gateway {other.Name} must answer this, and does not{cause}", hint);
-        }
-
-        void CancelIfGone(object? _)
-        {
-            if (gateway.Gateways.Find(other.Name) is not { GoneSince: null }) gone.Cancel();
-        }
+        await Forwarding.RunAsync(_client.Value, request, call.Http, cancellation);
     }
 
     public void Dispose()

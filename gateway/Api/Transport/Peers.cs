@@ -1,3 +1,4 @@
+using Gateway.Cluster;
 using Gateway.Hosting;
 
 namespace Gateway.Api.Transport;
@@ -13,6 +14,7 @@ internal sealed record Gathered<T>(IReadOnlyList<T> Items, IReadOnlyList<string>
 internal sealed class Peers(GatewayParts gateway) : IDisposable
 {
     private static readonly TimeSpan UsualPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WatchPeriod = TimeSpan.FromSeconds(1);
 
     private readonly PeerClient _client = new(gateway);
 
@@ -33,9 +35,30 @@ internal sealed class Peers(GatewayParts gateway) : IDisposable
         if (name is null || call.Identity.IsForwarded || gateway.Gateways.Find(name) is not { Record.Console: not null } other)
             return false;
 
-        await _client.ForwardAsync(call, other, hint);
+        await ForwardAsync(call, other, hint);
         return true;
     }
 
     public void Dispose() => _client.Dispose();
+
+    /// <summary>An answer may take hours. So this waits as long as the other gateway is known to live.</summary>
+    private async Task ForwardAsync(ApiCall call, KnownGateway other, string hint)
+    {
+        using var gone = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted);
+        await using var watch = gateway.Time.CreateTimer(CancelIfGone, null, WatchPeriod, WatchPeriod);
+        try
+        {
+            await _client.ForwardAsync(call, other, gone.Token);
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+        {
+            var cause = error is HttpRequestException ? $": {error.Message}" : "";
+            throw new ApiException(503, $"gateway {other.Name} must answer this, and does not{cause}", hint);
+        }
+
+        void CancelIfGone(object? _)
+        {
+            if (gateway.Gateways.Find(other.Name) is not { GoneSince: null }) gone.Cancel();
+        }
+    }
 }
