@@ -1,10 +1,7 @@
-using System.Net;
-using System.Net.Mail;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Gateway.Cluster;
-using Gateway.Sockets;
 
 namespace Gateway.Alerts;
 
@@ -13,21 +10,11 @@ internal sealed class AlertMessage(Alert alert, string gateway)
 {
     private string Headline => PlainText.Of(alert.IsFiring ? alert.Summary : $"Over: {alert.Summary}");
 
-    public async Task MailAsync(MailSettings mail, CancellationToken cancellation)
+    public Task MailAsync(MailSettings mail, CancellationToken cancellation)
     {
-        if (!HostPort.TryParse(mail.Server, MailSettings.UsualPort, out var server)) throw new SmtpException("That is no host:port.");
-
-        using var client = new SmtpClient(server.Host, server.Port) { EnableSsl = mail.StartTls };
-        if (mail.User.Length > 0) client.Credentials = new NetworkCredential(mail.User, mail.Password);
-        var advice = alert.IsFiring ? PlainText.Of(alert.Advice) + "\r\n" : "";
-        using var message = new MailMessage(mail.From, mail.To)
-        {
-            Subject = $"Nasgate: {Headline}",
-            SubjectEncoding = Encoding.UTF8,
-            Body = $"{Headline}.\r\n{advice}\r\nSince {alert.Since:u}, seen by {gateway}.\r\n",
-            BodyEncoding = Encoding.UTF8,
-        };
-        await client.SendMailAsync(message, cancellation);
+        var advice = alert.IsFiring ? PlainText.Of(alert.Advice) + "\n" : "";
+        var text = $"{Headline}.\n{advice}\nSince {alert.Since:u}, seen by {gateway}.\n";
+        return Mail.SendAsync(mail, $"Nasgate: {Headline}", text, cancellation);
     }
 
     public async Task PostAsync(string url, CancellationToken cancellation)

@@ -1,5 +1,3 @@
-using System.Net.Mail;
-using System.Security.Authentication;
 using System.Threading.Channels;
 using Gateway.Admin;
 using Gateway.Cluster;
@@ -85,8 +83,7 @@ internal sealed class Notifier : IAsyncDisposable
             await way.Send(message, limit.Token);
             return null;
         }
-        catch (Exception error) when (
-            error is SmtpException or HttpRequestException or AuthenticationException or FormatException or OperationCanceledException)
+        catch (Exception error) when (error is IOException or HttpRequestException or FormatException or OperationCanceledException)
         {
             return $"{way.Name}: {(limit.IsCancellationRequested ? "no answer in time" : error.GetBaseException().Message)}";
         }

@@ -20,29 +20,13 @@ public sealed class NotifierTests : ApiFixture
         await AskAsync($"POST volumes/files/directories?path={path}");
         await AskAsync($"PUT volumes/files/quotas/directory?name={path}", new { hardFiles = 1 });
 
-        var mail = (await TakeMailAsync(smtp).WaitAsync(Patience)).Split("\n\n");
+        var mail = (await MailTests.TakeAsync(smtp).WaitAsync(Patience)).Split("\n\n");
         Assert.That(mail[0], Does.Contain("RCPT TO:<ops@example.org>").And.Contain("text/plain").And.Not.Contain("\nBcc"));
-        Assert.That(Encoding.UTF8.GetString(Convert.FromBase64String(mail[1])), Does.StartWith("Directory /<!channel>??Bcc: other@example.org has reached"));
+        Assert.That(mail[1], Does.StartWith("Directory /<!channel>??Bcc: other@example.org has reached"));
 
         await TakePostAsync(hook, 503).WaitAsync(Patience);
         var post = await TakePostAsync(hook, 200).WaitAsync(Patience);
         Assert.That($"{post["rule"]} {post["status"]} {post["text"]}", Does.StartWith("OverQuota firing Nasgate: Directory /‹!channel›??Bcc"));
-    }
-
-    private static async Task<string> TakeMailAsync(TcpListener server)
-    {
-        using var client = await server.AcceptTcpClientAsync();
-        using var reader = new StreamReader(client.GetStream());
-        var (heard, isContent) = (new StringBuilder(), false);
-        client.Client.Send("220 ready\r\n"u8);
-        while (await reader.ReadLineAsync() is { } line and not ".")
-        {
-            heard.Append(line).Append('\n');
-            if (!isContent) client.Client.Send((isContent = line == "DATA") ? "354 go on\r\n"u8 : "250 ok\r\n"u8);
-        }
-
-        client.Client.Send("250 ok\r\n"u8);
-        return heard.ToString();
     }
 
     private static async Task<JsonNode> TakePostAsync(TcpListener server, int status)
