@@ -58,7 +58,7 @@ internal sealed class AuditFile(string path)
             if (query is not null && (Field(4) < query.Since.Ticks || Field(3) >= query.Before.Ticks)) continue;
             if (query is not null && !BlockFilter.MayMatch(entry.AsSpan(HeadBytes), query)) continue;
             if (BinaryPrimitives.ReadUInt32LittleEndian(entry) == Crc32C.Compute(entry.AsSpan(4)))
-                yield return new AuditBlock(this, at, Field(0), Field(1), Field(2));
+                yield return new AuditBlock(this, at, Field(0), Field(1), Field(2), new DateTime(Field(4), DateTimeKind.Utc));
         }
 
         long Field(int number) => BinaryPrimitives.ReadInt64LittleEndian(entry.AsSpan(4 + 8 * number));
@@ -101,4 +101,4 @@ internal sealed class AuditFile(string path)
 }
 
 /// <summary>Where a block is in its index and in its file.</summary>
-internal sealed record AuditBlock(AuditFile File, long EntryAt, long Start, long End, long LastNumber);
+internal sealed record AuditBlock(AuditFile File, long EntryAt, long Start, long End, long LastNumber, DateTime LastTime);

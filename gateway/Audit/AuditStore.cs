@@ -69,7 +69,7 @@ internal sealed class AuditStore : IDisposable
             cancellation.ThrowIfCancellationRequested();
             return Enumerable.Reverse(reader.Read(block));
         });
-        return [.. Enumerable.Reverse(visible.Open).Concat(older).Where(query.Matches).Take(query.Limit)];
+        return [.. Enumerable.Reverse(visible.Open).Where(query.Matches).Concat(older).Take(query.Limit)];
     }
 
     /// <summary>The records that follow a number, in order and in blocks.</summary>

@@ -12,8 +12,24 @@ internal sealed class BlockReader(AuditQuery query) : IDisposable
     private readonly byte[] _path =
         Encoding.ASCII.GetBytes([.. query.Path.TakeWhile(letter => char.IsAsciiLetterOrDigit(letter) || "/.-_ ".Contains(letter))]);
 
-    /// <exception cref="InvalidDataException">The block is damaged.</exception>
+    /// <summary>The records that match. A damaged block gives one record that says so, and keeps nobody from reading the others.</summary>
     public List<AuditRecord> Read(AuditBlock block)
+    {
+        try
+        {
+            return Parse(block).FindAll(query.Matches);
+        }
+        catch (Exception error) when (error is InvalidDataException or EndOfStreamException)
+        {
+            var detail = $"a block of {Path.GetFileName(block.File.Path)} is damaged";
+            var loss = new AuditRecord(block.LastNumber, block.LastTime, "-", "", "", "", "lose", "failed", Detail: detail);
+            return loss.Time < query.Before ? [loss] : [];
+        }
+    }
+
+    public void Dispose() => _lines.Dispose();
+
+    private List<AuditRecord> Parse(AuditBlock block)
     {
         _lines.SetLength(0);
         block.File.Unpack(block, _lines);
@@ -26,13 +42,11 @@ internal sealed class BlockReader(AuditQuery query) : IDisposable
                 continue;
 
             var record = AuditLines.TryParse(Encoding.UTF8.GetString(line));
-            records.Add(record ?? throw new InvalidDataException($"{block.File.Path} is damaged."));
+            records.Add(record ?? throw new InvalidDataException("A line is no record."));
         }
 
         return records;
     }
-
-    public void Dispose() => _lines.Dispose();
 
     private bool MayCover(ReadOnlySpan<byte> line, ReadOnlySpan<byte> field)
     {

@@ -22,6 +22,17 @@ public sealed class AuditStoreTests
         number, Noon.AddMilliseconds(100 * number), "gw", "SMB", $"user{number % 7}", "10.0.0.17", number % 3 == 0 ? "remove" : "write", "ok", "files",
         $"/{(number % 3 == 0 && number % rarity != 0 ? "teamwork" : "team")}/Ärger {number % 50}/report-{number}.xlsx");
 
+    [Test]
+    public void A_damaged_block_is_reported_and_hides_no_other()
+    {
+        using var store = Fill(7000);
+        using (var file = File.OpenHandle(Directory.GetFiles(_directory, "*.gz").Min()!, access: FileAccess.Write)) RandomAccess.Write(file, "rot"u8, 500);
+
+        var found = store.Find(new AuditQuery { User = "user1", Limit = AuditQuery.LimitMax }, default);
+        Assert.That((found[0].Number, found[^1].Did), Is.EqualTo((6994, "lose")));
+        Assert.That(store.ReadAfter(0).Sum(records => records.Count), Is.EqualTo(1 + 7000 - Block));
+    }
+
     [TestCase("/plain name.txt")]
     [TestCase("/a+b/<c>&'d'")]
     [TestCase("/\"path\":\"/x\n")]
