@@ -84,11 +84,15 @@ public sealed class VolumeMoveTests
 
         var awake = ownerSleeps ? 1 - owner : owner;
         await _gateways.KillNodeAsync(2);
-        _gateways[1 - awake].Signal(Signals.Stop);
         Assert.That((await DeleteAsync(awake)).Output, Does.Contain("nothing is deleted"), "Nobody has typed its name.");
         var refused = await DeleteAsync(awake, "--yes");
         Assert.That(refused.Code, Is.Not.Zero);
         Assert.That(refused.Output, Does.Contain("--force"));
+
+        // Not before the refusal: a gateway that has taken over knows of no client.
+        _gateways[1 - awake].Signal(Signals.Stop);
+        var asked = await _gateways.Nasgate.RunAsync("snapshot", "list", "--volume", "more", "--http-port", LabGateways.HttpPortOf(awake));
+        Assert.That(asked.Output, Does.Not.Contain("has failed to answer"), "A silent owner is no fault of this gateway.");
         var (code, output) = await DeleteAsync(awake, "--yes", "--force");
         Assert.That(code, Is.Zero, output);
         await CreateAsync(awake);
