@@ -43,7 +43,7 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         {
             foreach (var (id, account) in tree.Quotas.List())
             {
-                var (isFull, ends) = (IsFull(account.Bytes) || IsFull(account.Files), account.Bytes.GraceEnds ?? account.Files.GraceEnds);
+                var (isFull, ends) = (IsFull(account.Bytes) || IsFull(account.Files), account.GraceEnds);
                 if (!isFull && ends is null) continue;
 
                 yield return AlertRule.OverQuota.Raise(

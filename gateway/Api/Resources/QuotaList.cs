@@ -14,10 +14,10 @@ internal sealed record QuotaList(IReadOnlyList<QuotaReport> Items, bool IsCounti
         var isCounting = tree.Quotas.IsCounting;
         var quotas = tree.Quotas.List(UserList.UsersMax).Select(one => new QuotaReport(
             one.Id.Kind, call.Gateway.NameOf(one.Id, tree), long.CreateSaturating(one.Account.Bytes.Used), (long)one.Account.Files.Used,
-            one.Account.Limits, new[] { one.Account.Bytes.GraceEnds, one.Account.Files.GraceEnds }.Min()));
+            one.Account.Limits, one.Account.GraceEnds));
 
         // A directory that a restore has replaced keeps its quota until it is removed.
-        return new QuotaList([.. quotas.Where(quota => !quota.Name.StartsWith(NodePath.Unknown, StringComparison.Ordinal))], isCounting);
+        return new QuotaList([.. quotas.Where(quota => NodePath.IsWhole(quota.Name))], isCounting);
     }
 }
 

@@ -17,6 +17,9 @@ internal readonly record struct Account(Allowance Bytes, Allowance Files, ulong 
 
     public QuotaLimits Limits => new(Bytes.Soft, Bytes.Hard, Files.Soft, Files.Hard);
 
+    /// <summary>When the first soft limit begins to bind. Null while the usage is within both.</summary>
+    public DateTimeOffset? GraceEnds => Files.GraceEnds < Bytes.GraceEnds ? Files.GraceEnds : Bytes.GraceEnds ?? Files.GraceEnds;
+
     public static Account Read(ReadOnlySpan<byte> row) => row.Length == RowBytes && row[0] == Version
         ? new Account(ReadAllowance(row[9..]), ReadAllowance(row[^AllowanceBytes..]), BinaryPrimitives.ReadUInt64LittleEndian(row[1..]))
         : throw new InvalidDataException("An account row is malformed.");

@@ -7,7 +7,7 @@ namespace Gateway.FileSystem.Tables;
 internal static class NodePath
 {
     /// <summary>Stands for the beginning of a path that is not known, or too long.</summary>
-    public const string Unknown = "?";
+    private const string Unknown = "?";
 
     private const int LettersMax = 4096;
 
@@ -25,6 +25,8 @@ internal static class NodePath
 
         return path.Length == 0 ? "/" : path;
     }
+
+    public static bool IsWhole(string path) => !path.StartsWith(Unknown, StringComparison.Ordinal);
 
     public static string Join(string directory, ReadOnlySpan<byte> name) =>
         name.IsEmpty ? directory : $"{directory.AsSpan().TrimEnd('/')}/{Encoding.UTF8.GetString(name)}";
