@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using Gateway.FileSystem;
+using Gateway.Sockets;
 
 namespace Gateway.Addresses;
 
@@ -30,6 +31,6 @@ internal readonly record struct ClientConnection(IPEndPoint Service, IPEndPoint 
     {
         var address = new IPAddress(bytes[..16]);
         return new IPEndPoint(
-            address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, BinaryPrimitives.ReadUInt16BigEndian(bytes[16..]));
+            address.Unmapped, BinaryPrimitives.ReadUInt16BigEndian(bytes[16..]));
     }
 }

@@ -32,7 +32,7 @@ internal sealed class AlertBook(Action<Severity, string> note, Action<Alert> tel
     {
         var known = _entries.GetValueOrDefault(alert.Id) ?? new Entry(alert with { Since = now }, false, false);
         var age = now - known.Alert.Since;
-        alert = alert with { Since = known.Alert.Since, IsFiring = age >= AlertRule.All[AlertRule.RankOf(alert)].For };
+        alert = alert with { Since = known.Alert.Since, IsFiring = age >= AlertRule.Of(alert).For };
         var next = new Entry(alert, alert.IsFiring || age >= ShownAfter, known.IsTold || alert is { IsFiring: true, SilencedUntil: null });
         if (next.IsShown && !known.IsShown) note(alert.Severity, alert.Summary);
         if (next.IsTold && !known.IsTold) tell(alert);

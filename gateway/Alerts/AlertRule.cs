@@ -23,5 +23,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     /// <summary>The place of an alert's rule in <see cref="All"/>.</summary>
     public static int RankOf(Alert alert) => Array.FindIndex(All, rule => rule.Name == alert.Rule);
 
+    public static AlertRule Of(Alert alert) => All[RankOf(alert)];
+
     public Alert Raise(string subject, string summary, string advice) => new(Name, subject, Severity, summary, advice);
 }

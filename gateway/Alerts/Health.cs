@@ -10,7 +10,7 @@ internal sealed record Health(HealthState State, string Summary, string Reason)
     {
         if (volumes.Count == 0) return new Health(HealthState.Failing, "There is no volume yet", "The gateway is starting.");
 
-        var unserved = volumes.Where(volume => volume.Role == "owner" ? volume.State != "serving" : volume.Owner is null);
+        var unserved = volumes.Where(StatusAlerts.IsUnserved);
         var worst = unserved.Select(StatusAlerts.NotServed).Concat(alerts).Where(alert => alert.Severity > Severity.Notice)
             .MinBy(AlertRule.RankOf);
         if (worst is not null)

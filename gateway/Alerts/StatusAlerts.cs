@@ -25,6 +25,8 @@ internal sealed class StatusAlerts
         return members.Count(node => node.State is "up" or "full") - (members.Count / 2 + 1);
     }
 
+    public static bool IsUnserved(VolumeReport volume) => volume.Role == "owner" ? volume.State != "serving" : volume.Owner is null;
+
     public static Alert NotServed(VolumeReport volume) => AlertRule.NobodyServes.Raise(
         volume.Name, $"Volume {volume.Name} cannot be reached",
         (volume.Waits.Length > 0 ? $"It waits for {volume.Waits}. " : "")
@@ -32,9 +34,8 @@ internal sealed class StatusAlerts
 
     public IEnumerable<Alert> Find(VolumeReport volume, DateTimeOffset now)
     {
-        var isOwned = volume.Role == "owner";
-        if (isOwned ? volume.State != "serving" : volume.Owner is null) yield return NotServed(volume);
-        if (!isOwned) yield break;
+        if (IsUnserved(volume)) yield return NotServed(volume);
+        if (volume.Role != "owner") yield break;
 
         foreach (var alert in volume.Nodes.SelectMany(node => Find(volume, node, now))) yield return alert;
         if (volume.AvailableBytes < volume.TotalBytes / 10)

@@ -49,7 +49,7 @@ internal sealed class SyslogShipper : IAsyncDisposable
                 await ShipAsync();
             }
             catch (Exception error) when (error is IOException or SocketException or AuthenticationException or OperationCanceledException
-                or InvalidDataException or UnauthorizedAccessException)
+                or UnauthorizedAccessException)
             {
                 if (Problem is null && !_stopping.IsCancellationRequested) Log.NotShipped(_logger, Target.Server, error.Message);
                 Problem = error.Message;

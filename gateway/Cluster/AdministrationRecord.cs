@@ -24,7 +24,7 @@ internal sealed record AdministrationRecord
     /// <summary>The ids of sessions that were logged off, with the time at which they end anyway.</summary>
     public ImmutableDictionary<string, DateTimeOffset> EndedSessions { get; init; } = [];
 
-    /// <summary>Until when nobody is told of an alert, by its id.</summary>
+    /// <summary>The ids of silenced alerts, with the time at which each silence ends.</summary>
     public ImmutableDictionary<string, DateTimeOffset> Silences { get; init; } = [];
 
     /// <summary>Its password is sealed.</summary>

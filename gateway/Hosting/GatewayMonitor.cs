@@ -108,7 +108,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
     // An owner that has lost its majority may be the only one who knows.
     private void Tell(Alert alert)
     {
-        if (!AlertRule.All[AlertRule.RankOf(alert)].IsSeenByAll || _gateway.Gateways.IsFirst || _owned.Contains(alert.Subject))
+        if (!AlertRule.Of(alert).IsSeenByAll || _gateway.Gateways.IsFirst || _owned.Contains(alert.Subject))
             Notifier.Post(new AlertMessage(alert, _gateway.Options.Name));
     }
 }

@@ -15,7 +15,7 @@ internal sealed class HttpsSettings
 {
     private readonly Setting<int?> _port = new(
         "https-port", "TCP port of the console and the API when --listen is not loopback: 8443", "a port from 1 to 65535, or none", null,
-        TryParsePort);
+        SettingParsers.PortOrNone);
 
     private readonly Setting<string> _certificate = new(
         "https-cert", "certificate of the console, with its chain, instead of a self-made one", "a PEM file", "", SettingParsers.Text);
@@ -32,11 +32,5 @@ internal sealed class HttpsSettings
             : options;
 
         string? FileOf(Setting<string> setting) => setting.IsSet(parse, sources) ? Path.GetFullPath(setting.Read(parse, sources)) : null;
-    }
-
-    private static bool TryParsePort(string text, out int? port)
-    {
-        port = 0;
-        return text == "none" || SettingParsers.OptionalPort(text, out port);
     }
 }

@@ -38,6 +38,13 @@ internal static partial class SettingParsers
         return valid;
     }
 
+    /// <summary>A port, or 0 for <c>none</c>.</summary>
+    public static bool PortOrNone(string text, out int? port)
+    {
+        port = 0;
+        return text == "none" || OptionalPort(text, out port);
+    }
+
     /// <summary>An odd number of nodes. One node more would add a disk, but the volume would survive no more failures.</summary>
     public static bool NodeCount(string text, out int count) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out count)

@@ -6,14 +6,12 @@ namespace Gateway.Settings;
 /// <summary>The settings of SMB.</summary>
 internal sealed class SmbSettings
 {
-    private const int NoPort = 0;
-
     private readonly Setting<int?> _port = new(
         "smb-port",
         "TCP port of SMB: 445, or 4450 where that cannot be had; none for no SMB",
         "a port from 1 to 65535, or none",
         null,
-        TryParsePort);
+        SettingParsers.PortOrNone);
 
     private readonly Setting<IReadOnlyList<ShareOptions>> _shares = new(
         "shares",
@@ -53,16 +51,6 @@ internal sealed class SmbSettings
         AllowsAnonymousList = _allowsAnonymousList.Read(parse, sources),
         OffersTestControls = _offersTestControls.Read(parse, sources),
     };
-
-    private static bool TryParsePort(string text, out int? port)
-    {
-        port = NoPort;
-        if (text == "none") return true;
-
-        var valid = SettingParsers.Port(text, out var number);
-        port = number;
-        return valid;
-    }
 
     private static bool TryParseEncryption(string text, out EncryptionPolicy policy)
     {

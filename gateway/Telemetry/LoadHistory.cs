@@ -17,7 +17,7 @@ internal sealed class LoadHistory
     private readonly Queue<LoadSample> _minutes = [];
     private (long Second, long Requests, long Sent, long Received) _last;
 
-    /// <param name="metrics">Null while the gateway serves nothing. The counters begin anew after that.</param>
+    /// <param name="metrics">Null while the gateway serves nothing. The counters then restart at zero.</param>
     public void Sample(long second, GatewayMetrics? metrics)
     {
         if (second == _last.Second) return;

@@ -59,7 +59,7 @@ export function Dialog() {
   const [now, text] = [useStore(shown), useStore(notice)];
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
-    // Opening it anew moves the focus to the new content.
+    // Opening it again moves the focus to the new content.
     dialog.current?.close();
     if (now) dialog.current?.showModal();
   }, [now]);

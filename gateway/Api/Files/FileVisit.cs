@@ -84,4 +84,12 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
 }
 
 /// <param name="Present">What has the name now; null for nothing.</param>
-internal sealed record FilePlace(NodeAttributes Directory, ReadOnlyMemory<byte> Name, NodeAttributes? Present);
+internal sealed record FilePlace(NodeAttributes Directory, ReadOnlyMemory<byte> Name, NodeAttributes? Present)
+{
+    /// <exception cref="ApiException">Nothing has the name.</exception>
+    public NodeAttributes RequirePresent(string path)
+    {
+        if (Present is null) ApiException.Require(FileStatus.NoEntry, path);
+        return Present.GetValueOrDefault();
+    }
+}

@@ -11,7 +11,8 @@ internal static class Removal
     public static async Task RunAsync(FileVisit visit, string path, bool isRecursive)
     {
         var top = await visit.LocateAsync(path);
-        var left = new Stack<FilePlace>([top with { Present = await visit.FindAsync(path) }]);
+        top.RequirePresent(path);
+        var left = new Stack<FilePlace>([top]);
         while (left.TryPeek(out var place))
         {
             visit.Aborted.ThrowIfCancellationRequested();

@@ -39,7 +39,7 @@ internal static class ClusterKey
             ConnectTimeout = TimeSpan.FromSeconds(30),
             SslOptions = new SslClientAuthenticationOptions
             {
-                // Only the key counts. Reading the authorities of the system would only take time.
+                // Only the key counts, so no chain is needed.
                 CertificateChainPolicy = new() { TrustMode = X509ChainTrustMode.CustomRootTrust, DisableCertificateDownloads = true },
                 RemoteCertificateValidationCallback = (_, shown, _, _) => shown is X509Certificate2 one
                     && FingerprintOf(one) == fingerprint,

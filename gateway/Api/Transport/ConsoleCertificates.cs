@@ -28,9 +28,9 @@ internal sealed partial class ConsoleCertificates
     }
 
     /// <summary>Of the key that browsers see.</summary>
-    public string Fingerprint => FindGiven() is { } given
-        ? ClusterKey.FingerprintOf(given.TargetCertificate)
-        : ClusterKey.FingerprintOf(_secret);
+    public string Fingerprint => FindGiven() is { } given ? ClusterKey.FingerprintOf(given.TargetCertificate) : OwnFingerprint;
+
+    private string OwnFingerprint => field ??= ClusterKey.FingerprintOf(_secret);
 
     public SslStreamCertificateContext Choose(string serverName) => (serverName == ClusterKey.ServerName ? null : FindGiven()) ?? FindOwn();
 

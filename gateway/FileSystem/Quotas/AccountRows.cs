@@ -49,7 +49,7 @@ internal static class AccountRows
             return;
         }
 
-        // Accounts that keep the node get only the difference. Otherwise their grace would begin anew.
+        // Accounts that keep the node get only the difference. Otherwise their grace period would restart.
         foreach (var (id, account) in payers.In(rows))
         {
             var stays = earlier?.Include(rows, id) == true;

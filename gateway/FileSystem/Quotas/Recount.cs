@@ -46,8 +46,7 @@ internal static class Recount
     };
 
     // A tree that a restore builds or has replaced is in no directory.
-    private static bool HasPath(IRowReader rows, ulong number) =>
-        !NodePath.Of(rows, number).StartsWith(NodePath.Unknown, StringComparison.Ordinal);
+    private static bool HasPath(IRowReader rows, ulong number) => NodePath.IsWhole(NodePath.Of(rows, number));
 
     // A file that had names in two directories before their quotas counts for one of them. So any place is right for a file.
     private static bool IsMissed(IRowReader rows, ulong number, in Inode inode)

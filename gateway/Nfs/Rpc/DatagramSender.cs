@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using Gateway.Sockets;
 
 namespace Gateway.Nfs.Rpc;
 
@@ -54,7 +55,7 @@ internal static unsafe partial class DatagramSender
     // mean nothing without it.
     private static int WriteControl(Span<byte> control, in IPPacketInformation asked)
     {
-        var source = asked.Address.IsIPv4MappedToIPv6 ? asked.Address.MapToIPv4() : asked.Address;
+        var source = asked.Address.Unmapped;
         var is4 = source.AddressFamily == AddressFamily.InterNetwork;
         var length = ControlHeaderBytes + (is4 ? sizeof(int) + (2 * AddressBytes) : Address6Bytes + sizeof(int));
         var value = control[ControlHeaderBytes..];

@@ -1,6 +1,7 @@
 using System.Net;
 using Gateway.FileSystem;
 using Gateway.Nfs.Exports;
+using Gateway.Sockets;
 using Microsoft.AspNetCore.Connections;
 
 namespace Gateway.Nfs.Rpc;
@@ -19,14 +20,12 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     public long Id { get; } = id;
 
     /// <summary>The caller's address; IPv4-mapped IPv6 addresses are given as IPv4.</summary>
-    public IPAddress Address { get; } =
-        remote.Address.IsIPv4MappedToIPv6 ? remote.Address.MapToIPv4() : remote.Address;
+    public IPAddress Address { get; } = remote.Address.Unmapped;
 
     public int Port { get; } = remote.Port;
 
     /// <summary>The address of ours that the caller reached.</summary>
-    public IPAddress LocalAddress { get; } =
-        local.Address.IsIPv4MappedToIPv6 ? local.Address.MapToIPv4() : local.Address;
+    public IPAddress LocalAddress { get; } = local.Address.Unmapped;
 
     /// <summary>
     /// The call came in a datagram: there is no connection, and a reply must not be longer than what was asked.

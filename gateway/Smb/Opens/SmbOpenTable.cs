@@ -148,9 +148,9 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
         }
     }
 
-    /// <summary>Forgets an open that is closed.</summary>
     public IEnumerable<SmbOpen> ListAll() => _byPersistent.Select(open => open.Value);
 
+    /// <summary>Forgets an open that is closed.</summary>
     internal void Remove(SmbOpen open)
     {
         if (_byVolatile.TryRemove(open.Id.Volatile, out _))

@@ -55,7 +55,7 @@ public sealed class QuotaTests
             load.Start();
             await load.AssertGoesOnAsync(300, Nasgate.StartMax, () => gateway.Tail);
 
-            // Each of these counts all files anew, and the kill comes before that has ended.
+            // Each command starts a count of all files. The kill is meant to interrupt it.
             await nasgate.ShellAsync(round == 1 ? "nasgate quota remove directory /" : "nasgate quota set directory / --hard 1T");
             await gateway.KillAsync();
             load.Stop();
