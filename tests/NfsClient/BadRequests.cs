@@ -3,6 +3,7 @@ using Gateway.Protocol.Mount;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Nlm4;
 using Gateway.Protocol.Nsm;
+using Gateway.Protocol.Rquota;
 using Gateway.Protocol.Wire;
 
 namespace Gateway.NfsClient;
@@ -17,7 +18,7 @@ public static class BadRequests
 
     public static IEnumerable<BadRequest> OfLocks => LockCalls();
 
-    public static IEnumerable<BadRequest> All => [.. OfFiles, .. OfLocks];
+    public static IEnumerable<BadRequest> All => [.. OfFiles, .. OfLocks, .. QuotaCalls()];
 
     private static IEnumerable<BadRequest> Malformed()
     {
@@ -126,8 +127,15 @@ public static class BadRequests
         Unknown(MountProtocol.Program, 1, 7, RpcAcceptStatus.ProcedureUnavailable),
         Unknown(MountProtocol.Program, 4, 1, RpcAcceptStatus.ProgramMismatch),
         Unknown(MountProtocol.Program, 0, 1, RpcAcceptStatus.ProgramMismatch),
-        Unknown(100011, 2, 1, RpcAcceptStatus.ProgramUnavailable),
+        Unknown(100012, 1, 1, RpcAcceptStatus.ProgramUnavailable),
         Unknown(0, 0, 0, RpcAcceptStatus.ProgramUnavailable),
+    ];
+
+    private static IEnumerable<BadRequest> QuotaCalls() =>
+    [
+        Unknown(RquotaProtocol.Program, 2, 1, RpcAcceptStatus.GarbageArguments),
+        Unknown(RquotaProtocol.Program, 2, 3, RpcAcceptStatus.ProcedureUnavailable),
+        Unknown(RquotaProtocol.Program, 3, 1, RpcAcceptStatus.ProgramMismatch),
     ];
 
     private static IEnumerable<BadRequest> Mounts()
