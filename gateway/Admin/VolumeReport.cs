@@ -141,6 +141,9 @@ internal sealed record NodeReport
 
     public required long OwedSlices { get; init; }
 
+    /// <summary>Bytes of slices that the node has not answered yet. Those that it refuses become owed.</summary>
+    public long PendingBytes { get; init; }
+
     public required double LastAnswerSeconds { get; init; }
 
     public required long AvailableBytes { get; init; }

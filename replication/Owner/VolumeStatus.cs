@@ -151,6 +151,9 @@ public sealed record NodeStanding
 
     public required long OwedSlices { get; init; }
 
+    /// <summary>Bytes of slices that the node has not answered yet. Those that it refuses become owed.</summary>
+    public long PendingBytes { get; init; }
+
     public required double LastAnswerSeconds { get; init; }
 
     /// <inheritdoc cref="NodePeer.AvailableBytes"/>

@@ -46,7 +46,7 @@ internal sealed class VolumeStatusView(
         OrphansFreed = 0,
         ScrubbedBytes = 0,
         ScrubRounds = 0,
-        Nodes = [.. peers.Select(peer => StandingOf(peer, default, 0, TimeSpan.Zero))],
+        Nodes = [.. peers.Select(peer => StandingOf(peer, default, _ => 0, TimeSpan.Zero))],
     };
 
     /// <summary>Any thread, also while the volume is given up and afterwards.</summary>
@@ -79,7 +79,7 @@ internal sealed class VolumeStatusView(
             SpilledBytes = work.Slices.Spilled.Bytes,
             SpillReason = SpillReason,
             Nodes = [.. peers.Select(peer =>
-                StandingOf(peer, owner.ProgressOf(peer.Node), work.Owed.CountOf(peer), owner.SinceReply(peer.Node)))],
+                StandingOf(peer, owner.ProgressOf(peer.Node), work.Owed.CountOf, owner.SinceReply(peer.Node)))],
         };
     }
 
@@ -119,7 +119,7 @@ internal sealed class VolumeStatusView(
         return work.Owed.CountOf(peer) is > 0 and var count ? $"{peer.Node} lacks {count} slices" : "";
     }
 
-    private static NodeStanding StandingOf(NodePeer peer, MemberProgress progress, long owed, TimeSpan sinceReply)
+    private static NodeStanding StandingOf(NodePeer peer, MemberProgress progress, Func<NodePeer, int> owed, TimeSpan sinceReply)
     {
         var condition = peer.Condition ?? NotAsked;
         return new NodeStanding
@@ -132,7 +132,10 @@ internal sealed class VolumeStatusView(
             Problem = peer.Problem ?? "",
             MatchIndex = progress.MatchIndex,
             CommitHint = condition.CommitHint,
-            OwedSlices = owed,
+
+            // In this order, so that a slice which is refused just now counts in at least one of them.
+            PendingBytes = peer.Stragglers.Taken,
+            OwedSlices = owed(peer),
             LastAnswerSeconds = sinceReply.TotalSeconds,
             AvailableBytes = peer.AvailableBytes,
             SliceCount = condition.SliceCount,

@@ -168,6 +168,7 @@ internal sealed class LabCluster : IDisposable
         return volume.GetProperty("owedSlices").GetInt64() == 0
             && volume.GetProperty("nodes").EnumerateArray().All(
                 node => node.GetProperty("state").GetString() == "up"
+                    && node.GetProperty("pendingBytes").GetInt64() == 0
                     && node.GetProperty("matchIndex").GetUInt64() >= committed);
     }
 }

@@ -138,11 +138,11 @@ internal sealed class ReplicaWrite
     {
         var peer = _peers[slot];
         var stage = Stage.Failed;
-        if (peer.IsUp && peer.Stragglers.TryTake(_slice.Length))
+        var isSent = peer.IsUp && peer.Stragglers.TryTake(_slice.Length);
+        if (isSent)
         {
             var request = new WriteSliceRequest(_volume.Volume, _volume.Epoch, _slice, Replace: false);
             var answer = await peer.Slices.WriteSliceAsync(request, _buffer.Share(), CancellationToken.None);
-            peer.Stragglers.Give(_slice.Length);
             if (answer.Answered) peer.IsOverdue = false;
             stage = !answer.Answered ? Stage.Failed : answer.Reply.Outcome switch
             {
@@ -156,8 +156,9 @@ internal sealed class ReplicaWrite
         lock (_gate)
         {
             _stages[slot] = stage;
-            Decide();
             if (_finished) OweUnless(slot);
+            if (isSent) peer.Stragglers.Give(_slice.Length);
+            Decide();
         }
     }
 

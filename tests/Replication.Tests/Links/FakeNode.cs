@@ -23,6 +23,8 @@ internal sealed class FakeNode(string name) : INodeRequests
     /// <summary>When set, writes wait for it.</summary>
     public Task Gate { get; set; } = Task.CompletedTask;
 
+    public bool IsFull { get; set; }
+
     /// <summary>When set, reads wait for it.</summary>
     public Task ReadGate { get; set; } = Task.CompletedTask;
 
@@ -67,6 +69,8 @@ internal sealed class FakeNode(string name) : INodeRequests
         {
             Interlocked.Decrement(ref _writesUnderWay);
         }
+
+        if (IsFull) return new WriteSliceReply(NodeOutcome.NoSpace, 0);
 
         Slices[request.Slice.Id] = data.Bytes.ToArray();
         return new WriteSliceReply(NodeOutcome.Ok, 1 << 30);

@@ -99,6 +99,21 @@ public sealed class SliceClientTests(LinkKind kind)
         Assert.That(_owed.CountOf(_peers[0]) + _owed.CountOf(_peers[1]), Is.Zero);
     }
 
+    [Test]
+    public async Task A_slice_that_the_slowest_node_refuses_is_pending_until_it_is_owed()
+    {
+        var gate = new TaskCompletionSource();
+        (_nodes[2].Gate, _nodes[2].IsFull) = (gate.Task, true);
+        var pendingWhenOwed = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _owed.Added = peer => pendingWhenOwed.SetResult(peer.Stragglers.Taken);
+        Assert.That((await _client.WriteSliceAsync(new byte[100], null, default)).Outcome, Is.EqualTo(StoreOutcome.Ok));
+        Assert.That(_owed.CountOf(_peers[2]), Is.Zero);
+
+        gate.SetResult();
+        Assert.That(await pendingWhenOwed.Task.WaitAsync(TimeSpan.FromSeconds(30)), Is.EqualTo(100));
+        await TestCluster.UntilAsync(() => _peers[2].Stragglers.Taken == 0, "nothing is pending");
+    }
+
     [TestCase(1)]
     [TestCase(SliceLimits.BlockBytes)]
     [TestCase(SliceLimits.BlockBytes * 3 + 5)]
