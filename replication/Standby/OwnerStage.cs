@@ -77,6 +77,9 @@ internal sealed class OwnerStage(
     private async Task<ServerStop> HoldAsync(OwnedVolume owned, CancellationToken stop)
     {
         var lease = new LeaseWatch(site, options.LeaseLostAfter);
+
+        // Periodic timers fire together, so this one wakes no further thread of an idle gateway.
+        using var ticks = site.Time.CreateTimer(_ => signal.Raise(), null, LookAgain, LookAgain);
         while (true)
         {
             if (await EndOfAsync(owned) is { } ended) return ended;
@@ -84,7 +87,7 @@ internal sealed class OwnerStage(
             if (_abandons) return ServerStop.Abandoned;
             if (await lease.CheckAsync(owned) is { } lost) return lost;
             if (Successor() is not null) return ServerStop.HandOver;
-            await signal.WaitAsync(LookAgain, CancellationToken.None);
+            await signal.WaitAsync();
         }
     }
 

@@ -6,18 +6,30 @@ internal sealed class Signal(TimeProvider time)
     private readonly Lock _gate = new();
     private TaskCompletionSource _raised = NewSource();
 
+    private Task Raised
+    {
+        get
+        {
+            lock (_gate) return _raised.Task;
+        }
+    }
+
     /// <summary>May be called from any thread. Never blocks.</summary>
     public void Raise()
     {
         lock (_gate) _raised.TrySetResult();
     }
 
+    public async Task WaitAsync()
+    {
+        await Raised;
+        Lower();
+    }
+
     /// <summary>Waits until the signal is raised, or until the time is over.</summary>
     public async Task WaitAsync(TimeSpan longest, CancellationToken cancellation)
     {
-        Task raised;
-        lock (_gate) raised = _raised.Task;
-        if (!raised.IsCompleted && longest > TimeSpan.Zero)
+        if (Raised is { IsCompleted: false } raised && longest > TimeSpan.Zero)
         {
             using var woken = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
             await Task.WhenAny(raised, Task.Delay(longest, time, woken.Token));
@@ -25,6 +37,11 @@ internal sealed class Signal(TimeProvider time)
         }
 
         cancellation.ThrowIfCancellationRequested();
+        Lower();
+    }
+
+    private void Lower()
+    {
         lock (_gate)
         {
             if (_raised.Task.IsCompleted) _raised = NewSource();

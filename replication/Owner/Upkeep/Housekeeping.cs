@@ -20,12 +20,13 @@ internal sealed class Housekeeping(
 
     public async Task RunAsync(CancellationToken cancellation)
     {
+        using var timer = new PeriodicTimer(Period, time);
         for (var period = 1; ; period++)
         {
             await AskAllAsync(cancellation);
             if (period % PeriodsPerCheckpoint == 0) store.RetryCheckpoint();
             await slices.SendDiscardsAsync(cancellation);
-            await Task.Delay(Period, time, cancellation);
+            await timer.WaitForNextTickAsync(cancellation);
         }
     }
 
