@@ -84,9 +84,6 @@ public sealed record ReplicationOptions
     /// <summary>Rate of scrub for each node; 0 turns scrub off.</summary>
     public long ScrubBytesPerSecond { get; init; } = 8 << 20;
 
-    /// <summary>Pause between two rounds of scrub.</summary>
-    public TimeSpan ScrubPause { get; init; } = TimeSpan.FromMinutes(1);
-
     /// <summary>How long slices without references are kept, for readers of older snapshots.</summary>
     public TimeSpan DiscardDelay { get; init; } = TimeSpan.FromSeconds(5);
 

@@ -33,15 +33,16 @@ internal sealed class Heal
         var (volume, store, slices) = (recovered.Identity, recovered.Store, recovered.Slices);
         (_owed, _time, _logger) = (recovered.Owed, time, logger);
         var rows = new OwedRows(peers, store, _owed);
+        Served = () => (long)recovered.Owner.CommitIndex - rows.Recorded + slices.WrittenBytes + slices.ReadBytes;
         _pace = new HealPace(options.HealBytesPerSecond, Served, time);
         _inventory = new Inventory(volume, store, _owed);
         _copying = new SliceCopying(volume, store, slices.Fetch, slices.Written, _owed, _pace);
         _rows = rows;
         _owed.Added = Added;
-
-        // This number changes when clients change or read something. Heal's own commits are subtracted. Little else changes it.
-        long Served() => (long)recovered.Owner.CommitIndex - rows.Recorded + slices.WrittenBytes + slices.ReadBytes;
     }
+
+    /// <summary>A number that changes when clients change or read something. Heal's own commits do not count.</summary>
+    public Func<long> Served { get; }
 
     public HealPace Pace => _pace;
 

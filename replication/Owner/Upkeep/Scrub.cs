@@ -15,6 +15,7 @@ internal sealed class Scrub(
     VolumeEpoch volume,
     IVolumeStore store,
     OwedSlices owed,
+    Func<long> served,
     ReplicationOptions options,
     TimeProvider time,
     ILogger logger)
@@ -33,16 +34,16 @@ internal sealed class Scrub(
     {
         if (options.ScrubBytesPerSecond == 0) return;
 
-        var rate = new RateLimit(options.ScrubBytesPerSecond, time);
+        var pace = new ScrubPace(options.ScrubBytesPerSecond, served, time);
         while (!cancellation.IsCancellationRequested)
         {
-            await RoundAsync(peer, rate, cancellation);
-            await Task.Delay(options.ScrubPause, time, cancellation);
+            var isComplete = await RoundAsync(peer, pace, cancellation);
+            await Task.Delay(pace.EndRound(isComplete), time, cancellation);
         }
     }
 
     /// <summary>Runs one round on a node. False when the node stopped answering before the end.</summary>
-    public async Task<bool> RoundAsync(NodePeer peer, RateLimit? rate, CancellationToken cancellation)
+    public async Task<bool> RoundAsync(NodePeer peer, ScrubPace? pace, CancellationToken cancellation)
     {
         var from = default(SliceId);
         do
@@ -56,7 +57,7 @@ internal sealed class Scrub(
             Note(peer, reply.Damaged.Span);
             Interlocked.Add(ref _scrubbedBytes, reply.CheckedBytes);
             from = reply.Next;
-            if (rate is not null) await rate.PaceAsync(reply.CheckedBytes, cancellation);
+            if (pace is not null) await pace.RestAsync(reply.CheckedBytes, cancellation);
         }
         while (from != default);
 
