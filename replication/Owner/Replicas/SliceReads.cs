@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 
@@ -9,15 +10,22 @@ internal sealed class SliceReads(SliceFetch fetch, SliceCache cache)
     /// <summary>Most bytes that are requested from a node at once.</summary>
     public const int FetchBytesMax = 1 << 20;
 
+    /// <summary>From this length on, copying and checking take longer than a change of thread.</summary>
+    private const int LongReadBytes = 512 << 10;
+
     private long _readBytes;
 
     public long ReadBytes => Interlocked.Read(ref _readBytes);
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<StoreOutcome> ReadAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation)
     {
         if (offset < 0 || destination.Length > slice.Length - offset)
             throw new ArgumentOutOfRangeException(nameof(offset), "The range is not within the slice.");
+
+        // The caller's thread reads a client's requests. If it did their work too, that client would get only one processor.
+        if (destination.Length >= LongReadBytes) await Task.Yield();
 
         Interlocked.Add(ref _readBytes, destination.Length);
         while (!destination.IsEmpty)
