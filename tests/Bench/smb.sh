@@ -40,8 +40,15 @@ timed() {
     'BEGIN { print p, s, a * 1e9 / t, u }' >>"$results"
 }
 
+# What the kernel alone takes for three copies, without a client, a server or a network.
+three_copies() {
+  seq 3 | xargs -P 3 -I '{}' dd if="$local/large" of="$work/copy.{}" bs=1M conv=fdatasync status=none
+}
+
 smbclient_round() {
   local server protection
+  timed kernel put-plain "$megabytes" MiB/s three_copies
+  rm "$work"/copy.[123]
   for protection in plain signed sealed; do
     for server in "$@"; do
       client "$server" plain 'del large' 2>/dev/null || true
@@ -87,4 +94,6 @@ awk -F'\t' -v type="$(stat -f -c %T "$work")" '
       ratio = theirs ? ours / theirs : 0
       printf "%-22s %12.1f %12.1f %8.2f %6.1f %s %s\n", phase, ours, theirs, ratio, mark, (ratio >= mark ? "met" : "MISSED"), unit[phase]
     }
+    most = median(value["put-plain", "kernel"])
+    printf "three copies by dd: %.1f MiB/s, %.2f of put-plain to Samba\n", most, most / median(value["put-plain", "samba"])
   }' "$results"
