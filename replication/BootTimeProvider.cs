@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Gateway.Replication.Timers;
 
 namespace Gateway.Replication;
 
@@ -23,17 +24,9 @@ public sealed unsafe partial class BootTimeProvider : TimeProvider
         return now.Seconds * NanosecondsPerSecond + now.Nanoseconds;
     }
 
-    /// <summary>
-    /// Lets periodic timers of the same period fire at the same moments, whenever they were created. Each moment wakes threads, also of
-    /// an idle gateway. The first call comes up to one period early.
-    /// </summary>
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-    {
-        var milliseconds = (long)period.TotalMilliseconds;
-        if (dueTime == period && milliseconds > 0)
-            dueTime = TimeSpan.FromMilliseconds(milliseconds - Environment.TickCount64 % milliseconds);
-        return base.CreateTimer(callback, state, dueTime, period);
-    }
+    /// <inheritdoc cref="TimerSchedule.Create"/>
+    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+        TimerThread.Schedule.Create(callback, state, dueTime, period);
 
     [SuppressGCTransition]
     [LibraryImport("libc", EntryPoint = "clock_gettime")]

@@ -1,0 +1,24 @@
+using System.Diagnostics;
+
+namespace Gateway.Replication.Timers;
+
+/// <summary>Fires the timers of the process on the thread pool, and sleeps while none is due (ADR 26).</summary>
+internal static class TimerThread
+{
+    public static TimerSchedule Schedule { get; } = Start();
+
+    private static TimerSchedule Start()
+    {
+        var (wakeUp, began) = (new WakeUp(), Stopwatch.GetTimestamp());
+        var schedule = new TimerSchedule(
+            () => Stopwatch.GetElapsedTime(began), () => wakeUp.Wake(),
+            timer => ThreadPool.UnsafeQueueUserWorkItem(timer, preferLocal: false));
+        new Thread(Run) { IsBackground = true, Name = "timers" }.UnsafeStart();
+        return schedule;
+
+        void Run()
+        {
+            while (true) wakeUp.Sleep(schedule.FireDue());
+        }
+    }
+}
