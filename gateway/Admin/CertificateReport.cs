@@ -3,7 +3,7 @@ using Gateway.Replication.Links.Tls;
 
 namespace Gateway.Admin;
 
-/// <summary>A certificate for links between gateways and nodes, and when it expires.</summary>
+/// <summary>A certificate for links between gateways and nodes, or for the console, and when it expires.</summary>
 internal sealed record CertificateReport
 {
     /// <summary>
@@ -32,12 +32,15 @@ internal sealed record CertificateReport
     }
 
     /// <summary>Reports the certificate as of the given time.</summary>
-    public static CertificateReport Of(CertificateTerm term, DateTimeOffset now) => new()
+    public static CertificateReport Of(CertificateTerm term, DateTimeOffset now) =>
+        Of(term.Identity.RoleName, term.Identity.Name, term.Begins, term.Expires, now);
+
+    public static CertificateReport Of(string role, string name, DateTimeOffset begins, DateTimeOffset expires, DateTimeOffset now) => new()
     {
-        Role = term.Identity.RoleName,
-        Name = term.Identity.Name,
-        Expires = term.Expires,
-        SecondsLeft = Math.Round((term.Expires - now).TotalSeconds),
-        State = term.Expires <= now ? "ended" : term.IsNearEnd(now) ? "ending" : "valid",
+        Role = role,
+        Name = name,
+        Expires = expires,
+        SecondsLeft = Math.Round((expires - now).TotalSeconds),
+        State = expires <= now ? "ended" : CertificateTerm.IsNearEnd(begins, expires, now) ? "ending" : "valid",
     };
 }

@@ -35,20 +35,9 @@ internal sealed partial class ConsoleCertificates
     public SslStreamCertificateContext Choose(string serverName) => (serverName == ClusterKey.ServerName ? null : FindGiven()) ?? FindOwn();
 
     /// <summary>The self-made certificate is not listed: it renews itself.</summary>
-    public IEnumerable<CertificateReport> ListGiven()
-    {
-        if (FindGiven() is not { } given) yield break;
-
-        var left = given.TargetCertificate.NotAfter - _time.GetUtcNow();
-        yield return new CertificateReport
-        {
-            Role = "console",
-            Name = _options.Name,
-            Expires = given.TargetCertificate.NotAfter,
-            SecondsLeft = Math.Round(left.TotalSeconds),
-            State = left <= TimeSpan.Zero ? "ended" : left < SelfMadeCertificate.RenewedBefore ? "ending" : "valid",
-        };
-    }
+    public IEnumerable<CertificateReport> ListGiven() => FindGiven()?.TargetCertificate is { } given
+        ? [CertificateReport.Of("console", _options.Name, given.NotBefore, given.NotAfter, _time.GetUtcNow())]
+        : [];
 
     private SslStreamCertificateContext FindOwn()
     {

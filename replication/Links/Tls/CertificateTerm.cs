@@ -15,9 +15,12 @@ public sealed record CertificateTerm(LinkIdentity Identity, DateTimeOffset Begin
         new(identity, certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
 
     /// <summary>True in its last 30 days, or the last third of a life shorter than 90 days; and when it has ended.</summary>
-    public bool IsNearEnd(DateTimeOffset now)
+    public bool IsNearEnd(DateTimeOffset now) => IsNearEnd(Begins, Expires, now);
+
+    /// <inheritdoc cref="IsNearEnd(DateTimeOffset)"/>
+    public static bool IsNearEnd(DateTimeOffset begins, DateTimeOffset expires, DateTimeOffset now)
     {
-        var third = (Expires - Begins) / 3;
-        return Expires - now <= (third < WarningBefore ? third : WarningBefore);
+        var third = (expires - begins) / 3;
+        return expires - now <= (third < WarningBefore ? third : WarningBefore);
     }
 }

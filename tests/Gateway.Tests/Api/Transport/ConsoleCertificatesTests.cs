@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Gateway.Api.Transport;
 using Gateway.Replication.Tests.Store;
@@ -42,6 +43,18 @@ public sealed class ConsoleCertificatesTests
         Assert.That(KeyFor(certificates, "nas"), Is.EqualTo(KeyOf(2)));
         Write(file, 3);
         Assert.That(KeyFor(certificates, "nas"), Is.EqualTo(KeyOf(3)));
+    }
+
+    [TestCase(3, "valid")]
+    [TestCase(5, "ending")]
+    [TestCase(6, "ended")]
+    public void A_certificate_of_six_days_is_ending_in_its_last_third(int days, string state)
+    {
+        using var key = ClusterKey.Of(ControlDirectory.Secret());
+        var (file, begins) = (Path.Combine(_directory, "given.pem"), _time.GetUtcNow().AddDays(-days));
+        using var made = new CertificateRequest("CN=nas", key, HashAlgorithmName.SHA256).CreateSelfSigned(begins, begins.AddDays(6));
+        File.WriteAllText(file, $"{made.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}");
+        Assert.That(Open(new(null, file)).ListGiven().Single().State, Is.EqualTo(state));
     }
 
     private static string KeyOf(byte secret) => ClusterKey.FingerprintOf(ControlDirectory.Secret(secret));
