@@ -4,7 +4,6 @@ using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
-using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner;
 
@@ -18,12 +17,6 @@ internal sealed class VolumeStatusView(
     VolumeStore store,
     HistoryUpkeep history)
 {
-    // A node that works answers every heartbeat.
-    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(2);
-
-    /// <summary>Used for a node that has not reported its condition yet.</summary>
-    private static readonly NodeCondition NotAsked = new() { Outcome = NodeOutcome.Ok };
-
     /// <summary>Status of a volume that this process does not own.</summary>
     public static VolumeStatus Unowned(string volume, string state, IReadOnlyList<NodePeer> peers) => new()
     {
@@ -46,7 +39,7 @@ internal sealed class VolumeStatusView(
         OrphansFreed = 0,
         ScrubbedBytes = 0,
         ScrubRounds = 0,
-        Nodes = [.. peers.Select(peer => StandingOf(peer, default, _ => 0, TimeSpan.Zero))],
+        Nodes = [.. peers.Select(peer => NodeStandingView.Of(peer, default, null, TimeSpan.Zero))],
     };
 
     /// <summary>Any thread, also while the volume is given up and afterwards.</summary>
@@ -79,7 +72,7 @@ internal sealed class VolumeStatusView(
             SpilledBytes = work.Slices.Spilled.Bytes,
             SpillReason = SpillReason,
             Nodes = [.. peers.Select(peer =>
-                StandingOf(peer, owner.ProgressOf(peer.Node), work.Owed.CountOf, owner.SinceReply(peer.Node)))],
+                NodeStandingView.Of(peer, owner.ProgressOf(peer.Node), work.Owed, owner.SinceReply(peer.Node)))],
         };
     }
 
@@ -117,43 +110,5 @@ internal sealed class VolumeStatusView(
         if (!peer.IsUp) return $"{peer.Node} does not answer";
         if (peer.IsOverdue) return $"{peer.Node} does not take slices in time";
         return work.Owed.CountOf(peer) is > 0 and var count ? $"{peer.Node} lacks {count} slices" : "";
-    }
-
-    private static NodeStanding StandingOf(NodePeer peer, MemberProgress progress, Func<NodePeer, int> owed, TimeSpan sinceReply)
-    {
-        var condition = peer.Condition ?? NotAsked;
-        return new NodeStanding
-        {
-            Node = peer.Node,
-            Address = peer.Address.Connector.Address,
-            IsWitness = peer.IsWitness,
-            IsLearner = peer.IsLearner,
-            State = StateOf(peer, progress, sinceReply),
-            Problem = peer.Problem ?? "",
-            MatchIndex = progress.MatchIndex,
-            CommitHint = condition.CommitHint,
-
-            // In this order, so that a slice which is refused just now counts in at least one of them.
-            PendingBytes = peer.Stragglers.Taken,
-            OwedSlices = owed(peer),
-            LastAnswerSeconds = sinceReply.TotalSeconds,
-            AvailableBytes = peer.AvailableBytes,
-            SliceCount = condition.SliceCount,
-            SliceBytes = condition.SliceBytes,
-            DamageFound = peer.DamageFound + condition.EntryDamageFound,
-            DamageRepaired = peer.DamageRepaired + condition.EntryDamageRepaired,
-            DamagedEntries = condition.DamagedEntries,
-            FlushMicroseconds = condition.FlushMicroseconds,
-        };
-    }
-
-    private static string StateOf(NodePeer peer, MemberProgress progress, TimeSpan sinceReply)
-    {
-        if (!peer.JournalUp || !peer.IsUp) return "down";
-        if (peer.Condition is { Outcome: NodeOutcome.Failed }) return "failed";
-        if (sinceReply > SilentAfter) return "silent";
-        if (progress.Limbo != LimboReason.None || peer.Condition is { Limbo: true }) return "limbo";
-        if (progress.Stalled || peer.Condition is { Stalled: true }) return "stalled";
-        return progress.Full || peer.Condition is { Full: true } ? "full" : "up";
     }
 }

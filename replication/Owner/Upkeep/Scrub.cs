@@ -15,7 +15,7 @@ internal sealed class Scrub(
     VolumeEpoch volume,
     IVolumeStore store,
     OwedSlices owed,
-    Func<long> served,
+    Heal heal,
     ReplicationOptions options,
     TimeProvider time,
     ILogger logger)
@@ -34,7 +34,7 @@ internal sealed class Scrub(
     {
         if (options.ScrubBytesPerSecond == 0) return;
 
-        var pace = new ScrubPace(options.ScrubBytesPerSecond, served, time);
+        var pace = new ScrubPace(options.ScrubBytesPerSecond, heal.Served, time);
         while (!cancellation.IsCancellationRequested)
         {
             var isComplete = await RoundAsync(peer, pace, cancellation);
@@ -42,8 +42,10 @@ internal sealed class Scrub(
         }
     }
 
-    /// <summary>Runs one round on a node. False when the node stopped answering before the end.</summary>
-    public async Task<bool> RoundAsync(NodePeer peer, ScrubPace? pace, CancellationToken cancellation)
+    /// <summary>Runs one round on a node at full speed. False when the node stopped answering before the end.</summary>
+    public Task<bool> RoundAsync(NodePeer peer, CancellationToken cancellation) => RoundAsync(peer, null, cancellation);
+
+    private async Task<bool> RoundAsync(NodePeer peer, ScrubPace? pace, CancellationToken cancellation)
     {
         var from = default(SliceId);
         do

@@ -1,0 +1,55 @@
+using Gateway.Replication.Owner.Peers;
+using Gateway.Replication.Owner.Replicas;
+using Gateway.Replication.Quorum;
+using Gateway.Replication.Wire;
+
+namespace Gateway.Replication.Owner;
+
+/// <summary>Creates a <see cref="NodeStanding"/> from what the gateway knows of a node.</summary>
+internal static class NodeStandingView
+{
+    // A node that works answers every heartbeat.
+    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(2);
+
+    /// <summary>Used for a node that has not reported its condition yet.</summary>
+    private static readonly NodeCondition NotAsked = new() { Outcome = NodeOutcome.Ok };
+
+    /// <param name="owed">Null if the gateway does not own the volume.</param>
+    public static NodeStanding Of(NodePeer peer, MemberProgress progress, OwedSlices? owed, TimeSpan sinceReply)
+    {
+        var condition = peer.Condition ?? NotAsked;
+        return new NodeStanding
+        {
+            Node = peer.Node,
+            Address = peer.Address.Connector.Address,
+            IsWitness = peer.IsWitness,
+            IsLearner = peer.IsLearner,
+            State = StateOf(peer, progress, sinceReply),
+            Problem = peer.Problem ?? "",
+            MatchIndex = progress.MatchIndex,
+            CommitHint = condition.CommitHint,
+
+            // In this order, so that a slice which is refused just now counts in at least one of them.
+            PendingBytes = peer.Stragglers.Taken,
+            OwedSlices = owed?.CountOf(peer) ?? 0,
+            LastAnswerSeconds = sinceReply.TotalSeconds,
+            AvailableBytes = peer.AvailableBytes,
+            SliceCount = condition.SliceCount,
+            SliceBytes = condition.SliceBytes,
+            DamageFound = peer.DamageFound + condition.EntryDamageFound,
+            DamageRepaired = peer.DamageRepaired + condition.EntryDamageRepaired,
+            DamagedEntries = condition.DamagedEntries,
+            FlushMicroseconds = condition.FlushMicroseconds,
+        };
+    }
+
+    private static string StateOf(NodePeer peer, MemberProgress progress, TimeSpan sinceReply)
+    {
+        if (!peer.JournalUp || !peer.IsUp) return "down";
+        if (peer.Condition is { Outcome: NodeOutcome.Failed }) return "failed";
+        if (sinceReply > SilentAfter) return "silent";
+        if (progress.Limbo != LimboReason.None || peer.Condition is { Limbo: true }) return "limbo";
+        if (progress.Stalled || peer.Condition is { Stalled: true }) return "stalled";
+        return progress.Full || peer.Condition is { Full: true } ? "full" : "up";
+    }
+}
