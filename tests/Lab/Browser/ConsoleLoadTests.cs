@@ -22,10 +22,16 @@ public sealed class ConsoleLoadTests : ConsoleFixture
     {
         var pages = new List<ConsolePage>();
         while (pages.Count < 9) pages.Add(await OpenAsync(Admin.User));
+
+        // Each page has a listener that stays. Repeated calls of WaitForResponseAsync time out on a busy machine.
+        var polls = new int[pages.Count + 1];
+        foreach (var (at, page) in pages.Append(Console).Index())
+            page.Page.Response += (_, response) => polls[at] += response.Ok && response.Url.Contains("/load?") ? 1 : 0;
+
         var most = 0L;
-        for (var polls = 0; polls < 40; polls++)
+        for (var wanted = 1; wanted <= 40; wanted++)
         {
-            await Console.Page.WaitForResponseAsync(response => response.Url.Contains("/load?"));
+            Assert.That(await Poll.UntilAsync(() => polls.Min() >= wanted, Soon), $"answers by page: {string.Join(' ', polls)}");
             most = Math.Max(most, Gateway.OwnBytes);
         }
 
