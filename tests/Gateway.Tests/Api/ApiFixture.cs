@@ -24,11 +24,11 @@ public abstract class ApiFixture
     private CancellationTokenSource _stop = null!;
     private Task _running = null!;
 
-    private protected GatewayOptions Options { get; private set; }
+    private protected GatewayOptions Options { get; private set; } = null!;
 
-    private protected ClusterSecret Secret { get; private set; }
+    private protected ClusterSecret Secret { get; private set; } = null!;
 
-    protected HttpClient Http { get; private set; }
+    protected HttpClient Http { get; private set; } = null!;
 
     public static string InRepository(string path) => Path.Combine(AppContext.BaseDirectory, "../../../..", path);
 

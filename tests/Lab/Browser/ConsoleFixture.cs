@@ -9,19 +9,19 @@ public abstract class ConsoleFixture
 
     protected static readonly TimeSpan Soon = TimeSpan.FromSeconds(40);
 
-    private protected LabDirectory Directory { get; private set; }
+    private protected LabDirectory Directory { get; private set; } = null!;
 
-    private protected LabNetwork Network { get; private set; }
+    private protected LabNetwork Network { get; private set; } = null!;
 
-    private protected Nasgate Nasgate { get; private set; }
+    private protected Nasgate Nasgate { get; private set; } = null!;
 
-    private protected HostProcess Gateway { get; private set; }
+    private protected HostProcess Gateway { get; private set; } = null!;
 
-    private protected LabBrowser Browser { get; private set; }
+    private protected LabBrowser Browser { get; private set; } = null!;
 
-    private protected SmbTarget Admin { get; private set; }
+    private protected SmbTarget Admin { get; private set; } = null!;
 
-    private protected ConsolePage Console { get; private set; }
+    private protected ConsolePage Console { get; private set; } = null!;
 
     [OneTimeSetUp]
     public async Task StartGateway()
