@@ -67,14 +67,20 @@ page_names() {
     on && $1 == word { found = 1 } END { exit !found }' "$work/page" || { echo "nasgate(1) lacks $2 of nasgate $1"; return 1; }
 }
 
+commands_of() { inside nasgate "$@" --help | sed -n '/^Commands:/,$s/^  \([a-z-]\+\).*/\1/p'; }
+
 # Whatever can follow a command, as completion knows it, is in the manual page.
 page_is_whole() { # page_is_whole [COMMAND...]
-  local word line="$*${1:+ }" whole=0
+  local word commands line="$*${1:+ }" whole=0
   for word in $(inside nasgate "[suggest:${#line}]" "$line"); do
     case $word in
     --help | --version | -[?h] | /[?h]) ;;
     --*) page_names "$*" "$word" || whole=1 ;;
-    *) page_is_whole "$@" "$word" || whole=1 ;;
+    *)
+      # Values of arguments are suggested too, and again after each of them.
+      : "${commands=$(commands_of "$@")}"
+      if [ $# = 0 ] || grep -qxF "$word" <<<"$commands"; then page_is_whole "$@" "$word" || whole=1; fi
+      ;;
     esac
   done
   return $whole
