@@ -16,6 +16,9 @@ public sealed class Crc32CTests
 
     [TestCase(767)]
     [TestCase(768)]
+    [TestCase(3583)]
+    [TestCase(3584)]
+    [TestCase(3585)]
     [TestCase(6143)]
     [TestCase(6144)]
     [TestCase(100_003)]
