@@ -75,7 +75,7 @@ internal sealed class NodeConnection : IJournalReplies, IAsyncDisposable
 
     // A full queue drops the request. The owner sends it again, and no other request has to wait.
     private void PostJournal(ulong requestId) =>
-        _node.TryPostJournal(WireMessages.Decode<JournalRequestFrame>(_input.Head).Request, requestId, this);
+        _node.TryPostJournal(_input.SharedAppend ?? WireMessages.Decode<JournalRequestFrame>(_input.Head).Request, requestId, this);
 
     // Returns when the reader may continue. The request keeps its place until it has ended.
     private async ValueTask BeginAsync()

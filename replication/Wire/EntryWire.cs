@@ -35,6 +35,14 @@ internal static class EntryWire
     public static LogBase ReadLogBase(this ref WireReader reader) =>
         new(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadUInt64());
 
+    /// <summary>How much <see cref="WriteEntries"/> writes.</summary>
+    public static int BytesOf(ReadOnlySpan<JournalEntry> entries)
+    {
+        var bytes = sizeof(int);
+        foreach (var entry in entries) bytes += EntryBytesMin + entry.Payload.Length;
+        return bytes;
+    }
+
     public static void WriteEntries(this WireWriter writer, ReadOnlySpan<JournalEntry> entries)
     {
         writer.WriteInt32(entries.Length);

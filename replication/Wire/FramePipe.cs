@@ -1,12 +1,13 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
 using System.Threading.Tasks.Sources;
+using Gateway.Replication.Quorum;
 
 namespace Gateway.Replication.Wire;
 
 /// <summary>
-/// One direction of a link within a process: heads are encoded and decoded as on a socket, payloads are handed over by
-/// reference.
+/// One direction of a link within a process: heads are encoded and decoded as on a socket, payloads and appends are handed
+/// over by reference.
 /// </summary>
 /// <remarks>
 /// Threading: frames are posted from any thread, one reader takes them. A reader that waits runs on the thread that
@@ -39,7 +40,9 @@ internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, I
 
     public FrameHeader Header => _current.Header;
 
-    public ReadOnlyMemory<byte> Head => _current.Head.AsMemory(0, _current.Header.HeadBytes);
+    public ReadOnlyMemory<byte> Head => _current.Head is { } head ? head.AsMemory(0, _current.Header.HeadBytes) : default;
+
+    public AppendRequest? SharedAppend => _current.Append;
 
     public bool TryPost<TMessage>(
         FrameKind kind, ulong requestId, in TMessage message, LentPayload payload = default, uint payloadCrc = 0)
@@ -179,6 +182,13 @@ internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, I
         FrameKind kind, ulong requestId, in TMessage message, LentPayload payload, uint payloadCrc)
         where TMessage : IWireMessage<TMessage>
     {
+        // Entries never change, so all nodes can read the same ones. The limits count them as if they were encoded.
+        if (message is JournalRequestFrame { Request: AppendRequest append })
+        {
+            var header = new FrameHeader(JournalRequestFrame.BytesOf(append), 0, requestId, kind, payload.Length, payloadCrc);
+            return new Frame(header, null, HeadIsKept: true, payload, append);
+        }
+
         using var writer = new WireWriter(256);
         message.Write(writer);
         var isKept = FrameKinds.ToRequest(kind) == FrameKind.Journal;
@@ -203,7 +213,7 @@ internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, I
         return waits;
     }
 
-    private readonly record struct Frame(FrameHeader Header, byte[]? Head, bool HeadIsKept, LentPayload Payload)
+    private readonly record struct Frame(FrameHeader Header, byte[]? Head, bool HeadIsKept, LentPayload Payload, AppendRequest? Append = null)
     {
         public void Drop()
         {

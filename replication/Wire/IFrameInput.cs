@@ -1,3 +1,5 @@
+using Gateway.Replication.Quorum;
+
 namespace Gateway.Replication.Wire;
 
 /// <summary>Frames that arrive at one end of a link, one after another. One reader at a time.</summary>
@@ -13,6 +15,9 @@ public interface IFrameInput
     /// using; other heads are valid until the next frame.
     /// </summary>
     ReadOnlyMemory<byte> Head { get; }
+
+    /// <summary>An append that was handed over in memory, in place of a head. Null for all other frames.</summary>
+    AppendRequest? SharedAppend => null;
 
     /// <summary>Reads the next frame's header and head; false when the link ended between frames.</summary>
     /// <exception cref="WireViolationException">The peer sent no frame within the bounds.</exception>

@@ -5,6 +5,9 @@ namespace Gateway.Replication.Wire;
 /// <summary>A request of the journal protocol on the wire: kind (1), common header, and what the kind needs.</summary>
 public readonly record struct JournalRequestFrame(NodeRequest Request) : IWireMessage<JournalRequestFrame>
 {
+    /// <summary>Kind, common header, the entry before, and three numbers.</summary>
+    private const int AppendHeadBytes = 1 + 56 + 16 + 3 * 8;
+
     private enum RequestKind : byte
     {
         Admit = 1,
@@ -17,6 +20,9 @@ public readonly record struct JournalRequestFrame(NodeRequest Request) : IWireMe
         Tail = 8,
         Retire = 9,
     }
+
+    /// <summary>The length of an append on the wire.</summary>
+    public static int BytesOf(AppendRequest append) => AppendHeadBytes + EntryWire.BytesOf(append.Entries.Span);
 
     public void Write(WireWriter writer)
     {

@@ -1,3 +1,5 @@
+using Gateway.Replication.Journal;
+using Gateway.Replication.Quorum;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Tests.Wire;
@@ -27,6 +29,31 @@ public sealed class FramePipeTests
         Assert.That(lender.Released, Is.Zero, "it is the taker's to release");
         taken.Release();
         Assert.That(lender.Released, Is.EqualTo(1));
+    }
+
+    [Test]
+    public async Task An_append_is_shared_and_counts_with_its_length_on_the_wire([Values(0, 3)] int entries)
+    {
+        var append = new AppendRequest
+        {
+            Header = default,
+            Previous = default,
+            Entries = Enumerable.Repeat(JournalChain.Follow(0, 0, 1, JournalEntryType.Transaction, Payload), entries).ToArray(),
+            CommitIndex = 0,
+            EpochStartIndex = 0,
+            EchoNonce = 0,
+        };
+        using var encoded = new WireWriter();
+        new JournalRequestFrame(append).Write(encoded);
+        var pipe = Open();
+        pipe.TryPost(FrameKind.Journal, 0, new JournalRequestFrame(append));
+        pipe.TryPost(FrameKind.Condition, 1, new Text("next"));
+
+        Assert.That(await pipe.ReadHeadAsync(default));
+        Assert.That(pipe.SharedAppend, Is.SameAs(append));
+        Assert.That(pipe.Header.HeadBytes, Is.EqualTo(encoded.Bytes));
+        Assert.That(await pipe.ReadHeadAsync(default));
+        Assert.That(pipe.SharedAppend, Is.Null);
     }
 
     [Test]
