@@ -3,6 +3,9 @@ namespace Gateway.Replication.Quorum;
 /// <summary>What the parts of an owner share. Collects the effects of the present step.</summary>
 internal sealed class OwnerContext
 {
+    /// <summary>The size of the ring while no node is behind. The garbage collector would copy every entry that stays longer.</summary>
+    private const long MatchedBytesMax = 256 << 10;
+
     private List<OwnerEffect> _effects = [];
     private volatile bool _journalIsFull;
 
@@ -131,6 +134,9 @@ internal sealed class OwnerContext
         }
 
         Ring.Evict(DeliveredIndex, Options.RingBytesMax);
+        var everywhere = DeliveredIndex;
+        foreach (var stream in Streams) everywhere = Math.Min(everywhere, stream.Match);
+        Ring.Evict(everywhere, MatchedBytesMax);
     }
 
     /// <summary>Uses the membership of the record from now on, and ends the streams to nodes that are no longer in it.</summary>
