@@ -5,7 +5,7 @@ namespace Gateway.Replication.Store;
 /// <summary>What waits for the sequencer: mutations of callers, and what the journal reports.</summary>
 /// <remarks>One private lock; the sequencer empties the inbox in one step.</remarks>
 /// <param name="replayBytesMax">See <see cref="VolumeStoreOptions.ReplayBytesMax"/>.</param>
-internal sealed class SequencerInbox(long replayBytesMax) : IJournalListener
+internal sealed class SequencerInbox(long replayBytesMax) : IJournalListener, ICorked
 {
     private readonly Lock _gate = new();
     private readonly WakeUp _wakeUp = new();
@@ -27,7 +27,9 @@ internal sealed class SequencerInbox(long replayBytesMax) : IJournalListener
         {
             if (_closed) return false;
             _mutations.Add(mutation);
-            wakes = TakeSleeper();
+
+            // Requests that arrive together become one entry. Otherwise the first would get a flush of its own.
+            wakes = !Cork.TryHold(this) && TakeSleeper();
         }
 
         if (wakes) _wakeUp.Wake();
@@ -44,6 +46,13 @@ internal sealed class SequencerInbox(long replayBytesMax) : IJournalListener
             wakes = TakeSleeper();
         }
 
+        if (wakes) _wakeUp.Wake();
+    }
+
+    public void Uncork()
+    {
+        bool wakes;
+        lock (_gate) wakes = !IsEmpty && TakeSleeper();
         if (wakes) _wakeUp.Wake();
     }
 
