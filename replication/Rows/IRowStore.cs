@@ -42,6 +42,19 @@ public interface IRowStore : IDisposable
     void Stage(RowBatchReader batch, in AppliedPosition position);
 
     /// <summary>
+    /// Does the work of the next <see cref="Stage"/> ahead, for a batch that is not committed yet. An engine may do nothing. Everything
+    /// before must be published. The writer's next call must stage this very batch, or be <see cref="Unprepare"/>.
+    /// </summary>
+    void Prepare(RowBatchReader batch)
+    {
+    }
+
+    /// <summary>Drops a prepared batch without a trace, if there is one. Only on the thread that prepared it.</summary>
+    void Unprepare()
+    {
+    }
+
+    /// <summary>
     /// Adds old values to the run that was being written when a checkpoint was. To be called after <see cref="Clear"/>, before the rows get
     /// their position.
     /// </summary>

@@ -39,6 +39,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
     private long _changedBytes;
     private long _count;
     private ulong _setHash;
+    private bool _isPrepared;
     private bool _broken;
     private bool _disposed;
 
@@ -63,9 +64,9 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     public AppliedPosition Applied { get; private set; }
 
-    public long Count => _count;
+    public long Count { get; private set; }
 
-    public ulong SetHash => _setHash;
+    public ulong SetHash { get; private set; }
 
     public OpenRun OpenRun => _past.OpenRun;
 
@@ -109,33 +110,25 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     public void Stage(RowBatchReader batch, in AppliedPosition position)
     {
-        // Without a position the rows are discarded unless the rebuild ends. They have no past yet, and no reader minds a part of a batch.
-        var isRebuild = position.Index == 0;
-        try
-        {
-            if (Applied.Index == 0 && !isRebuild) FollowRebuilt();
-            if (_past.HasFullRun) Publish();
-            BeginWrite();
-            while (batch.MoveNext())
-            {
-                if (isRebuild && _changedBytes > RebuiltBytesMax)
-                {
-                    Publish();
-                    BeginWrite();
-                }
+        if (!_isPrepared) Write(batch, isRebuild: position.Index == 0);
+        _isPrepared = false;
+        Reach(position);
+    }
 
-                EnsureSpace(batch.Value.Length);
-                Change(batch.Change, batch.Key, batch.Value, hasPast: !isRebuild && _past.Keeps(batch.Key));
-                if (!isRebuild) Follow(batch);
-            }
-        }
-        catch (Exception failure)
-        {
-            if (Break(failure) is { } full) throw full;
-            throw;
-        }
+    public void Prepare(RowBatchReader batch)
+    {
+        Invariant.Holds(_transaction == 0 && Applied.Index > 0, "A batch is prepared on published rows.");
+        _past.Mark();
+        Write(batch, isRebuild: false);
+        _isPrepared = true;
+    }
 
-        Applied = position;
+    public void Unprepare()
+    {
+        if (!_isPrepared) return;
+        AbortWrite();
+        (_count, _setHash) = (Count, SetHash);
+        _past.Rewind();
     }
 
     public void StageRun(uint run, RowBatchReader oldValues)
@@ -167,6 +160,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     public void Publish()
     {
+        Invariant.Holds(!_isPrepared, "What is only prepared is never published.");
         if (_transaction == 0) return;
         try
         {
@@ -195,9 +189,8 @@ public sealed unsafe class LmdbRowStore : IRowStore
         Lmdb.Check(Lmdb.Drop(_transaction, _environment.Table, 0), "drop");
         Lmdb.Check(Lmdb.OpenCursor(_transaction, _environment.Table, out _cursor), "cursor_open");
         _past.Clear(_transaction);
-        Applied = default;
-        _count = 0;
-        _setHash = 0;
+        (_count, _setHash) = (0, 0);
+        Reach(default);
         Publish();
     }
 
@@ -256,11 +249,40 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
         // Rows without a position come from a rebuild that did not end.
         if (meta.Position.Index == 0 && meta.Count > 0) return false;
-        Applied = meta.Position;
-        _count = meta.Count;
-        _setHash = meta.SetHash;
+        (_count, _setHash) = (meta.Count, meta.SetHash);
+        Reach(meta.Position);
         _past.Load(rows, meta);
         return true;
+    }
+
+    private void Reach(in AppliedPosition position) => (Applied, Count, SetHash) = (position, _count, _setHash);
+
+    // The rows of a rebuild are discarded unless it ends. They have no past yet, and no reader minds a part of a batch.
+    private void Write(RowBatchReader batch, bool isRebuild)
+    {
+        try
+        {
+            if (Applied.Index == 0 && !isRebuild) FollowRebuilt();
+            if (_past.HasFullRun) Publish();
+            BeginWrite();
+            while (batch.MoveNext())
+            {
+                if (isRebuild && _changedBytes > RebuiltBytesMax)
+                {
+                    Publish();
+                    BeginWrite();
+                }
+
+                EnsureSpace(batch.Value.Length);
+                Change(batch.Change, batch.Key, batch.Value, hasPast: !isRebuild && _past.Keeps(batch.Key));
+                if (!isRebuild) Follow(batch);
+            }
+        }
+        catch (Exception failure)
+        {
+            if (Break(failure) is { } full) throw full;
+            throw;
+        }
     }
 
     private void FollowRebuilt()
@@ -352,6 +374,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
         if (_transaction != 0) Lmdb.Abort(_transaction);
         _cursor = 0;
         _transaction = 0;
+        _isPrepared = false;
     }
 
     // If not all rows have reached the disk, nothing is lost, but the file cannot be trusted.

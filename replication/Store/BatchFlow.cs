@@ -32,6 +32,9 @@ internal sealed class BatchFlow
     /// <summary>The record clock: nanoseconds since 1970, never going back.</summary>
     public long ClockNanoseconds { get; set; }
 
+    /// <summary>The batch that the journal commits next; null when none is under way.</summary>
+    public TransactionBatch? Oldest => _inFlight.TryPeek(out var batch) ? batch : null;
+
     public bool CanSeal => _inFlight.Count < _inFlightMax;
 
     /// <summary>

@@ -15,9 +15,22 @@ internal sealed class RowApplier(
     private readonly RowReplay _replay = new(rows, stateHashEvery);
     private readonly List<SliceId> _discards = [];
     private StateHashRecord? _dueHash;
+    private ulong _preparedIndex;
 
     /// <summary>This epoch's start is applied: mutations may run.</summary>
     public bool Serving { get; private set; }
+
+    public bool CanPrepare => Serving && flow.Oldest is { Changes: > 0 } oldest && oldest.Index != _preparedIndex;
+
+    /// <summary>Changes the rows for the next entry while the nodes flush it. Its commit then only has to publish them.</summary>
+    public void Prepare()
+    {
+        var batch = flow.Oldest!;
+        rows.Prepare(TransactionRecord.ReadRows(batch.Slice(0, batch.Length)));
+        _preparedIndex = batch.Index;
+    }
+
+    public void Abandon() => rows.Unprepare();
 
     /// <summary>Applies, publishes, lets the overlay and the nodes know; the payload bytes applied.</summary>
     public long Apply(List<JournalEntry> entries, Answers answers)
@@ -40,6 +53,8 @@ internal sealed class RowApplier(
 
     private void Apply(JournalEntry entry)
     {
+        // A hand-over takes the place of an entry that the journal has refused.
+        if (entry.Type != JournalEntryType.Transaction) rows.Unprepare();
         if (_replay.Stage(entry) is { } due) _dueHash = due;
 
         // The last entry of an owner that gives up is its host's; nothing of the store follows it.

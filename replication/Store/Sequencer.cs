@@ -57,6 +57,7 @@ internal sealed class Sequencer
             if (_turn.Tick) Expire();
             if (_applier.Serving) Execute();
             _answers.Dispatch();
+            if (_applier.CanPrepare) Prepare();
         }
     }
 
@@ -65,12 +66,22 @@ internal sealed class Sequencer
     {
         _context.End();
         _context.ReleaseCommitted();
+        _applier.Abandon();
         if (_running is { } running) _answers.Refuse(running, StoreOutcome.Unavailable);
         _inbox.Close(_turn);
         _flow.Abandon(_answers);
         while (_queue.TryDequeue(out var pending)) _answers.Refuse(pending, StoreOutcome.Unavailable);
         _answers.Fail(_turn.Mutations);
         _answers.Abandon();
+    }
+
+    private void Prepare()
+    {
+        _context.ReleaseCommitted();
+
+        // A thread that was just woken to flush the entry may be waiting for this processor.
+        Thread.Yield();
+        _applier.Prepare();
     }
 
     private void ApplyCommitted()

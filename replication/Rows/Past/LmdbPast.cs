@@ -8,6 +8,8 @@ namespace Gateway.Replication.Rows.Past;
 internal sealed unsafe class LmdbPast(LmdbEnvironment environment, RunMover mover)
 {
     private readonly PastRule _rule = new();
+    private readonly PastRule _markedRule = new();
+    private OpenRun _markedRun;
     private nint _cursor;
 
     /// <summary>The first run whose old values were all kept here.</summary>
@@ -73,6 +75,20 @@ internal sealed unsafe class LmdbPast(LmdbEnvironment environment, RunMover move
 
     /// <summary>To be called with each row that is deleted.</summary>
     public void Follow(ReadOnlySpan<byte> key) => _rule.Follow(key);
+
+    /// <summary>To be called before a transaction that may be aborted.</summary>
+    public void Mark()
+    {
+        _markedRule.CopyFrom(_rule);
+        _markedRun = OpenRun;
+    }
+
+    /// <summary>Goes back to the <see cref="Mark"/>, when the transaction is aborted.</summary>
+    public void Rewind()
+    {
+        _rule.CopyFrom(_markedRule);
+        (OpenRun, HasFullRun) = (_markedRun, false);
+    }
 
     /// <summary>To be called before the transaction ends.</summary>
     public void End()

@@ -21,6 +21,8 @@ internal sealed class PastRule
         (Moment, Run) = (0, 0);
     }
 
+    public void CopyFrom(PastRule other) => (_kinds, Moment, Run) = (other._kinds, other.Moment, other.Run);
+
     /// <summary>True when the row's old value is to be kept.</summary>
     public bool Keeps(ReadOnlySpan<byte> key) => Moment != 0 && _kinds.Has(key[0]);
 

@@ -30,6 +30,22 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
     }
 
     [Test]
+    public void A_prepared_batch_counts_only_when_it_is_staged()
+    {
+        Apply(7, ("a", "1"));
+        var writer = new RowBatchWriter();
+        writer.Put("b"u8, "2"u8);
+        Store.Prepare(new RowBatchReader(writer.Written));
+        Assert.That((Store.Applied.Index, Store.Count), Is.EqualTo((7UL, 1L)));
+        using (var early = Store.OpenSnapshot()) Assert.That(early.TryGet("b"u8, out _), Is.False);
+        using (var killed = LmdbRowStore.Open(CopyAsAfterKill(), Options)) Assert.That(killed.Count, Is.EqualTo(1));
+
+        Apply(8, ("b", "2"));
+        using var late = Store.OpenSnapshot();
+        Assert.That((late.Position.Index, late.Count, late.TryGet("b"u8, out _)), Is.EqualTo((8UL, 2L, true)));
+    }
+
+    [Test]
     public void A_crash_of_the_machine_discards_the_rows()
     {
         Apply(7, ("a", "1"));

@@ -24,6 +24,29 @@ public abstract partial class RowStoreConformance
     }
 
     [Test]
+    public void Batches_that_were_prepared_and_dropped_leave_no_trace([Values(1, 2)] int seed)
+    {
+        var past = new PastModel(new Random(seed));
+        for (var moment = 1; moment <= 30; moment++)
+        {
+            past.ChangeDuringMoment(Store);
+            var before = (Store.Count, Store.SetHash, Store.OpenRun);
+            var writer = new RowBatchWriter();
+            PutMoment(writer, new Moment(1000, 1000, 0, Store.OpenRun.Number + 1));
+            writer.Put([Kept, 0, 0, 0], "dropped"u8);
+            writer.Delete(HistoryRow.Key);
+            Store.Prepare(new RowBatchReader(writer.Written));
+            past.Check(Store);
+
+            Store.Unprepare();
+            Store.Apply(new RowBatchReader(default), Store.Applied);
+            Assert.That((Store.Count, Store.SetHash, Store.OpenRun), Is.EqualTo(before));
+        }
+
+        past.Check(Store);
+    }
+
+    [Test]
     public void A_view_stays_as_it_is_while_the_rows_change()
     {
         var past = new PastModel(new Random(7));

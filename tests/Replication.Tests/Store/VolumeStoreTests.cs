@@ -73,6 +73,31 @@ public sealed class VolumeStoreTests
     }
 
     [Test]
+    public async Task Rows_that_were_prepared_for_a_lost_entry_do_not_reach_the_next_epoch()
+    {
+        var directory = Directory.CreateTempSubdirectory("rows");
+        try
+        {
+            using var rows = LmdbRowStore.Open(directory.FullName);
+            await using var volume = await Volume.StartAsync(rows: rows);
+            volume.Journal.CommitsAtOnce = false;
+            var lost = volume.Execute(context => context.Put("lost"u8, "1"u8)).AsTask();
+            while (volume.Journal.LastIndex < 2) await Task.Yield();
+            volume.Journal.Stop(JournalStop.Fenced);
+            Assert.That((await lost, await volume.Store.Stopped), Is.EqualTo((StoreOutcome.Unavailable, JournalStop.Fenced)));
+
+            await using var next = await Volume.StartAsync(null, 2, volume.Journal.Entries.Take(1), rows);
+            Assert.That(await next.Execute(context => context.Put("kept"u8, "1"u8)), Is.EqualTo(StoreOutcome.Ok));
+            using var snapshot = rows.OpenSnapshot();
+            Assert.That((snapshot.TryGet("lost"u8, out _), snapshot.TryGet("kept"u8, out _)), Is.EqualTo((false, true)));
+        }
+        finally
+        {
+            directory.Delete(recursive: true);
+        }
+    }
+
+    [Test]
     public async Task What_committed_before_the_end_is_still_answered_ok()
     {
         await using var volume = await Volume.StartAsync();
