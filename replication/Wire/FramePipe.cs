@@ -213,7 +213,8 @@ internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, I
         return waits;
     }
 
-    private readonly record struct Frame(FrameHeader Header, byte[]? Head, bool HeadIsKept, LentPayload Payload, AppendRequest? Append = null)
+    private readonly record struct Frame(
+        FrameHeader Header, byte[]? Head, bool HeadIsKept, LentPayload Payload, AppendRequest? Append = null)
     {
         public void Drop()
         {
