@@ -368,6 +368,7 @@ public sealed class VolumeSeatTests : IAsyncDisposable
         var third = Add("gw3");
         third.Start();
         await LevelAsync(third, owner);
+        await ReadyAsync(third);
         Assert.That(await MoveAsync(owner, third.Name), Is.EqualTo(MoveOutcome.Moved));
         Assert.That(TestCluster.Get(third.Server.Serving!.Store, "planted"), Is.Null);
         Assert.That(TestCluster.Get(third.Server.Serving!.Store, "a"), Is.EqualTo(new byte[] { 1 }));
