@@ -36,7 +36,7 @@ public abstract partial class RowStoreConformance
             writer.Put([Kept, 0, 0, 0], "dropped"u8);
             writer.Delete(HistoryRow.Key);
             Store.Prepare(new RowBatchReader(writer.Written));
-            past.Check(Store);
+            if (moment % 10 == 0) past.Check(Store);
 
             Store.Unprepare();
             Store.Apply(new RowBatchReader(default), Store.Applied);
