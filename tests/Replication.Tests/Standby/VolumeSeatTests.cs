@@ -189,6 +189,7 @@ public sealed class VolumeSeatTests : IAsyncDisposable
         {
             foreach (var client in clients) await AcknowledgedAsync(client, client.Acknowledged + 100);
             await TestCluster.UntilAsync(() => to.StandsBy, "the target is level");
+            await ReadyAsync(to);
             Assert.That(await MoveAsync(from, to.Name), Is.EqualTo(MoveOutcome.Moved));
             Assert.That((from.Serves, to.Serves), Is.EqualTo((false, true)));
             Assert.That(to.Server.Serving!.Store.WriteVerifier, Is.EqualTo(verifier));
