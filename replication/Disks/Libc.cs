@@ -16,21 +16,20 @@ internal static unsafe partial class Libc
     public const int InvalidArgument = 22;
     public const int NoSpace = 28;
     public const int NotSupported = 95;
+    public const int TimedOut = 110;
     public const int QuotaExceeded = 122;
 
     public const int ReadOnly = 0;
     public const int ReadWrite = 2;
     public const int CreateNew = 0x40 | 0x80;
     public const int CloseOnExec = 0x80000;
-    public const int NonBlocking = 0x800;
 
     /// <summary>RWF_NOWAIT: what is not in the page cache is left out.</summary>
     public const int NoWait = 8;
 
-    /// <summary>EFD_SEMAPHORE: each read takes one.</summary>
-    public const int EventSemaphore = 1;
-
-    public const short PollIn = 1;
+    /// <summary>FUTEX_WAIT_PRIVATE and FUTEX_WAKE_PRIVATE.</summary>
+    public const int FutexWait = 128;
+    public const int FutexWake = 129;
 
     public const int LockExclusive = 2;
     public const int LockNone = 8;
@@ -52,6 +51,15 @@ internal static unsafe partial class Libc
 
     private static readonly bool IsArm =
         RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm;
+
+    /// <summary>The C library has no function for this system call.</summary>
+    private static readonly long FutexCall = RuntimeInformation.ProcessArchitecture switch
+    {
+        Architecture.X64 => 202,
+        Architecture.Ppc64le => 221,
+        Architecture.S390x => 238,
+        _ => 98,
+    };
 
     /// <summary>O_DIRECT and O_DIRECTORY have swapped values on ARM.</summary>
     public static int Direct => IsArm ? 0x10000 : 0x4000;
@@ -110,24 +118,17 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
     public static partial int Control(SafeFileHandle file, nuint request, long* argument);
 
-    [LibraryImport("libc", EntryPoint = "eventfd", SetLastError = true)]
-    public static partial SafeFileHandle EventFile(uint count, int flags);
+    public static long Futex(int* word, int operation, int value, Duration* longest) =>
+        SystemCall(FutexCall, word, operation, value, longest);
 
-    [LibraryImport("libc", EntryPoint = "read", SetLastError = true)]
-    public static partial nint Read(SafeFileHandle file, void* buffer, nuint count);
+    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
+    private static partial long SystemCall(long number, int* word, long operation, long value, Duration* longest);
 
-    [LibraryImport("libc", EntryPoint = "write", SetLastError = true)]
-    public static partial nint Write(SafeFileHandle file, void* buffer, nuint count);
-
-    [LibraryImport("libc", EntryPoint = "poll", SetLastError = true)]
-    public static partial int Poll(PollRequest* files, nuint count, int milliseconds);
-
-    /// <summary>struct pollfd.</summary>
-    public struct PollRequest
+    /// <summary>struct timespec of 64-bit Linux.</summary>
+    public readonly struct Duration(TimeSpan time)
     {
-        public int File;
-        public short Events;
-        public short Returned;
+        public readonly long Seconds = time.Ticks / TimeSpan.TicksPerSecond;
+        public readonly long Nanoseconds = time.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick;
     }
 
     /// <summary>struct iovec.</summary>

@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Gateway.Replication.Store;
 
 /// <summary>
-/// Completes mutations on the thread pool, in groups. One work item per mutation would cost more than most continuations. The sequencer
-/// does not complete them itself, because the continuations would then run on its thread.
+/// Completes mutations on the <see cref="Workers"/>, in groups. One work item per mutation would cost more than most continuations. The
+/// sequencer does not complete them itself, because the continuations would then run on its thread.
 /// </summary>
 /// <param name="room">Limits how many mutations wait. Completed ones give their places back.</param>
 internal sealed class Completions(SemaphoreSlim room)
@@ -21,13 +21,13 @@ internal sealed class Completions(SemaphoreSlim room)
     /// <summary>Sequencer only.</summary>
     public void AddCancelled(PendingMutation mutation) => Add(mutation, default, cancelled: true);
 
-    /// <summary>Hands everything added so far to the thread pool.</summary>
+    /// <summary>Hands everything added so far to another thread.</summary>
     public void Dispatch()
     {
         if (_open is not { } group) return;
         _open = null;
         room.Release(group.Count);
-        ThreadPool.UnsafeQueueUserWorkItem(group, preferLocal: false);
+        Workers.Run(group);
     }
 
     private void Add(PendingMutation mutation, StoreOutcome outcome, bool cancelled)
