@@ -2,7 +2,6 @@ using System.Net;
 using Gateway.Replication.Links;
 using Gateway.Replication.Nodes;
 using Gateway.Replication.Wire;
-using Gateway.Sockets;
 using Gateway.Telemetry;
 using Microsoft.Extensions.Logging;
 
@@ -23,7 +22,7 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
     private NodeVolumes? _volumes;
     private NodeConnectionHandler? _connections;
     private LocalNode? _local;
-    private TcpEndpoint? _endpoint;
+    private NodePort? _endpoint;
 
     /// <param name="directory">Contains all data of the node.</param>
     /// <param name="trust">Checks who may connect.</param>
@@ -79,7 +78,7 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
     public async Task<IPEndPoint> ListenAsync(IPEndPoint listen)
     {
         await StartAsync();
-        _endpoint = await TcpEndpoint.ListenAsync(PortUse.Node, listen, ConnectionsMax, _connections!.OnConnectedAsync, _loggers);
+        _endpoint = await NodePort.ListenAsync(listen, ConnectionsMax, _connections!.OnConnectedAsync, _loggers);
         return _endpoint.Address;
     }
 

@@ -20,12 +20,12 @@ internal sealed class PortmapPresence : IAsyncDisposable
 
     private readonly RpcbindRegistration? _registration;
     private readonly RpcConnectionHandler? _connections;
-    private readonly TcpEndpoint? _stream;
+    private readonly ClientPort? _stream;
     private readonly RpcDatagramEndpoint? _datagrams;
 
     private PortmapPresence(RpcbindRegistration registration) => _registration = registration;
 
-    private PortmapPresence(RpcConnectionHandler connections, TcpEndpoint stream, RpcDatagramEndpoint datagrams) =>
+    private PortmapPresence(RpcConnectionHandler connections, ClientPort stream, RpcDatagramEndpoint datagrams) =>
         (_connections, _stream, _datagrams) = (connections, stream, datagrams);
 
     /// <summary>Whether a plain <c>mount</c> finds this gateway.</summary>
@@ -58,13 +58,7 @@ internal sealed class PortmapPresence : IAsyncDisposable
         }
 
         if (_datagrams is not null) await _datagrams.DisposeAsync();
-        if (_stream is not null)
-        {
-            using var now = new CancellationTokenSource(TimeSpan.Zero);
-            await _stream.StopAsync(now.Token);
-            await _stream.DisposeAsync();
-        }
-
+        if (_stream is not null) await _stream.DisposeAsync();
         _connections?.Dispose();
     }
 
@@ -83,8 +77,7 @@ internal sealed class PortmapPresence : IAsyncDisposable
         var memory = new TransferMemory();
         var connections = new RpcConnectionHandler(programs, limits, memory, metrics, time, logger);
         var listen = new IPEndPoint(options.Listen, PortmapProtocol.Port);
-        var stream = await TcpEndpoint.ListenAsync(
-            PortUse.Portmap, listen, limits.ConnectionsMax, connections.OnConnectedAsync, loggers);
+        var stream = ClientPort.Listen(PortUse.Portmap, listen, connections.ServeAsync, loggers);
         try
         {
             var state = new RpcServerState(new RpcPrograms(programs, metrics), limits, memory, metrics, time, logger);

@@ -43,7 +43,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
     private readonly ExportTable _exports;
     private readonly LockServer _locks;
     private readonly RpcConnectionHandler _connections;
-    private TcpEndpoint? _endpoint;
+    private ClientPort? _endpoint;
     private RpcDatagramEndpoint? _notices;
     private PortmapPresence? _portmap;
     private SmbPresence? _smb;
@@ -170,23 +170,22 @@ internal sealed class ProtocolServer : IAsyncDisposable
         if (_notices is not null) await _notices.DisposeAsync();
         (_portmap, _notices) = (null, null);
         await _endpoint!.DisposeAsync();
-        await ListenForNfsAsync();
+        ListenForNfs();
         if (_smb is not null) await _smb.MoveAsync(_options, _loggers);
         _portmap = await PortmapPresence.StartAsync(_options, Programs, Metrics, _time, _loggers, CancellationToken.None);
     }
 
-    private async Task ListenForNfsAsync()
+    private void ListenForNfs()
     {
         var listen = new IPEndPoint(_options.Listen, _options.NfsPort);
-        _endpoint = await TcpEndpoint.ListenAsync(
-            PortUse.Nfs, listen, Limits.ConnectionsMax, _connections.OnConnectedAsync, _loggers, TcpTransport.Configure);
+        _endpoint = ClientPort.Listen(PortUse.Nfs, listen, _connections.ServeAsync, _loggers);
         _notices = ListenForNotices(_endpoint.Address);
     }
 
     private async Task ListenAsync(string volume, FileTree tree, CancellationToken cancellation)
     {
-        await ListenForNfsAsync();
-        _smb = await SmbPresence.StartAsync(_options, volume, tree, _secret, _users, _memory, Metrics, _time, _loggers, Audit);
+        ListenForNfs();
+        _smb = SmbPresence.Start(_options, volume, tree, _secret, _users, _memory, Metrics, _time, _loggers, Audit);
         if (_smb is not null) _smb.Server.ShareMissed = ShareMissed;
         if (_options.IsRehearsal) return;
 

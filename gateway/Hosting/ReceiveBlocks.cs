@@ -5,12 +5,12 @@ using Microsoft.AspNetCore.Connections;
 namespace Gateway.Hosting;
 
 /// <summary>
-/// Provides the memory that sockets receive into. Kestrel's own blocks have 4 KiB, so that a WRITE of 1 MiB would take 256 system
-/// calls.
+/// Provides the memory that the sockets of a node receive into. Kestrel's own blocks have 4 KiB, so that a slice of 1 MiB would take 256
+/// system calls.
 /// </summary>
 /// <remarks>
 /// Any thread. A connection keeps a block only while it has unread bytes in it. The number of large blocks is limited for all
-/// connections together, and further connections get small ones. So thousands of clients that stop in the middle of a record use no
+/// connections together, and further connections get small ones. So peers that stop in the middle of a frame use no
 /// more memory than with Kestrel's blocks.
 /// </remarks>
 internal sealed class ReceiveBlocks : IMemoryPoolFactory<byte>

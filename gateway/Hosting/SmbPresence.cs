@@ -22,7 +22,7 @@ namespace Gateway.Hosting;
 internal sealed class SmbPresence : IAsyncDisposable
 {
     private readonly SmbConnectionHandler _connections;
-    private TcpEndpoint _endpoint;
+    private ClientPort _endpoint;
 
     private readonly Dictionary<string, FileTree> _volumes;
     private readonly UserDirectory _users;
@@ -31,7 +31,7 @@ internal sealed class SmbPresence : IAsyncDisposable
     private SmbPresence(
         SmbServer server,
         SmbConnectionHandler connections,
-        TcpEndpoint endpoint,
+        ClientPort endpoint,
         (string Volume, FileTree Tree) first,
         IReadOnlyList<ShareOptions> shares,
         UserDirectory users)
@@ -49,7 +49,7 @@ internal sealed class SmbPresence : IAsyncDisposable
 
     /// <summary>Starts with the first volume, which is there before clients can connect. Returns null if SMB is turned off.</summary>
     /// <exception cref="StartException">The chosen port, or all ports that were tried, are in use or not allowed.</exception>
-    public static async Task<SmbPresence?> StartAsync(
+    public static SmbPresence? Start(
         GatewayOptions options,
         string volume,
         FileTree tree,
@@ -81,7 +81,7 @@ internal sealed class SmbPresence : IAsyncDisposable
         var connections = new SmbConnectionHandler(server);
         try
         {
-            var endpoint = await ListenAsync(options, connections, server.Limits, loggers);
+            var endpoint = Listen(options, connections, loggers);
             return new SmbPresence(server, connections, endpoint, (volume, tree), options.Smb.Shares, users);
         }
         catch
@@ -128,7 +128,7 @@ internal sealed class SmbPresence : IAsyncDisposable
     public async Task MoveAsync(GatewayOptions options, ILoggerFactory loggers)
     {
         await _endpoint.DisposeAsync();
-        _endpoint = await ListenAsync(options, _connections, Server.Limits, loggers);
+        _endpoint = Listen(options, _connections, loggers);
     }
 
     /// <summary>Accepts no more requests. Running requests may end until the deadline.</summary>
@@ -141,15 +141,14 @@ internal sealed class SmbPresence : IAsyncDisposable
         _connections.Dispose();
     }
 
-    private static async Task<TcpEndpoint> ListenAsync(
-        GatewayOptions options, SmbConnectionHandler connections, SmbLimits limits, ILoggerFactory loggers)
+    private static ClientPort Listen(GatewayOptions options, SmbConnectionHandler connections, ILoggerFactory loggers)
     {
-        if (options.IsRehearsal) return await ListenAtAsync(0);
-        if (options.Smb.Port is { } asked) return await ListenAtAsync(asked);
+        if (options.IsRehearsal) return ListenAt(0);
+        if (options.Smb.Port is { } asked) return ListenAt(asked);
 
         try
         {
-            return await ListenAtAsync(SmbOptions.StandardPort);
+            return ListenAt(SmbOptions.StandardPort);
         }
         catch (StartException)
         {
@@ -158,7 +157,7 @@ internal sealed class SmbPresence : IAsyncDisposable
 
         try
         {
-            return await ListenAtAsync(SmbOptions.SparePort);
+            return ListenAt(SmbOptions.SparePort);
         }
         catch (StartException error)
         {
@@ -166,9 +165,8 @@ internal sealed class SmbPresence : IAsyncDisposable
                 $"{error.Message}. Port {SmbOptions.StandardPort} cannot be used either; --smb-port none does without SMB", error);
         }
 
-        Task<TcpEndpoint> ListenAtAsync(int port) => TcpEndpoint.ListenAsync(
-            PortUse.Smb, new IPEndPoint(options.Listen, port), limits.ConnectionsMax, connections.OnConnectedAsync, loggers,
-            TcpTransport.Configure);
+        ClientPort ListenAt(int port) =>
+            ClientPort.Listen(PortUse.Smb, new IPEndPoint(options.Listen, port), connections.ServeAsync, loggers);
     }
 
     private static SmbServerOptions OptionsOf(SmbOptions options, ClusterSecret secret, Authenticator authenticator) => new()

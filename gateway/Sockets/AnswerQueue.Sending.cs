@@ -1,13 +1,11 @@
-using System.Net.Sockets;
-
 namespace Gateway.Sockets;
 
 // The sending part. Only the thread that has set _sending runs it.
 internal abstract partial class AnswerQueue<T>
 {
-    private static readonly BlockSource Blocks = new(TransferBuffers.Shared.Rent, TransferBuffers.Shared.Return);
-
+    private readonly TcpConnection _connection;
     private readonly BatchSender _sender;
+    private readonly Action _resumeSending;
     private List<T> _batch = [];
     private int _batchFrom;
     private int _batchEnd;
@@ -16,26 +14,27 @@ internal abstract partial class AnswerQueue<T>
     /// <summary>The timestamp at which the running send began; 0 for none.</summary>
     public long SendingSince => Volatile.Read(ref _sendingSince);
 
-    /// <summary>Whether sent data is not acknowledged, and nothing has been acknowledged for this long.</summary>
-    public bool IsPeerSilent(TimeSpan time) => _sender.IsPeerSilent(time);
-
-    /// <inheritdoc cref="TcpPeer.HasClosed"/>
-    public bool HasPeerClosed() => _sender.HasPeerClosed();
-
     private void SendReady()
     {
         while (TryFillBatch())
         {
             Volatile.Write(ref _sendingSince, _time.GetTimestamp());
-            if (!_sender.Send(out var result)) return;
-            FinishBatch(result);
+            if (!TryEndBatch()) return;
         }
     }
 
-    private void OnSent(SocketError result)
+    private void ResumeSending()
     {
-        FinishBatch(result);
-        SendReady();
+        if (TryEndBatch()) SendReady();
+    }
+
+    // After false, another thread is the sender.
+    private bool TryEndBatch()
+    {
+        var progress = _sender.Send();
+        if (progress == SendProgress.Partial) _connection.WaitToSend(_resumeSending);
+        else FinishBatch(progress);
+        return progress != SendProgress.Partial;
     }
 
     private bool TryFillBatch()
@@ -63,12 +62,12 @@ internal abstract partial class AnswerQueue<T>
         return true;
     }
 
-    private void FinishBatch(SocketError result)
+    private void FinishBatch(SendProgress progress)
     {
         Volatile.Write(ref _sendingSince, 0);
         NoteSent(_sender.Bytes);
         _sender.Clear();
-        if (result != SocketError.Success) _abort();
+        if (progress == SendProgress.Broken) _abort();
 
         var ended = default(EndedRequests);
         for (var i = _batchFrom; i < _batchEnd; i++) ended += End(_batch[i]);

@@ -1,6 +1,4 @@
 using Gateway.Replication;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 
 namespace Gateway.Sockets;
 
@@ -11,7 +9,7 @@ namespace Gateway.Sockets;
 /// answers, if possible with one system call, until none is left. Answers that other threads add meanwhile are queued. Bounds: the
 /// reader admits a request only after <see cref="TakeRoomAsync"/>.
 /// </remarks>
-internal abstract partial class AnswerQueue<T> : ICorked, IDisposable
+internal abstract partial class AnswerQueue<T> : ICorked
 {
     /// <summary>How many answers may wait for a common system call behind a <see cref="Cork"/>.</summary>
     private const int HeldAnswersMax = 64;
@@ -39,10 +37,11 @@ internal abstract partial class AnswerQueue<T> : ICorked, IDisposable
 
     /// <param name="connection">The answers are sent to its socket.</param>
     /// <param name="abort">Ends the connection. May be called more than once.</param>
-    protected AnswerQueue(ConnectionContext connection, Action abort, TimeProvider time)
+    protected AnswerQueue(TcpConnection connection, Action abort, TimeProvider time)
     {
-        (_abort, _time) = (abort, time);
-        _sender = new BatchSender(connection.Features.Get<IConnectionSocketFeature>()!.Socket, Blocks, OnSent);
+        (_connection, _abort, _time) = (connection, abort, time);
+        _sender = new BatchSender(connection);
+        _resumeSending = ResumeSending;
     }
 
     public bool IsIdle
@@ -127,8 +126,6 @@ internal abstract partial class AnswerQueue<T> : ICorked, IDisposable
 
         room?.TrySetCanceled();
     }
-
-    public void Dispose() => _sender.Dispose();
 
     /// <summary>Counts a new request. It must be answered or released exactly once.</summary>
     protected void Admit(long bytes)

@@ -1,15 +1,11 @@
-using System.Net.Sockets;
-
 namespace Gateway.Sockets;
 
-/// <summary>Gathers ready replies and sends them with one system call, directly to the connection's socket.</summary>
+/// <summary>Gathers ready replies and sends them with one system call.</summary>
 /// <remarks>
-/// The output pipe of the transport would copy every READ once more, and change the thread. The pipe stays empty, so nobody else
-/// writes to the socket. Small replies are copied into one block, and large ones are sent from their own memory. Threading: one
-/// batch at a time, by the sender of the connection.
+/// Small replies are copied into one block, and large ones are sent from their own memory. Threading: one batch at a time, by the sender
+/// of the connection.
 /// </remarks>
-internal sealed class BatchSender(Socket socket, BlockSource blocks, Action<SocketError> sent)
-    : SocketAsyncEventArgs(true)
+internal sealed class BatchSender(TcpConnection connection)
 {
     /// <summary>With more segments the runtime would allocate memory for each call.</summary>
     private const int SegmentsMax = 8;
@@ -27,12 +23,6 @@ internal sealed class BatchSender(Socket socket, BlockSource blocks, Action<Sock
     /// <summary>The size of the batch in bytes.</summary>
     public long Bytes => _bytes;
 
-    /// <inheritdoc cref="TcpPeer.IsSilent"/>
-    public bool IsPeerSilent(TimeSpan time) => TcpPeer.IsSilent(socket, time);
-
-    /// <inheritdoc cref="TcpPeer.HasClosed"/>
-    public bool HasPeerClosed() => TcpPeer.HasClosed(socket);
-
     /// <summary>Adds a reply. Returns false if the batch is full. The first reply always fits.</summary>
     public bool TryAdd(ArraySegment<byte> record, bool alone)
     {
@@ -47,7 +37,7 @@ internal sealed class BatchSender(Socket socket, BlockSource blocks, Action<Sock
         }
         else
         {
-            _block ??= blocks.Rent(BlockBytes);
+            _block ??= TransferBuffers.Shared.Rent(BlockBytes);
             if (_blockUsed + record.Count > _block.Length || _segments.Count + 1 > SegmentsMax) return false;
             record.AsSpan().CopyTo(_block.AsSpan(_blockUsed));
             _blockUsed += record.Count;
@@ -57,51 +47,29 @@ internal sealed class BatchSender(Socket socket, BlockSource blocks, Action<Sock
         return true;
     }
 
-    /// <summary>
-    /// Sends the batch. Returns true if it is complete, with the result. Returns false if the callback will be called.
-    /// </summary>
-    public bool Send(out SocketError result)
+    /// <summary>Sends as much of the batch as the socket takes now.</summary>
+    public SendProgress Send()
     {
         CloseStretch();
-        result = SocketError.Success;
-        try
-        {
-            SetSegments();
-            if (socket.SendAsync(this)) return false;
-            result = SocketError;
-        }
-        catch (ObjectDisposedException)
-        {
-            result = SocketError.OperationAborted;
-        }
+        if (!connection.TrySend(_segments, out var sent)) return SendProgress.Broken;
 
-        return true;
+        var whole = 0;
+        for (; whole < _segments.Count && sent >= _segments[whole].Count; whole++) sent -= _segments[whole].Count;
+        _segments.RemoveRange(0, whole);
+        if (_segments.Count == 0) return SendProgress.Complete;
+
+        _segments[0] = _segments[0][sent..];
+        return SendProgress.Partial;
     }
 
     /// <summary>Clears the batch after it was sent or given up.</summary>
     public void Clear()
     {
-        if (_block is not null) blocks.Return(_block);
+        if (_block is not null) TransferBuffers.Shared.Return(_block);
         _block = null;
         _blockUsed = _blockStart = 0;
         _bytes = 0;
         _segments.Clear();
-    }
-
-    protected override void OnCompleted(SocketAsyncEventArgs e) => sent(e.SocketError);
-
-    private void SetSegments()
-    {
-        if (_segments.Count == 1)
-        {
-            if (BufferList is not null) BufferList = null;
-            SetBuffer(_segments[0].Array, _segments[0].Offset, _segments[0].Count);
-        }
-        else
-        {
-            if (Buffer is not null) SetBuffer(null, 0, 0);
-            BufferList = _segments;
-        }
     }
 
     private void CloseStretch()
@@ -113,5 +81,13 @@ internal sealed class BatchSender(Socket socket, BlockSource blocks, Action<Sock
     }
 }
 
-/// <summary>Provides the memory into which a sender copies small replies.</summary>
-internal readonly record struct BlockSource(Func<int, byte[]> Rent, Action<byte[]> Return);
+/// <summary>How far a batch was sent.</summary>
+internal enum SendProgress
+{
+    Complete,
+
+    /// <summary>The socket is full. The rest must be sent later.</summary>
+    Partial,
+
+    Broken,
+}

@@ -1,11 +1,8 @@
-using System.Buffers;
-
 namespace Gateway.Sockets;
 
 /// <summary>Assembles the bytes of one message after another in contiguous memory.</summary>
 /// <remarks>
-/// Synchronous and without I/O: it consumes what has arrived, and returns what it needs next. The bytes are copied once. Threading:
-/// the connection's reader.
+/// Synchronous and without I/O: it consumes what has arrived, and returns what it needs next. Threading: the connection's reader.
 /// </remarks>
 internal interface IMessageAssembler<out TMessage>
 {
@@ -15,8 +12,14 @@ internal interface IMessageAssembler<out TMessage>
     /// <summary>How much memory <see cref="Reserve"/> will add, after <see cref="AssemblyStep.NeedRoom"/>.</summary>
     int Charge { get; }
 
+    /// <summary>Where the next bytes of the stream belong; empty while the message has no memory for them.</summary>
+    Span<byte> Missing { get; }
+
+    /// <summary>So many bytes were written to <see cref="Missing"/>.</summary>
+    void Fill(int bytes);
+
     /// <summary>Consumes as much as possible in one step. Throws if the bytes do not follow the protocol.</summary>
-    AssemblyStep Advance(ref ReadOnlySequence<byte> input);
+    AssemblyStep Advance(ref ReadOnlySpan<byte> input);
 
     /// <summary>Allocates memory for the message. The caller has taken <see cref="Charge"/> from the budget before.</summary>
     void Reserve();

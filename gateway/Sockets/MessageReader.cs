@@ -1,5 +1,3 @@
-using System.Buffers;
-using System.IO.Pipelines;
 using Gateway.Replication;
 
 namespace Gateway.Sockets;
@@ -13,11 +11,15 @@ namespace Gateway.Sockets;
 /// <param name="answers">The answers of the same connection, which count for its limits.</param>
 /// <param name="memory">The memory that the requests of all connections share.</param>
 internal sealed class MessageReader<TMessage, TAnswer>(
-    PipeReader input, IMessageAssembler<TMessage> assembler, AnswerQueue<TAnswer> answers, TransferBudget memory, TimeProvider time)
+    TcpConnection connection, IMessageAssembler<TMessage> assembler, AnswerQueue<TAnswer> answers, TransferBudget memory,
+    TimeProvider time)
 {
+    /// <summary>After so many reads in a row, a connection goes behind the others that wait for a thread.</summary>
+    private const int ReadsPerTurn = 32;
+
+    private readonly ReceivedBytes _input = new();
     private long _partialSince;
     private long _lastReadAt = time.GetTimestamp();
-    private volatile bool _stopping;
 
     /// <summary>The timestamp since when the rest of a message has been missing; 0 if none is.</summary>
     public long PartialSince => Volatile.Read(ref _partialSince);
@@ -25,45 +27,62 @@ internal sealed class MessageReader<TMessage, TAnswer>(
     /// <summary>The timestamp at which the last bytes arrived, or at which the connection began.</summary>
     public long LastReadAt => Volatile.Read(ref _lastReadAt);
 
-    /// <summary>Stops reading.</summary>
-    public void Stop()
-    {
-        _stopping = true;
-        input.CancelPendingRead();
-    }
-
-    /// <summary>Reads until the client closes the connection, the reader is stopped, or the assembler throws.</summary>
+    /// <summary>Reads until the client closes the connection, the connection is stopped, or the assembler throws.</summary>
     /// <param name="start">Starts a complete message. The next message waits until this returns.</param>
-    /// <param name="received">Gets the number of consumed bytes, for the statistics.</param>
+    /// <param name="received">Gets the number of received bytes, for the statistics.</param>
     /// <param name="cancellation">The connection has ended. Ends the wait for memory.</param>
+    /// <exception cref="IOException">The connection is broken or was aborted.</exception>
     public async Task RunAsync(Func<TMessage, ValueTask> start, Action<long> received, CancellationToken cancellation)
     {
-        while (!_stopping)
+        try
         {
-            var read = await input.ReadAsync(CancellationToken.None);
-            if (read.IsCanceled) break;
+            for (var reads = 0; !connection.IsStopped; reads++)
+            {
+                if (reads > ReadsPerTurn || !TryReceive(out var bytes))
+                {
+                    _input.Shrink();
+                    await connection.WaitToReceiveAsync();
+                    reads = 0;
+                    continue;
+                }
 
-            var rest = read.Buffer;
-            var arrived = rest.Length;
-            Volatile.Write(ref _lastReadAt, time.GetTimestamp());
-            Volatile.Write(ref _partialSince, 0);
-            while (!TryStartAll(ref rest, start, cancellation, out var waiting)) await waiting;
+                if (bytes == 0) break;
 
-            received(arrived - rest.Length);
-            var isPartial = assembler.IsInMessage || !rest.IsEmpty;
-            input.AdvanceTo(rest.Start, rest.End);
-            if (isPartial) Volatile.Write(ref _partialSince, time.GetTimestamp());
-            if (read.IsCompleted) break;
+                received(bytes);
+                Volatile.Write(ref _lastReadAt, time.GetTimestamp());
+                Volatile.Write(ref _partialSince, 0);
+                while (!TryStartAll(start, cancellation, out var waiting))
+                {
+                    _input.Shrink();
+                    await waiting;
+                }
+
+                if (assembler.IsInMessage || !_input.Unread.IsEmpty) Volatile.Write(ref _partialSince, time.GetTimestamp());
+            }
+        }
+        finally
+        {
+            _input.Clear();
         }
     }
 
+    // The rest of a message that has its memory goes there without a copy.
+    private bool TryReceive(out int bytes)
+    {
+        var missing = assembler.Missing;
+        if (!connection.TryReceive(missing.IsEmpty ? _input.MakeRoom() : missing, out bytes)) return false;
+
+        if (missing.IsEmpty) _input.Add(bytes);
+        else assembler.Fill(bytes);
+        return true;
+    }
+
     /// <summary>Starts the messages that have arrived, behind one cork. Returns false with a step that has to be awaited first.</summary>
-    private bool TryStartAll(
-        ref ReadOnlySequence<byte> rest, Func<TMessage, ValueTask> start, CancellationToken cancellation, out ValueTask waiting)
+    private bool TryStartAll(Func<TMessage, ValueTask> start, CancellationToken cancellation, out ValueTask waiting)
     {
         using var cork = Cork.Set();
         waiting = default;
-        while (assembler.Advance(ref rest) is var step and not AssemblyStep.NeedBytes)
+        while (Advance() is var step and not AssemblyStep.NeedBytes)
         {
             waiting = step == AssemblyStep.Complete ? start(assembler.Take()) : ReserveAsync(cancellation);
             if (!waiting.IsCompletedSuccessfully) return false;
@@ -71,6 +90,14 @@ internal sealed class MessageReader<TMessage, TAnswer>(
         }
 
         return true;
+    }
+
+    private AssemblyStep Advance()
+    {
+        var rest = _input.Unread;
+        var step = assembler.Advance(ref rest);
+        _input.Consume(_input.Unread.Length - rest.Length);
+        return step;
     }
 
     private async ValueTask ReserveAsync(CancellationToken cancellation)

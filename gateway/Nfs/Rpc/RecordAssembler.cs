@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Net;
 using Gateway.Protocol.Wire;
 using Gateway.Sockets;
@@ -22,8 +21,17 @@ internal sealed class RecordAssembler(RpcContextPool contexts) : IMessageAssembl
 
     public int Charge => _fragmentRest + (_record is null ? RpcLimits.RequestOverheadBytes : 0);
 
+    public Span<byte> Missing =>
+        _record is not null && _record.RequestFree.Length >= _fragmentRest ? _record.RequestFree[.._fragmentRest] : default;
+
+    public void Fill(int bytes)
+    {
+        _record!.AdvanceRequest(bytes);
+        _fragmentRest -= bytes;
+    }
+
     /// <exception cref="ProtocolViolationException">The stream cannot be a stream of calls.</exception>
-    public AssemblyStep Advance(ref ReadOnlySequence<byte> input)
+    public AssemblyStep Advance(ref ReadOnlySpan<byte> input)
     {
         while (true)
         {
@@ -35,7 +43,7 @@ internal sealed class RecordAssembler(RpcContextPool contexts) : IMessageAssembl
 
             if (_fragmentRest > 0)
             {
-                if (_record is null || _record.RequestFree.Length < _fragmentRest) return RoomStep(input.Length);
+                if (Missing.IsEmpty) return RoomStep(input.Length);
                 if (!TakeBytes(ref input)) return AssemblyStep.NeedBytes;
             }
 
@@ -72,16 +80,13 @@ internal sealed class RecordAssembler(RpcContextPool contexts) : IMessageAssembl
         return record;
     }
 
-    private AssemblyStep RoomStep(long arrived) =>
+    private AssemblyStep RoomStep(int arrived) =>
         arrived >= Math.Min(_fragmentRest, EarnestBytes) ? AssemblyStep.NeedRoom : AssemblyStep.NeedBytes;
 
-    private void BeginFragment(ref ReadOnlySequence<byte> input)
+    private void BeginFragment(ref ReadOnlySpan<byte> input)
     {
-        Span<byte> header = stackalloc byte[RecordMark.Bytes];
-        input.Slice(0, RecordMark.Bytes).CopyTo(header);
-        input = input.Slice(RecordMark.Bytes);
-
-        var mark = RecordMark.Read(header);
+        var mark = RecordMark.Read(input);
+        input = input[RecordMark.Bytes..];
         if (++_fragments > RpcLimits.FragmentsMax)
             throw new ProtocolViolationException("A record of too many fragments.");
         if (mark.FragmentBytes > RpcLimits.RecordBytesMax - (_record?.RequestBytes ?? 0))
@@ -92,13 +97,12 @@ internal sealed class RecordAssembler(RpcContextPool contexts) : IMessageAssembl
         _inFragment = true;
     }
 
-    private bool TakeBytes(ref ReadOnlySequence<byte> input)
+    private bool TakeBytes(ref ReadOnlySpan<byte> input)
     {
-        var count = (int)Math.Min(_fragmentRest, input.Length);
-        input.Slice(0, count).CopyTo(_record!.RequestFree);
-        input = input.Slice(count);
-        _record.AdvanceRequest(count);
-        _fragmentRest -= count;
+        var count = Math.Min(_fragmentRest, input.Length);
+        input[..count].CopyTo(Missing);
+        input = input[count..];
+        Fill(count);
         return _fragmentRest == 0;
     }
 }

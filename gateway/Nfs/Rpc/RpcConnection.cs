@@ -1,7 +1,6 @@
 using System.Net;
 using Gateway.Protocol.Wire;
 using Gateway.Sockets;
-using Microsoft.AspNetCore.Connections;
 
 namespace Gateway.Nfs.Rpc;
 
@@ -10,7 +9,7 @@ namespace Gateway.Nfs.Rpc;
 internal sealed class RpcConnection : IDisposable
 {
     private readonly RpcServerState _server;
-    private readonly ConnectionContext _connection;
+    private readonly TcpConnection _connection;
     private readonly RecordAssembler _assembler;
     private readonly RpcReplies _replies;
     private readonly MessageReader<RpcContext, RpcContext> _reader;
@@ -19,16 +18,15 @@ internal sealed class RpcConnection : IDisposable
     private readonly Action<RpcContext, RpcAcceptStatus, Exception?> _completed;
     private int _aborted;
 
-    public RpcConnection(RpcServerState server, ConnectionContext connection, long id)
+    public RpcConnection(RpcServerState server, TcpConnection connection, long id)
     {
         _server = server;
         _connection = connection;
         _assembler = new RecordAssembler(server.Contexts);
         _replies = new RpcReplies(server, connection, Abort);
-        _reader = new MessageReader<RpcContext, RpcContext>(
-            connection.Transport.Input, _assembler, _replies, server.RequestBudget, server.Time);
+        _reader = new MessageReader<RpcContext, RpcContext>(connection, _assembler, _replies, server.RequestBudget, server.Time);
         _completed = OnCompleted;
-        Peer = RpcPeer.Of(connection, id);
+        Peer = new RpcPeer(id, connection.Remote, connection.Local);
     }
 
     public RpcPeer Peer { get; }
@@ -59,9 +57,6 @@ internal sealed class RpcConnection : IDisposable
             Peer.Close();
         }
     }
-
-    /// <summary>Stops reading. Running calls end and are answered.</summary>
-    public void Stop() => _reader.Stop();
 
     /// <summary>Ends the connection now: cancels running calls and drops their replies.</summary>
     public void Abort()
@@ -96,15 +91,11 @@ internal sealed class RpcConnection : IDisposable
         }
         else if (_replies.IsIdle && _server.IsOver(_reader.LastReadAt, now, _server.Limits.IdleMax))
         {
-            Stop();
+            _connection.Stop();
         }
     }
 
-    public void Dispose()
-    {
-        _replies.Dispose();
-        _abort.Dispose();
-    }
+    public void Dispose() => _abort.Dispose();
 
     private ValueTask StartAsync(RpcContext call)
     {

@@ -4,15 +4,13 @@ using Gateway.FileSystem;
 using Gateway.Sockets;
 using Gateway.Telemetry;
 using Gateway.Users;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Rpc;
 
-/// <summary>Serves RPC programs on the connections Kestrel accepts: <c>listen.UseConnectionHandler</c> or <c>listen.Run</c>.</summary>
+/// <summary>Serves RPC programs on the connections of a <see cref="ClientPort"/>.</summary>
 /// <remarks>Threading: any number of connections at once, at most <see cref="RpcLimits.ConnectionsMax"/>.</remarks>
-internal sealed class RpcConnectionHandler : ConnectionHandler, IDisposable
+internal sealed class RpcConnectionHandler : IDisposable
 {
     private static readonly TimeSpan StallCheckInterval = TimeSpan.FromSeconds(2);
 
@@ -45,7 +43,7 @@ internal sealed class RpcConnectionHandler : ConnectionHandler, IDisposable
     /// <summary>The peers connected now.</summary>
     public IEnumerable<RpcPeer> Peers => _connections.Values.Select(connection => connection.Peer);
 
-    public override async Task OnConnectedAsync(ConnectionContext connection)
+    public async Task ServeAsync(TcpConnection connection)
     {
         if (Interlocked.Increment(ref _open) > _server.Limits.ConnectionsMax)
         {
@@ -60,12 +58,7 @@ internal sealed class RpcConnectionHandler : ConnectionHandler, IDisposable
         _server.ReportOpened(served.Peer);
         try
         {
-            var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>();
-            using (stopping?.ConnectionClosedRequested.UnsafeRegister(
-                static state => ((RpcConnection)state!).Stop(), served))
-            {
-                await served.RunAsync();
-            }
+            await served.RunAsync();
         }
         finally
         {
@@ -95,10 +88,10 @@ internal sealed class RpcConnectionHandler : ConnectionHandler, IDisposable
 
     public void Dispose() => _stallCheck.Dispose();
 
-    private void Refuse(ConnectionContext connection)
+    private void Refuse(TcpConnection connection)
     {
         _server.Metrics.RpcConnectionRefused();
-        _logger.RpcConnectionRefused(((IPEndPoint)connection.RemoteEndPoint!).Address, _server.Limits.ConnectionsMax);
+        _logger.RpcConnectionRefused(connection.Remote.Address, _server.Limits.ConnectionsMax);
         connection.Abort();
     }
 

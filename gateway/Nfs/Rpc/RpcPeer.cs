@@ -2,7 +2,6 @@ using System.Net;
 using Gateway.FileSystem;
 using Gateway.Nfs.Exports;
 using Gateway.Sockets;
-using Microsoft.AspNetCore.Connections;
 
 namespace Gateway.Nfs.Rpc;
 
@@ -35,9 +34,6 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     public bool IsAlive => !_closed;
 
     public bool IsLoopback => IPAddress.IsLoopback(Address);
-
-    internal static RpcPeer Of(ConnectionContext connection, long id) =>
-        new(id, (IPEndPoint)connection.RemoteEndPoint!, (IPEndPoint)connection.LocalEndPoint!);
 
     /// <summary>What the export rules said about callers of this connection. Replaced, never changed.</summary>
     internal Admission[] Admissions

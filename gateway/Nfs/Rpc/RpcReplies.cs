@@ -1,10 +1,9 @@
 using Gateway.Sockets;
-using Microsoft.AspNetCore.Connections;
 
 namespace Gateway.Nfs.Rpc;
 
 /// <summary>The calls of one connection from their start until their reply has left.</summary>
-internal sealed class RpcReplies(RpcServerState server, ConnectionContext connection, Action abort)
+internal sealed class RpcReplies(RpcServerState server, TcpConnection connection, Action abort)
     : AnswerQueue<RpcContext>(connection, abort, server.Time)
 {
     /// <summary>Counts the call in; it must be answered or forgotten exactly once.</summary>

@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Buffers.Binary;
 using Gateway.Protocol.Smb2;
 using Gateway.Sockets;
@@ -28,8 +27,16 @@ internal sealed class FrameAssembler(SmbRequestPool requests) : IMessageAssemble
 
     public int Charge => _length + SmbLimits.MessageOverheadBytes;
 
+    public Span<byte> Missing => _request is null ? default : _request.ReceiveFree[.._rest];
+
+    public void Fill(int bytes)
+    {
+        _request!.AdvanceReceived(bytes);
+        _rest -= bytes;
+    }
+
     /// <exception cref="SmbViolationException">The stream cannot be one of SMB messages.</exception>
-    public AssemblyStep Advance(ref ReadOnlySequence<byte> input)
+    public AssemblyStep Advance(ref ReadOnlySpan<byte> input)
     {
         if (!_inFrame)
         {
@@ -40,11 +47,10 @@ internal sealed class FrameAssembler(SmbRequestPool requests) : IMessageAssemble
         if (_request is null)
             return input.Length >= Math.Min(_length, EarnestBytes) ? AssemblyStep.NeedRoom : AssemblyStep.NeedBytes;
 
-        var count = (int)Math.Min(_rest, input.Length);
-        input.Slice(0, count).CopyTo(_request.ReceiveFree);
-        input = input.Slice(count);
-        _request.AdvanceReceived(count);
-        _rest -= count;
+        var count = Math.Min(_rest, input.Length);
+        input[..count].CopyTo(Missing);
+        input = input[count..];
+        Fill(count);
         return _rest == 0 ? AssemblyStep.Complete : AssemblyStep.NeedBytes;
     }
 
@@ -71,12 +77,10 @@ internal sealed class FrameAssembler(SmbRequestPool requests) : IMessageAssemble
         return request;
     }
 
-    private void BeginFrame(ref ReadOnlySequence<byte> input)
+    private void BeginFrame(ref ReadOnlySpan<byte> input)
     {
-        Span<byte> head = stackalloc byte[ResponseWriter.FrameLengthBytes];
-        input.Slice(0, head.Length).CopyTo(head);
-        input = input.Slice(head.Length);
-        var word = BinaryPrimitives.ReadUInt32BigEndian(head);
+        var word = BinaryPrimitives.ReadUInt32BigEndian(input);
+        input = input[ResponseWriter.FrameLengthBytes..];
         if (word >> 24 != 0) throw new SmbViolationException("A frame of another protocol.");
         if (word < MessageBytesMin) throw new SmbViolationException("A frame without a message.");
 

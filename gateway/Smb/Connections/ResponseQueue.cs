@@ -1,10 +1,9 @@
 using Gateway.Sockets;
-using Microsoft.AspNetCore.Connections;
 
 namespace Gateway.Smb.Connections;
 
 /// <summary>The requests of one connection from their start until their response has left.</summary>
-internal sealed class ResponseQueue(SmbServer server, ConnectionContext connection, Action abort)
+internal sealed class ResponseQueue(SmbServer server, TcpConnection connection, Action abort)
     : AnswerQueue<OutgoingFrame>(connection, abort, server.Time)
 {
     /// <summary>Counts the request in; it must be answered or forgotten exactly once.</summary>

@@ -4,7 +4,6 @@ using Gateway.Protocol.Smb2;
 using Gateway.Smb.Sessions;
 using Gateway.Sockets;
 using Gateway.Telemetry;
-using Microsoft.AspNetCore.Connections;
 
 namespace Gateway.Smb.Connections;
 
@@ -17,7 +16,7 @@ namespace Gateway.Smb.Connections;
 [SuppressMessage("Maintainability", "CA1506", Justification = "Where the parts of a connection meet.")]
 internal sealed partial class SmbConnection : IDisposable
 {
-    private readonly ConnectionContext _connection;
+    private readonly TcpConnection _connection;
     private readonly FrameAssembler _assembler;
     private readonly MessageReader<SmbRequest, OutgoingFrame> _reader;
     private readonly ResponseQueue _responses;
@@ -28,7 +27,7 @@ internal sealed partial class SmbConnection : IDisposable
     private int _refusals;
     private int _aborted;
 
-    public SmbConnection(SmbServer server, ConnectionContext connection, long id)
+    public SmbConnection(SmbServer server, TcpConnection connection, long id)
     {
         Server = server;
         Id = id;
@@ -37,10 +36,8 @@ internal sealed partial class SmbConnection : IDisposable
         Flow = new RequestFlow(this, _responses);
         _assembler = new FrameAssembler(server.Requests);
         _reader = new MessageReader<SmbRequest, OutgoingFrame>(
-            connection.Transport.Input, _assembler, _responses, server.Memory.Requests, server.Time);
+            connection, _assembler, _responses, server.Memory.Requests, server.Time);
         _openedTimestamp = server.Time.GetTimestamp();
-        Remote = Plain((IPEndPoint)connection.RemoteEndPoint!);
-        Local = Plain((IPEndPoint)connection.LocalEndPoint!);
     }
 
     public SmbServer Server { get; }
@@ -49,9 +46,9 @@ internal sealed partial class SmbConnection : IDisposable
     public long Id { get; }
 
     /// <summary>The client's address. IPv4-mapped IPv6 addresses are given as IPv4.</summary>
-    public IPEndPoint Remote { get; }
+    public IPEndPoint Remote => _connection.Remote;
 
-    public IPEndPoint Local { get; }
+    public IPEndPoint Local => _connection.Local;
 
     /// <summary>What the client and the server have agreed on.</summary>
     public Negotiation Negotiation { get; private set; } = Negotiation.None;
@@ -77,7 +74,7 @@ internal sealed partial class SmbConnection : IDisposable
     public bool IsAlive => Volatile.Read(ref _aborted) == 0;
 
     /// <summary>The connection has ended, or its client has closed it and that was not read yet.</summary>
-    public bool IsLeft => !IsAlive || _responses.HasPeerClosed();
+    public bool IsLeft => !IsAlive || _connection.HasPeerClosed();
 
     /// <summary>Serves until the peer closes, breaks the protocol, stalls, or the server stops.</summary>
     /// <remarks>Never throws because of what the peer does.</remarks>
@@ -102,9 +99,6 @@ internal sealed partial class SmbConnection : IDisposable
             await EndAsync();
         }
     }
-
-    /// <summary>Stops reading. Running requests end and are answered.</summary>
-    public void Stop() => _reader.Stop();
 
     /// <summary>Ends the connection now: cancels running requests and drops their responses.</summary>
     public void Abort()
@@ -136,7 +130,7 @@ internal sealed partial class SmbConnection : IDisposable
 
     /// <summary>True when the peer has acknowledged nothing since that moment, although something was sent.</summary>
     public bool IsSilentSince(long timestamp) =>
-        PretendsSilence || _responses.IsPeerSilent(Server.Time.GetElapsedTime(timestamp));
+        PretendsSilence || _connection.IsPeerSilent(Server.Time.GetElapsedTime(timestamp));
 
     /// <summary>Ends the connection because its peer is silent.</summary>
     public void Lose() => Stall("it does not acknowledge what it is sent");
@@ -167,18 +161,11 @@ internal sealed partial class SmbConnection : IDisposable
 
     public void CountRequest() => Interlocked.Increment(ref _requests);
 
-    public void Dispose()
-    {
-        _responses.Dispose();
-        _abort.Dispose();
-    }
+    public void Dispose() => _abort.Dispose();
 
     private void Stall(string reason)
     {
         if (IsAlive) Server.ReportStall(this, reason);
         Abort();
     }
-
-    private static IPEndPoint Plain(IPEndPoint endPoint) =>
-        endPoint.Address.IsIPv4MappedToIPv6 ? new IPEndPoint(endPoint.Address.MapToIPv4(), endPoint.Port) : endPoint;
 }

@@ -1,14 +1,13 @@
 using System.Collections.Concurrent;
 using System.Net;
+using Gateway.Sockets;
 using Gateway.Telemetry;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Connections.Features;
 
 namespace Gateway.Smb.Connections;
 
-/// <summary>Serves SMB on the connections Kestrel accepts.</summary>
+/// <summary>Serves SMB on the connections of a <see cref="ClientPort"/>.</summary>
 /// <remarks>Threading: any number of connections at once, within <see cref="SmbLimits"/>.</remarks>
-internal sealed class SmbConnectionHandler : ConnectionHandler, IDisposable
+internal sealed class SmbConnectionHandler : IDisposable
 {
     private static readonly TimeSpan StallCheckInterval = TimeSpan.FromSeconds(2);
 
@@ -31,9 +30,9 @@ internal sealed class SmbConnectionHandler : ConnectionHandler, IDisposable
     /// <summary>A number of the moment: connections come and go meanwhile.</summary>
     public IEnumerable<SmbConnection> Connections => _connections.Values;
 
-    public override async Task OnConnectedAsync(ConnectionContext connection)
+    public async Task ServeAsync(TcpConnection connection)
     {
-        var address = ((IPEndPoint)connection.RemoteEndPoint!).Address;
+        var address = connection.Remote.Address;
         if (!TryEnter(address))
         {
             _server.Metrics.SmbConnectionRefused();
@@ -48,13 +47,7 @@ internal sealed class SmbConnectionHandler : ConnectionHandler, IDisposable
             using var served = new SmbConnection(_server, connection, id);
             _connections[id] = served;
             _server.ReportOpened(served);
-            var stopping = connection.Features.Get<IConnectionLifetimeNotificationFeature>();
-            using (stopping?.ConnectionClosedRequested.UnsafeRegister(
-                static state => ((SmbConnection)state!).Stop(), served))
-            {
-                await served.RunAsync();
-            }
-
+            await served.RunAsync();
             _server.ReportEnded(served);
         }
         finally

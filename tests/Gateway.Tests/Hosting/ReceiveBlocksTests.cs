@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using Gateway.Hosting;
-using Gateway.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Hosting;
@@ -36,8 +35,8 @@ public sealed class ReceiveBlocksTests
     public async Task A_port_receives_more_than_four_kibibytes_at_once()
     {
         var received = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
-        await using var endpoint = await TcpEndpoint.ListenAsync(
-            PortUse.Node, new IPEndPoint(IPAddress.Loopback, 0), 10, async connection =>
+        await using var endpoint = await NodePort.ListenAsync(
+            new IPEndPoint(IPAddress.Loopback, 0), 10, async connection =>
             {
                 // Waits for all bytes first, so that the result does not depend on how they arrived.
                 const int whole = 200_000;

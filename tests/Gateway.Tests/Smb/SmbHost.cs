@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
-using Gateway.Hosting;
 using Gateway.Protocol.Smb2;
 using Gateway.Replication.Store;
 using Gateway.Smb;
@@ -31,7 +30,7 @@ internal sealed class SmbHost : IAsyncDisposable
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().BuildServiceProvider();
     private readonly ControlDirectory _control = new();
     private readonly SmbConnectionHandler _connections;
-    private TcpEndpoint? _endpoint;
+    private ClientPort? _endpoint;
 
     private SmbHost(FileTree tree, SmbServerOptions options)
     {
@@ -80,8 +79,7 @@ internal sealed class SmbHost : IAsyncDisposable
         var host = new SmbHost(tree, options ?? DefaultOptions);
         await host.Users.AddAsync(new NewUser(User, Password), default);
         await host.Users.AddAsync(new NewUser("bob", Password), default);
-        host._endpoint = await TcpEndpoint.ListenAsync(
-            PortUse.Smb, new IPEndPoint(IPAddress.Loopback, 0), 100, host._connections.OnConnectedAsync, NullLoggerFactory.Instance, TcpTransport.Configure);
+        host._endpoint = ClientPort.Listen(PortUse.Smb, new IPEndPoint(IPAddress.Loopback, 0), host._connections.ServeAsync, NullLoggerFactory.Instance);
         return host;
     }
 

@@ -6,12 +6,7 @@ using Gateway.Protocol.Wire;
 using Gateway.Sockets;
 using Gateway.Telemetry;
 using Gateway.Users;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Nfs.Rpc;
@@ -19,21 +14,20 @@ namespace Gateway.Tests.Nfs.Rpc;
 /// <summary>An RPC server on a free loopback port, inside the test's process.</summary>
 internal sealed class RpcHost : IAsyncDisposable
 {
-    private readonly WebApplication _application;
+    private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().AddSingleton<GatewayMetrics>().BuildServiceProvider();
+    private readonly ClientPort _port;
 
-    private RpcHost(WebApplication application, RpcConnectionHandler handler, TransferMemory memory, GatewayMetrics metrics)
+    private RpcHost(IPEndPoint listenAt, RpcLimits limits, TimeProvider time, KnownGroups? groups, IRpcProgram[] programs)
     {
-        _application = application;
-        Memory = memory;
-        Handler = handler;
-        Metrics = metrics;
-        var addresses = application.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!;
-        EndPoint = new IPEndPoint(IPAddress.Loopback, new Uri(addresses.Addresses.First()).Port);
+        Metrics = _services.GetRequiredService<GatewayMetrics>();
+        Handler = new RpcConnectionHandler(programs, limits, Memory, Metrics, time, NullLogger<RpcConnectionHandler>.Instance, groups);
+        _port = ClientPort.Listen(PortUse.Nfs, listenAt, Handler.ServeAsync, NullLoggerFactory.Instance);
+        EndPoint = new IPEndPoint(IPAddress.Loopback, _port.Address.Port);
     }
 
     public RpcConnectionHandler Handler { get; }
 
-    public TransferMemory Memory { get; }
+    public TransferMemory Memory { get; } = new();
 
     public GatewayMetrics Metrics { get; }
 
@@ -47,38 +41,10 @@ internal sealed class RpcHost : IAsyncDisposable
 
     public static Task<RpcHost> StartAsync(
         IPEndPoint listenAt, RpcLimits limits, TimeProvider time, params IRpcProgram[] programs) =>
-        StartAsync(listenAt, limits, time, null, programs);
+        Task.FromResult(new RpcHost(listenAt, limits, time, null, programs));
 
     public static Task<RpcHost> StartAsync(KnownGroups? groups, params IRpcProgram[] programs) =>
-        StartAsync(new IPEndPoint(IPAddress.Loopback, 0), new RpcLimits(), TimeProvider.System, groups, programs);
-
-    private static async Task<RpcHost> StartAsync(
-        IPEndPoint listenAt, RpcLimits limits, TimeProvider time, KnownGroups? groups, IRpcProgram[] programs)
-    {
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.Services.AddMetrics();
-        builder.Services.AddSingleton<GatewayMetrics>();
-        builder.WebHost.UseSockets(TcpTransport.Configure);
-        var memory = new TransferMemory();
-        RpcConnectionHandler? handler = null;
-        builder.WebHost.ConfigureKestrel(kestrel =>
-        {
-            kestrel.AddServerHeader = false;
-            handler = new RpcConnectionHandler(
-                programs,
-                limits,
-                memory,
-                kestrel.ApplicationServices.GetRequiredService<GatewayMetrics>(),
-                time,
-                NullLogger<RpcConnectionHandler>.Instance,
-                groups);
-            kestrel.Listen(listenAt, listen => listen.UseHandler(handler));
-        });
-        var application = builder.Build();
-        await application.StartAsync();
-        return new RpcHost(application, handler!, memory, application.Services.GetRequiredService<GatewayMetrics>());
-    }
+        Task.FromResult(new RpcHost(new IPEndPoint(IPAddress.Loopback, 0), new RpcLimits(), TimeProvider.System, groups, programs));
 
     public async Task<RpcSocket> ConnectAsync(IPAddress? from = null)
     {
@@ -91,9 +57,10 @@ internal sealed class RpcHost : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         using var soon = new CancellationTokenSource(TimeSpan.FromSeconds(2));
-        await _application.StopAsync(soon.Token);
-        await _application.DisposeAsync();
+        await _port.StopAsync(soon.Token);
+        await _port.DisposeAsync();
         Handler.Dispose();
+        await _services.DisposeAsync();
     }
 }
 

@@ -6,18 +6,14 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
 namespace Gateway.Hosting;
 
-/// <summary>
-/// A listening TCP port on Kestrel's socket transport, without HTTP. Each port is opened and closed separately, because nodes
-/// listen before the gateway recovers, and clients are let in afterwards.
-/// </summary>
-internal sealed class TcpEndpoint : IAsyncDisposable
+/// <summary>The listening TCP port of a node, on Kestrel's socket transport, without HTTP.</summary>
+internal sealed class NodePort : IAsyncDisposable
 {
     private static readonly ReceiveBlocks Blocks = new();
 
@@ -25,7 +21,7 @@ internal sealed class TcpEndpoint : IAsyncDisposable
     private readonly WebApplication _services;
     private bool _isClosed;
 
-    private TcpEndpoint(KestrelServer server, WebApplication services, IPEndPoint address)
+    private NodePort(KestrelServer server, WebApplication services, IPEndPoint address)
     {
         _server = server;
         _services = services;
@@ -35,20 +31,13 @@ internal sealed class TcpEndpoint : IAsyncDisposable
     /// <summary>Where it listens. If port 0 was asked for, this has the port that the system chose.</summary>
     public IPEndPoint Address { get; }
 
-    /// <param name="use">The purpose of the port, for error messages.</param>
     /// <param name="connectionsMax">Further connections are closed at once.</param>
     /// <param name="connection">Serves one connection.</param>
-    /// <param name="configure">Sets options of the sockets. TCP_NODELAY is always set.</param>
     /// <exception cref="StartException">The address is in use, not allowed, or not an address of this machine.</exception>
-    public static async Task<TcpEndpoint> ListenAsync(
-        PortUse use,
-        IPEndPoint endPoint,
-        int connectionsMax,
-        ConnectionDelegate connection,
-        ILoggerFactory loggers,
-        Action<SocketTransportOptions>? configure = null)
+    public static async Task<NodePort> ListenAsync(
+        IPEndPoint endPoint, int connectionsMax, ConnectionDelegate connection, ILoggerFactory loggers)
     {
-        var services = BuildServices(loggers, configure);
+        var services = BuildServices(loggers);
         var options = new KestrelServerOptions { ApplicationServices = services.Services };
         options.Limits.MaxConcurrentConnections = connectionsMax;
         ListenOptions? listening = null;
@@ -68,10 +57,10 @@ internal sealed class TcpEndpoint : IAsyncDisposable
         {
             server.Dispose();
             await services.DisposeAsync();
-            throw use.Refusal(endPoint, error);
+            throw PortUse.Node.Refusal(endPoint, error);
         }
 
-        return new TcpEndpoint(server, services, listening?.IPEndPoint ?? endPoint);
+        return new NodePort(server, services, listening?.IPEndPoint ?? endPoint);
     }
 
     /// <summary>Stops accepting connections, asks the present ones to end, and closes them at the deadline.</summary>
@@ -87,14 +76,10 @@ internal sealed class TcpEndpoint : IAsyncDisposable
     }
 
     // This application never runs. It only provides services, because the socket transport takes its memory pool from there.
-    private static WebApplication BuildServices(ILoggerFactory loggers, Action<SocketTransportOptions>? configure)
+    private static WebApplication BuildServices(ILoggerFactory loggers)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().UseSockets(sockets =>
-        {
-            sockets.NoDelay = true;
-            configure?.Invoke(sockets);
-        });
+        builder.WebHost.UseKestrelCore().UseSockets(sockets => sockets.NoDelay = true);
         builder.Services.AddSingleton(loggers);
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(Blocks);
         return builder.Build();

@@ -1,0 +1,211 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Threading.Tasks.Sources;
+
+namespace Gateway.Sockets;
+
+/// <summary>The connection of a client. No call blocks. Those who wait for it continue on the <see cref="SocketThreads"/>.</summary>
+/// <remarks>
+/// Threading: one reader and one sender at a time. Any thread may stop or abort it. A wait may end without a reason.
+/// </remarks>
+internal sealed class TcpConnection : IValueTaskSource, IDisposable
+{
+    private readonly Socket _socket;
+    private readonly long _token;
+    private readonly Action _resumeReader;
+    private ManualResetValueTaskSourceCore<bool> _readable;
+    private volatile bool _isStopped;
+
+    // _gate guards the following fields.
+    private readonly Lock _gate = new();
+    private Action? _reader;
+    private Action? _sender;
+    private bool _wasArmed;
+    private bool _isClosed;
+
+    /// <exception cref="SocketException">The client has left already.</exception>
+    public TcpConnection(Socket socket)
+    {
+        _socket = socket;
+        socket.Blocking = false;
+        socket.NoDelay = true;
+        Remote = Plain(socket.RemoteEndPoint);
+        Local = Plain(socket.LocalEndPoint);
+        _resumeReader = () => _readable.SetResult(true);
+        _token = SocketThreads.Add(this);
+    }
+
+    /// <summary>The client's address. IPv4-mapped IPv6 addresses are given as IPv4.</summary>
+    public IPEndPoint Remote { get; }
+
+    public IPEndPoint Local { get; }
+
+    /// <summary>No further request is to be read.</summary>
+    public bool IsStopped => _isStopped;
+
+    /// <inheritdoc cref="TcpPeer.IsSilent"/>
+    public bool IsPeerSilent(TimeSpan time) => TcpPeer.IsSilent(_socket, time);
+
+    /// <inheritdoc cref="TcpPeer.HasClosed"/>
+    public bool HasPeerClosed() => TcpPeer.HasClosed(_socket);
+
+    /// <summary>Returns false if nothing has arrived. Zero bytes are the end of the stream.</summary>
+    /// <exception cref="IOException">The connection is broken or was aborted.</exception>
+    public bool TryReceive(Span<byte> destination, out int bytes)
+    {
+        try
+        {
+            bytes = _socket.Receive(destination, SocketFlags.None, out var error);
+            return error == SocketError.Success || (error == SocketError.WouldBlock ? false : throw Broken(error));
+        }
+        catch (ObjectDisposedException)
+        {
+            throw Broken(SocketError.OperationAborted);
+        }
+    }
+
+    /// <summary>Sends as much as the socket takes now, which may be nothing. Returns false if the connection is broken.</summary>
+    public bool TrySend(List<ArraySegment<byte>> segments, out int bytes)
+    {
+        try
+        {
+            SocketError error;
+            bytes = segments is [var only]
+                ? _socket.Send(only.AsSpan(), SocketFlags.None, out error)
+                : _socket.Send(segments, SocketFlags.None, out error);
+            return error is SocketError.Success or SocketError.WouldBlock;
+        }
+        catch (ObjectDisposedException)
+        {
+            bytes = 0;
+            return false;
+        }
+    }
+
+    /// <summary>Completes when there is something to receive, or when the connection is stopped or has ended.</summary>
+    public ValueTask WaitToReceiveAsync()
+    {
+        _readable.Reset();
+        var task = new ValueTask(this, _readable.Version);
+        lock (_gate)
+        {
+            if (_isStopped || _isClosed) return default;
+
+            _reader = _resumeReader;
+            if (TryArm()) return task;
+        }
+
+        Abort();
+        return task;
+    }
+
+    /// <summary>Calls back once, on another thread, when the socket takes more bytes or the connection has ended.</summary>
+    public void WaitToSend(Action resume)
+    {
+        lock (_gate)
+        {
+            _sender = resume;
+            if (!_isClosed && TryArm()) return;
+        }
+
+        Abort();
+    }
+
+    /// <summary>Ends the reading. Answers can still be sent.</summary>
+    public void Stop()
+    {
+        Action? reader;
+        lock (_gate)
+        {
+            _isStopped = true;
+            (reader, _reader) = (_reader, null);
+        }
+
+        ResumeLater(reader);
+    }
+
+    /// <summary>Resets the connection. What the client has not received yet is lost.</summary>
+    public void Abort() => Close(resets: true);
+
+    /// <summary>Ends the connection after the bytes that were sent.</summary>
+    public void Dispose() => Close(resets: false);
+
+    /// <summary>Resumes one who waits. The other gets a thread of its own.</summary>
+    internal void OnReady(Readiness ready)
+    {
+        Action? resume = null;
+        bool isArmed;
+        lock (_gate)
+        {
+            if (_sender is not null && (ready & (Readiness.Write | Readiness.Failure)) != 0) (resume, _sender) = (_sender, null);
+            else if ((ready & (Readiness.Read | Readiness.Failure)) != 0) (resume, _reader) = (_reader, null);
+            isArmed = _isClosed || (_reader ?? _sender) is null || TryArm();
+        }
+
+        if (!isArmed) Abort();
+        resume?.Invoke();
+    }
+
+    void IValueTaskSource.GetResult(short token) => _readable.GetResult(token);
+
+    ValueTaskSourceStatus IValueTaskSource.GetStatus(short token) => _readable.GetStatus(token);
+
+    void IValueTaskSource.OnCompleted(
+        Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+        _readable.OnCompleted(continuation, state, token, flags);
+
+    private static IPEndPoint Plain(EndPoint? endPoint) => endPoint is IPEndPoint known
+        ? new IPEndPoint(known.Address.Unmapped, known.Port)
+        : throw new SocketException((int)SocketError.NotConnected);
+
+    private static IOException Broken(SocketError error) => new($"The connection has ended: {error}.");
+
+    // The caller may hold locks.
+    private static void ResumeLater(Action? resume)
+    {
+        if (resume is not null) ThreadPool.UnsafeQueueUserWorkItem(static action => action(), resume, preferLocal: false);
+    }
+
+    private bool TryArm()
+    {
+        var wanted = (_reader is null ? Readiness.None : Readiness.Read) | (_sender is null ? Readiness.None : Readiness.Write);
+        var isKnown = _wasArmed;
+        _wasArmed = true;
+        return SocketThreads.TryArm(_socket.SafeHandle, _token, wanted, isKnown);
+    }
+
+    private void Close(bool resets)
+    {
+        Action? reader, sender;
+        bool wasClosed;
+        lock (_gate)
+        {
+            (wasClosed, _isClosed) = (_isClosed, true);
+            (reader, sender, _reader, _sender) = (_reader, _sender, null, null);
+        }
+
+        if (!wasClosed)
+        {
+            SocketThreads.Remove(_token);
+            if (resets) _socket.Close(timeout: 0);
+            else CloseInOrder();
+        }
+
+        ResumeLater(reader);
+        ResumeLater(sender);
+    }
+
+    private void CloseInOrder()
+    {
+        try
+        {
+            _socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (SocketException)
+        {
+            // The client has reset the connection.
+        }
+
+        _socket.Dispose();
+    }
+}
