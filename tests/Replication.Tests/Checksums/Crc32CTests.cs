@@ -14,6 +14,10 @@ public sealed class Crc32CTests
         Assert.That(Crc32C.Compute([]), Is.Zero);
     }
 
+    [TestCase(255)]
+    [TestCase(256)]
+    [TestCase(511)]
+    [TestCase(513)]
     [TestCase(767)]
     [TestCase(768)]
     [TestCase(3583)]
@@ -27,6 +31,7 @@ public sealed class Crc32CTests
         var data = new byte[bytes];
         new Random(bytes).NextBytes(data);
         Assert.That(Crc32C.Compute(data), Is.EqualTo(Bitwise(data)));
+        Assert.That(Crc32C.AppendNarrow(0, data), Is.EqualTo(Bitwise(data)));
     }
 
     [Test]
