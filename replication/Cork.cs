@@ -23,6 +23,9 @@ public readonly ref struct Cork
 
     private Cork(bool isOutermost) => _isOutermost = isOutermost;
 
+    /// <summary>Whether this thread has a cork.</summary>
+    public static bool IsSet => _isSet;
+
     public static Cork Set()
     {
         var cork = new Cork(!_isSet);

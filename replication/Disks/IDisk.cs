@@ -75,6 +75,11 @@ public interface IDiskFile : IDisposable
     /// </summary>
     void StartWriteback(long offset, long bytes);
 
+    /// <summary>Says that flushed bytes will not be read soon, so that their memory is free for others. May do nothing.</summary>
+    void DropCached(long offset, long bytes)
+    {
+    }
+
     /// <summary>
     /// Gives the disk back the room of a range that nobody will write again or read; the file keeps its length. False when
     /// the disk cannot do that.

@@ -194,6 +194,9 @@ internal sealed unsafe class LinuxDiskFile(SafeFileHandle file, string path, boo
             throw LinuxDisk.Failure("sync_file_range", path);
     }
 
+    // Only advice: after a failure the pages stay until the system needs them.
+    public void DropCached(long offset, long bytes) => _ = Libc.FAdvise(file, offset, bytes, Libc.AdviseDontNeed);
+
     public void Sync()
     {
         // Not even EINTR is retried: the kernel may have marked the pages clean already.
@@ -248,7 +251,7 @@ internal sealed unsafe class LinuxDiskFile(SafeFileHandle file, string path, boo
 
     private int ReadWithoutCleanPages(long offset, Span<byte> destination)
     {
-        _ = Libc.FAdvise(file, offset & -AlignmentBytes, AlignUp(destination.Length + AlignmentBytes), Libc.AdviseDontNeed);
+        DropCached(offset & -AlignmentBytes, AlignUp(destination.Length + AlignmentBytes));
         return Read(offset, destination);
     }
 

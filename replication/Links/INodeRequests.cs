@@ -30,6 +30,9 @@ public interface INodeRequests
     ValueTask<ReadSliceReply> ReadSliceAsync(
         ReadSliceRequest request, Memory<byte> destination, CancellationToken cancellation);
 
+    /// <inheritdoc cref="CachedRead"/>
+    bool TryReadCached(in ReadSliceRequest request, Span<byte> destination, Span<uint> blockCrcs) => false;
+
     ValueTask<DiscardSlicesReply> DiscardSlicesAsync(DiscardSlicesRequest request, CancellationToken cancellation);
 
     ValueTask<InventoryReply> InventoryAsync(InventoryRequest request, CancellationToken cancellation);

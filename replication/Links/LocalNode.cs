@@ -31,8 +31,9 @@ public sealed class LocalNode(NodeConnectionHandler handler) : INodeConnector, I
 
         var requests = new FramePipe(link.OutboxBytesMax);
         var replies = new FramePipe(NodeConnection.ReplyBytesMax);
-        _ = ServeAsync(new PipeTransport(requests, replies));
-        return new(new PipeTransport(replies, requests));
+        var inPlace = new InPlaceReads();
+        _ = ServeAsync(new PipeTransport(requests, replies, inPlace));
+        return new(new PipeTransport(replies, requests, inPlace));
     }
 
     public async ValueTask DisposeAsync()

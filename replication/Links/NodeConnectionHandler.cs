@@ -42,7 +42,15 @@ public sealed class NodeConnectionHandler(
         using var entry = await LinkHandshake.AcceptAsync(link, trust, node, handshake);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(entry.Closing, closed);
         await using var connection = new NodeConnection(entry.Requests, link);
-        await connection.RunAsync(ended.Token);
+        link.InPlace?.Serve(entry.Requests.TryReadCached);
+        try
+        {
+            await connection.RunAsync(ended.Token);
+        }
+        finally
+        {
+            link.InPlace?.Serve(null);
+        }
     }
 
     // From the first byte to the end of the handshake there is one limit of time.

@@ -37,6 +37,9 @@ public sealed class NodeLink : IAsyncDisposable
     /// <summary>The version of the protocol that the node speaks, as far as we do; 0 while it is not connected.</summary>
     public uint Version => _session?.Version ?? 0;
 
+    /// <summary>Null unless the link is up, and its node is in this process.</summary>
+    public InPlaceReads? InPlace => _session?.InPlace;
+
     /// <summary>Begins to connect, and to connect again whenever the connection is lost.</summary>
     public void Start() => _running = RunAsync();
 

@@ -16,6 +16,8 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
 
     public uint Version => version;
 
+    public InPlaceReads? InPlace => link.InPlace;
+
     public static bool IsLinkFailure(Exception error) => error is IOException or SocketException
         or OperationCanceledException or WireViolationException or ObjectDisposedException;
 

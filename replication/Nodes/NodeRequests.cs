@@ -29,7 +29,7 @@ internal sealed class NodeRequests(
         if (refusal is { } outcome) return new WriteSliceReply(outcome, slices.Room.AvailableBytes);
 
         var written = await slices.WriteAsync(
-            request.Volume, request.Slice, data.Bytes, request.Replace, data.Lender?.BlockCrcs ?? default, cancellation);
+            request.Volume, request.Slice, data.Bytes, request.Replace, data.Lender?.BlockCrcs ?? default, data.IsSpare, cancellation);
         return new WriteSliceReply(SliceOutcomes.ToWire(written), slices.Room.AvailableBytes);
     }
 
@@ -46,6 +46,10 @@ internal sealed class NodeRequests(
             () => slices.Read(request.Slice, request.Offset, destination.Span, crcs), cancellation);
         return new ReadSliceReply(SliceOutcomes.ToWire(outcome), outcome == SliceOutcome.Ok ? crcs : default);
     }
+
+    public bool TryReadCached(in ReadSliceRequest request, Span<byte> destination, Span<uint> blockCrcs) =>
+        journal.Snapshot.Refusal(request.Volume) is null
+        && slices.TryReadCached(request.Slice, request.Offset, destination, blockCrcs) == SliceOutcome.Ok;
 
     public ValueTask<DiscardSlicesReply> DiscardSlicesAsync(DiscardSlicesRequest request, CancellationToken cancellation)
     {

@@ -64,6 +64,18 @@ internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, 
         foreach (var write in group) write.Outcome ??= _group[write.Slice.Id].Outcome;
     }
 
+    /// <summary>Frees the memory of the spare copies that the last group has written.</summary>
+    public void DropSpares()
+    {
+        foreach (var (id, write) in _group)
+        {
+            if (!write.IsSpare || catalog.TryUse(id, out var place) is not { } segment) continue;
+
+            segment.File.DropCached(place.Offset, place.RecordBytes);
+            segment.EndUse();
+        }
+    }
+
     /// <summary>Deletes dead segments, and moves living slices together at a bounded rate.</summary>
     public void KeepHouse()
     {

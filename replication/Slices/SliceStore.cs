@@ -80,12 +80,13 @@ public sealed class SliceStore : IDisposable
     /// <param name="data">Stays unchanged until the task completes.</param>
     /// <param name="replaces">A repair: writes a new copy even when there is one.</param>
     /// <param name="blockCrcs">The checksums of all blocks, or empty: then they are computed.</param>
+    /// <param name="isSpare">The copy need not stay in the page cache.</param>
     /// <param name="cancellation">Honoured until the write is queued.</param>
     public async ValueTask<SliceOutcome> WriteAsync(
         Guid volume, SliceRef slice, ReadOnlyMemory<byte> data, bool replaces, ReadOnlyMemory<uint> blockCrcs = default,
-        CancellationToken cancellation = default)
+        bool isSpare = false, CancellationToken cancellation = default)
     {
-        var write = new SliceWrite(volume, slice, data, replaces) { BlockCrcs = blockCrcs };
+        var write = new SliceWrite(volume, slice, data, replaces) { BlockCrcs = blockCrcs, IsSpare = isSpare };
         if (_isFailed || !await _queue.PostAsync(write, cancellation)) return SliceOutcome.Failed;
 
         return await write.Done;
@@ -152,6 +153,7 @@ public sealed class SliceStore : IDisposable
                 _loop.Commit(group);
                 _room = _loop.Room;
                 foreach (var write in group) write.Complete(write.Outcome!.Value);
+                _loop.DropSpares();
                 group.Clear();
                 _loop.KeepHouse();
             }

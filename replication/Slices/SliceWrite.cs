@@ -16,6 +16,9 @@ internal sealed class SliceWrite(Guid volume, SliceRef slice, ReadOnlyMemory<byt
     /// <summary>The checksums of all blocks; empty when they are not known.</summary>
     public ReadOnlyMemory<uint> BlockCrcs { get; init; }
 
+    /// <summary>The copy need not stay in the page cache.</summary>
+    public bool IsSpare { get; init; }
+
     public SlicePlace Place { get; set; }
 
     public SliceOutcome? Outcome { get; set; }

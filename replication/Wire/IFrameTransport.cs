@@ -10,6 +10,9 @@ public interface IFrameTransport : IAsyncDisposable
     IFrameInput Input { get; }
 
     IFrameOutput Output { get; }
+
+    /// <summary>Null unless both ends are in one process.</summary>
+    InPlaceReads? InPlace => null;
 }
 
 /// <summary>A link over a connected stream in each direction.</summary>

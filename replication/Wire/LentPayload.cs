@@ -36,6 +36,11 @@ public interface IPayloadSource
 /// <summary>Bytes that somebody else owns, to be released once by whoever holds this. The default has none.</summary>
 public readonly record struct LentPayload(ReadOnlyMemory<byte> Bytes, IPayloadLender? Lender)
 {
+    /// <summary>
+    /// Reads of this slice will go to another node. A node in this process then drops its copy from the page cache, which all three share.
+    /// </summary>
+    public bool IsSpare { get; init; }
+
     public bool IsEmpty => Bytes.IsEmpty;
 
     public int Length => Bytes.Length;

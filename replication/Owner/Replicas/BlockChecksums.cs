@@ -68,7 +68,7 @@ internal sealed class BlockChecksums
     }
 
     /// <summary>Compares bytes with the checksums of their blocks. The first byte must be the first of a block.</summary>
-    private static bool Match(ReadOnlySpan<uint> blocks, int offset, ReadOnlySpan<byte> bytes)
+    public static bool Match(ReadOnlySpan<uint> blocks, int offset, ReadOnlySpan<byte> bytes)
     {
         for (var at = 0; at < bytes.Length; at += SliceLimits.BlockBytes)
         {

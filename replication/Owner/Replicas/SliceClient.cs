@@ -26,11 +26,12 @@ internal sealed class SliceClient : ISliceStorage
         TimeProvider time)
     {
         (_volume, _peers, _owed, Spilled) = (volume, peers, owed, spilled);
-        Fetch = new SliceFetch(volume, peers, owed, spilled, new BlockChecksums(), time);
+        var checksums = new BlockChecksums();
+        Fetch = new SliceFetch(volume, peers, owed, spilled, checksums, time);
         Cache = new SliceCache(options.SliceCacheBytes);
         _discards = new SliceDiscards(volume, peers, options, time);
         _writer = new SliceWrites(volume, peers, owed, _discards, spilled, options, time);
-        _reader = new SliceReads(Fetch, Cache);
+        _reader = new SliceReads(Fetch, Cache, new PageCacheReads(volume, Fetch, checksums));
         _space = new VolumeSpace(peers, owed, _writer);
     }
 

@@ -64,6 +64,29 @@ internal sealed class SliceFetch(
         return await FetchSlowlyAsync(slice, start, length, except, first, begun, cancellation);
     }
 
+    /// <summary>The order of the nodes depends on the slice, so that reads are spread over all nodes. The first is preferred.</summary>
+    public static NodePeer PeerAt(IReadOnlyList<NodePeer> nodes, SliceId slice, int at) =>
+        nodes[(int)((slice.Sequence % (uint)nodes.Count + (uint)at) % (uint)nodes.Count)];
+
+    /// <summary>The node that is asked first; null when none is up.</summary>
+    public NodePeer? Nearest(SliceId slice, NodePeer? except)
+    {
+        var nodes = peers.Data;
+        var best = BestTicks(nodes);
+        NodePeer? nearest = null;
+        var least = (int.MaxValue, int.MaxValue);
+        for (var at = 0; at < nodes.Count; at++)
+        {
+            var peer = PeerAt(nodes, slice, at);
+            if (peer == except || !peer.IsUp) continue;
+            var rank = Rank(peer, slice, best);
+            if (nearest is not null && rank.CompareTo(least) >= 0) continue;
+            (nearest, least) = (peer, rank);
+        }
+
+        return nearest;
+    }
+
     private async Task<(StoreOutcome Outcome, CachedRun? Run)> FetchSlowlyAsync(
         SliceRef slice, int start, int length, NodePeer? except, NodePeer? first,
         Task<(Found Found, CachedRun? Run)>? begun, CancellationToken cancellation)
@@ -135,24 +158,6 @@ internal sealed class SliceFetch(
     private bool AllAsked(List<NodePeer> order, NodePeer? except) =>
         peers.Data.All(peer => peer == except || order.Contains(peer));
 
-    private NodePeer? Nearest(SliceId slice, NodePeer? except)
-    {
-        var nodes = peers.Data;
-        var best = BestTicks(nodes);
-        NodePeer? nearest = null;
-        var least = (int.MaxValue, int.MaxValue);
-        for (var at = 0; at < nodes.Count; at++)
-        {
-            var peer = PeerAt(nodes, slice, at);
-            if (peer == except || !peer.IsUp) continue;
-            var rank = Rank(peer, slice, best);
-            if (nearest is not null && rank.CompareTo(least) >= 0) continue;
-            (nearest, least) = (peer, rank);
-        }
-
-        return nearest;
-    }
-
     // Returns the nodes that can answer. Nodes that lack the slice come last.
     private List<NodePeer> Order(IReadOnlyList<NodePeer> nodes, SliceId slice, NodePeer? except)
     {
@@ -166,10 +171,6 @@ internal sealed class SliceFetch(
         var best = BestTicks(nodes);
         return [.. order.OrderBy(peer => Rank(peer, slice, best))];
     }
-
-    // The order of the nodes depends on the slice, so that reads are spread over all nodes.
-    private static NodePeer PeerAt(IReadOnlyList<NodePeer> nodes, SliceId slice, int at) =>
-        nodes[(int)((slice.Sequence % (uint)nodes.Count + (uint)at) % (uint)nodes.Count)];
 
     private static long BestTicks(IReadOnlyList<NodePeer> nodes)
     {

@@ -5,7 +5,7 @@ using Gateway.Replication.Store;
 namespace Gateway.Replication.Owner.Replicas;
 
 /// <summary>Reads slices through a cache of limited size. Reads ahead for sequential readers.</summary>
-internal sealed class SliceReads(SliceFetch fetch, SliceCache cache)
+internal sealed class SliceReads(SliceFetch fetch, SliceCache cache, PageCacheReads pageCache)
 {
     /// <summary>Most bytes that are requested from a node at once.</summary>
     public const int FetchBytesMax = 1 << 20;
@@ -24,13 +24,14 @@ internal sealed class SliceReads(SliceFetch fetch, SliceCache cache)
         if (offset < 0 || destination.Length > slice.Length - offset)
             throw new ArgumentOutOfRangeException(nameof(offset), "The range is not within the slice.");
 
-        // The caller's thread reads a client's requests. If it did their work too, that client would get only one processor.
-        if (destination.Length >= LongReadBytes) await Task.Yield();
+        // A thread with a cork reads a client's requests. If it did their work too, that client would get only one processor.
+        if (destination.Length >= LongReadBytes && Cork.IsSet) await Task.Yield();
 
         Interlocked.Add(ref _readBytes, destination.Length);
         while (!destination.IsEmpty)
         {
             var copied = cache.Copy(slice.Id, offset, destination.Span);
+            if (copied == 0) copied = pageCache.Copy(slice, offset, destination.Span);
             if (copied == 0)
             {
                 var (start, length) = RangeToFetch(slice, offset, destination.Length);

@@ -18,6 +18,12 @@ internal sealed class FakeNode(string name) : INodeRequests
 
     public ConcurrentDictionary<SliceId, byte[]> Slices { get; } = new();
 
+    /// <summary>Slices that were written as spare copies. They are not in memory.</summary>
+    public ConcurrentDictionary<SliceId, bool> Spares { get; } = new();
+
+    /// <summary>Whether reads in place succeed.</summary>
+    public bool HasPageCache { get; set; }
+
     public NodeIdentity Identity { get; } = new(name, 42);
 
     /// <summary>When set, writes wait for it.</summary>
@@ -72,6 +78,7 @@ internal sealed class FakeNode(string name) : INodeRequests
 
         if (IsFull) return new WriteSliceReply(NodeOutcome.NoSpace, 0);
 
+        if (data.IsSpare) Spares[request.Slice.Id] = true;
         Slices[request.Slice.Id] = data.Bytes.ToArray();
         return new WriteSliceReply(NodeOutcome.Ok, 1 << 30);
     }
@@ -90,6 +97,16 @@ internal sealed class FakeNode(string name) : INodeRequests
             ? bytes.Chunk(SliceLimits.BlockBytes).Select(block => Crc32C.Compute(block)).ToArray()
             : [];
         return new ReadSliceReply(NodeOutcome.Ok, crcs);
+    }
+
+    public bool TryReadCached(in ReadSliceRequest request, Span<byte> destination, Span<uint> blockCrcs)
+    {
+        if (!HasPageCache || Spares.ContainsKey(request.Slice.Id) || !Slices.TryGetValue(request.Slice.Id, out var bytes)) return false;
+
+        bytes.AsSpan(request.Offset, request.Length).CopyTo(destination);
+        if (HasRottenMemory && !destination.IsEmpty) destination[0] ^= 1;
+        if (!blockCrcs.IsEmpty) SliceRecord.ComputeBlockCrcs(bytes, blockCrcs);
+        return true;
     }
 
     public ValueTask<DiscardSlicesReply> DiscardSlicesAsync(

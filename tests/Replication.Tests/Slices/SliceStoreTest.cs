@@ -55,6 +55,14 @@ public sealed class SliceStoreTest
     }
 
     [Test]
+    public async Task A_spare_copy_is_read_back_from_the_disk()
+    {
+        for (ulong i = 1; i <= 6; i++)
+            Assert.That(await _store.WriteAsync(Volume, Ref(i, 3_000_001), Content(i, 3_000_001), false, isSpare: i != 3), Is.EqualTo(SliceOutcome.Ok));
+        for (ulong i = 1; i <= 6; i++) CheckReads(i, 3_000_001);
+    }
+
+    [Test]
     public async Task Many_writers_share_flushes()
     {
         var writes = Enumerable.Range(1, 400).Select(i => Write((ulong)i, 5000).AsTask()).ToArray();

@@ -289,6 +289,69 @@ public sealed class SliceClientTests(LinkKind kind)
         Assert.That(read.AsSpan(0, 5000).SequenceEqual(data.AsSpan(data.Length - 5000)));
     }
 
+    [Test]
+    public async Task Long_reads_from_a_node_in_the_process_need_no_request_and_find_the_copy_that_is_not_spare()
+    {
+        for (var round = 0; round < _nodes.Length; round++)
+        {
+            var (slice, data) = await WriteToPageCachesAsync();
+            await AssertReadsAsync(slice, data, 0, data.Length);
+            Assert.That(_nodes.Count(node => node.Spares.ContainsKey(slice.Id)), Is.EqualTo(kind == LinkKind.InProcess ? 2 : 0));
+        }
+
+        Assert.That(_nodes.Sum(node => node.ReadsBegun), kind == LinkKind.InProcess ? Is.Zero : Is.Positive);
+    }
+
+    [Test]
+    public async Task Long_reads_may_begin_and_end_anywhere([Values(0, 1, 32768, 40_000)] int offset, [Values(131_071, 131_072, 500_001)] int length)
+    {
+        var (slice, data) = await WriteToPageCachesAsync();
+        await AssertReadsAsync(slice, data, offset, length);
+        await AssertReadsAsync(slice, data, data.Length - offset - length, length);
+    }
+
+    [Test]
+    public async Task A_long_read_returns_nothing_wrong_from_the_page_cache()
+    {
+        var (slice, data) = await WriteToPageCachesAsync();
+        foreach (var node in _nodes) node.HasRottenMemory = true;
+        await AssertReadsAsync(slice, data, 0, data.Length);
+
+        (slice, data) = await WriteToPageCachesAsync();
+        foreach (var node in _nodes) node.HasRottenMemory = false;
+        var preferred = _nodes.Single(node => node.Identity.Node == SliceFetch.PeerAt(_peers.Data, slice.Id, 0).Node);
+        preferred.Slices[slice.Id][700_000] ^= 1;
+        await AssertReadsAsync(slice, data, 0, data.Length);
+        Assert.That(_owed.Owes(SliceFetch.PeerAt(_peers.Data, slice.Id, 0), slice.Id));
+    }
+
+    [Test]
+    public async Task A_node_that_has_stopped_is_not_read_in_place()
+    {
+        var (slice, data) = await WriteToPageCachesAsync();
+        var links = _peers.Select(peer => peer.Slices.InPlace).OfType<InPlaceReads>().ToList();
+        foreach (var listener in _listeners) await listener.DisposeAsync();
+        Assert.That(links, Has.Count.EqualTo(kind == LinkKind.InProcess ? 3 : 0));
+        Assert.That(links.Select(link => link.TryRead(new ReadSliceRequest(Guid.Empty, slice, 0, data.Length, false, false), data, default)), Has.None.True);
+    }
+
+    private async Task<(SliceRef Slice, byte[] Bytes)> WriteToPageCachesAsync()
+    {
+        var data = new byte[(1 << 20) + 777];
+        new Random(3).NextBytes(data);
+        foreach (var node in _nodes) node.HasPageCache = true;
+        var (_, slice) = await _client.WriteSliceAsync(data, null, default);
+        await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have the slice");
+        return (slice, data);
+    }
+
+    private async Task AssertReadsAsync(SliceRef slice, byte[] data, int offset, int length)
+    {
+        var read = new byte[length];
+        Assert.That(await _client.ReadSliceAsync(slice, offset, read, default), Is.EqualTo(StoreOutcome.Ok));
+        Assert.That(read.AsSpan().SequenceEqual(data.AsSpan(offset, length)));
+    }
+
     private SliceCopying Copying() => new(
         new VolumeEpoch(Guid.Empty, 3), new MemoryVolumeStore(), _client.Fetch, _client.Written, _owed,
         new HealPace(1L << 30, () => 0, TimeProvider.System));
