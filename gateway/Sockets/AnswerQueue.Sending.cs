@@ -10,6 +10,10 @@ internal abstract partial class AnswerQueue<T>
     private int _batchFrom;
     private int _batchEnd;
     private long _sendingSince;
+    private long _unsentBytes;
+
+    /// <summary>The bytes of answers that are ready, or in the batch that is being sent.</summary>
+    public long UnsentBytes => Volatile.Read(ref _unsentBytes);
 
     /// <summary>The timestamp at which the running send began; 0 for none.</summary>
     public long SendingSince => Volatile.Read(ref _sendingSince);
@@ -65,12 +69,14 @@ internal abstract partial class AnswerQueue<T>
     private void FinishBatch(SendProgress progress)
     {
         Volatile.Write(ref _sendingSince, 0);
-        NoteSent(_sender.Bytes);
+        var bytes = _sender.Bytes;
+        Interlocked.Add(ref _unsentBytes, -bytes);
         _sender.Clear();
         if (progress == SendProgress.Broken) _abort();
 
         var ended = default(EndedRequests);
         for (var i = _batchFrom; i < _batchEnd; i++) ended += End(_batch[i]);
         Release(ended);
+        NoteSent(bytes);
     }
 }

@@ -77,6 +77,7 @@ internal abstract partial class AnswerQueue<T> : ICorked
             {
                 _ready.Add(answer);
                 _readyBytes += BytesOf(answer).Count;
+                Interlocked.Add(ref _unsentBytes, BytesOf(answer).Count);
                 var held = _ready.Count < HeldAnswersMax && _readyBytes < HeldBytesMax && Cork.TryHold(this);
                 send = !_sending && !held;
                 if (send) _sending = true;
@@ -183,7 +184,7 @@ internal abstract partial class AnswerQueue<T> : ICorked
     /// <summary>Called when the answer was sent or dropped. Returns its memory, and that of the request that it ends.</summary>
     protected abstract EndedRequests End(in T answer);
 
-    /// <summary>Counts sent bytes for the statistics.</summary>
+    /// <summary>Called by the sender after each batch, when its answers have ended.</summary>
     protected abstract void NoteSent(long bytes);
 
     private async ValueTask TakeRoomLaterAsync(int bytes, TransferBudget memory, CancellationToken cancellation)

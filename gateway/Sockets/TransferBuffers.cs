@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-
 namespace Gateway.Sockets;
 
 /// <summary>
@@ -8,7 +6,7 @@ namespace Gateway.Sockets;
 /// </summary>
 /// <remarks>
 /// ArrayPool would round a WRITE of 1 MiB with its header up to 2 MiB. The arrays are pinned permanently, so that socket operations
-/// need no handle. Any thread.
+/// need no handle. The buffer that was returned last is rented first, as it may still be in the processor's cache. Any thread.
 /// </remarks>
 internal sealed class TransferBuffers
 {
@@ -26,9 +24,8 @@ internal sealed class TransferBuffers
         (4 << 20) + (64 << 10), BytesMax,
     ];
 
-    private readonly ConcurrentQueue<byte[]>[] _free =
-        [.. Sizes.Select(_ => new ConcurrentQueue<byte[]>())];
-
+    private readonly Lock _gate = new();
+    private readonly Stack<byte[]>[] _free = [.. Sizes.Select(_ => new Stack<byte[]>())];
     private long _retainedBytes;
 
     public static TransferBuffers Shared { get; } = new();
@@ -37,10 +34,13 @@ internal sealed class TransferBuffers
     public byte[] Rent(int bytes)
     {
         var rank = Rank(bytes);
-        if (_free[rank].TryDequeue(out var buffer))
+        lock (_gate)
         {
-            Interlocked.Add(ref _retainedBytes, -buffer.Length);
-            return buffer;
+            if (_free[rank].TryPop(out var buffer))
+            {
+                _retainedBytes -= buffer.Length;
+                return buffer;
+            }
         }
 
         return GC.AllocateUninitializedArray<byte>(Sizes[rank], pinned: true);
@@ -48,10 +48,13 @@ internal sealed class TransferBuffers
 
     public void Return(byte[] buffer)
     {
-        if (Interlocked.Add(ref _retainedBytes, buffer.Length) > RetainedBytesMax)
-            Interlocked.Add(ref _retainedBytes, -buffer.Length);
-        else
-            _free[Rank(buffer.Length)].Enqueue(buffer);
+        lock (_gate)
+        {
+            if (_retainedBytes + buffer.Length > RetainedBytesMax) return;
+
+            _retainedBytes += buffer.Length;
+            _free[Rank(buffer.Length)].Push(buffer);
+        }
     }
 
     private static int Rank(int bytes)

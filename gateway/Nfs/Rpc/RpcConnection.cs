@@ -5,13 +5,14 @@ using Gateway.Sockets;
 namespace Gateway.Nfs.Rpc;
 
 /// <summary>One TCP connection with RPC records: reads calls, runs them at the same time, and answers each when it has ended.</summary>
-/// <remarks>Threading: the reader's loop starts the calls; a call may end on any thread.</remarks>
+/// <remarks>Threading: the reader's loop starts the calls, except <see cref="LongCalls"/>; a call may end on any thread.</remarks>
 internal sealed class RpcConnection : IDisposable
 {
     private readonly RpcServerState _server;
     private readonly TcpConnection _connection;
     private readonly RecordAssembler _assembler;
     private readonly RpcReplies _replies;
+    private readonly LongCalls _longCalls;
     private readonly MessageReader<RpcContext, RpcContext> _reader;
     private readonly CredentialCache _credentials = new();
     private readonly CancellationTokenSource _abort = new();
@@ -23,7 +24,8 @@ internal sealed class RpcConnection : IDisposable
         _server = server;
         _connection = connection;
         _assembler = new RecordAssembler(server.Contexts);
-        _replies = new RpcReplies(server, connection, Abort);
+        _longCalls = new LongCalls(() => _replies!.UnsentBytes, Run);
+        _replies = new RpcReplies(server, connection, Abort, _longCalls.StartDue);
         _reader = new MessageReader<RpcContext, RpcContext>(connection, _assembler, _replies, server.RequestBudget, server.Time);
         _completed = OnCompleted;
         Peer = new RpcPeer(id, connection.Remote, connection.Local);
@@ -143,8 +145,14 @@ internal sealed class RpcConnection : IDisposable
     {
         call.ReplyCharge = replyBytes;
         call.Counters?.Count(call.Procedure);
-        call.StartedTimestamp = _server.Time.GetTimestamp();
         _replies.Admit(call);
+        if (replyBytes >= LongCalls.ReplyBytesMin) _longCalls.Add(call, program);
+        else Run(call, program);
+    }
+
+    private void Run(RpcContext call, IRpcProgram program)
+    {
+        call.StartedTimestamp = _server.Time.GetTimestamp();
         call.Run(program, _completed);
     }
 

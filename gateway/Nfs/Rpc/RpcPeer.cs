@@ -13,7 +13,9 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
 {
     private volatile bool _closed;
     private Admission[] _admissions = [];
+    private long _firstCall;
     private long _lastCall;
+    private long _calls;
 
     /// <summary>Unique within the process; of two connections the younger one has the larger. 0 for datagrams.</summary>
     public long Id { get; } = id;
@@ -53,18 +55,17 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     }
 
     /// <summary>When the first and the latest NFS call came, as timestamps of the clock; 0 before.</summary>
-    internal long FirstCallTimestamp { get; private set; }
+    internal long FirstCallTimestamp => Volatile.Read(ref _firstCall);
 
     internal long LastCallTimestamp => Volatile.Read(ref _lastCall);
 
-    internal long Calls { get; private set; }
+    internal long Calls => Volatile.Read(ref _calls);
 
-    /// <summary>Called by the connection's reader only.</summary>
     internal void NoteCall(long timestamp)
     {
-        if (FirstCallTimestamp == 0) FirstCallTimestamp = timestamp;
+        if (FirstCallTimestamp == 0) Volatile.Write(ref _firstCall, timestamp);
         Volatile.Write(ref _lastCall, timestamp);
-        Calls++;
+        Interlocked.Increment(ref _calls);
     }
 
     internal void Close() => _closed = true;

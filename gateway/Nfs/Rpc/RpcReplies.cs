@@ -3,7 +3,7 @@ using Gateway.Sockets;
 namespace Gateway.Nfs.Rpc;
 
 /// <summary>The calls of one connection from their start until their reply has left.</summary>
-internal sealed class RpcReplies(RpcServerState server, TcpConnection connection, Action abort)
+internal sealed class RpcReplies(RpcServerState server, TcpConnection connection, Action abort, Action sent)
     : AnswerQueue<RpcContext>(connection, abort, server.Time)
 {
     /// <summary>Counts the call in; it must be answered or forgotten exactly once.</summary>
@@ -27,5 +27,9 @@ internal sealed class RpcReplies(RpcServerState server, TcpConnection connection
         return ended;
     }
 
-    protected override void NoteSent(long bytes) => server.Metrics.RpcSent(bytes);
+    protected override void NoteSent(long bytes)
+    {
+        server.Metrics.RpcSent(bytes);
+        sent();
+    }
 }

@@ -97,12 +97,16 @@ internal sealed class RpcServerTests
         }
 
         var expected = Enumerable.Range(0, bytes).Select(i => unchecked((byte)i)).ToArray();
-        for (uint i = 0; i < 20; i++)
+        var answered = new List<uint>();
+        for (var i = 0; i < 20; i++)
         {
             var (header, results) = await client.ReplyAsync();
-            Assert.That(header.Xid, Is.EqualTo(i));
+            answered.Add(header.Xid);
             Assert.That(results.AsSpan().SequenceEqual(expected));
         }
+
+        // Two threads fill long replies, so they may overtake each other.
+        Assert.That(answered, Is.EquivalentTo(Enumerable.Range(0, 20)));
     }
 
     [Test]
