@@ -19,6 +19,7 @@ internal sealed class WorkQueue<T>(int capacity)
     /// <summary>Threads that sleep and that nobody has woken.</summary>
     private int _sleepers;
     private bool _closed;
+    private bool _isNudged;
 
     /// <summary>False when the queue is full or closed.</summary>
     public bool TryPost(T item)
@@ -28,7 +29,8 @@ internal sealed class WorkQueue<T>(int capacity)
         {
             if (_closed || _items.Count == capacity) return false;
 
-            woken = Add(item);
+            _items.Enqueue(item);
+            woken = TakeSleeper();
         }
 
         Wake(woken);
@@ -84,12 +86,30 @@ internal sealed class WorkQueue<T>(int capacity)
             {
                 if (_items.Count > 0) return true;
                 if (_closed) return false;
+                if (_isNudged)
+                {
+                    _isNudged = false;
+                    return true;
+                }
 
                 _sleepers++;
             }
 
             if (!_wakeUp.Sleep(longest) && !IsBeingWoken()) return true;
         }
+    }
+
+    /// <summary>Ends one wait without an item, now or later.</summary>
+    public void Nudge()
+    {
+        int woken;
+        lock (_gate)
+        {
+            _isNudged = true;
+            woken = TakeSleeper();
+        }
+
+        Wake(woken);
     }
 
     /// <summary>Takes nothing more; what waits can still be taken.</summary>
@@ -109,9 +129,8 @@ internal sealed class WorkQueue<T>(int capacity)
     }
 
     // How many threads to wake, without the lock.
-    private int Add(T item)
+    private int TakeSleeper()
     {
-        _items.Enqueue(item);
         if (_sleepers == 0) return 0;
 
         _sleepers--;

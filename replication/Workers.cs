@@ -1,7 +1,7 @@
 namespace Gateway.Replication;
 
 /// <summary>
-/// Starts work that a client waits for on another thread, with one change of thread. The runtime's pool takes about ten (ADR 27).
+/// Starts work on another thread, with one change of thread. The runtime's pool takes about ten (ADR 27).
 /// </summary>
 /// <remarks>
 /// Any thread. Work goes to a worker that sleeps, or else to the pool. So it never waits behind other work here, and it may block.

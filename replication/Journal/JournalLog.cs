@@ -137,6 +137,9 @@ public sealed partial class JournalLog : IJournalLog
     /// <summary>True when <see cref="PrepareSpare"/> has something to do. Any thread.</summary>
     public bool IsSpareDue => _supply.IsDue;
 
+    /// <summary>True when the disk has so much room that trimmed segments are kept. Any thread.</summary>
+    public bool HasMuchRoom => _supply.HasMuchRoom;
+
     /// <summary>The share of the last segment that is used.</summary>
     public double UsedShare => 1 - (double)_writer.RoomBytes / _writer.Segment.Bytes;
 

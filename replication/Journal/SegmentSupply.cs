@@ -60,7 +60,8 @@ internal sealed class SegmentSupply : IDisposable
 
     public long DiskAvailableBytes => _disk.Space.AvailableBytes;
 
-    private bool HasMuchRoom => DiskAvailableBytes > KeptAboveSegments * _options.SegmentBytes;
+    /// <summary>True when trimmed segments may be kept.</summary>
+    public bool HasMuchRoom => DiskAvailableBytes > KeptAboveSegments * _options.SegmentBytes;
 
     /// <summary>Makes a spare segment if there is none, and drops retired ones. False when the disk is full.</summary>
     /// <param name="pause">

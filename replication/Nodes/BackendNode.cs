@@ -18,6 +18,9 @@ public sealed class BackendNode : IDisposable
     private const int ReadThreads = 3;
     private static readonly TimeSpan SpareTick = TimeSpan.FromSeconds(1);
 
+    /// <summary>On a disk with much room, the tick only has to notice that another program fills it.</summary>
+    private static readonly TimeSpan RoomySpareTick = TimeSpan.FromSeconds(10);
+
     private readonly BackendNodeOptions _options;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -121,7 +124,7 @@ public sealed class BackendNode : IDisposable
                 var isFull = !_pace.PrepareSpare(_directory.Journal);
                 if (isFull && !wasFull) Log.Full(_logger, _options.Node);
                 wasFull = isFull;
-                _spareWanted.WaitOne(SpareTick);
+                _spareWanted.WaitOne(isFull || !_directory.Journal.HasMuchRoom ? SpareTick : RoomySpareTick);
             }
         }
         catch (DiskException e)

@@ -20,11 +20,15 @@ internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, 
     /// </summary>
     private static readonly TimeSpan DeletionMax = TimeSpan.FromMilliseconds(20);
 
+    /// <summary>Longer than every pause of the work in the background.</summary>
+    private static readonly TimeSpan RestAfter = TimeSpan.FromSeconds(5);
+
     private readonly Lock _gate = new();
     private readonly HashSet<SliceId> _pendingDiscards = [];
     private readonly Dictionary<SliceId, SliceWrite> _group = [];
     private long _compactAfter;
     private long _countedAt;
+    private long _workedAt = Stopwatch.GetTimestamp();
     private bool _wasFull;
     private bool _isMeasured;
     private volatile bool _mayHaveDead = true;
@@ -32,6 +36,9 @@ internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, 
     public SliceRoom Room => writer.Room;
 
     public long CompactedBytes => compaction.BytesMoved;
+
+    /// <summary>Nothing is left to do until the next write or discard.</summary>
+    public bool IsResting => Stopwatch.GetElapsedTime(_workedAt) > RestAfter;
 
     public void Discard(ReadOnlySpan<SliceId> slices)
     {
@@ -55,6 +62,7 @@ internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, 
         foreach (var write in group) write.Outcome = Place(write);
         if (group.Count == 0 && !HasDiscards()) return;
 
+        _workedAt = Stopwatch.GetTimestamp();
         var discarded = PlaceDiscards();
         writer.Flush();
         release.Add(discarded);
@@ -86,18 +94,20 @@ internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, 
         }
 
         var forgotten = new List<SliceId>();
-        if (_mayHaveDead)
+        var hasWorked = _mayHaveDead;
+        if (hasWorked)
         {
             _mayHaveDead = false;
             _mayHaveDead |= !compaction.DeleteDead(forgotten, _wasFull ? TimeSpan.MaxValue : DeletionMax);
         }
 
-        release.Run();
+        hasWorked |= release.Run();
 
         if (_wasFull || Stopwatch.GetTimestamp() >= _compactAfter)
         {
             _wasFull = false;
             var moved = compaction.CompactOne(forgotten);
+            hasWorked |= moved > 0;
             var pause = moved == 0 ? 1.0 : (double)moved / CompactionBytesPerSecond;
             _compactAfter = Stopwatch.GetTimestamp() + (long)(pause * Stopwatch.Frequency);
         }
@@ -108,6 +118,7 @@ internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, 
             _countedAt = Stopwatch.GetTimestamp();
         }
 
+        if (hasWorked) _workedAt = Stopwatch.GetTimestamp();
         if (forgotten.Count == 0) return;
         lock (_gate) _pendingDiscards.ExceptWith(forgotten);
     }

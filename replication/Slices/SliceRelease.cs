@@ -30,10 +30,11 @@ internal sealed class SliceRelease(SliceCatalog catalog, SliceWriter writer, int
         }
     }
 
-    /// <summary>Releases some.</summary>
-    public void Run()
+    /// <summary>Releases some. Returns false if it has only found slices that must wait.</summary>
+    public bool Run()
     {
-        for (var left = Math.Min(_queue.Count, PerTurnMax); left > 0; left--)
+        var queued = _queue.Count;
+        for (var left = Math.Min(queued, PerTurnMax); left > 0; left--)
         {
             var id = _queue.Dequeue();
             if (catalog.FindDead(id, out var place) is not { } segment || place.Length < bytesMin) continue;
@@ -47,5 +48,7 @@ internal sealed class SliceRelease(SliceCatalog catalog, SliceWriter writer, int
             var bytes = SliceFormat.AlignUp(place.Length);
             if (segment.File.TryRelease(place.Offset + SliceRecord.HeaderBytes, bytes)) segment.HeldBytes -= bytes;
         }
+
+        return _queue.Count < queued;
     }
 }

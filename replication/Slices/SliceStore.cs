@@ -13,8 +13,8 @@ public readonly record struct SliceStoreStatus(
 /// <remarks>
 /// Threading: all members may be called from any thread. Reads, verification and scrubbing run on the caller's thread and wait for the
 /// disk. The store's commit thread does the writes. After a failed write or flush every call returns <see cref="SliceOutcome.Failed"/>,
-/// and the owner of the process has been told to end it. A discard takes effect at once and is recorded with the next group, or within
-/// a second. If the process dies before that, the slice comes back, and the volume's owner discards it again after it has compared
+/// and the owner of the process has been told to end it. A discard takes effect at once and is recorded with the next group, or alone.
+/// If the process dies before that, the slice comes back, and the volume's owner discards it again after it has compared
 /// inventories.
 /// </remarks>
 public sealed class SliceStore : IDisposable
@@ -22,7 +22,12 @@ public sealed class SliceStore : IDisposable
     /// <summary>The most writes that wait for the commit thread. Links limit their bytes.</summary>
     public const int QueuedWritesMax = 256;
 
+    private const long MuchRoomBytes = 16L << 30;
+
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>The tick of a store that has nothing to do and much room. It only has to notice that others fill the disk.</summary>
+    private static readonly TimeSpan RestingTick = TimeSpan.FromSeconds(5);
 
     private readonly IDisk _disk;
     private readonly SliceStoreOptions _options;
@@ -60,7 +65,7 @@ public sealed class SliceStore : IDisposable
         }
     }
 
-    /// <summary>The free space after the last group, or half a second ago.</summary>
+    /// <summary>The free space after the last group, or at the last tick.</summary>
     public SliceRoom Room => _room;
 
     public DiskSpace DiskSpace => _disk.Space;
@@ -116,7 +121,11 @@ public sealed class SliceStore : IDisposable
     }
 
     /// <summary>Frees slices to which nothing can refer any more. Ignores unknown ones.</summary>
-    public void Discard(ReadOnlySpan<SliceId> slices) => _loop.Discard(slices);
+    public void Discard(ReadOnlySpan<SliceId> slices)
+    {
+        _loop.Discard(slices);
+        _queue.Nudge();
+    }
 
     /// <summary>
     /// Runs of intact slices in ascending order, from an id on. False when there are more than <paramref name="runsMax"/>.
@@ -147,7 +156,7 @@ public sealed class SliceStore : IDisposable
         var group = new List<SliceWrite>();
         try
         {
-            while (_queue.Wait(Tick))
+            while (_queue.Wait(_loop.IsResting && _room.AvailableBytes > MuchRoomBytes ? RestingTick : Tick))
             {
                 Collect(group);
                 _loop.Commit(group);

@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Gateway.Replication.Timers;
 
-/// <summary>Fires the timers of the process on the thread pool, and sleeps while none is due (ADR 26).</summary>
+/// <summary>Fires the timers of the process on the <see cref="Workers"/>, and sleeps while none is due (ADR 26).</summary>
 internal static class TimerThread
 {
     public static TimerSchedule Schedule { get; } = Start();
@@ -10,9 +10,7 @@ internal static class TimerThread
     private static TimerSchedule Start()
     {
         var (wakeUp, began) = (new WakeUp(), Stopwatch.GetTimestamp());
-        var schedule = new TimerSchedule(
-            () => Stopwatch.GetElapsedTime(began), () => wakeUp.Wake(),
-            timer => ThreadPool.UnsafeQueueUserWorkItem(timer, preferLocal: false));
+        var schedule = new TimerSchedule(() => Stopwatch.GetElapsedTime(began), () => wakeUp.Wake(), Workers.Run);
         new Thread(Run) { IsBackground = true, Name = "timers" }.UnsafeStart();
         return schedule;
 

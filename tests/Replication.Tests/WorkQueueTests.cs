@@ -18,6 +18,18 @@ public sealed class WorkQueueTests
     }
 
     [Test]
+    public async Task A_nudge_ends_one_wait_whether_it_comes_before_or_during_it()
+    {
+        _queue.Nudge();
+        Assert.That(_queue.Wait());
+
+        var waiting = Task.Factory.StartNew(_queue.Wait, TaskCreationOptions.LongRunning);
+        _queue.Nudge();
+        Assert.That(await waiting.WaitAsync(TimeSpan.FromSeconds(30)));
+        Assert.That(_queue.TryTake(out _), Is.False);
+    }
+
+    [Test]
     public void A_full_queue_takes_nothing()
     {
         Assert.That(_queue.TryPost(1) && _queue.TryPost(2));
