@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.NetworkInformation;
+using Gateway.Sockets;
 
 namespace Gateway.Addresses;
 
@@ -21,7 +22,7 @@ internal sealed class LinuxNetwork : IHostNetwork
         {
             return [.. IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections()
                 .Where(connection => connection.State == TcpState.Established)
-                .Select(connection => new ClientConnection(Plain(connection.LocalEndPoint), Plain(connection.RemoteEndPoint)))
+                .Select(connection => new ClientConnection(connection.LocalEndPoint.Unmapped, connection.RemoteEndPoint.Unmapped))
                 .Where(connection => connection.Service.Address.Equals(address))];
         }
         catch (NetworkInformationException error)
@@ -29,9 +30,4 @@ internal sealed class LinuxNetwork : IHostNetwork
             throw new IOException($"cannot list the TCP connections: {error.Message}", error);
         }
     }
-
-    // A listener on both families reports IPv4 clients with mapped addresses. The scope of a link-local address has no place in a
-    // row.
-    private static IPEndPoint Plain(IPEndPoint endPoint) =>
-        endPoint.Address.IsIPv4MappedToIPv6 ? new IPEndPoint(endPoint.Address.MapToIPv4(), endPoint.Port) : endPoint;
 }

@@ -14,6 +14,12 @@ internal static class AddressExtensions
         public IPAddress Unmapped => address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
     }
 
+    extension(IPEndPoint endPoint)
+    {
+        /// <summary>The same port, with an IPv4 address if an IPv6 socket shows it as <c>::ffff:a.b.c.d</c>.</summary>
+        public IPEndPoint Unmapped => new(endPoint.Address.Unmapped, endPoint.Port);
+    }
+
     /// <summary>An IPv4 client of an IPv6 socket is written as IPv4.</summary>
     public static string ToPlainText(this IPAddress address) => address.Unmapped.ToString();
 }

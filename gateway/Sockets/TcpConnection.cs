@@ -154,9 +154,8 @@ internal sealed class TcpConnection : IValueTaskSource, IDisposable
         Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
         _readable.OnCompleted(continuation, state, token, flags);
 
-    private static IPEndPoint Plain(EndPoint? endPoint) => endPoint is IPEndPoint known
-        ? new IPEndPoint(known.Address.Unmapped, known.Port)
-        : throw new SocketException((int)SocketError.NotConnected);
+    private static IPEndPoint Plain(EndPoint? endPoint) =>
+        endPoint is IPEndPoint known ? known.Unmapped : throw new SocketException((int)SocketError.NotConnected);
 
     private static IOException Broken(SocketError error) => new($"The connection has ended: {error}.");
 

@@ -1,3 +1,4 @@
+using System.Buffers;
 using Gateway.Replication.Checksums;
 using Gateway.Replication.Disks;
 
@@ -103,9 +104,16 @@ internal sealed class SliceReader(SliceCatalog catalog)
 
     public SliceId Scrub(SliceId from, long bytesMax, int damagedMax, List<SliceId> damaged, out long bytesRead)
     {
+        var buffer = ArrayPool<byte>.Shared.Rent(SliceLimits.BytesMax);
+        var next = Scrub(from, bytesMax, damagedMax, damaged, buffer, out bytesRead);
+        ArrayPool<byte>.Shared.Return(buffer);
+        return next;
+    }
+
+    private SliceId Scrub(SliceId from, long bytesMax, int damagedMax, List<SliceId> damaged, Span<byte> buffer, out long bytesRead)
+    {
         const int pageSlices = 256;
         bytesRead = 0;
-        var buffer = GC.AllocateUninitializedArray<byte>(SliceLimits.BytesMax);
         while (true)
         {
             var page = catalog.List(from, pageSlices);

@@ -52,9 +52,6 @@ internal sealed class Heal
 
     public long OrphansFreed => _inventory.OrphansFreed;
 
-    /// <summary>True while there is a node that is up and whose inventory has not been compared.</summary>
-    public bool IsComparing => _nodes.Values.Any(node => node.IsComparing);
-
     /// <summary>Rate for all nodes together.</summary>
     public long BytesPerSecond
     {

@@ -33,9 +33,6 @@ internal sealed class NodeHeal(
     private long _begun;
     private long _ended;
 
-    /// <summary>True while the node is up and its inventory has not been compared.</summary>
-    public bool IsComparing => peer.IsUp && Volatile.Read(ref _compare);
-
     /// <inheritdoc cref="Heal.ComparisonsOf"/>
     public (long Begun, long Ended) Comparisons => (Interlocked.Read(ref _begun), Interlocked.Read(ref _ended));
 
