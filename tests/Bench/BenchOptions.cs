@@ -12,6 +12,8 @@ internal sealed record BenchOptions
                      [--megabytes 200] [--files 100000] [--depth 16] [--check]
         bench growth --target ... [--pid PID] [--files 1000000] [--depth 64]
         bench single --target ... --directory DIR [--rounds 5]
+        bench flush  --directory DIR
+        bench idle   --target ... --pid PID [--rounds 5]
         bench degraded --target ... --pid PID --status URI [--rounds 5]
         The first target is the product; ratios are to the others. --check: exit 1 when a mark is missed.
         """;
@@ -49,7 +51,9 @@ internal sealed record BenchOptions
     /// <summary>An option that the command needs and has not got.</summary>
     private string? Missing => Command switch
     {
-        "single" when Directory is null => "--directory",
+        "single" or "flush" when Directory is null => "--directory",
+        "flush" => null,
+        "idle" when Pid == 0 => "--pid",
         "degraded" when Pid == 0 || Status is null => "each of --pid and --status",
         "history" when Nasgate is null => "--nasgate",
         _ when Targets.Count == 0 => "--target",
@@ -59,8 +63,8 @@ internal sealed record BenchOptions
     /// <exception cref="FormatException">A wrong option or value.</exception>
     public static BenchOptions Parse(ReadOnlySpan<string> arguments)
     {
-        if (arguments is not [("nfs" or "history" or "single" or "growth" or "degraded") and var command, ..])
-            throw new FormatException("the command is nfs, history, single, growth or degraded");
+        if (arguments is not [("nfs" or "history" or "single" or "flush" or "idle" or "growth" or "degraded") and var command, ..])
+            throw new FormatException("the command is nfs, history, single, flush, idle, growth or degraded");
 
         var options = new BenchOptions { Command = command };
         if (command == "growth")

@@ -18,34 +18,47 @@ catch (FormatException error)
 
 // A server remembers the transaction ids of its clients for a while, across runs.
 var xid = (uint)RandomNumberGenerator.GetInt32(int.MaxValue);
-if (options.Command == "growth")
-    return new Growth(options.Targets[0], options.Size, options.Pid).Run(Console.Out, xid) ? ExitSuccess : ExitMissed;
-if (options.Command == "single")
-    return new SingleWrites(options.Targets[0], options.Directory!, options.Rounds).Run(Console.Out, xid) ? ExitSuccess : ExitMissed;
-if (options.Command == "degraded")
+var met = options.Command switch
 {
-    var degraded = new Degraded(options.Targets[0], options.Pid, options.Status!, options.Rounds);
-    return await degraded.RunAsync(Console.Out, xid) ? ExitSuccess : ExitMissed;
+    "growth" => new Growth(options.Targets[0], options.Size, options.Pid).Run(Console.Out, xid),
+    "single" => new SingleWrites(options.Targets[0], options.Directory!, options.Rounds).Run(Console.Out, xid),
+    "idle" => await new Idle(options.Targets[0], options.Size, options.Pid, options.Rounds).RunAsync(Console.Out, xid),
+    "degraded" => await new Degraded(options.Targets[0], options.Pid, options.Status!, options.Rounds).RunAsync(Console.Out, xid),
+    "flush" => PrintFlush(options.Directory!),
+    _ => await CompareAsync(options, xid) == 0 || !options.Check,
+};
+return met ? ExitSuccess : ExitMissed;
+
+// In nanoseconds, for scripts.
+static bool PrintFlush(string directory)
+{
+    using var disk = new DiskFlushes(directory);
+    Console.Out.WriteLine((long)Quantile.Of(disk.Run(1000).Select(time => time.TotalNanoseconds), 0.5));
+    return true;
 }
 
-var comparison = options.Directory is { } directory
-    ? new Comparison([.. options.Targets, BareServer.Start(directory)], options.Size, new DriveInfo(directory).DriveType == DriveType.Ram)
-    : new Comparison(options.Targets, options.Size, isInMemory: false);
-xid = comparison.Run(options.WarmUpRounds, options.Rounds, xid);
-var missed = comparison.Print(Console.Out);
-foreach (var (target, pid) in options.Targets.Zip(options.Pids))
+// Returns how many marks were missed.
+static async Task<int> CompareAsync(BenchOptions options, uint xid)
 {
-    Console.Out.WriteLine(
-        $"memory of {target.Name}: {ProcessMemory.Own(pid) >> 20} MiB of its own now; "
-        + $"{ProcessMemory.ResidentPeak(pid) >> 20} MiB at most with mapped files");
-}
+    var comparison = options.Directory is { } directory
+        ? new Comparison([.. options.Targets, BareServer.Start(directory)], options.Size, new DriveInfo(directory).DriveType == DriveType.Ram)
+        : new Comparison(options.Targets, options.Size, isInMemory: false);
+    xid = comparison.Run(options.WarmUpRounds, options.Rounds, xid);
+    var missed = comparison.Print(Console.Out);
+    foreach (var (target, pid) in options.Targets.Zip(options.Pids))
+    {
+        Console.Out.WriteLine(
+            $"memory of {target.Name}: {ProcessMemory.Own(pid) >> 20} MiB of its own now; "
+            + $"{ProcessMemory.ResidentPeak(pid) >> 20} MiB at most with mapped files");
+    }
 
-if (options.Command == "history")
-{
-    using var share = options.Targets[0].Mount(xid);
-    var history = new History(share, options.Size.Depth, options.Pid, TimeProvider.System);
-    missed += await history.ListAsync(Console.Out) ? 0 : 1;
-    missed += await history.RestoreAsync(Console.Out, options.RestoredFiles, options.Nasgate!) ? 0 : 1;
-}
+    if (options.Command == "history")
+    {
+        using var share = options.Targets[0].Mount(xid);
+        var history = new History(share, options.Size.Depth, options.Pid, TimeProvider.System);
+        missed += await history.ListAsync(Console.Out) ? 0 : 1;
+        missed += await history.RestoreAsync(Console.Out, options.RestoredFiles, options.Nasgate!) ? 0 : 1;
+    }
 
-return options.Check && missed > 0 ? ExitMissed : ExitSuccess;
+    return missed;
+}

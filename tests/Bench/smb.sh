@@ -2,19 +2,20 @@
 # smb.sh DIRECTORY ROUNDS MEGABYTES FILES: the load of `./bench smb`, inside a network namespace of its own.
 #
 # Samba on a local directory, unreplicated, against the product; the same client, alternating, medians and ratios.
-# From the environment: PRODUCT_PORT, SAMBA_PORT, ADDRESS, SMB_USER, SMB_PASSWORD; GUEST=yes adds the kernel client.
+# From the environment: PRODUCT_PORT, SAMBA_PORT, ADDRESS, SMB_USER, SMB_PASSWORD, BENCH_PROGRAM; GUEST=yes adds the kernel client.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 work=$1 rounds=$2 megabytes=$3 files=$4
 results=$work/results.tsv
 local=$work/client
+type=$(stat -f -c %T "$work")
 : >"$results"
 mkdir -p "$local/small" "$local/back"
 head -c "${megabytes}M" /dev/urandom >"$local/large"
 for ((i = 0; i < files; i++)); do printf 'small file %d %4000d\n' "$i" 0 >"$local/small/f$i"; done
 printf 'username=%s\npassword=%s\n' "$SMB_USER" "$SMB_PASSWORD" >"$work/credentials"
 
-port_of() { if [ "$1" = samba ]; then echo "$SAMBA_PORT"; else echo "$PRODUCT_PORT"; fi; }
+port_of() { if [ "$1" = nasgate ]; then echo "$PRODUCT_PORT"; else echo "$SAMBA_PORT"; fi; }
 
 protection_of() { # as smbclient says it
   case $1 in
@@ -29,39 +30,61 @@ client() { # client SERVER PROTECTION COMMANDS
     { cat "$work/smbclient.log" >&2; return 1; }
 }
 
-# timed SERVER PHASE AMOUNT UNIT COMMAND...: one figure, amount per second.
+# note SERVER PHASE AMOUNT UNIT NANOSECONDS: one figure, amount per second.
+note() { awk -v OFS='\t' -v s="$1" -v p="$2" -v a="$3" -v u="$4" -v t="$5" 'BEGIN { print p, s, a * 1e9 / t, u }' >>"$results"; }
+
+# timed SERVER PHASE AMOUNT UNIT COMMAND...: also sets "took".
 timed() {
-  local server=$1 phase=$2 amount=$3 unit=$4 began ended
-  shift 4
+  local began
   began=$(date +%s%N)
-  "$@"
-  ended=$(date +%s%N)
-  awk -v a="$amount" -v t=$((ended - began)) -v OFS='\t' -v s="$server" -v p="$phase" -v u="$unit" \
-    'BEGIN { print p, s, a * 1e9 / t, u }' >>"$results"
+  "${@:5}"
+  took=$(($(date +%s%N) - began))
+  note "${@:1:4}" "$took"
 }
 
-# What the kernel alone takes for three copies, without a client, a server or a network.
-three_copies() {
-  seq 3 | xargs -P 3 -I '{}' dd if="$local/large" of="$work/copy.{}" bs=1M conv=fdatasync status=none
+# A virtual machine gets memory from its host at the first touch, which takes longer than copying into it. Without this, a server that
+# overwrites its last file would use warm pages, and one that keeps it cold ones.
+warm_memory() {
+  [ "$type" = tmpfs ] || return 0
+  fallocate -l "$((4 * megabytes))M" "$work/warm"
+  rm "$work/warm"
+}
+
+# put SERVER PROTECTION. The server "durable" is Samba, while two dd store the other two copies.
+put() {
+  local copying
+  if [ "$1" = durable ]; then
+    seq 2 | xargs -P 2 -I '{}' dd if=/dev/zero of="$work/copy.{}" bs=1M count="$megabytes" conv=fdatasync status=none &
+    copying=$!
+  fi
+  client "$1" "$2" "put $local/large large"
+  [ "$1" != durable ] || wait "$copying"
+}
+
+# small SERVER PHASE FLUSHES COMMANDS. A durable server waits for so many flushes of a majority for each file.
+small() {
+  timed "$1" "$2" "$files" files/s client "$1" signed "$4"
+  [ "$1" != samba ] || note durable "$2" "$files" files/s $((took + files * $3 * flush))
 }
 
 smbclient_round() {
-  local server protection
-  timed kernel put-plain "$megabytes" MiB/s three_copies
-  rm "$work"/copy.[123]
+  local server protection flush
   for protection in plain signed sealed; do
-    for server in "$@"; do
+    for server in "$@" durable; do
       client "$server" plain 'del large' 2>/dev/null || true
-      timed "$server" "put-$protection" "$megabytes" MiB/s client "$server" "$protection" "put $local/large large"
+      warm_memory
+      timed "$server" "put-$protection" "$megabytes" MiB/s put "$server" "$protection"
     done
+    rm "$work"/copy.[12]
     for server in "$@"; do
       timed "$server" "get-$protection" "$megabytes" MiB/s client "$server" "$protection" "get large /dev/null"
     done
   done
+  flush=$(dotnet "$BENCH_PROGRAM" flush --directory "$work")
   for server in "$@"; do
-    timed "$server" small-create "$files" files/s client "$server" signed "prompt off; recurse on; lcd $local; mput small"
-    timed "$server" small-read "$files" files/s client "$server" signed "prompt off; recurse on; lcd $local/back; mget small"
-    timed "$server" small-delete "$files" files/s client "$server" signed "deltree small"
+    small "$server" small-create 2 "prompt off; recurse on; lcd $local; mput small"
+    small "$server" small-read 0 "prompt off; recurse on; lcd $local/back; mget small"
+    small "$server" small-delete 1 "deltree small"
     rm -rf "$local/back/small"
   done
 }
@@ -75,25 +98,26 @@ if [ "${GUEST:-no}" = yes ]; then
   "$here/smb-guest.sh" "$work" "$rounds" "$((megabytes / 4))" "$files" >>"$results"
 fi
 
-# The marks are those of docs/performance.md.
-awk -F'\t' -v type="$(stat -f -c %T "$work")" '
-  function median(list, n, sorted, i, j, t) {
+# "durable" is Samba with the work of three durable copies added, against Samba alone. The marks are those of docs/performance.md.
+awk -F'\t' -v type="$type" '
+  function quantile(list, share, n, sorted, i, j, t, at) {
     n = split(list, sorted, " ")
     for (i = 2; i <= n; i++) { t = sorted[i] + 0; for (j = i - 1; j > 0 && sorted[j] + 0 > t; j--) sorted[j + 1] = sorted[j]; sorted[j + 1] = t }
-    return n % 2 ? sorted[(n + 1) / 2] : (sorted[n / 2] + sorted[n / 2 + 1]) / 2
+    at = 1 + share * (n - 1); i = int(at)
+    return sorted[i] + (at - i) * (sorted[i + 1] - sorted[i])
   }
+  function spread(list) { return 50 * (quantile(list, 0.75) - quantile(list, 0.25)) / quantile(list, 0.5) }
   { value[$1, $2] = value[$1, $2] " " $3; unit[$1] = $4; if (!seen[$1]++) order[++count] = $1 }
   END {
-    printf "%-22s %12s %12s %8s %6s\n", "phase", "nasgate", "samba", "ratio", "mark"
+    printf "%-22s %8s %13s %13s %6s %7s %5s\n", "phase", "unit", "nasgate", "samba", "ratio", "durable", "mark"
     for (i = 1; i <= count; i++) {
       phase = order[i]
-      ours = median(value[phase, "nasgate"]); theirs = median(value[phase, "samba"])
+      ours = quantile(value[phase, "nasgate"], 0.5); theirs = quantile(value[phase, "samba"], 0.5)
       mark = phase ~ /get|read/ && phase !~ /small/ ? 0.8 : 0.5
       if (phase ~ /^put/ && type == "tmpfs") mark = 0.8
       if (phase ~ /^small/) mark = 1
-      ratio = theirs ? ours / theirs : 0
-      printf "%-22s %12.1f %12.1f %8.2f %6.1f %s %s\n", phase, ours, theirs, ratio, mark, (ratio >= mark ? "met" : "MISSED"), unit[phase]
+      durable = (phase, "durable") in value ? sprintf("%.2f", quantile(value[phase, "durable"], 0.5) / theirs) : ""
+      printf "%-22s %8s %8.0f ±%2.0f%% %8.0f ±%2.0f%% %6.2f %7s %5.1f %s\n", phase, unit[phase], ours, spread(value[phase, "nasgate"]),
+        theirs, spread(value[phase, "samba"]), ours / theirs, durable, mark, (ours / theirs >= mark ? "met" : "MISSED")
     }
-    most = median(value["put-plain", "kernel"])
-    printf "three copies by dd: %.1f MiB/s, %.2f of put-plain to Samba\n", most, most / median(value["put-plain", "samba"])
   }' "$results"
