@@ -10,7 +10,7 @@ namespace Gateway.Replication.Owner.Replicas;
 /// <remarks>Any thread. It neither waits nor repairs: <see cref="SliceFetch"/> gets whatever does not succeed here.</remarks>
 internal sealed class PageCacheReads(VolumeEpoch volume, SliceFetch fetch, BlockChecksums checksums)
 {
-    /// <summary>So much is copied and then checked, while it is still in the processor's cache. Shorter reads go to the slice cache.</summary>
+    /// <summary>So much is copied, and checked while it is in the processor's cache. Shorter reads go to the slice cache.</summary>
     private const int PartBytes = 128 << 10;
 
     /// <summary>Copies whole blocks and checks them. Returns how many bytes are good; the destination may be changed beyond them.</summary>

@@ -302,8 +302,16 @@ public sealed class SliceStoreTest
         long bytes = 0;
         foreach (var name in _disk.List())
         {
-            using var file = _disk.Open(name);
-            bytes += file.AllocatedBytes;
+            try
+            {
+                using var file = _disk.Open(name);
+                bytes += file.AllocatedBytes;
+            }
+            catch (DiskException) when (!_disk.List().Contains(name))
+            {
+                // The store has renamed or deleted the file meanwhile.
+                return AllocatedBytes();
+            }
         }
 
         return bytes;

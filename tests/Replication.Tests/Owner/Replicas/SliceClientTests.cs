@@ -318,11 +318,13 @@ public sealed class SliceClientTests(LinkKind kind)
         await AssertReadsAsync(slice, data, 0, data.Length);
 
         (slice, data) = await WriteToPageCachesAsync();
-        foreach (var node in _nodes) node.HasRottenMemory = false;
-        var preferred = _nodes.Single(node => node.Identity.Node == SliceFetch.PeerAt(_peers.Data, slice.Id, 0).Node);
-        preferred.Slices[slice.Id][700_000] ^= 1;
-        await AssertReadsAsync(slice, data, 0, data.Length);
-        Assert.That(_owed.Owes(SliceFetch.PeerAt(_peers.Data, slice.Id, 0), slice.Id));
+        foreach (var node in _nodes)
+        {
+            node.HasRottenMemory = false;
+            node.Slices[slice.Id][700_000] ^= 1;
+        }
+
+        Assert.That(await _client.ReadSliceAsync(slice, 0, data, default), Is.EqualTo(StoreOutcome.Damaged));
     }
 
     [Test]
