@@ -1,3 +1,4 @@
+using System.Buffers;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
@@ -5,34 +6,55 @@ using Gateway.Replication.Wire;
 namespace Gateway.Replication.Owner.Replicas;
 
 /// <summary>
-/// Serves long reads from the page cache of a node in this process, with one copy. The slice cache would keep the same bytes a second time.
+/// Serves reads from the page cache of a node in this process. The slice cache would keep the same bytes a second time.
 /// </summary>
 /// <remarks>Any thread. It neither waits nor repairs: <see cref="SliceFetch"/> gets whatever does not succeed here.</remarks>
 internal sealed class PageCacheReads(VolumeEpoch volume, SliceFetch fetch, BlockChecksums checksums)
 {
-    /// <summary>So much is copied, and checked while it is in the processor's cache. Shorter reads go to the slice cache.</summary>
+    /// <summary>So much is copied, and checked while it is in the processor's cache.</summary>
     private const int PartBytes = 128 << 10;
 
-    /// <summary>Copies whole blocks and checks them. Returns how many bytes are good; the destination may be changed beyond them.</summary>
+    /// <summary>Copies and checks. Returns how many bytes are good; the destination may be changed beyond them.</summary>
     public int Copy(SliceRef slice, int offset, Span<byte> destination)
     {
-        var length = destination.Length;
-        if (offset + length < slice.Length) length -= length % SliceLimits.BlockBytes;
-        if (length < PartBytes || offset % SliceLimits.BlockBytes != 0) return 0;
         if (fetch.Nearest(slice.Id, null)?.Slices.InPlace is not { } node) return 0;
 
         var blocks = checksums.Find(slice.Id) ?? Learn(node, slice);
         var done = 0;
-        while (blocks is not null && done < length)
+        while (blocks is not null && done < destination.Length)
         {
-            var part = destination[done..Math.Min(done + PartBytes, length)];
-            if (!node.TryRead(Request(slice, offset + done, part.Length), part, default)) break;
-            if (!BlockChecksums.Match(blocks, offset + done, part)) break;
-            done += part.Length;
+            var copied = offset % SliceLimits.BlockBytes == 0 && destination.Length - done >= SliceLimits.BlockBytes
+                ? CopyBlocks(node, slice, blocks, offset, destination[done..])
+                : CopyFromBlock(node, slice, blocks, offset, destination[done..]);
+            if (copied == 0) break;
+            offset += copied;
+            done += copied;
         }
 
         return done;
     }
+
+    private int CopyBlocks(InPlaceReads node, SliceRef slice, uint[] blocks, int offset, Span<byte> destination)
+    {
+        var length = Math.Min(destination.Length - destination.Length % SliceLimits.BlockBytes, PartBytes);
+        return TryRead(node, slice, blocks, offset, destination[..length]) ? length : 0;
+    }
+
+    // Only a whole block can be checked.
+    private int CopyFromBlock(InPlaceReads node, SliceRef slice, uint[] blocks, int offset, Span<byte> destination)
+    {
+        var skipped = offset % SliceLimits.BlockBytes;
+        var start = offset - skipped;
+        var buffer = ArrayPool<byte>.Shared.Rent(SliceLimits.BlockBytes);
+        var block = buffer.AsSpan(0, Math.Min(SliceLimits.BlockBytes, slice.Length - start));
+        var length = TryRead(node, slice, blocks, start, block) ? Math.Min(block.Length - skipped, destination.Length) : 0;
+        block.Slice(skipped, length).CopyTo(destination);
+        ArrayPool<byte>.Shared.Return(buffer);
+        return length;
+    }
+
+    private bool TryRead(InPlaceReads node, SliceRef slice, uint[] blocks, int start, Span<byte> bytes) =>
+        node.TryRead(Request(slice, start, bytes.Length), bytes, default) && BlockChecksums.Match(blocks, start, bytes);
 
     private uint[]? Learn(InPlaceReads node, SliceRef slice)
     {

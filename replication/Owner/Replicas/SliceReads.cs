@@ -51,12 +51,12 @@ internal sealed class SliceReads(SliceFetch fetch, SliceCache cache, PageCacheRe
         return StoreOutcome.Ok;
     }
 
-    // The range consists of whole blocks. If the reader has just read the block before, it is sequential, and more is fetched
+    // The range consists of whole blocks. A reader that goes on where a cached block ends is sequential, and more is fetched
     // than it asked for.
     private (int Start, int Length) RangeToFetch(SliceRef slice, int offset, int wanted)
     {
         var start = offset - offset % SliceLimits.BlockBytes;
-        var forward = start != 0 && cache.Contains(slice.Id, start - 1);
+        var forward = start != 0 && start == offset && cache.Contains(slice.Id, start - 1);
         var bytes = forward ? FetchBytesMax : offset - start + wanted;
         bytes = Math.Min(bytes + SliceLimits.BlockBytes - 1, FetchBytesMax);
         bytes -= bytes % SliceLimits.BlockBytes;

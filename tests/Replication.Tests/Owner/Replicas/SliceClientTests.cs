@@ -303,28 +303,45 @@ public sealed class SliceClientTests(LinkKind kind)
     }
 
     [Test]
-    public async Task Long_reads_may_begin_and_end_anywhere([Values(0, 1, 32768, 40_000)] int offset, [Values(131_071, 131_072, 500_001)] int length)
+    public async Task Reads_in_place_may_begin_and_end_anywhere(
+        [Values(0, 1, 32_767, 32_768, 40_000)] int offset, [Values(1, 777, 4096, 32_768, 131_071, 131_072, 500_001)] int length)
     {
         var (slice, data) = await WriteToPageCachesAsync();
         await AssertReadsAsync(slice, data, offset, length);
         await AssertReadsAsync(slice, data, data.Length - offset - length, length);
+        Assert.That(_nodes.Sum(node => node.ReadsBegun), kind == LinkKind.InProcess ? Is.Zero : Is.Positive);
     }
 
     [Test]
-    public async Task A_long_read_returns_nothing_wrong_from_the_page_cache()
+    public async Task Only_a_reader_that_runs_into_the_next_block_gets_more_than_it_asked_for()
+    {
+        const int Block = SliceLimits.BlockBytes;
+        var (slice, data) = await WriteToPageCachesAsync();
+        foreach (var node in _nodes) node.HasPageCache = false;
+
+        await AssertReadsAsync(slice, data, 20 * Block + 4096, 4096);
+        await AssertReadsAsync(slice, data, 21 * Block + 4096, 4096);
+        Assert.That(_client.Cache.Contains(slice.Id, 22 * Block), Is.False, "after a jump");
+
+        await AssertReadsAsync(slice, data, 22 * Block - 100, 4096);
+        Assert.That(_client.Cache.Contains(slice.Id, data.Length - 1));
+    }
+
+    [Test]
+    public async Task A_read_returns_nothing_wrong_from_the_page_cache([Values(4096, 500_000)] int length)
     {
         var (slice, data) = await WriteToPageCachesAsync();
         foreach (var node in _nodes) node.HasRottenMemory = true;
-        await AssertReadsAsync(slice, data, 0, data.Length);
+        await AssertReadsAsync(slice, data, 0, length);
 
         (slice, data) = await WriteToPageCachesAsync();
         foreach (var node in _nodes)
         {
             node.HasRottenMemory = false;
-            node.Slices[slice.Id][700_000] ^= 1;
+            node.Slices[slice.Id][length - 1] ^= 1;
         }
 
-        Assert.That(await _client.ReadSliceAsync(slice, 0, data, default), Is.EqualTo(StoreOutcome.Damaged));
+        Assert.That(await _client.ReadSliceAsync(slice, 0, data.AsMemory(0, length), default), Is.EqualTo(StoreOutcome.Damaged));
     }
 
     [Test]
