@@ -68,8 +68,11 @@ internal sealed class SliceFetch(
     public static NodePeer PeerAt(IReadOnlyList<NodePeer> nodes, SliceId slice, int at) =>
         nodes[(int)((slice.Sequence % (uint)nodes.Count + (uint)at) % (uint)nodes.Count)];
 
+    /// <summary>The node that keeps the slice in memory, however busy it is; null when none is up.</summary>
+    public NodePeer? Preferred(SliceId slice) => PeerAt(peers.Data, slice, 0) is { IsUp: true } peer ? peer : Nearest(slice, null);
+
     /// <summary>The node that is asked first; null when none is up.</summary>
-    public NodePeer? Nearest(SliceId slice, NodePeer? except)
+    private NodePeer? Nearest(SliceId slice, NodePeer? except)
     {
         var nodes = peers.Data;
         var best = BestTicks(nodes);

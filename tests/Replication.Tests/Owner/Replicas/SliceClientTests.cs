@@ -313,6 +313,17 @@ public sealed class SliceClientTests(LinkKind kind)
     }
 
     [Test]
+    public async Task A_node_that_is_busy_with_its_disk_is_still_read_in_place()
+    {
+        var (slice, data) = await WriteToPageCachesAsync();
+        var preferred = SliceFetch.PeerAt(_peers.Data, slice.Id, 0);
+        for (var read = 0; read < 100; read++) preferred.ReadBegins();
+
+        await AssertReadsAsync(slice, data, 0, 4096);
+        Assert.That(_nodes.Sum(node => node.ReadsBegun), kind == LinkKind.InProcess ? Is.Zero : Is.Positive);
+    }
+
+    [Test]
     public async Task Only_a_reader_that_runs_into_the_next_block_gets_more_than_it_asked_for()
     {
         const int Block = SliceLimits.BlockBytes;
