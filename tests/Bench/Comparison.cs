@@ -27,7 +27,7 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, b
                 if (round >= 0) _rounds[target.Name].Add(rates);
                 Console.Error.WriteLine(
                     $"round {round + 1}/{rounds} {target.Name}: "
-                    + string.Join(' ', size.Phases.Select(phase => rates[(int)phase].ToString("0", CultureInfo.InvariantCulture))));
+                    + string.Join(' ', size.Shown.Select(phase => rates[(int)phase].ToString("0", CultureInfo.InvariantCulture))));
             }
         }
 
@@ -46,7 +46,7 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, b
         output.WriteLine(header);
         var rules = header.Split('|')[1..^1].Select(cell => new string('-', cell.Length));
         output.WriteLine("|" + string.Join("|", rules) + "|");
-        foreach (var phase in size.Phases)
+        foreach (var phase in size.Shown)
         {
             var own = Median(product, phase);
             var line = $"| {phase.Title(),-22} | {Format(product, phase),18} |";

@@ -15,6 +15,9 @@ internal sealed record LoadSize(int Mebibytes, int Files, int Depth)
     /// <summary>What a whole round does.</summary>
     public IEnumerable<Phase> Phases => Enum.GetValues<Phase>().Where(phase => !OnlyWrites || phase.IsWrite());
 
+    /// <summary>The phases whose rates are shown.</summary>
+    public IEnumerable<Phase> Shown => Only is { } only ? [only] : Phases;
+
     /// <summary>Transaction ids that a round may take up; a call takes 256.</summary>
     public uint XidsPerRound => unchecked((uint)(Mebibytes * 2 + Files * 12 + 1000) << 8);
 }

@@ -55,7 +55,10 @@ VOL
 start() {
   installed || { echo "peers: nfs-ganesha is not installed" >&2; return 0; }
   mkdir -p "$directory/local" /var/run/ganesha
-  rpcbind -w 2>/dev/null || true
+  # It ends by itself where another one runs already.
+  rpcbind -f >/dev/null 2>&1 &
+  echo $! >"$directory/rpcbind.pid"
+  wait_for 111 rpcbind || true
   if ganesha local 3049 33049 /local "$directory/local" "Name = VFS;" && wait_for 3049 ganesha && wait_for 33049 ganesha; then
     echo "--target ganesha=$address:3049:33049:/local"
   fi
