@@ -339,7 +339,7 @@ public sealed class SliceClientTests(LinkKind kind)
     }
 
     [Test]
-    public async Task A_read_returns_nothing_wrong_from_the_page_cache([Values(4096, 500_000)] int length)
+    public async Task A_read_returns_nothing_wrong_from_the_page_cache([Values(4096, 500_000, (1 << 20) + 777)] int length)
     {
         var (slice, data) = await WriteToPageCachesAsync();
         foreach (var node in _nodes) node.HasRottenMemory = true;
