@@ -31,6 +31,19 @@ wait_for() { # PORT NAME
   return 1
 }
 
+# It ends at once where another one runs already. Its id is then not kept, because a later process may get it.
+start_rpcbind() {
+  local pid i
+  rpcbind -f >/dev/null 2>&1 &
+  pid=$!
+  for ((i = 0; i < seconds_max * 10; i++)); do
+    sleep 0.1
+    kill -0 "$pid" 2>/dev/null || return 0
+    if answers 111; then break; fi
+  done
+  echo "$pid" >"$directory/rpcbind.pid"
+}
+
 gluster_volume() {
   local i
   mkdir -p "$directory"/brick{1,2,3} "$directory/glusterd" /var/run/gluster
@@ -55,10 +68,7 @@ VOL
 start() {
   installed || { echo "peers: nfs-ganesha is not installed" >&2; return 0; }
   mkdir -p "$directory/local" /var/run/ganesha
-  # It ends by itself where another one runs already.
-  rpcbind -f >/dev/null 2>&1 &
-  echo $! >"$directory/rpcbind.pid"
-  wait_for 111 rpcbind || true
+  start_rpcbind
   if ganesha local 3049 33049 /local "$directory/local" "Name = VFS;" && wait_for 3049 ganesha && wait_for 33049 ganesha; then
     echo "--target ganesha=$address:3049:33049:/local"
   fi

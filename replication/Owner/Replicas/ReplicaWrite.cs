@@ -142,8 +142,8 @@ internal sealed class ReplicaWrite
         if (isSent)
         {
             var request = new WriteSliceRequest(_volume.Volume, _volume.Epoch, _slice, Replace: false);
-            var reader = SliceFetch.PeerAt(_peers, _slice.Id, 0);
-            var payload = _buffer.Share() with { IsSpare = peer != reader && reader.IsUp };
+            var keeper = SliceOrder.Keeper(_peers, _slice.Id);
+            var payload = _buffer.Share() with { IsSpare = keeper is not null && peer != keeper };
             var answer = await peer.Slices.WriteSliceAsync(request, payload, CancellationToken.None);
             if (answer.Answered) peer.IsOverdue = false;
             stage = !answer.Answered ? Stage.Failed : answer.Reply.Outcome switch

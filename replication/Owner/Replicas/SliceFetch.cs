@@ -64,12 +64,8 @@ internal sealed class SliceFetch(
         return await FetchSlowlyAsync(slice, start, length, except, first, begun, cancellation);
     }
 
-    /// <summary>The order of the nodes depends on the slice, so that reads are spread over all nodes. The first is preferred.</summary>
-    public static NodePeer PeerAt(IReadOnlyList<NodePeer> nodes, SliceId slice, int at) =>
-        nodes[(int)((slice.Sequence % (uint)nodes.Count + (uint)at) % (uint)nodes.Count)];
-
     /// <summary>The node that keeps the slice in memory, however busy it is; null when none is up.</summary>
-    public NodePeer? Preferred(SliceId slice) => PeerAt(peers.Data, slice, 0) is { IsUp: true } peer ? peer : Nearest(slice, null);
+    public NodePeer? Preferred(SliceId slice) => SliceOrder.Keeper(peers.Data, slice) ?? Nearest(slice, null);
 
     /// <summary>The node that is asked first; null when none is up.</summary>
     private NodePeer? Nearest(SliceId slice, NodePeer? except)
@@ -80,7 +76,7 @@ internal sealed class SliceFetch(
         var least = (int.MaxValue, int.MaxValue);
         for (var at = 0; at < nodes.Count; at++)
         {
-            var peer = PeerAt(nodes, slice, at);
+            var peer = SliceOrder.PeerAt(nodes, slice, at);
             if (peer == except || !peer.IsUp) continue;
             var rank = Rank(peer, slice, best);
             if (nearest is not null && rank.CompareTo(least) >= 0) continue;
@@ -167,7 +163,7 @@ internal sealed class SliceFetch(
         var order = new List<NodePeer>(nodes.Count);
         for (var at = 0; at < nodes.Count; at++)
         {
-            var peer = PeerAt(nodes, slice, at);
+            var peer = SliceOrder.PeerAt(nodes, slice, at);
             if (peer != except && peer.IsUp) order.Add(peer);
         }
 
