@@ -16,6 +16,11 @@ internal sealed class JournalThread
     public const int QueuedRequestsMax = 4096;
 
     private const int BatchRequestsMax = 512;
+
+    /// <summary>With more room than this, the room is read once in <see cref="RoomAge"/>, and not for each append.</summary>
+    private const long RoomyBytes = 4L << 30;
+
+    private static readonly TimeSpan RoomAge = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan StallAfter = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan SpaceAge = TimeSpan.FromSeconds(1);
 
@@ -35,6 +40,7 @@ internal sealed class JournalThread
     private readonly Thread _thread;
     private long _flushStarted;
     private long _spaceRead = long.MinValue / 2;
+    private long _roomRead;
     private long _flushes;
     private long _flushedBytes;
     private double _flushMicroseconds;
@@ -165,6 +171,9 @@ internal sealed class JournalThread
     /// </summary>
     private void RefreshSpace()
     {
+        if (_core.Space.AvailableBytes > RoomyBytes && _time.GetElapsedTime(_roomRead) < RoomAge) return;
+
+        _roomRead = _time.GetTimestamp();
         var total = _core.Space.TotalBytes;
         if (total == 0 || _time.GetElapsedTime(_spaceRead) > SpaceAge)
         {
