@@ -16,7 +16,10 @@ namespace Gateway.Replication.Disks;
 internal sealed unsafe class LinuxDiskFile(SafeFileHandle file, string path, bool canHaveHoles) : IDiskFile
 {
     private const int AlignmentBytes = 4096;
-    private const int BounceBytesMax = 1 << 20;
+
+    /// <summary>Scrub and checkpoints read through this buffer. A flush of the journal may wait behind one such read.</summary>
+    private const int BounceBytesMax = 256 << 10;
+
     private const int CopyBytesMax = 256 << 10;
     private const int SeekEnd = 2;
     private const int SeekData = 3;
