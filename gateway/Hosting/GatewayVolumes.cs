@@ -231,6 +231,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
                 Volume = volume,
                 VolumeId = id,
                 Nodes = nodes,
+                NodesShareDisk = nodes.All(node => node.Connector is NodeHost),
                 Resolver = _resolver,
                 Trust = _trust,
                 OwnerAddress = address,

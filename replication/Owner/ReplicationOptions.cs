@@ -32,6 +32,9 @@ public sealed record ReplicationOptions
     /// <summary>The members if the volume is created now. For an existing volume, the control record names the members.</summary>
     public required IReadOnlyList<NodeAddress> Nodes { get; init; }
 
+    /// <summary>The nodes are in this process and write to one disk, so that each flush delays the others.</summary>
+    public bool NodesShareDisk { get; init; }
+
     /// <summary>
     /// The id of the volume. If the record of this volume is gone, the volume was deleted, and another volume with the same
     /// name is not opened. Null opens any volume with the name, and creates it if there is none.

@@ -9,6 +9,8 @@ namespace Gateway.Replication.Quorum;
 /// </summary>
 internal sealed class JournalFeed(OwnerContext context)
 {
+    private readonly TrailingMembers _trailing = new(context);
+
     /// <summary>Sends entries as far as the window allows, and a heartbeat when one is due.</summary>
     public void Pump(MemberStream stream)
     {
@@ -17,7 +19,8 @@ internal sealed class JournalFeed(OwnerContext context)
         if (stream.CatchUp is { } catchUp && context.Now - catchUp.SentAt >= context.Options.RetryNanoseconds)
             stream.CatchUp = null;
 
-        if (stream.CatchUp is null) SendEntries(stream);
+        stream.Trails = _trailing.Trails(stream);
+        if (stream.CatchUp is null && !stream.Trails) SendEntries(stream);
         if (context.Now >= context.HeartbeatDue(stream)) SendHeartbeat(stream);
         SendTrim(stream);
     }

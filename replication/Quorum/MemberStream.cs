@@ -56,6 +56,9 @@ internal sealed class MemberStream(int slot, VolumeMember member)
     /// <summary>The commit index in the last append.</summary>
     public ulong CommitTold { get; set; }
 
+    /// <summary>Entries are kept back for now; see <see cref="TrailingMembers"/>.</summary>
+    public bool Trails { get; set; }
+
     public long LastReplyAt { get; set; }
 
     public long AckNanoseconds { get; private set; }

@@ -72,8 +72,11 @@ internal sealed class OwnerContext
     /// The latest time for the next append to the member, perhaps without entries. It is soon if something was committed since the last
     /// one, because standbys read from a node only what that node knows to be committed.
     /// </summary>
-    public long HeartbeatDue(MemberStream stream) => stream.LastAppendAt
-        + (stream.CommitTold < CommitIndex && stream.IsSteady ? Options.CommitNewsNanoseconds : Options.HeartbeatNanoseconds);
+    public long HeartbeatDue(MemberStream stream)
+    {
+        var hasNews = stream.Trails || stream.CommitTold < CommitIndex && stream.IsSteady;
+        return stream.LastAppendAt + (hasNews ? Options.CommitNewsNanoseconds : Options.HeartbeatNanoseconds);
+    }
 
     /// <summary>
     /// A majority of the nodes answers, but no majority has room in its journal for more than changes that free space. Any thread may read

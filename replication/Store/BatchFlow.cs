@@ -35,6 +35,9 @@ internal sealed class BatchFlow
     /// <summary>The batch that the journal commits next; null when none is under way.</summary>
     public TransactionBatch? Oldest => _inFlight.TryPeek(out var batch) ? batch : null;
 
+    /// <summary>One mutation waits for its commit, and nothing else is under way.</summary>
+    public bool HasLoneWriter => _inFlight.Count == 1 && _inFlight.Peek().Waiting.Count == 1 && Open.Changes == 0;
+
     public bool CanSeal => _inFlight.Count < _inFlightMax;
 
     /// <summary>

@@ -16,6 +16,7 @@ internal sealed class Sequencer
     private readonly RowApplier _applier;
     private readonly SequencerContext _context;
     private readonly Answers _answers;
+    private readonly SequencerWait _wait;
 
     private readonly SequencerTurn _turn = new();
     private readonly Queue<PendingMutation> _queue = new();
@@ -34,6 +35,7 @@ internal sealed class Sequencer
         _applier = new RowApplier(rows, _flow, moments, journal.Epoch, slices, options.StateHashEvery);
         _context = new SequencerContext(rows, _flow.Overlay, moments, journal.Epoch);
         _answers = new Answers(journal, inbox, completions, time, options.UnavailableAfter);
+        _wait = new SequencerWait(inbox, _flow);
     }
 
     /// <summary>
@@ -49,7 +51,7 @@ internal sealed class Sequencer
         _started = started;
         while (true)
         {
-            _inbox.Take(wait: !CanWork, _turn);
+            _wait.Take(waits: !CanWork, _turn);
             foreach (var pending in _turn.Mutations) _queue.Enqueue(pending);
             if (_turn.Committed.Count > 0) ApplyCommitted();
             if (_turn.Stop is { } reason) return reason;

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Gateway.Replication.Journal;
 
 namespace Gateway.Replication.Store;
@@ -88,6 +89,24 @@ internal sealed class SequencerInbox(long replayBytesMax) : IJournalListener, IC
             _tick = false;
             _lease = false;
         }
+    }
+
+    /// <summary>Waits until there is something. It sleeps only after polling for so long. Returns the time that it has waited.</summary>
+    public TimeSpan Poll(TimeSpan longest)
+    {
+        var began = Stopwatch.GetTimestamp();
+        while (Stopwatch.GetElapsedTime(began) < longest)
+        {
+            lock (_gate)
+            {
+                if (!IsEmpty) break;
+            }
+
+            Thread.Yield();
+        }
+
+        SleepWhileEmpty();
+        return Stopwatch.GetElapsedTime(began);
     }
 
     /// <summary>To be called when committed entries of this size have been applied.</summary>

@@ -92,6 +92,7 @@ internal sealed class TakeoverRecovery(
         {
             Record = record.Record,
             Applied = new LogBase(rows.Applied.Index, rows.Applied.Epoch, rows.Applied.Chain),
+            MembersShareDisk = options.NodesShareDisk,
         });
         return new OwnerHost(core, peers, record, time, _logger);
     }

@@ -43,6 +43,9 @@ internal sealed class QuorumBench : IDisposable
     /// <summary>What the control plane holds.</summary>
     public VolumeRecord Record { get; set; }
 
+    /// <inheritdoc cref="OwnerOptions.MembersShareDisk"/>
+    public bool SharesDisk { get; init; }
+
     public List<NodeCore> Nodes { get; } = [];
 
     public List<IJournalLog> Logs { get; } = [];
@@ -65,6 +68,7 @@ internal sealed class QuorumBench : IDisposable
             Record = Record,
             Applied = applied,
             RingBytesMax = ringBytesMax,
+            MembersShareDisk = SharesDisk,
         }, rules ?? ProtocolRules.Correct);
         _owners.Add(owner);
         return owner;
@@ -191,10 +195,10 @@ internal sealed class BenchOwner(QuorumBench bench, OwnerOptions options, Protoc
         if (!_dead && Core.WakeAt <= bench.Now) Do((now, effects) => Core.Wake(now, effects));
     }
 
-    public void Propose(int count = 1)
+    public void Propose(int count = 1, int bytes = 8)
     {
         for (var each = 0; each < count; each++)
-            Do((now, effects) => Core.Propose(JournalEntryType.Transaction, new byte[8], now, effects));
+            Do((now, effects) => Core.Propose(JournalEntryType.Transaction, new byte[bytes], now, effects));
     }
 
     public void ProposeConfig() =>

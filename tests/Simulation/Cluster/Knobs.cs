@@ -32,6 +32,7 @@ internal sealed class Knobs
         FullOneIn = Pick(random, 1, 4);
         HandOver = random.Next(3) == 0;
         Burst = Pick(random, 1, 1, 4, 12);
+        SharesDisk = random.Next(4) == 0;
     }
 
     /// <summary>Members at the start.</summary>
@@ -83,6 +84,9 @@ internal sealed class Knobs
 
     /// <summary>Most writes that a client sends at once.</summary>
     public int Burst { get; }
+
+    /// <summary>Members that a majority does not need get their entries later.</summary>
+    public bool SharesDisk { get; }
 
     private static int Pick(Random random, params ReadOnlySpan<int> values) => values[random.Next(values.Length)];
 }

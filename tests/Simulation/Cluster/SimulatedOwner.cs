@@ -183,6 +183,7 @@ internal sealed class SimulatedOwner
                 InFlightBytesMax = knobs.InFlightBytesMax,
                 AppendEntriesMax = knobs.AppendEntriesMax,
                 FetchBytesMax = knobs.FetchBytesMax,
+                MembersShareDisk = knobs.SharesDisk,
             },
             _cluster.Rules);
     }
