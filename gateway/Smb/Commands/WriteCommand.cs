@@ -37,8 +37,11 @@ internal static class WriteCommand
     {
         if (file.IsDirectory) return NtStatus.InvalidDeviceRequest;
         if ((file.Access & (AccessMask.WriteData | AccessMask.AppendData)) == 0) return NtStatus.AccessDenied;
+        if (!TransferChecks.IsRange(write.Offset, write.Length)) return NtStatus.InvalidParameter;
 
-        return TransferChecks.IsRange(write.Offset, write.Length) ? NtStatus.Success : NtStatus.InvalidParameter;
+        // A long write is done in parts. A lock on a later part must refuse the earlier ones too.
+        var isLocked = write.Length > FileSystemLimits.TransferBytesMax && !file.MayWrite((long)write.Offset, write.Length);
+        return isLocked ? NtStatus.FileLockConflict : NtStatus.Success;
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
