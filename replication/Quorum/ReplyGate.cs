@@ -1,8 +1,8 @@
 namespace Gateway.Replication.Quorum;
 
 /// <summary>
-/// Decides which replies an owner may believe: those that know no higher epoch, come from the copy in the control record, and have the
-/// present nonce of that copy (quorum-protocol.md §9).
+/// Decides which replies an owner may believe: those that know no higher epoch or generation, come from the copy in the control record,
+/// and have the present nonce of that copy (quorum-protocol.md §9).
 /// </summary>
 internal sealed class ReplyGate(OwnerContext context, JournalRecovery recovery)
 {
@@ -14,6 +14,12 @@ internal sealed class ReplyGate(OwnerContext context, JournalRecovery recovery)
         if (header.PromisedEpoch > context.Record.Epoch || header.Status == NodeStatus.Fenced)
         {
             context.Stop(OwnerStopReason.Fenced);
+            return false;
+        }
+
+        if (header.ConfigGeneration > context.Record.ConfigGeneration)
+        {
+            context.Stop(OwnerStopReason.OldConfiguration);
             return false;
         }
 
@@ -30,12 +36,6 @@ internal sealed class ReplyGate(OwnerContext context, JournalRecovery recovery)
         if (header.Status is NodeStatus.NotAdmitted)
         {
             if (context.Now - stream.AdmitSentAt >= context.Options.HeartbeatNanoseconds) Admit(stream);
-            return false;
-        }
-
-        if (header.ConfigGeneration > context.Record.ConfigGeneration)
-        {
-            context.Stop(OwnerStopReason.OldConfiguration);
             return false;
         }
 
@@ -74,6 +74,10 @@ internal sealed class ReplyGate(OwnerContext context, JournalRecovery recovery)
             Admit(stream);
             return;
         }
+
+        // A replacement raises the generation. Before a majority has accepted the record, that could make an old one look new
+        // (quorum-protocol.md §8.3).
+        if (!recovery.Done) return;
 
         stream.AdmitSentAt = context.Now;
         context.Emit(new OwnerEffect(OwnerEffectKind.MemberChanged)

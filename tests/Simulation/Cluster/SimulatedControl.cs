@@ -70,11 +70,14 @@ internal sealed class SimulatedControl(SimulatedCluster cluster, VolumeRecord re
     }
 
     /// <summary>
-    /// Nodes know of a newer membership than the record: a person puts the one back that the nodes work with.
+    /// Nodes know of a newer membership than the record: a person puts the one back that the nodes work with, and names the copies
+    /// that they have now.
     /// </summary>
     public void Repair()
     {
-        Set(Established with
+        var named = Established.AllMembers().Aggregate(
+            Established, (record, member) => record.WithIncarnation(member.NodeId, cluster.NodeOf(member).Incarnation));
+        Set(named with
         {
             Epoch = Math.Max(Record.Epoch, Established.Epoch) + 1,
             OwnerId = 0,
