@@ -108,7 +108,7 @@ public sealed class ScenarioCanaryTests
     {
         var owner = await _cluster.OwnerAsync();
         using var share = _cluster.Mount(owner);
-        var load = new ScenarioLoad(_cluster, ScenarioTree.Make(share, number: 0), seed: 1);
+        var load = new ScenarioLoad(_cluster, await ScenarioTree.MakeAsync(share, number: 0), seed: 1);
         load.Start();
         return load;
     }

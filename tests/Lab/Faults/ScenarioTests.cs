@@ -91,7 +91,7 @@ public sealed class ScenarioTests
     {
         var owner = await _cluster!.OwnerAsync();
         using var share = _cluster.Mount(owner);
-        var load = new ScenarioLoad(_cluster, ScenarioTree.Make(share, _trees++), seed);
+        var load = new ScenarioLoad(_cluster, await ScenarioTree.MakeAsync(share, _trees++), seed);
         load.Start();
         return load;
     }

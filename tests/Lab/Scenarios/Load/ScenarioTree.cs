@@ -10,6 +10,8 @@ internal sealed class ScenarioTree
     public const uint FileMode = 0x1B6;
     private const uint DirectoryMode = 0x1FF;
 
+    private static readonly TimeSpan RoomMax = TimeSpan.FromSeconds(30);
+
     private readonly Dictionary<string, Nfs3Handle> _handles = [];
 
     private ScenarioTree(string name, Nfs3Handle directory) => (Name, Directory) = (name, directory);
@@ -23,20 +25,21 @@ internal sealed class ScenarioTree
 
     /// <param name="share">Mounted from the gateway that serves.</param>
     /// <param name="number">No two scenarios have the same.</param>
-    public static ScenarioTree Make(NfsShare share, int number)
+    public static async Task<ScenarioTree> MakeAsync(NfsShare share, int number)
     {
         var name = string.Create(CultureInfo.InvariantCulture, $"s{number}");
-        var made = share.MkDir(share.Root, name, DirectoryMode);
-        if (made.Status != Nfs3Status.Ok) throw new IOException($"MKDIR {name}: {made.Status}");
-
-        var tree = new ScenarioTree(name, made.Handle!.Value);
+        var tree = new ScenarioTree(name, await MakeAsync($"MKDIR {name}", () => share.MkDir(share.Root, name, DirectoryMode)));
         foreach (var file in ScenarioFiles.Registers.Concat(Enumerable.Range(0, ScenarioLoad.Clients).Select(ScenarioFiles.LogOf)))
-        {
-            var created = share.Create(tree.Directory, file, FileMode);
-            if (created.Status != Nfs3Status.Ok) throw new IOException($"CREATE {file}: {created.Status}");
-            tree._handles[file] = created.Handle!.Value;
-        }
+            tree._handles[file] = await MakeAsync($"CREATE {file}", () => share.Create(tree.Directory, file, FileMode));
 
         return tree;
+    }
+
+    // The scenario before may have filled the disks. The owner learns only from the nodes' next reports that they have room again.
+    private static async Task<Nfs3Handle> MakeAsync(string what, Func<NewObjectRes> make)
+    {
+        var made = make();
+        await Poll.UntilAsync(() => made.Status != Nfs3Status.NoSpace || (made = make()).Status != Nfs3Status.NoSpace, RoomMax);
+        return made.Status == Nfs3Status.Ok ? made.Handle!.Value : throw new IOException($"{what}: {made.Status}");
     }
 }
