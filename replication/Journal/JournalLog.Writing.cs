@@ -11,29 +11,6 @@ public sealed partial class JournalLog
     private bool _isTrimUnrecorded;
     private bool _isPoisoned;
 
-    /// <summary>
-    /// True when appending this much meets no full disk. Only when the prepared segment is used up and the background
-    /// is late does this make one.
-    /// </summary>
-    public bool HasRoomFor(int entries, long payloadBytes)
-    {
-        ThrowIfPoisoned();
-
-        // Entries of one epoch share groups; each replaced one has a group, and its padding, of its own.
-        var groups = 8 + payloadBytes / (1 << 20) + (_damaged.Count > 0 ? entries : 0);
-        var worst = SealedSectors.OffsetOf(payloadBytes + entries * (long)EntryHeader.Bytes) + groups * JournalFormat.BlockBytes;
-        if (_writer.RoomBytes >= worst || _supply.HasSpare) return true;
-        try
-        {
-            return _supply.Prepare();
-        }
-        catch (DiskException)
-        {
-            _isPoisoned = true;
-            throw;
-        }
-    }
-
     public void Append(ReadOnlySpan<JournalEntry> entries)
     {
         ThrowIfPoisoned();

@@ -79,13 +79,10 @@ public sealed partial class JournalLog : IJournalLog
     }
 
     /// <summary>Room for entries in the open segment, a prepared one, and in those that fit on the disk.</summary>
-    public long AppendableBytes
+    public long AppendableBytes(long diskAvailableBytes)
     {
-        get
-        {
-            var bytes = _supply.NextBytes;
-            return _writer.RoomBytes + _supply.SpareBytes + _supply.DiskAvailableBytes / bytes * bytes;
-        }
+        var bytes = _supply.NextBytes;
+        return _writer.RoomBytes + _supply.SpareBytes + diskAvailableBytes / bytes * bytes;
     }
 
     public EntryRead Read(ulong index) => Read(index, fromMedium: false);

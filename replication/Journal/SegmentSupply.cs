@@ -43,9 +43,6 @@ internal sealed class SegmentSupply : IDisposable
         _found = found;
     }
 
-    /// <summary>True when a segment is there to be taken. Reading it never waits.</summary>
-    public bool HasSpare => Volatile.Read(ref _spare) is not null || Volatile.Read(ref _found) is not null;
-
     /// <summary>True when <see cref="Prepare"/> has something to do. Reading it never waits.</summary>
     public bool IsDue => Volatile.Read(ref _spare) is null || _retired.Count > KeptMax;
 
@@ -58,10 +55,8 @@ internal sealed class SegmentSupply : IDisposable
     /// <inheritdoc cref="JournalLogOptions.FlushesWhatItLeaves"/>
     public bool FlushesWhatIsLeft => _options.FlushesWhatItLeaves;
 
-    public long DiskAvailableBytes => _disk.Space.AvailableBytes;
-
     /// <summary>True when trimmed segments may be kept.</summary>
-    public bool HasMuchRoom => DiskAvailableBytes > KeptAboveSegments * _options.SegmentBytes;
+    public bool HasMuchRoom => _disk.Space.AvailableBytes > KeptAboveSegments * _options.SegmentBytes;
 
     /// <summary>Makes a spare segment if there is none, and drops retired ones. False when the disk is full.</summary>
     /// <param name="pause">

@@ -22,7 +22,6 @@ internal sealed class JournalThread
 
     private static readonly TimeSpan RoomAge = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan StallAfter = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan SpaceAge = TimeSpan.FromSeconds(1);
 
     private readonly NodeCore _core;
     private readonly JournalLog _log;
@@ -39,7 +38,6 @@ internal sealed class JournalThread
     private readonly TailWaits _tails;
     private readonly Thread _thread;
     private long _flushStarted;
-    private long _spaceRead = long.MinValue / 2;
     private long _roomRead;
     private long _flushes;
     private long _flushedBytes;
@@ -174,14 +172,8 @@ internal sealed class JournalThread
         if (_core.Space.AvailableBytes > RoomyBytes && _time.GetElapsedTime(_roomRead) < RoomAge) return;
 
         _roomRead = _time.GetTimestamp();
-        var total = _core.Space.TotalBytes;
-        if (total == 0 || _time.GetElapsedTime(_spaceRead) > SpaceAge)
-        {
-            total = _disk.Space.TotalBytes;
-            _spaceRead = _time.GetTimestamp();
-        }
-
-        _core.Space = new DiskSpace(total, _log.AppendableBytes);
+        var disk = _disk.Space;
+        _core.Space = new DiskSpace(disk.TotalBytes, _log.AppendableBytes(disk.AvailableBytes));
     }
 
     private long Now() => (long)(_time.GetTimestamp() * (1e9 / _time.TimestampFrequency));

@@ -32,10 +32,6 @@ public sealed record VolumeStatus
 
     public required long ReadBytes { get; init; }
 
-    public required long CacheHits { get; init; }
-
-    public required long CacheMisses { get; init; }
-
     public required long HedgedReads { get; init; }
 
     public required long HealedSlices { get; init; }

@@ -21,11 +21,12 @@ CONF
 
 answers() { (exec 3<>"/dev/tcp/$address/$1") 2>/dev/null; }
 
-wait_for() { # PORT NAME
+wait_for() { # PORT NAME [PID]: gives up early when that process has ended
   local i
   for ((i = 0; i < seconds_max * 10; i++)); do
-    if answers "$1"; then return 0; fi
     sleep 0.1
+    if [ -n "${3:-}" ] && ! kill -0 "$3" 2>/dev/null; then return 1; fi
+    if answers "$1"; then return 0; fi
   done
   echo "peers: $2 does not answer on port $1" >&2
   return 1
@@ -33,15 +34,9 @@ wait_for() { # PORT NAME
 
 # It ends at once where another one runs already. Its id is then not kept, because a later process may get it.
 start_rpcbind() {
-  local pid i
   rpcbind -f >/dev/null 2>&1 &
-  pid=$!
-  for ((i = 0; i < seconds_max * 10; i++)); do
-    sleep 0.1
-    kill -0 "$pid" 2>/dev/null || return 0
-    if answers 111; then break; fi
-  done
-  echo "$pid" >"$directory/rpcbind.pid"
+  local pid=$!
+  if wait_for 111 rpcbind "$pid" || kill -0 "$pid" 2>/dev/null; then echo "$pid" >"$directory/rpcbind.pid"; fi
 }
 
 gluster_volume() {

@@ -170,8 +170,6 @@ public sealed class StatusJsonTests
         Space = new StoreSpace(14, 15, 16),
         WrittenBytes = 17,
         ReadBytes = 18,
-        CacheHits = 19,
-        CacheMisses = 20,
         HedgedReads = 21,
         HealedSlices = 22,
         HealedBytes = 23,

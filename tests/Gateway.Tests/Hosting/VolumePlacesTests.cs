@@ -78,8 +78,6 @@ public sealed class VolumePlacesTests
         Space = default,
         WrittenBytes = 0,
         ReadBytes = 0,
-        CacheHits = 0,
-        CacheMisses = 0,
         HedgedReads = 0,
         HealedSlices = 0,
         HealedBytes = 0,

@@ -209,8 +209,6 @@ public sealed class MetricsEndpointTests
         Space = new StoreSpace(1000, 700, 600),
         WrittenBytes = 70,
         ReadBytes = 0,
-        CacheHits = 0,
-        CacheMisses = 0,
         HedgedReads = 0,
         HealedSlices = 0,
         HealedBytes = 0,
