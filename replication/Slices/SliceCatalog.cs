@@ -9,8 +9,8 @@ internal sealed class SliceCatalog
     private readonly SortedDictionary<uint, SliceSegment> _segments = [];
 
     /// <summary>
-    /// Older copies of repaired slices, whose records still lie in a segment: a discard must be remembered until they are
-    /// gone too.
+    /// Older copies of repaired or moved slices, whose records still lie in a segment: a discard must be remembered until they
+    /// are gone too.
     /// </summary>
     private readonly Dictionary<SliceId, SlicePlace> _superseded = [];
 
@@ -104,6 +104,7 @@ internal sealed class SliceCatalog
         {
             if (_index[id] != from) return;
             Uncount(from);
+            _superseded.TryAdd(id, from);
             _index[id] = to;
             Count(to);
         }
@@ -122,7 +123,15 @@ internal sealed class SliceCatalog
         }
     }
 
-    public bool IsDead(SliceId id) => Find(id).State == SliceState.Dead;
+    /// <summary>True when the slice is discarded and another segment has a record of it, from which a start would bring it back.</summary>
+    public bool IsDeadOutside(SliceId id, SliceSegment segment)
+    {
+        lock (_gate)
+        {
+            return _index[id] is { State: SliceState.Dead } place
+                && (place.Segment != segment.Sequence || _superseded.TryGetValue(id, out var older) && older.Segment != segment.Sequence);
+        }
+    }
 
     public void MarkDamaged(SliceId id, SlicePlace found)
     {
@@ -136,7 +145,7 @@ internal sealed class SliceCatalog
         }
     }
 
-    /// <summary>Forgets a segment and the dead slices in it; ends the catalog's use of its file.</summary>
+    /// <summary>Forgets a segment and the dead slices in it. The caller ends the catalog's use of its file.</summary>
     public void Drop(SliceSegment segment)
     {
         lock (_gate)
@@ -150,8 +159,6 @@ internal sealed class SliceCatalog
                     _index[id] = _superseded.Remove(id, out older) ? older.As(SliceState.Dead) : default;
             }
         }
-
-        segment.EndUse();
     }
 
     public List<(SliceId Id, SlicePlace Place)> List(SliceId first, int max)

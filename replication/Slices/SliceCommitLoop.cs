@@ -4,20 +4,15 @@ using System.Runtime.InteropServices;
 namespace Gateway.Replication.Slices;
 
 /// <summary>What the commit thread of a <see cref="SliceStore"/> does, one group after another.</summary>
-internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, SliceCompaction compaction, SliceRelease release)
+internal sealed class SliceCommitLoop(
+    SliceCatalog catalog, SliceWriter writer, SliceCompaction compaction, SliceRelease release, SliceReclaim reclaim)
 {
-    /// <summary>Compaction leaves the disk to the others for most of the time.</summary>
-    private const long CompactionBytesPerSecond = 48 << 20;
-
     private const int PendingDiscardsMax = 64 << 10;
 
     /// <summary>Between two requests to count the room of deleted segments: each may cost the file system a commit.</summary>
     private static readonly TimeSpan CountingPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// Deletes no further segment in one go after this time. Where the file system tells the disk what is free, each deletion holds up the
-    /// flushes of others.
-    /// </summary>
+    /// <summary>Deletes no further segment in one go after this time, because writers may wait.</summary>
     private static readonly TimeSpan DeletionMax = TimeSpan.FromMilliseconds(20);
 
     /// <summary>Longer than every pause of the work in the background.</summary>
@@ -26,7 +21,7 @@ internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, 
     private readonly Lock _gate = new();
     private readonly HashSet<SliceId> _pendingDiscards = [];
     private readonly Dictionary<SliceId, SliceWrite> _group = [];
-    private long _compactAfter;
+    private readonly CompactionPace _pace = new(TimeProvider.System);
     private long _countedAt;
     private long _workedAt = Stopwatch.GetTimestamp();
     private bool _wasFull;
@@ -87,6 +82,7 @@ internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, 
     /// <summary>Deletes dead segments, and moves living slices together at a bounded rate.</summary>
     public void KeepHouse()
     {
+        reclaim.ThrowIfFailed();
         if (!_isMeasured)
         {
             compaction.Measure();
@@ -101,18 +97,8 @@ internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, 
             _mayHaveDead |= !compaction.DeleteDead(forgotten, _wasFull ? TimeSpan.MaxValue : DeletionMax);
         }
 
-        hasWorked |= release.Run();
-
-        if (_wasFull || Stopwatch.GetTimestamp() >= _compactAfter)
-        {
-            _wasFull = false;
-            var moved = compaction.CompactOne(forgotten);
-            hasWorked |= moved > 0;
-            var pause = moved == 0 ? 1.0 : (double)moved / CompactionBytesPerSecond;
-            _compactAfter = Stopwatch.GetTimestamp() + (long)(pause * Stopwatch.Frequency);
-        }
-
-        if (writer.HasDeleted && Stopwatch.GetElapsedTime(_countedAt) >= CountingPause)
+        hasWorked |= release.Run() | Compact() | reclaim.IsBusy;
+        if (Stopwatch.GetElapsedTime(_countedAt) >= CountingPause && reclaim.TakeClosed())
         {
             writer.CountDeleted();
             _countedAt = Stopwatch.GetTimestamp();
@@ -121,6 +107,21 @@ internal sealed class SliceCommitLoop(SliceCatalog catalog, SliceWriter writer, 
         if (hasWorked) _workedAt = Stopwatch.GetTimestamp();
         if (forgotten.Count == 0) return;
         lock (_gate) _pendingDiscards.ExceptWith(forgotten);
+    }
+
+    private bool Compact()
+    {
+        // Compaction takes room before it frees some. On a full disk, the room of the last segment must be back first.
+        if (_wasFull && reclaim.IsClosing) return false;
+
+        var bytesMax = _wasFull ? long.MaxValue : _pace.BytesDue;
+        _wasFull = false;
+        if (bytesMax == 0) return false;
+
+        var moved = compaction.Move(bytesMax);
+        _pace.Note(bytesMax, moved);
+        if (compaction.HasEmptied) _mayHaveDead = true;
+        return moved > 0;
     }
 
     private SliceOutcome? Place(SliceWrite write)

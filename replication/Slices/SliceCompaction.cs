@@ -7,7 +7,8 @@ namespace Gateway.Replication.Slices;
 /// Deletes segments without living slices, and rewrites those that take much more room than theirs, or are nearly empty.
 /// Commit thread.
 /// </summary>
-internal sealed class SliceCompaction(SliceStoreOptions options, SliceCatalog catalog, SliceWriter writer, SliceReader reader)
+internal sealed class SliceCompaction(
+    SliceStoreOptions options, SliceCatalog catalog, SliceWriter writer, SliceReader reader, SliceReclaim reclaim)
 {
     /// <summary>Segments of the full size never have so much to release at start.</summary>
     private const double UnusedShareMax = 0.05;
@@ -16,6 +17,12 @@ internal sealed class SliceCompaction(SliceStoreOptions options, SliceCatalog ca
     private const double LiveShareMin = 1.0 / 3;
 
     private readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(SliceLimits.BytesMax);
+    private readonly List<(SliceId Id, SlicePlace From, SlicePlace To)> _moves = [];
+    private SliceSegment? _chosen;
+    private int _nextRecord;
+
+    /// <summary>The last call of <see cref="Move"/> left a segment without living slices.</summary>
+    public bool HasEmptied { get; private set; }
 
     /// <summary>Bytes that compaction wrote.</summary>
     public long BytesMoved { get; private set; }
@@ -48,38 +55,48 @@ internal sealed class SliceCompaction(SliceStoreOptions options, SliceCatalog ca
     }
 
     /// <summary>
-    /// Moves the living slices of the emptiest segment behind the others and deletes it. The bytes moved, 0 when there is
-    /// nothing worth it.
+    /// Moves living slices of the emptiest segment behind the others, and goes on where the last call stopped. Returns the bytes moved.
+    /// <see cref="DeleteDead"/> deletes the segment when it is empty.
     /// </summary>
-    public long CompactOne(List<SliceId> forgotten)
+    /// <param name="bytesMax">No further slice is moved after so many bytes.</param>
+    public long Move(long bytesMax)
     {
-        var chosen = Choose();
-        if (chosen is null) return 0;
+        HasEmptied = false;
+        if (_chosen is null) (_chosen, _nextRecord) = (Choose(), 0);
+        if (_chosen is not { } chosen) return 0;
 
         long moved = 0;
-        var moves = new List<(SliceId Id, SlicePlace From, SlicePlace To)>();
-        foreach (var (offset, id, length) in chosen.Records)
+        var mayGoOn = true;
+        for (; mayGoOn && moved < bytesMax && _nextRecord < chosen.Records.Count; _nextRecord++)
         {
-            if (length == 0) continue;
-            var place = catalog.Find(id);
+            var (offset, id, length) = chosen.Records[_nextRecord];
+            var place = length == 0 ? default : catalog.Find(id);
             if (place.State != SliceState.Live || place.Segment != chosen.Sequence || place.Offset != offset) continue;
 
-            // A copy that turns out damaged stays where it is, and its segment with it, until the repair is durable.
-            if (reader.Verify(id, out var slice, out var volume, _buffer).Outcome != SliceOutcome.Ok
-                || writer.Place(volume, slice, _buffer.AsSpan(0, length), [], mayUseReserve: true, out var to) != SliceOutcome.Ok)
-            {
-                break;
-            }
-
-            moves.Add((id, place, to));
-            moved += place.RecordBytes;
+            mayGoOn = TryCopy(id, place);
+            if (mayGoOn) moved += place.RecordBytes;
         }
 
         writer.Flush();
-        foreach (var (id, from, to) in moves) catalog.Move(id, from, to);
+        foreach (var (id, from, to) in _moves) catalog.Move(id, from, to);
+        _moves.Clear();
         BytesMoved += moved;
-        if (chosen.LiveBytes == 0) KeepDiscards(chosen, forgotten);
+        HasEmptied = chosen.LiveBytes == 0;
+        if (!mayGoOn || HasEmptied || _nextRecord == chosen.Records.Count) _chosen = null;
         return moved;
+    }
+
+    // A copy that turns out damaged stays where it is, and its segment with it, until the repair is durable.
+    private bool TryCopy(SliceId id, SlicePlace from)
+    {
+        if (reader.Verify(id, out var slice, out var volume, _buffer).Outcome != SliceOutcome.Ok
+            || writer.Place(volume, slice, _buffer.AsSpan(0, from.Length), [], mayUseReserve: true, out var to) != SliceOutcome.Ok)
+        {
+            return false;
+        }
+
+        _moves.Add((id, from, to));
+        return true;
     }
 
     private SliceSegment? Choose()
@@ -106,15 +123,9 @@ internal sealed class SliceCompaction(SliceStoreOptions options, SliceCatalog ca
     /// </summary>
     private void KeepDiscards(SliceSegment segment, List<SliceId> forgotten)
     {
-        var kept = new List<SliceId>();
         var scan = new SliceScan(segment);
         scan.ReadAllDiscards();
-        foreach (var id in scan.Discarded)
-        {
-            var place = catalog.Find(id);
-            if (place.State == SliceState.Dead && place.Segment != segment.Sequence) kept.Add(id);
-        }
-
+        var kept = scan.Discarded.Where(id => catalog.IsDeadOutside(id, segment)).ToList();
         if (kept.Count > 0)
         {
             if (!writer.PlaceDiscards(CollectionsMarshal.AsSpan(kept))) return;
@@ -123,9 +134,10 @@ internal sealed class SliceCompaction(SliceStoreOptions options, SliceCatalog ca
 
         foreach (var (_, id, length) in segment.Records)
         {
-            if (length > 0) forgotten.Add(id);
+            if (length > 0 && !catalog.IsDeadOutside(id, segment)) forgotten.Add(id);
         }
 
         writer.Delete(segment);
+        reclaim.Close(segment);
     }
 }

@@ -1,14 +1,14 @@
 namespace Gateway.Replication.Slices;
 
 /// <summary>
-/// Gives the disk back the data of discarded slices where they lie, so that their room does not wait until the whole segment can
-/// go. Commit thread.
+/// Decides when the data of a discarded slice may become a hole, so that its room does not wait until the whole segment can go.
+/// Commit thread.
 /// </summary>
 /// <remarks>
 /// Only in sealed segments: in an open one bytes that are gone would look like a torn write to the next start. The header stays, so
 /// that the records behind it are found when the footer rots.
 /// </remarks>
-internal sealed class SliceRelease(SliceCatalog catalog, SliceWriter writer, int bytesMin = SliceRelease.BytesMin)
+internal sealed class SliceRelease(SliceCatalog catalog, SliceWriter writer, SliceReclaim reclaim, int bytesMin = SliceRelease.BytesMin)
 {
     /// <summary>What is beyond it waits for compaction.</summary>
     private const int QueuedMax = 256 << 10;
@@ -45,8 +45,7 @@ internal sealed class SliceRelease(SliceCatalog catalog, SliceWriter writer, int
                 continue;
             }
 
-            var bytes = SliceFormat.AlignUp(place.Length);
-            if (segment.File.TryRelease(place.Offset + SliceRecord.HeaderBytes, bytes)) segment.HeldBytes -= bytes;
+            reclaim.MakeHole(segment, place.Offset + SliceRecord.HeaderBytes, SliceFormat.AlignUp(place.Length));
         }
 
         return _queue.Count < queued;

@@ -10,6 +10,7 @@ namespace Gateway.Replication.Slices;
 internal sealed class SliceSegment(uint sequence, IDiskFile file, long bytes)
 {
     private int _uses = 1;
+    private long _heldBytes = bytes;
 
     public uint Sequence { get; } = sequence;
 
@@ -27,7 +28,11 @@ internal sealed class SliceSegment(uint sequence, IDiskFile file, long bytes)
     public bool IsSealed { get; set; }
 
     /// <summary>What the disk gets back with the file: less than its length when room in it was released.</summary>
-    public long HeldBytes { get; set; } = bytes;
+    public long HeldBytes
+    {
+        get => Volatile.Read(ref _heldBytes);
+        set => Volatile.Write(ref _heldBytes, value);
+    }
 
     /// <summary>Bytes of records of live and damaged slices.</summary>
     public long LiveBytes { get; set; }
@@ -50,6 +55,9 @@ internal sealed class SliceSegment(uint sequence, IDiskFile file, long bytes)
     private bool HasRoomForEnd(long recordBytes, long records) =>
         End + recordBytes + SliceRecord.HeaderBytes + SliceFormat.AlignUp(records * SliceFormat.FooterEntryBytes)
             + SliceFormat.BlockBytes <= Bytes;
+
+    /// <summary>Any thread.</summary>
+    public void AddHeldBytes(long count) => Interlocked.Add(ref _heldBytes, count);
 
     public bool TryUse()
     {

@@ -36,7 +36,9 @@ public sealed class SliceStore : IDisposable
     private readonly SliceReader _reader;
     private readonly WorkQueue<SliceWrite> _queue = new(QueuedWritesMax);
     private readonly SliceCommitLoop _loop;
+    private readonly SliceReclaim _reclaim;
     private readonly Thread _thread;
+    private readonly Thread _reclaimThread;
     private volatile bool _isFailed;
     private volatile SliceRoom _room;
 
@@ -48,11 +50,14 @@ public sealed class SliceStore : IDisposable
         _reader = new SliceReader(_catalog);
         var writer = new SliceWriter(disk, options, _catalog);
         SliceRecovery.Run(disk, options, _catalog, writer);
-        var compaction = new SliceCompaction(options, _catalog, writer, _reader);
-        _loop = new SliceCommitLoop(_catalog, writer, compaction, new SliceRelease(_catalog, writer));
+        _reclaim = new SliceReclaim(disk);
+        var compaction = new SliceCompaction(options, _catalog, writer, _reader, _reclaim);
+        _loop = new SliceCommitLoop(_catalog, writer, compaction, new SliceRelease(_catalog, writer, _reclaim), _reclaim);
         _room = writer.Room;
         _thread = new Thread(Run) { IsBackground = true, Name = "slices" };
+        _reclaimThread = new Thread(_reclaim.Run) { IsBackground = true, Name = "reclaim" };
         _thread.Start();
+        _reclaimThread.Start();
     }
 
     public SliceStoreStatus Status
@@ -148,6 +153,9 @@ public sealed class SliceStore : IDisposable
     {
         _queue.Close();
         if (Thread.CurrentThread != _thread) _thread.Join();
+        _reclaim.Stop();
+        _reclaimThread.Join();
+        _reclaim.CloseAll();
         _catalog.Close();
     }
 

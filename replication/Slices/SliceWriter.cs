@@ -36,9 +36,6 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         }
     }
 
-    /// <summary>Segments were deleted since <see cref="CountDeleted"/>.</summary>
-    public bool HasDeleted { get; private set; }
-
     public bool IsActive(SliceSegment segment) => segment == _active;
 
     /// <summary>Footer and end mark are on the medium: no start takes bytes that are missing in a record for a torn write.</summary>
@@ -154,21 +151,16 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         if (unused > 0 && segment.File.TryRelease(footerEnd, unused)) segment.HeldBytes = segment.Bytes - unused;
     }
 
-    /// <summary>Deletes the file of a segment without living slices.</summary>
+    /// <summary>Deletes the file of a segment without living slices. The caller ends the catalog's use of it.</summary>
     public void Delete(SliceSegment segment)
     {
         disk.Delete(segment.Name);
         disk.SyncDirectory();
         catalog.Drop(segment);
-        HasDeleted = true;
     }
 
     /// <summary>Has the room of deleted segments counted.</summary>
-    public void CountDeleted()
-    {
-        disk.CountDeleted();
-        HasDeleted = false;
-    }
+    public void CountDeleted() => disk.CountDeleted();
 
     // Where the record ends.
     private long WriteDiscards(SliceSegment segment, ReadOnlySpan<SliceId> ids)

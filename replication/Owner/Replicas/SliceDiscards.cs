@@ -38,7 +38,7 @@ internal sealed class SliceDiscards(
     {
         while (TakeDue() is { Length: > 0 } due)
         {
-            // A node that hangs must not delay the others. Its inventory is compared when it comes back.
+            // A node that hangs must not delay later discards for long. Its inventory is compared when it comes back.
             using var timeout = new CancellationTokenSource(Timeout, time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
             await Task.WhenAll(peers.Data.Select(peer => peer.DiscardAsync(volume, due, either.Token)));

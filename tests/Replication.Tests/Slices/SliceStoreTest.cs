@@ -10,6 +10,7 @@ namespace Gateway.Replication.Tests.Slices;
 public sealed class SliceStoreTest
 {
     private static readonly Guid Volume = new("0f7c1e5e-3c3f-4a4e-9a5e-5c1b7a1d2e3f");
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private string _path = "";
     private LinuxDisk _disk = null!;
@@ -168,6 +169,38 @@ public sealed class SliceStoreTest
         }
     }
 
+    // Two slices fill a segment. One discard makes a hole, two delete the file.
+    [TestCase(1)]
+    [TestCase(2)]
+    public async Task Writes_do_not_wait_while_the_disk_takes_room_back(int discards)
+    {
+        var slow = await OpenSlowlyFreeingAsync();
+        var gate = new TaskCompletionSource();
+        slow.WaitFor(gate.Task);
+        try
+        {
+            _store.Discard([.. Enumerable.Range(1, discards).Select(i => new SliceId(3, (ulong)i))]);
+            await slow.Waiting.WaitAsync(Patience);
+            Assert.That(await Write(4, 1000).AsTask().WaitAsync(Patience), Is.EqualTo(SliceOutcome.Ok));
+        }
+        finally
+        {
+            gate.SetResult();
+        }
+    }
+
+    [Test]
+    public async Task A_disk_that_fails_to_make_a_hole_ends_the_store()
+    {
+        var slow = await OpenSlowlyFreeingAsync();
+        var failure = new DiskException(DiskFault.Failed, "The disk is gone.");
+        slow.WaitFor(Task.FromException(failure));
+        _store.Discard([new SliceId(3, 1)]);
+        await Until(() => Volatile.Read(ref _failure) is not null);
+        Assert.That(Interlocked.Exchange(ref _failure, null), Is.SameAs(failure));
+        Assert.That(await Write(4, 1000), Is.EqualTo(SliceOutcome.Failed));
+    }
+
     [Test]
     public async Task Mostly_dead_segments_are_rewritten_and_discards_survive_it()
     {
@@ -317,6 +350,15 @@ public sealed class SliceStoreTest
         return bytes;
     }
 
+    private async Task<SlowlyFreeingDisk> OpenSlowlyFreeingAsync()
+    {
+        var slow = new SlowlyFreeingDisk(_disk);
+        _store.Dispose();
+        _store = SliceStore.Open(slow, _options, e => _failure = e);
+        for (ulong i = 1; i <= 3; i++) await Write(i, 3 << 20);
+        return slow;
+    }
+
     private void Reopen()
     {
         _store.Dispose();
@@ -335,7 +377,7 @@ public sealed class SliceStoreTest
 
     private static async Task Until(Func<bool> condition)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        using var timeout = new CancellationTokenSource(Patience);
         while (!condition()) await Task.Delay(20, timeout.Token);
     }
 }

@@ -42,11 +42,12 @@ public sealed class SliceCrashTest
                 var group = Enumerable.Range(0, random.Next(1, 4)).Select(_ => next++).ToArray();
                 store.Write(group);
                 acknowledged.UnionWith(group);
+                store.MoveOneSlice();
                 if (random.Next(4) != 0) continue;
                 var gone = acknowledged.Where(_ => random.Next(3) == 0).ToArray();
                 discarded.UnionWith(gone);
                 store.Loop.Discard(gone.Select(Store.Id).ToArray());
-                store.Loop.KeepHouse();
+                store.KeepHouse();
             }
         }
 
@@ -74,6 +75,29 @@ public sealed class SliceCrashTest
     }
 
     [Test]
+    public void A_slice_moved_and_then_discarded_does_not_come_back_from_a_segment_that_is_partly_rewritten()
+    {
+        var disk = new SimulatedDisk(6);
+        var store = new Store(disk);
+        for (ulong i = 1; i <= 30; i++) store.Write([i]);
+        store.Loop.Discard([.. Enumerable.Range(3, 28).Select(i => Store.Id((ulong)i))]);
+        Assert.That(store.MoveOneSlice(), Is.Positive);
+        Assert.That(store.Catalog.Find(Store.Id(1)).Segment, Is.GreaterThan(store.Catalog.Find(Store.Id(2)).Segment));
+
+        // The moved copy's segment dies and goes, and so does the one that records the discard.
+        store.Loop.Discard([Store.Id(1)]);
+        for (ulong i = 31; i <= 90; i++) store.Write([i]);
+        store.Loop.Discard([.. Enumerable.Range(31, 60).Select(i => Store.Id((ulong)i))]);
+        store.Loop.Commit([]);
+        store.DeleteDead();
+        disk.Crash();
+
+        var recovered = new Store(disk);
+        Assert.That(recovered.Reads(1), Is.EqualTo(SliceOutcome.Absent));
+        Assert.That(recovered.Reads(2), Is.EqualTo(SliceOutcome.Ok));
+    }
+
+    [Test]
     public void A_slice_repaired_and_then_discarded_does_not_come_back_from_its_damaged_copy()
     {
         var disk = new SimulatedDisk(4);
@@ -88,10 +112,10 @@ public sealed class SliceCrashTest
         for (ulong i = 61; i <= 120; i++) store.Write([i]);
         store.Loop.Discard(Enumerable.Range(8, 90).Select(i => Store.Id((ulong)i)).ToArray());
         store.Loop.Commit([]);
-        store.Loop.KeepHouse();
+        store.KeepHouse();
         for (var round = 0; round < 3; round++)
         {
-            store.Loop.KeepHouse();
+            store.KeepHouse();
             disk.Crash();
             store = new Store(disk);
             Assert.That(store.Reads(3), Is.EqualTo(SliceOutcome.Absent), $"round {round}");
@@ -148,15 +172,17 @@ public sealed class SliceCrashTest
         private readonly SliceReader _reader;
         private readonly SliceCompaction _compaction;
         private readonly SliceRelease _release;
+        private readonly SliceReclaim _reclaim;
 
         public Store(IDisk disk)
         {
             _reader = new SliceReader(Catalog);
             var writer = new SliceWriter(disk, Options, Catalog);
             SliceRecovery.Run(disk, Options, Catalog, writer);
-            _compaction = new SliceCompaction(Options, Catalog, writer, _reader);
-            _release = new SliceRelease(Catalog, writer, bytesMin: 1);
-            Loop = new SliceCommitLoop(Catalog, writer, _compaction, _release);
+            _reclaim = new SliceReclaim(disk);
+            _compaction = new SliceCompaction(Options, Catalog, writer, _reader, _reclaim);
+            _release = new SliceRelease(Catalog, writer, _reclaim, bytesMin: 1);
+            Loop = new SliceCommitLoop(Catalog, writer, _compaction, _release, _reclaim);
         }
 
         public SliceCatalog Catalog { get; } = new();
@@ -184,15 +210,36 @@ public sealed class SliceCrashTest
         public SliceOutcome Reads(ulong sequence) =>
             _reader.Read(Ref(sequence), 0, new byte[Content(sequence).Length], []);
 
-        public void Release() => _release.Run();
+        public void KeepHouse()
+        {
+            Loop.KeepHouse();
+            Reclaim();
+        }
+
+        public void Release()
+        {
+            _release.Run();
+            Reclaim();
+        }
+
+        public long MoveOneSlice() => _compaction.Move(1);
 
         public void Compact()
         {
-            while (_compaction.CompactOne([]) > 0)
-            {
-            }
+            while (_compaction.Move(long.MaxValue) > 0) { }
 
+            DeleteDead();
+        }
+
+        public void DeleteDead()
+        {
             _compaction.DeleteDead([], TimeSpan.MaxValue);
+            Reclaim();
+        }
+
+        private void Reclaim()
+        {
+            while (_reclaim.Step()) { }
         }
 
         private static byte[] Content(ulong sequence)
