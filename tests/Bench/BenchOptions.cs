@@ -7,7 +7,7 @@ internal sealed record BenchOptions
 {
     public const string Usage = """
         bench nfs    --target NAME=ADDRESS:NFSPORT:MOUNTPORT:EXPORT ... [--pid PID] [--rounds 5] [--warm-up 1]
-                     [--megabytes 200] [--files 2000] [--depth 16] [--only PHASE] [--directory DIR] [--check]
+                     [--megabytes 200] [--files 2000] [--depth 16] [--only PHASE] [--rest 0] [--directory DIR] [--check]
         bench history --target HISTORY --target WITHOUT --nasgate FILE [--pid PID ...] [--rounds 5] [--warm-up 1]
                      [--megabytes 200] [--files 100000] [--depth 16] [--check]
         bench growth --target ... [--pid PID] [--files 1000000] [--depth 64]
@@ -43,6 +43,9 @@ internal sealed record BenchOptions
     public int Rounds { get; private init; } = 5;
 
     public int WarmUpRounds { get; private init; } = 1;
+
+    /// <inheritdoc cref="Comparison.Rest"/>
+    public TimeSpan Rest { get; private init; }
 
     public LoadSize Size { get; private init; } = new(200, 2000, 16);
 
@@ -96,6 +99,7 @@ internal sealed record BenchOptions
         "--status" => this with { Status = new Uri(value) },
         "--rounds" => this with { Rounds = Number(name, value) },
         "--warm-up" => this with { WarmUpRounds = Number(name, value) },
+        "--rest" => this with { Rest = TimeSpan.FromSeconds(Number(name, value)) },
         "--megabytes" => this with { Size = Size with { Mebibytes = Number(name, value) } },
         "--files" when Command == "history" => this with { RestoredFiles = Number(name, value) },
         "--files" => this with { Size = Size with { Files = Number(name, value) } },

@@ -8,12 +8,18 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, b
     private readonly Dictionary<string, List<double[]>> _rounds =
         targets.ToDictionary(target => target.Name, _ => new List<double[]>());
 
+    /// <summary>
+    /// The pause before each round that counts. Without it, a server pays for the clean-up of the one before, or gains from the memory and
+    /// the blocks that this one has just freed. In a virtual machine, that made sequential writes differ by a factor of four.
+    /// </summary>
+    public TimeSpan Rest { get; init; }
+
     /// <summary>Loads all servers in turn, and says on standard error what each round brought.</summary>
     /// <param name="warmUp">Rounds before the first one that counts.</param>
     /// <param name="rounds">Those that count.</param>
     /// <param name="xid">The first transaction id.</param>
     /// <returns>The first transaction id that was not used.</returns>
-    public uint Run(int warmUp, int rounds, uint xid)
+    public async Task<uint> RunAsync(int warmUp, int rounds, uint xid)
     {
         for (var round = -warmUp; round < rounds; round++)
         {
@@ -21,6 +27,7 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, b
             for (var turn = 0; turn < targets.Count; turn++)
             {
                 var target = targets[(turn + round + warmUp) % targets.Count];
+                if (round >= 0) await Task.Delay(Rest);
                 using var share = target.Mount(xid);
                 xid = unchecked(xid + size.XidsPerRound);
                 var rates = new LoadRound(share, size, round + 100).Run();

@@ -40,10 +40,10 @@ static bool PrintFlush(string directory)
 // Returns how many marks were missed.
 static async Task<int> CompareAsync(BenchOptions options, uint xid)
 {
-    var comparison = options.Directory is { } directory
-        ? new Comparison([.. options.Targets, BareServer.Start(directory)], options.Size, new DriveInfo(directory).DriveType == DriveType.Ram)
-        : new Comparison(options.Targets, options.Size, isInMemory: false);
-    xid = comparison.Run(options.WarmUpRounds, options.Rounds, xid);
+    var targets = options.Directory is null ? options.Targets : [.. options.Targets, BareServer.Start(options.Directory)];
+    var isInMemory = options.Directory is not null && new DriveInfo(options.Directory).DriveType == DriveType.Ram;
+    var comparison = new Comparison(targets, options.Size, isInMemory) { Rest = options.Rest };
+    xid = await comparison.RunAsync(options.WarmUpRounds, options.Rounds, xid);
     var missed = comparison.Print(Console.Out);
     foreach (var (target, pid) in options.Targets.Zip(options.Pids))
     {
