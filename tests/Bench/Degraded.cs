@@ -24,13 +24,14 @@ internal sealed class Degraded(Target target, int node, Uri status, int rounds)
     public async Task<bool> RunAsync(TextWriter output, uint firstXid)
     {
         using var load = new DurableLoad(target, firstXid);
-        await load.RunAsync(Turn);
         var whole = new LatencySample();
         var hung = new LatencySample();
         var healthy = new LatencySample();
         var healing = new LatencySample();
         for (var round = 0; round < rounds; round++)
         {
+            // Nodes free overwritten slices five seconds later. Without this turn, only the one with the hung node would meet that work.
+            await load.RunAsync(Turn);
             whole.Add(await load.RunAsync(Turn));
             Signals.Send(node, SignalStop);
             try
