@@ -201,7 +201,7 @@ public sealed class MembershipTests
     }
 
     // {0,1,2} -> {2,3,4}, adopted.
-    private static BenchOwner BeginChange(QuorumBench bench, ProtocolRules? rules = null)
+    internal static BenchOwner BeginChange(QuorumBench bench, ProtocolRules? rules = null)
     {
         var owner = bench.Lead(rules);
         owner.AddLearner(3);

@@ -68,12 +68,9 @@ public sealed class RestoredRecordTests
     // {0,1,2} -> {2,3,4}, and entries under the new members. Returns the record from before.
     private static VolumeRecord MoveToOtherMembers(QuorumBench bench)
     {
-        var owner = bench.Lead();
-        var before = bench.Record;
-        owner.AddLearner(3);
-        owner.AddLearner(4);
-        bench.Advance(500);
-        owner.Adopt(bench.Record = bench.Record.ChangingTo([bench.MemberOn(2), bench.MemberOn(3), bench.MemberOn(4)]));
+        var first = bench.Record;
+        var owner = MembershipTests.BeginChange(bench);
+        var before = first with { Epoch = bench.Record.Epoch, OwnerId = bench.Record.OwnerId };
         owner.ProposeConfig();
         bench.Pass();
         owner.Adopt(bench.Record = bench.Record.Changed());
