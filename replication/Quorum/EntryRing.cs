@@ -81,15 +81,15 @@ internal sealed class EntryRing(LogBase start)
     }
 
     /// <summary>
-    /// The payload bytes after an index. Stops counting when there are more than <paramref name="bytesMax"/>. Returns the largest number
-    /// when the ring no longer has all of these entries.
+    /// The payload bytes after an index, up to and including another. Stops counting when there are more than <paramref name="bytesMax"/>.
+    /// Returns the largest number when the ring no longer has all of these entries.
     /// </summary>
-    public long BytesAfter(ulong index, long bytesMax)
+    public long BytesBetween(ulong index, ulong last, long bytesMax)
     {
         if (index < Start.Index) return long.MaxValue;
 
         long bytes = 0;
-        for (var at = index + 1; at <= End.Index && bytes <= bytesMax; at++) bytes += this[at].Payload.Length;
+        for (var at = index + 1; at <= Math.Min(last, End.Index) && bytes <= bytesMax; at++) bytes += this[at].Payload.Length;
         return bytes;
     }
 

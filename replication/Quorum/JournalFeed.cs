@@ -105,7 +105,7 @@ internal sealed class JournalFeed(OwnerContext context)
     }
 
     private bool IsLevel(MemberStream learner) => learner.Limbo == LimboReason.None
-        && context.Ring.BytesAfter(learner.Match, context.Options.LearnerBehindBytesMax)
+        && context.Ring.BytesBetween(learner.Match, context.Ring.LastIndex, context.Options.LearnerBehindBytesMax)
             <= context.Options.LearnerBehindBytesMax;
 
     private void GoBack(MemberStream stream, EntryId position)

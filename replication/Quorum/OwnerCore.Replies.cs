@@ -13,7 +13,7 @@ public sealed partial class OwnerCore
         if (Phase == OwnerPhase.Releasing && reply.Header.PromisedEpoch > Epoch) _context.Stop(OwnerStopReason.Released);
 
         if (_gate.Accept(stream, reply.Header)) Dispatch(stream, reply);
-        if (_context.Stopped == OwnerStopReason.None) Serve(stream);
+        if (_context.Stopped == OwnerStopReason.None) ServeAfterReply(stream);
         Settle();
     }
 
@@ -50,6 +50,15 @@ public sealed partial class OwnerCore
         if (header.SentAt == stream.ReleaseSentAt) stream.Released = true;
         if (header.SentAt == stream.AdmitSentAt && Phase == OwnerPhase.Recovering) _recovery.Ask(stream);
         _feed.OnBaseInstalled(stream, header.SentAt);
+    }
+
+    // Members that trail may have waited for the commit that this reply has brought.
+    private void ServeAfterReply(MemberStream replied)
+    {
+        foreach (var stream in _context.Streams)
+        {
+            if (stream == replied || stream.Trails) Serve(stream);
+        }
     }
 
     private void Serve(MemberStream stream)

@@ -16,7 +16,7 @@ public sealed record OwnerOptions
     /// <summary>An idle owner tells the nodes about its last commit after this time, with an extra heartbeat.</summary>
     public long CommitNewsNanoseconds { get; init; } = 5_000_000;
 
-    /// <summary>Members that a majority does not need get small entries later, at <see cref="CommitNewsNanoseconds"/>.</summary>
+    /// <summary>Members that a majority does not need get entries later, by <see cref="CommitNewsNanoseconds"/>.</summary>
     public bool MembersShareDisk { get; init; }
 
     /// <summary>A request that is not answered within this time is sent again.</summary>

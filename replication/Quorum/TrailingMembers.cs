@@ -4,7 +4,7 @@ namespace Gateway.Replication.Quorum;
 
 /// <summary>
 /// Decides which members get new entries a little later, several at once. On a disk that all share, their flushes would only delay those of
-/// the majority (ADR 28).
+/// the majority (ADR 28). Long entries go to them right after the commit, when the disk is free until the clients' next changes.
 /// </summary>
 internal sealed class TrailingMembers
 {
@@ -17,7 +17,7 @@ internal sealed class TrailingMembers
 
     public TrailingMembers(OwnerContext context) => (_context, _isAhead) = (context, IsAhead);
 
-    /// <summary>True when the member lacks entries that can wait until its next heartbeat.</summary>
+    /// <summary>True when the member lacks entries that can wait until its next heartbeat, or until more is committed.</summary>
     public bool Trails(MemberStream stream)
     {
         var (options, ring) = (_context.Options, _context.Ring);
@@ -28,7 +28,8 @@ internal sealed class TrailingMembers
         if (ring[ring.LastIndex].Type != JournalEntryType.Transaction) return false;
 
         _match = stream.Match;
-        return _context.Voters.IsHeldByMajorities(_isAhead) && ring.BytesAfter(stream.Next - 1, BytesMax) <= BytesMax;
+        return _context.Voters.IsHeldByMajorities(_isAhead)
+            && ring.BytesBetween(stream.Next - 1, _context.CommitIndex, BytesMax) <= BytesMax;
     }
 
     // A member that hangs soon has less than the one that trails. So it delays one commit only.

@@ -63,20 +63,35 @@ public sealed class TrailingMembersTests
     }
 
     [Test]
-    public void A_node_that_hangs_delays_one_commit_only([Range(0, 1)] int hanging)
+    public void A_long_entry_goes_to_the_others_with_its_commit_and_not_before()
+    {
+        using var bench = new QuorumBench(3) { SharesDisk = true };
+        var owner = LeadBusily(bench);
+        owner.HoldBack = (node, _) => node == 1;
+
+        Write(bench, owner, 100 << 10);
+        Assert.That((owner.Core.CommitIndex, Holders(bench, owner)), Is.EqualTo((owner.Core.LastIndex - 1, "110")));
+
+        owner.DeliverHeldBack();
+        bench.Pass();
+        Assert.That((owner.Core.CommitIndex, Holders(bench, owner)), Is.EqualTo((owner.Core.LastIndex, "111")));
+    }
+
+    [Test]
+    public void A_node_that_hangs_delays_one_commit_only([Range(0, 1)] int hanging, [Values(8, 100 << 10)] int bytes)
     {
         using var bench = new QuorumBench(3) { SharesDisk = true };
         var owner = LeadBusily(bench);
         bench.Down.Add(hanging);
 
-        Write(bench, owner);
+        Write(bench, owner, bytes);
         Assert.That(owner.Core.CommitIndex, Is.LessThan(owner.Core.LastIndex));
         Wait(bench, owner, DelayMilliseconds);
         Assert.That(owner.Core.CommitIndex, Is.EqualTo(owner.Core.LastIndex));
 
         for (var i = 0; i < 100; i++)
         {
-            Write(bench, owner);
+            Write(bench, owner, bytes);
             Assert.That(owner.Core.CommitIndex, Is.EqualTo(owner.Core.LastIndex));
         }
     }
