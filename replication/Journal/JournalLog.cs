@@ -8,7 +8,7 @@ namespace Gateway.Replication.Journal;
 /// identifier made durable by one flush (docs/journal-format.md).
 /// </summary>
 /// <remarks>
-/// Threading: one journal thread, except <see cref="PrepareSpare"/> which belongs to a background thread.
+/// Threading: one journal thread, except <see cref="PrepareSpare"/> and <see cref="FillAhead"/>, which belong to a background thread.
 /// Entries not written out yet are read from the group buffer, later ones through the page cache, which is the only
 /// cache: what a catch-up asks for was written moments ago.
 /// </remarks>
@@ -134,6 +134,9 @@ public sealed partial class JournalLog : IJournalLog
     /// <summary>True when <see cref="PrepareSpare"/> has something to do. Any thread.</summary>
     public bool IsSpareDue => _supply.IsDue;
 
+    /// <summary>True when <see cref="FillAhead"/> has something to do. Any thread.</summary>
+    public bool IsAheadDue => _supply.IsAheadDue;
+
     /// <summary>True when the disk has so much room that trimmed segments are kept. Any thread.</summary>
     public bool HasMuchRoom => _supply.HasMuchRoom;
 
@@ -146,6 +149,10 @@ public sealed partial class JournalLog : IJournalLog
     /// </summary>
     /// <exception cref="DiskException">The disk failed: the process must end.</exception>
     public bool PrepareSpare(Predicate<double>? pause = null) => _supply.Prepare(pause);
+
+    /// <inheritdoc cref="SegmentSupply.FillAhead"/>
+    /// <exception cref="DiskException">The disk failed: the process must end.</exception>
+    public bool FillAhead() => _supply.FillAhead();
 
     public void Dispose()
     {

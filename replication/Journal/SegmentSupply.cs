@@ -13,8 +13,6 @@ namespace Gateway.Replication.Journal;
 /// </remarks>
 internal sealed class SegmentSupply : IDisposable
 {
-    private const int FillBytes = 256 << 10;
-
     /// <summary>
     /// Trimmed segments that are kept to be used again: about as many as one checkpoint lets go. A new file would have to be filled with
     /// zeros, which takes as much of the disk as the entries themselves.
@@ -24,13 +22,21 @@ internal sealed class SegmentSupply : IDisposable
     /// <summary>With less room on the disk than this number of segments, none is kept.</summary>
     private const int KeptAboveSegments = 32;
 
+    /// <summary>The first segment that is filled ahead. A journal that is still in its first one does not need that room yet.</summary>
+    private const ulong FirstFilledAhead = 4;
+
     private readonly IDisk _disk;
     private readonly JournalLogOptions _options;
+    private readonly SegmentFill _fill;
+    private readonly string _partial;
     private readonly Lock _gate = new();
     private readonly ConcurrentQueue<JournalSegment> _retired = new();
     private JournalSegment? _found;
     private JournalSegment? _spare;
     private ulong _nextSequence;
+
+    /// <summary>How far the file of the segment after the spare one has its zeros. 0 when there is no such file.</summary>
+    private long _aheadBytes;
     private Predicate<double>? _pause;
     private volatile bool _isAwaited;
 
@@ -39,6 +45,8 @@ internal sealed class SegmentSupply : IDisposable
     {
         _disk = disk;
         _options = options;
+        _fill = new SegmentFill(() => _isAwaited, Pause);
+        _partial = JournalFormat.SpareName(options.Name);
         _nextSequence = nextSequence;
         _found = found;
     }
@@ -58,6 +66,10 @@ internal sealed class SegmentSupply : IDisposable
     /// <summary>True when trimmed segments may be kept.</summary>
     public bool HasMuchRoom => _disk.Space.AvailableBytes > KeptAboveSegments * _options.SegmentBytes;
 
+    /// <summary>True when <see cref="FillAhead"/> has something to do. Reading it never waits for the lock.</summary>
+    public bool IsAheadDue => Volatile.Read(ref _spare) is not null && _retired.IsEmpty
+        && Volatile.Read(ref _nextSequence) >= FirstFilledAhead && Volatile.Read(ref _aheadBytes) < NextBytes && HasMuchRoom;
+
     /// <summary>Makes a spare segment if there is none, and drops retired ones. False when the disk is full.</summary>
     /// <param name="pause">
     /// Leaves the disk to others for a while. Called between the parts of a new segment, until somebody waits for it. It gets the share
@@ -72,6 +84,31 @@ internal sealed class SegmentSupply : IDisposable
             var hasSpare = PrepareLocked();
             _isAwaited = false;
             return hasSpare;
+        }
+    }
+
+    /// <summary>
+    /// Fills one more part of the file for the segment after the spare one. Then a burst of writes that takes the spare segment does not
+    /// share the disk with zeros. False when the disk is full.
+    /// </summary>
+    public bool FillAhead()
+    {
+        lock (_gate)
+        {
+            if (!IsAheadDue) return true;
+
+            try
+            {
+                using var file = OpenPartial();
+                if (_aheadBytes == 0) file.Allocate(NextBytes);
+                Volatile.Write(ref _aheadBytes, SegmentFill.ClearPart(file, _aheadBytes, NextBytes));
+                return true;
+            }
+            catch (DiskException e) when (e.Fault == DiskFault.Full)
+            {
+                DropPartial();
+                return false;
+            }
         }
     }
 
@@ -102,9 +139,9 @@ internal sealed class SegmentSupply : IDisposable
         if (_found is { } found)
         {
             // A crash may have left there what was never acknowledged.
-            if (!IsPristine(found))
+            if (!SegmentFill.IsPristine(found))
             {
-                Fill(found.File, found.Sequence, found.Bytes);
+                _fill.Fill(found.File, found.Sequence, found.Bytes);
                 found = new JournalSegment(found.Sequence, found.Name, found.File);
             }
 
@@ -128,36 +165,7 @@ internal sealed class SegmentSupply : IDisposable
             _disk.SyncDirectory();
         }
 
-        return true;
-    }
-
-    private static bool IsPristine(JournalSegment segment)
-    {
-        try
-        {
-            return IsPrepared(segment);
-        }
-        catch (DiskException)
-        {
-            // What cannot be read is written.
-            return false;
-        }
-    }
-
-    private static bool IsPrepared(JournalSegment segment)
-    {
-        var bytes = new byte[(int)Math.Min(FillBytes, segment.Bytes)];
-        for (long at = 0; at < segment.Bytes; at += bytes.Length)
-        {
-            var part = bytes.AsSpan(0, (int)Math.Min(bytes.Length, segment.Bytes - at));
-            if (segment.File.ReadMedium(at, part) < part.Length) return false;
-            if (at == 0 && SegmentHeader.Find(part, segment.Sequence, segment.Bytes) is not { IsSealed: true }) return false;
-
-            var table = (int)Math.Clamp(segment.DataOffset - at, 0, part.Length);
-            if (!JournalFormat.IsZero(part[(at == 0 ? JournalFormat.BlockBytes : 0)..table])) return false;
-            if (!segment.Unwritten.AreAll(part[table..])) return false;
-        }
-
+        if (kept == 0 && _aheadBytes > 0) DropPartial();
         return true;
     }
 
@@ -178,28 +186,28 @@ internal sealed class SegmentSupply : IDisposable
 
     private JournalSegment MakeSpare(long bytes)
     {
-        var partial = JournalFormat.SpareName(_options.Name);
         var sequence = _nextSequence;
-        if (TakeRetired(partial, bytes) is { } old)
+        if (_aheadBytes == 0 && TakeRetired(bytes) is { } old)
         {
-            using var file = _disk.Open(partial);
-            Recycle(file, old, sequence);
+            using var file = _disk.Open(_partial);
+            _fill.Recycle(file, old, sequence);
         }
         else
         {
-            using var file = _disk.Create(partial);
-            Fill(file, sequence, bytes);
+            using var file = OpenPartial();
+            _fill.Fill(file, sequence, bytes, _aheadBytes);
         }
 
         var name = JournalFormat.SegmentName(_options.Name, sequence);
-        _disk.Rename(partial, name);
+        _disk.Rename(_partial, name);
         _disk.SyncDirectory();
+        Volatile.Write(ref _aheadBytes, 0);
         _nextSequence++;
         return new JournalSegment(sequence, name, _disk.Open(name));
     }
 
     /// <summary>A retired segment keeps its place on the disk: on a full disk a new file might not get one.</summary>
-    private JournalSegment? TakeRetired(string partial, long bytes)
+    private JournalSegment? TakeRetired(long bytes)
     {
         if (!_retired.TryPeek(out var old) || old.Bytes != bytes) return null;
 
@@ -207,69 +215,24 @@ internal sealed class SegmentSupply : IDisposable
         _ = old.Header;
         _retired.TryDequeue(out _);
         old.Dispose();
-        _disk.Rename(old.Name, partial);
+        _disk.Rename(old.Name, _partial);
         _disk.SyncDirectory();
         return old;
     }
 
-    /// <summary>
-    /// Keeps the groups of a retired segment: their seals tell them from new ones. Only the identifiers, and what follows the last group,
-    /// become zeros.
-    /// </summary>
-    private void Recycle(IDiskFile file, JournalSegment old, ulong sequence)
+    private void Pause(double filled)
     {
-        if (!old.Header.IsSealed || old.End <= old.DataOffset)
-        {
-            Fill(file, sequence, old.Bytes);
-            return;
-        }
-
-        Clear(file, JournalFormat.BlockBytes, old.DataOffset);
-        Clear(file, old.End, old.Bytes);
-        WriteHeader(file, new SegmentHeader(sequence, old.Bytes, IsSealed: true, old.Sequence));
+        var pauses = true;
+        while (pauses && !_isAwaited) pauses = _pause?.Invoke(filled) == true && HasMuchRoom;
     }
 
-    private void Fill(IDiskFile file, ulong sequence, long bytes)
-    {
-        file.Allocate(bytes);
-        Clear(file, JournalFormat.BlockBytes, bytes);
-        WriteHeader(file, new SegmentHeader(sequence, bytes, IsSealed: true, 0));
-    }
-
-    /// <summary>
-    /// Flushes in parts, so that the journal's own flushes do not queue behind the whole segment. Once the journal waits for this very
-    /// segment, one flush is faster. All is flushed before the header may say that it is clear.
-    /// </summary>
-    private void Clear(IDiskFile file, long from, long to)
-    {
-        var zeroes = new byte[(int)Math.Min(FillBytes, to - from)];
-        var isFlushed = true;
-        for (var at = from; at < to; at += zeroes.Length)
-        {
-            file.Write(at, zeroes.AsSpan(0, (int)Math.Min(zeroes.Length, to - at)));
-            isFlushed = !_isAwaited;
-            if (!isFlushed) continue;
-            file.Sync();
-            var pauses = true;
-            while (pauses && !_isAwaited) pauses = _pause?.Invoke((double)at / to) == true && HasMuchRoom;
-        }
-
-        if (!isFlushed) file.Sync();
-    }
-
-    private static void WriteHeader(IDiskFile file, SegmentHeader header)
-    {
-        var block = new byte[JournalFormat.BlockBytes];
-        header.Write(block);
-        file.Write(0, block);
-        file.Sync();
-    }
+    private IDiskFile OpenPartial() => _aheadBytes == 0 ? _disk.Create(_partial) : _disk.Open(_partial);
 
     private void DropPartial()
     {
-        var partial = JournalFormat.SpareName(_options.Name);
-        if (!_disk.List().Contains(partial)) return;
-        _disk.Delete(partial);
+        Volatile.Write(ref _aheadBytes, 0);
+        if (!_disk.List().Contains(_partial)) return;
+        _disk.Delete(_partial);
         _disk.SyncDirectory();
     }
 }

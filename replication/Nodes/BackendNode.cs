@@ -107,10 +107,8 @@ public sealed class BackendNode : IDisposable
     // Called after each flush; most flushes need no new segment.
     private void WakeSpares()
     {
-        if (!_directory.Journal.IsSpareDue) return;
-
         _pace.NoteFlush(_directory.Journal);
-        _spareWanted.Set();
+        if (_directory.Journal.IsSpareDue) _spareWanted.Set();
     }
 
     /// <summary>Prepares segments and deletes trimmed ones, so that no append waits for that.</summary>
@@ -124,7 +122,8 @@ public sealed class BackendNode : IDisposable
                 var isFull = !_pace.PrepareSpare(_directory.Journal);
                 if (isFull && !wasFull) Log.Full(_logger, _options.Node);
                 wasFull = isFull;
-                _spareWanted.WaitOne(isFull || !_directory.Journal.HasMuchRoom ? SpareTick : RoomySpareTick);
+                if (_pace.FillAhead(_directory.Journal)) _spareWanted.WaitOne(FillPace.IdleAfter);
+                else _spareWanted.WaitOne(isFull || !_directory.Journal.HasMuchRoom ? SpareTick : RoomySpareTick);
             }
         }
         catch (DiskException e)

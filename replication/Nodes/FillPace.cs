@@ -3,20 +3,22 @@ using Gateway.Replication.Journal;
 namespace Gateway.Replication.Nodes;
 
 /// <summary>
-/// Decides when the next journal segment is filled with zeros. Clients wait for flushes of the same disk. So the filling takes the disk for
-/// a third of the time at most, and waits for a pause in their writes as long as it will still end well before the segment is needed.
+/// Decides when journal segments are filled with zeros. Clients wait for flushes of the same disk. So the filling takes the disk for a
+/// third of the time at most, and waits for a pause in their writes as long as it will still end well before the segment is needed.
 /// </summary>
 /// <remarks>The journal thread notes its flushes. The rest belongs to the thread that fills.</remarks>
 internal sealed class FillPace(ManualResetEvent stopping, TimeProvider time)
 {
     /// <summary>A journal that has not flushed for so long counts as idle.</summary>
-    private static readonly TimeSpan IdleAfter = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan IdleAfter = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(50);
 
     private long _partBegan;
     private long _flushedAt;
     private double _used;
+
+    private TimeSpan Quiet => time.GetElapsedTime(Volatile.Read(ref _flushedAt));
 
     /// <param name="filled">The share of the new segment that is filled.</param>
     /// <param name="used">The share of the present segment that is used. Under load the filling runs from 1/4 to 3/4 of that.</param>
@@ -36,12 +38,32 @@ internal sealed class FillPace(ManualResetEvent stopping, TimeProvider time)
         return journal.PrepareSpare(Pause);
     }
 
+    /// <summary>Fills the segment after the spare one while the journal is idle. True when the rest waits for another pause.</summary>
+    public bool FillAhead(JournalLog journal)
+    {
+        while (journal.IsAheadDue)
+        {
+            if (Quiet < IdleAfter) return true;
+
+            _partBegan = time.GetTimestamp();
+            if (!journal.FillAhead() || !Rest(isLong: false)) break;
+        }
+
+        return false;
+    }
+
     private bool Pause(double filled)
     {
-        var waits = MayWait(filled, Volatile.Read(ref _used), time.GetElapsedTime(Volatile.Read(ref _flushedAt)));
+        var waits = MayWait(filled, Volatile.Read(ref _used), Quiet);
+        return Rest(waits) && waits;
+    }
+
+    /// <summary>Leaves the disk alone after a part. False when the node stops.</summary>
+    private bool Rest(bool isLong)
+    {
         var pause = 2 * time.GetElapsedTime(_partBegan);
-        var isStopping = stopping.WaitOne(waits || pause > PauseMax ? PauseMax : pause);
+        var isStopping = stopping.WaitOne(isLong || pause > PauseMax ? PauseMax : pause);
         _partBegan = time.GetTimestamp();
-        return waits && !isStopping;
+        return !isStopping;
     }
 }

@@ -65,6 +65,25 @@ public sealed class JournalCrashTest
     }
 
     [Test]
+    public void A_crash_in_files_that_were_filled_ahead_is_no_damage_either()
+    {
+        var disk = new SimulatedDisk(7);
+        var script = new LogScript(LogScript.Open(disk));
+        var (states, filled) = (0, 0);
+        disk.BeforeChange = at => states += CheckAllCrashes(at, script);
+
+        while (filled < 3)
+        {
+            script.Append(1, 6000);
+            script.Flush();
+            script.Log.PrepareSpare();
+            if (script.Log.IsAheadDue && script.Log.FillAhead()) filled++;
+        }
+
+        Assert.That(states, Is.GreaterThan(1000));
+    }
+
+    [Test]
     public void A_crash_in_the_recovery_after_a_crash_is_harmless_too()
     {
         var states = 0;
@@ -118,6 +137,7 @@ public sealed class JournalCrashTest
                         break;
                     case 4:
                         script.Log.PrepareSpare();
+                        if (seed % 2 == 0) script.Log.FillAhead();
                         break;
                     case 5:
                         Restart(disk, script, random.Next(3) == 0, seed);
