@@ -1,6 +1,7 @@
 using Gateway.Replication.Journal;
 using Gateway.Replication.Nodes;
 using Gateway.Simulation.Disks;
+using Gateway.Simulation.History;
 
 namespace Gateway.Simulation.Journal;
 
@@ -104,7 +105,7 @@ public sealed class FillAheadTest
     public void A_node_fills_ahead_only_in_a_pause()
     {
         using var stopping = new ManualResetEvent(false);
-        var clock = new Clock();
+        var clock = new JumpingClock();
         var pace = new FillPace(stopping, clock);
         GoToNextSegment();
         pace.NoteFlush(Log);
@@ -112,7 +113,7 @@ public sealed class FillAheadTest
         Assert.That(pace.FillAhead(Log), Is.True, "the rest waits");
         Assert.That(_disk.List(), Does.Not.Contain(Partial));
 
-        clock.Now += FillPace.IdleAfter;
+        clock.Advance(FillPace.IdleAfter);
         Assert.That((pace.FillAhead(Log), Log.IsAheadDue), Is.EqualTo((false, false)));
     }
 
@@ -144,14 +145,5 @@ public sealed class FillAheadTest
         using var again = JournalLog.Open(_disk, Options);
         Assert.That(again.RecoveredWithDamage, Is.False);
         Assert.That(LogScript.Same(LogScript.Content(again), _script.Entries), Is.True);
-    }
-
-    private sealed class Clock : TimeProvider
-    {
-        public TimeSpan Now { get; set; }
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Now.Ticks;
     }
 }
