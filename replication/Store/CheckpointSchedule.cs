@@ -5,7 +5,8 @@ namespace Gateway.Replication.Store;
 
 /// <summary>
 /// Decides when the next checkpoint is due, and writes one at a time. A checkpoint is due when the journal since the last one is larger
-/// than a minimum and than a share of the last checkpoint (quorum-protocol.md §10.2).
+/// than a minimum and than a share of the last checkpoint (quorum-protocol.md §10.2). It takes most of the disk for seconds. So one that is
+/// nearly due is written in a pause, instead of in the next burst of writes.
 /// </summary>
 internal sealed class CheckpointSchedule(
     VolumeStoreOptions options, CheckpointWriter writer, ISliceStorage slices, ILogger logger)
@@ -19,11 +20,15 @@ internal sealed class CheckpointSchedule(
 
     private const long DistanceBytesMin = 1 << 20;
 
+    /// <summary>So many ticks without a change make a pause: at least a second.</summary>
+    private const int PauseTicks = 3;
+
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
     private Task _running = Task.CompletedTask;
     private long _dueAt = -1;
     private long _journalBytes;
+    private int _quietTicks;
     private volatile CheckpointManifest? _last;
     private volatile bool _failed;
 
@@ -40,10 +45,20 @@ internal sealed class CheckpointSchedule(
     /// <summary>Called by the sequencer, with the number of all journal bytes so far. Returns at once.</summary>
     public void Advance(long journalBytes, IRowStore rows)
     {
+        _quietTicks = 0;
         Volatile.Write(ref _journalBytes, journalBytes);
         var due = Volatile.Read(ref _dueAt);
         if (due < 0) Volatile.Write(ref _dueAt, due = FirstDue(rows));
         if (journalBytes >= due) _ = RunAsync();
+    }
+
+    /// <summary>Called by the sequencer twice a second. Returns at once: true when it has begun a checkpoint.</summary>
+    public bool Tick()
+    {
+        if (_quietTicks == PauseTicks || ++_quietTicks < PauseTicks || !IsNearlyDue) return false;
+
+        _ = RunAsync();
+        return true;
     }
 
     /// <summary>Writes a checkpoint now. Null when another one is being written, or when this one failed.</summary>
@@ -83,6 +98,9 @@ internal sealed class CheckpointSchedule(
 
     private long DistanceBytes =>
         Math.Min(options.CheckpointBytesMin, Math.Max(DistanceBytesMin, slices.Space.TotalBytes / DiskShare));
+
+    private bool IsNearlyDue => _journalBytes - (_last?.JournalBytes ?? 0) >= options.CheckpointEarlyBytes
+        && Volatile.Read(ref _dueAt) - _journalBytes <= options.CheckpointEarlyBytes && !_failed && slices.HasEnoughNodes;
 
     private long FirstDue(IRowStore rows)
     {

@@ -43,6 +43,9 @@ internal sealed class Sequencer
     /// </summary>
     public required Action<long> Advanced { get; init; }
 
+    /// <summary>Called at each tick while serving.</summary>
+    public required Action Ticked { get; init; }
+
     private bool CanWork => _applier.Serving && _queue.Count > 0 && (!_flow.Open.IsFull || _flow.CanSeal);
 
     /// <summary>Runs until it is told to stop. Throws when the rows, the journal or a mutation has broken a rule.</summary>
@@ -56,7 +59,7 @@ internal sealed class Sequencer
             if (_turn.Committed.Count > 0) ApplyCommitted();
             if (_turn.Stop is { } reason) return reason;
             if (_turn.Lease) _answers.LeaseRenewed();
-            if (_turn.Tick) Expire();
+            if (_turn.Tick) Tick();
             if (_applier.Serving) Execute();
             _answers.Dispatch();
             if (_applier.CanPrepare) Prepare();
@@ -130,6 +133,12 @@ internal sealed class Sequencer
         else if (_flow.Newest is { } newest) newest.Waiting.Add(pending);
         else _answers.Committed(pending);
         _running = null;
+    }
+
+    private void Tick()
+    {
+        Expire();
+        if (_applier.Serving) Ticked();
     }
 
     private void Expire()

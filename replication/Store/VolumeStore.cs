@@ -53,6 +53,7 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
         var sequencer = new Sequencer(_inbox, new Completions(_room), rows, journal, slices, options, time)
         {
             Advanced = journalBytes => _checkpoints.Advance(journalBytes, rows),
+            Ticked = () => _checkpoints.Tick(),
         };
         _sequencer = new SequencerThread(_inbox, sequencer, time, logger);
         _reads = new ReadConfirmation(journal, Stopped, options.UnavailableAfter, time);

@@ -29,6 +29,9 @@ public sealed record VolumeStoreOptions
     /// <summary>The same as a share of the last checkpoint's bytes; the larger of both counts.</summary>
     public double CheckpointShare { get; init; } = 0.25;
 
+    /// <summary>In a pause, a checkpoint is written up to so many bytes of journal early, but not within as many of the last one.</summary>
+    public long CheckpointEarlyBytes { get; init; } = 128 << 20;
+
     /// <summary>
     /// A run of old values is full when it has so many bytes. Together they become one slice in most cases.
     /// </summary>

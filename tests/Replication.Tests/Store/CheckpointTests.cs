@@ -4,6 +4,7 @@ using Gateway.Replication.Rows.Past;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
+using Gateway.Replication.Tests.Owner;
 
 namespace Gateway.Replication.Tests.Store;
 
@@ -71,6 +72,23 @@ public sealed class CheckpointTests
         var count = await CheckpointsAtLeast(volume, 1);
         for (byte i = 0; i < 200; i++) await volume.Execute(context => context.Put([1, 0], new byte[3000]));
         Assert.That(await CheckpointsAtLeast(volume, count + 1), Is.LessThan(20));
+    }
+
+    [Test]
+    public async Task A_checkpoint_that_is_nearly_due_is_written_in_a_pause()
+    {
+        var time = new ManualTime();
+        await using var volume = await Volume.StartAsync(
+            Options with { CheckpointBytesMin = 20_000, CheckpointEarlyBytes = 10_000 }, time: time);
+        await volume.Execute(context => context.Put([1], new byte[12_000]));
+
+        await TestCluster.UntilAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(500));
+                return volume.Journal.Entries.Any(entry => entry.Type == JournalEntryType.Checkpoint);
+            },
+            "a checkpoint");
     }
 
     /// <summary>Or the journal would fill the disk before anything of it can be dropped.</summary>

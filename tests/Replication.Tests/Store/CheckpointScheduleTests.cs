@@ -1,0 +1,61 @@
+using Gateway.Replication.Store;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Gateway.Replication.Tests.Store;
+
+public sealed class CheckpointScheduleTests
+{
+    private const int Early = 1000;
+
+    [TestCase(2000, 1000, ExpectedResult = "001000")]
+    [TestCase(2000, 999, ExpectedResult = "000000")]
+    [TestCase(9000, 8000, ExpectedResult = "001000")]
+    [TestCase(9000, 7999, ExpectedResult = "000000")]
+    [TestCase(1200, 999, ExpectedResult = "000000")]
+    public async Task<string> A_pause_begins_a_checkpoint_that_is_near_its_time_and_far_from_the_last(int distance, int journalBytes)
+    {
+        await using var volume = await Volume.StartAsync();
+        await using var schedule = ScheduleOf(volume, distance);
+
+        schedule.Advance(journalBytes, volume.Rows);
+
+        return Ticks(schedule, 6);
+    }
+
+    [Test]
+    public async Task A_change_begins_the_pause_anew()
+    {
+        await using var volume = await Volume.StartAsync();
+        await using var schedule = ScheduleOf(volume, 2 * Early);
+
+        for (var change = 0; change < 5; change++)
+        {
+            schedule.Advance(Early + change, volume.Rows);
+            Assert.That(Ticks(schedule, 2), Is.EqualTo("00"));
+        }
+
+        Assert.That(schedule.Tick(), Is.True);
+    }
+
+    [Test]
+    public async Task A_pause_does_not_repeat_a_checkpoint_that_has_failed()
+    {
+        await using var volume = await Volume.StartAsync();
+        await using var schedule = ScheduleOf(volume, 2 * Early);
+        await volume.Execute(context => context.Put([1], new byte[100]));
+        schedule.Advance(Early, volume.Rows);
+        volume.Slices.Space = new StoreSpace(1 << 30, 0, 0);
+
+        Assert.That(await schedule.RunAsync(), Is.Null);
+
+        Assert.That(Ticks(schedule, 6), Is.EqualTo("000000"));
+    }
+
+    private static CheckpointSchedule ScheduleOf(Volume volume, int distance) => new(
+        new VolumeStoreOptions { CheckpointBytesMin = distance, CheckpointEarlyBytes = Early },
+        new CheckpointWriter(volume.Store, volume.Store.OpenSnapshot, volume.Slices, volume.Journal), volume.Slices, NullLogger.Instance);
+
+    // 1 for each tick that has begun a checkpoint.
+    private static string Ticks(CheckpointSchedule schedule, int count) =>
+        string.Concat(Enumerable.Range(0, count).Select(_ => schedule.Tick() ? '1' : '0'));
+}
