@@ -2,7 +2,8 @@
 # smb.sh DIRECTORY ROUNDS MEGABYTES FILES: the load of `./bench smb`, inside a network namespace of its own.
 #
 # Samba on a local directory, unreplicated, against the product; the same client, alternating, medians and ratios.
-# From the environment: PRODUCT_PORT, SAMBA_PORT, ADDRESS, SMB_USER, SMB_PASSWORD, BENCH_PROGRAM; GUEST=yes adds the kernel client.
+# From the environment: PRODUCT_PORT, SAMBA_PORT, SAMBA_SHARE (its directory), ADDRESS, SMB_USER, SMB_PASSWORD, BENCH_PROGRAM.
+# GUEST=yes adds the kernel client.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 work=$1 rounds=$2 megabytes=$3 files=$4
@@ -50,15 +51,21 @@ warm_memory() {
   rm "$work/warm"
 }
 
+# No server can store a copy while the client still starts and logs on. And the answer does not wait for the end of the third copy.
+store_two_copies() { # store_two_copies CLIENT_PID
+  local behind_max=56 third # MiB, ReplicationOptions.StragglerBytesMax
+  third=$((megabytes > behind_max ? megabytes - behind_max : 0))
+  while [ ! -e "$SAMBA_SHARE/large" ] && kill -0 "$1" 2>/dev/null; do sleep 0.005; done
+  printf 'of=%s\ncount=%d\n' "$work/copy.1" "$megabytes" "$work/copy.2" "$third" |
+    xargs -d '\n' -n 2 -P 2 dd if=/dev/zero bs=1M conv=fdatasync status=none
+}
+
 # put SERVER PROTECTION. The server "durable" is Samba, while two dd store the other two copies.
 put() {
-  local copying
-  if [ "$1" = durable ]; then
-    seq 2 | xargs -P 2 -I '{}' dd if=/dev/zero of="$work/copy.{}" bs=1M count="$megabytes" conv=fdatasync status=none &
-    copying=$!
-  fi
-  client "$1" "$2" "put $local/large large"
-  [ "$1" != durable ] || wait "$copying"
+  client "$1" "$2" "put $local/large large" &
+  local putting=$!
+  [ "$1" != durable ] || store_two_copies "$putting"
+  wait "$putting"
 }
 
 # small SERVER PHASE FLUSHES COMMANDS. A durable server waits for so many flushes of a majority for each file.
