@@ -13,6 +13,7 @@ internal sealed class BatchFlow
     private readonly Queue<TransactionBatch> _inFlight = new();
     private readonly Queue<TransactionBatch> _applied = new();
     private readonly Stack<TransactionBatch> _free = new();
+    private readonly PayloadArena _arena = new();
 
     public BatchFlow(IJournal journal, int inFlightMax)
     {
@@ -57,7 +58,7 @@ internal sealed class BatchFlow
     public void Seal()
     {
         JournalBytes += Open.Length;
-        var payload = Open.Seal(ClockNanoseconds, JournalBytes, out var buffer);
+        var payload = Open.Seal(_arena, ClockNanoseconds, JournalBytes, out var buffer);
         Open.Sent(_journal.Append(JournalEntryType.Transaction, payload));
         _inFlight.Enqueue(Open);
         Open = FreeBatch();

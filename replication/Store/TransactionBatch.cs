@@ -11,6 +11,7 @@ namespace Gateway.Replication.Store;
 internal sealed class TransactionBatch
 {
     private byte[] _bytes = [];
+    private int _start;
     private bool _hasPast;
 
     public ulong Index { get; private set; }
@@ -29,11 +30,11 @@ internal sealed class TransactionBatch
 
     public bool IsFull => Length >= StoreLimits.BatchBytes;
 
-    public ReadOnlySpan<byte> Slice(int offset, int length) => _bytes.AsSpan(offset, length);
+    public ReadOnlySpan<byte> Slice(int offset, int length) => _bytes.AsSpan(_start + offset, length);
 
     public void Open(byte[] buffer)
     {
-        _bytes = buffer;
+        (_bytes, _start) = (buffer, 0);
         Length = TransactionRecord.HeadBytes;
         Changes = 0;
         Index = 0;
@@ -52,15 +53,15 @@ internal sealed class TransactionBatch
         return new RowPlace(keyAt, key.Length, change == RowChange.Put ? value.Length : RowPlace.Deleted);
     }
 
-    /// <summary>Ends the gathering: the payload in an array of its own, and the buffer for the next batch.</summary>
-    public byte[] Seal(long clockNanoseconds, long journalBytes, out byte[] buffer)
+    /// <summary>Ends the gathering: the payload in memory of its own, and the buffer for the next batch.</summary>
+    public ReadOnlyMemory<byte> Seal(PayloadArena arena, long clockNanoseconds, long journalBytes, out byte[] buffer)
     {
         buffer = _bytes;
-        var payload = GC.AllocateUninitializedArray<byte>(Length);
+        var payload = arena.Take(Length);
         TransactionRecord.WriteHead(payload, clockNanoseconds, journalBytes, _hasPast);
         const int head = TransactionRecord.HeadBytes;
         buffer.AsSpan(head, Length - head).CopyTo(payload.AsSpan(head));
-        _bytes = payload;
+        (_bytes, _start) = (payload.Array!, payload.Offset);
         return payload;
     }
 
