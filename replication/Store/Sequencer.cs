@@ -111,7 +111,7 @@ internal sealed class Sequencer
         }
 
         // One batch per turn, so that the inbox is read in between.
-        if (_flow.Open.Changes > 0 && _flow.CanSeal) _flow.Seal();
+        if (_flow.Open.Changes > 0 && _flow.CanSeal && (_flow.Open.IsFull || !_turn.IsInBurst)) _flow.Seal();
     }
 
     private void Execute(PendingMutation pending, bool full)

@@ -6,10 +6,11 @@ namespace Gateway.Replication.Store;
 /// <summary>What waits for the sequencer: mutations of callers, and what the journal reports.</summary>
 /// <remarks>One private lock; the sequencer empties the inbox in one step.</remarks>
 /// <param name="replayBytesMax">See <see cref="VolumeStoreOptions.ReplayBytesMax"/>.</param>
-internal sealed class SequencerInbox(long replayBytesMax) : IJournalListener, ICorked
+internal sealed class SequencerInbox(long replayBytesMax, TimeProvider time) : IJournalListener, ICorked
 {
     private readonly Lock _gate = new();
     private readonly WakeUp _wakeUp = new();
+    private readonly Burst _burst = new(time);
     private readonly List<TaskCompletionSource> _roomWaiters = [];
     private List<PendingMutation> _mutations = [];
     private List<JournalEntry> _committed = [];
@@ -30,7 +31,7 @@ internal sealed class SequencerInbox(long replayBytesMax) : IJournalListener, IC
             _mutations.Add(mutation);
 
             // Requests that arrive together become one entry. Otherwise the first would get a flush of its own.
-            wakes = !Cork.TryHold(this) && TakeSleeper();
+            wakes = (!Cork.TryHold(this) || _burst.TryBegin(_mutations.Count)) && TakeSleeper();
         }
 
         if (wakes) _wakeUp.Wake();
@@ -53,7 +54,12 @@ internal sealed class SequencerInbox(long replayBytesMax) : IJournalListener, IC
     public void Uncork()
     {
         bool wakes;
-        lock (_gate) wakes = !IsEmpty && TakeSleeper();
+        lock (_gate)
+        {
+            _burst.End();
+            wakes = !IsEmpty && TakeSleeper();
+        }
+
         if (wakes) _wakeUp.Wake();
     }
 
@@ -86,6 +92,8 @@ internal sealed class SequencerInbox(long replayBytesMax) : IJournalListener, IC
             turn.Tick = _tick;
             turn.Lease = _lease;
             turn.Stop = _stop;
+            turn.IsInBurst = _burst.GoesOn;
+            _burst.IsExpected = false;
             _tick = false;
             _lease = false;
         }
@@ -107,6 +115,26 @@ internal sealed class SequencerInbox(long replayBytesMax) : IJournalListener, IC
 
         SleepWhileEmpty();
         return Stopwatch.GetElapsedTime(began);
+    }
+
+    /// <summary>Lets a <see cref="Burst"/> end the next wait before its cork is removed.</summary>
+    public void ExpectBurst()
+    {
+        lock (_gate) _burst.IsExpected = true;
+    }
+
+    /// <summary>Polls until there is something, or the burst has ended.</summary>
+    public void PollBurst()
+    {
+        while (true)
+        {
+            lock (_gate)
+            {
+                if (!IsEmpty || !_burst.GoesOn) return;
+            }
+
+            Thread.Yield();
+        }
     }
 
     /// <summary>To be called when committed entries of this size have been applied.</summary>
@@ -194,6 +222,9 @@ internal sealed class SequencerTurn
     public bool Lease { get; set; }
 
     public JournalStop? Stop { get; set; }
+
+    /// <summary>More mutations are about to come, which belong into the same entry.</summary>
+    public bool IsInBurst { get; set; }
 
     public void Clear()
     {

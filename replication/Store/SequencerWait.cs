@@ -14,8 +14,24 @@ internal sealed class SequencerWait(SequencerInbox inbox, BatchFlow flow)
     private bool _awaitsChange;
 
     /// <param name="waits">False when the sequencer has work left.</param>
+    /// <param name="turn">The last turn, which becomes the next.</param>
     public void Take(bool waits, SequencerTurn turn)
     {
+        if (turn.IsInBurst) TakeMoreOfBurst(waits, turn);
+        else TakeNext(waits, turn);
+    }
+
+    // It must not sleep: the open batch is sealed in the turn that sees the end of the burst.
+    private void TakeMoreOfBurst(bool waits, SequencerTurn turn)
+    {
+        if (waits) inbox.PollBurst();
+        inbox.Take(wait: false, turn);
+    }
+
+    private void TakeNext(bool waits, SequencerTurn turn)
+    {
+        if (waits && MayPoll && flow.Oldest is null) inbox.ExpectBurst();
+
         var awaitsCommit = waits && MayPoll && flow.HasLoneWriter;
         var waited = awaitsCommit ? inbox.Poll(_commit.Longest) : TimeSpan.Zero;
         if (waits && _awaitsChange && flow.Oldest is null) _change.Note(inbox.Poll(_change.Longest));

@@ -48,7 +48,7 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
         Epoch = journal.Epoch;
         WriteVerifier = VerifierOf(Epoch);
         _room = new SemaphoreSlim(options.MutationsPendingMax);
-        _inbox = new SequencerInbox(options.ReplayBytesMax);
+        _inbox = new SequencerInbox(options.ReplayBytesMax, time);
         _checkpoints = new CheckpointSchedule(options, new CheckpointWriter(this, OpenSnapshot, slices, journal), slices, logger);
         var sequencer = new Sequencer(_inbox, new Completions(_room), rows, journal, slices, options, time)
         {

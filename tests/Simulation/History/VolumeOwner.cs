@@ -42,7 +42,7 @@ internal sealed class VolumeOwner : IVolumeStore
         Upkeep = new HistoryUpkeep(rows, this, slices, clock, NullLogger.Instance);
 
         // Nobody waits for an answer here.
-        _answers = new Answers(journal, new SequencerInbox(0), new Completions(new SemaphoreSlim(0)), clock, TimeSpan.MaxValue);
+        _answers = new Answers(journal, new SequencerInbox(0, clock), new Completions(new SemaphoreSlim(0)), clock, TimeSpan.MaxValue);
     }
 
     public ulong Epoch => _journal.Epoch;
