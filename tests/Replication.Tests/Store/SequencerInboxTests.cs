@@ -4,8 +4,8 @@ namespace Gateway.Replication.Tests.Store;
 
 public sealed class SequencerInboxTests
 {
-    private ManualTime _time;
-    private SequencerInbox _inbox;
+    private ManualTime _time = null!;
+    private SequencerInbox _inbox = null!;
 
     [SetUp]
     public void Create()
