@@ -103,16 +103,7 @@ internal sealed class SequencerInbox(long replayBytesMax, TimeProvider time) : I
     public TimeSpan Poll(TimeSpan longest)
     {
         var began = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(began) < longest)
-        {
-            lock (_gate)
-            {
-                if (!IsEmpty) break;
-            }
-
-            Thread.Yield();
-        }
-
+        PollWhileEmpty(static wait => Stopwatch.GetElapsedTime(wait.began) < wait.longest, (began, longest));
         SleepWhileEmpty();
         return Stopwatch.GetElapsedTime(began);
     }
@@ -124,18 +115,7 @@ internal sealed class SequencerInbox(long replayBytesMax, TimeProvider time) : I
     }
 
     /// <summary>Polls until there is something, or the burst has ended.</summary>
-    public void PollBurst()
-    {
-        while (true)
-        {
-            lock (_gate)
-            {
-                if (!IsEmpty || !_burst.GoesOn) return;
-            }
-
-            Thread.Yield();
-        }
-    }
+    public void PollBurst() => PollWhileEmpty(static burst => burst.GoesOn, _burst);
 
     /// <summary>To be called when committed entries of this size have been applied.</summary>
     public void Applied(long bytes)
@@ -183,6 +163,20 @@ internal sealed class SequencerInbox(long replayBytesMax, TimeProvider time) : I
         }
 
         if (wakes) _wakeUp.Wake();
+    }
+
+    // The state is passed in so that no closure is allocated for each wait.
+    private void PollWhileEmpty<TState>(Func<TState, bool> goesOn, TState state)
+    {
+        while (true)
+        {
+            lock (_gate)
+            {
+                if (!IsEmpty || !goesOn(state)) return;
+            }
+
+            Thread.Yield();
+        }
     }
 
     private void SleepWhileEmpty()
