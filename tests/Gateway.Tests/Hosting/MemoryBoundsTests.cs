@@ -31,6 +31,14 @@ public sealed class MemoryBoundsTests
         Assert.That(DocumentedRows(), Is.EqualTo(expected));
     }
 
+    [Test]
+    public void The_durable_Samba_of_the_benchmark_may_lag_as_far_as_a_node()
+    {
+        var lagBytes = Bounds.Single(bound => bound.Holder == "slices on their way to nodes").BytesMax;
+
+        Assert.That(File.ReadAllText(Path.Join(Root(), "tests", "Bench", "smb.sh")), Does.Contain($" behind_max={lagBytes >> 20} "));
+    }
+
     private static (string Holder, long BytesMax)[] Read()
     {
         var files = new FileTreeOptions();
