@@ -18,6 +18,7 @@ internal sealed class MessageReader<TMessage, TAnswer>(
     private const int ReadsPerTurn = 32;
 
     private readonly ReceivedBytes _input = new();
+    private readonly ReceivePace _pace = new(time);
     private long _partialSince;
     private long _lastReadAt = time.GetTimestamp();
 
@@ -41,6 +42,7 @@ internal sealed class MessageReader<TMessage, TAnswer>(
                 if (reads > ReadsPerTurn || !TryReceive(out var bytes))
                 {
                     _input.Shrink();
+                    if (_pace.TryBeginPause(assembler.Missing.Length)) await Task.Delay(ReceivePace.Pause, time, CancellationToken.None);
                     await connection.WaitToReceiveAsync();
                     reads = 0;
                     continue;
@@ -72,8 +74,17 @@ internal sealed class MessageReader<TMessage, TAnswer>(
         var missing = assembler.Missing;
         if (!connection.TryReceive(missing.IsEmpty ? _input.MakeRoom() : missing, out bytes)) return false;
 
-        if (missing.IsEmpty) _input.Add(bytes);
-        else assembler.Fill(bytes);
+        if (missing.IsEmpty)
+        {
+            _input.Add(bytes);
+            _pace.Reset();
+        }
+        else
+        {
+            assembler.Fill(bytes);
+            _pace.NoteRead(bytes);
+        }
+
         return true;
     }
 
