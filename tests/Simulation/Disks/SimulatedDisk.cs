@@ -62,6 +62,8 @@ public sealed class SimulatedDisk : IDisk
     /// <summary>Bytes they asked for.</summary>
     public long BytesRead { get; private set; }
 
+    public long BytesWritten { get; internal set; }
+
     /// <summary>Incremented by each crash and restart; older handles are dead.</summary>
     internal int Generation { get; private set; }
 

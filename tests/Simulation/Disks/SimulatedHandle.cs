@@ -36,6 +36,7 @@ internal sealed class SimulatedHandle(SimulatedDisk disk, SimulatedFile file) : 
         Check();
         disk.BeforeFileChange();
         disk.Grow(file, offset + data.Length);
+        disk.BytesWritten += data.Length;
         if (disk.WriteFails())
         {
             file.Write(offset, data[..(data.Length / 2)], disk.WritesBack);

@@ -102,6 +102,22 @@ public sealed class FillAheadTest
     }
 
     [Test]
+    public void A_trimmed_file_is_used_again_without_being_filled()
+    {
+        GoToNextSegment();
+        Log.Trim(Log.LastIndex);
+        _script.Flush();
+        TakeSpare();
+        var written = _disk.BytesWritten;
+
+        Assert.That(Log.PrepareSpare(), Is.True);
+
+        Assert.That(_disk.BytesWritten - written, Is.InRange(1, SegmentBytes / 5), "its header, identifiers and unused end");
+        GoToNextSegment();
+        AssertACrashLosesNothing();
+    }
+
+    [Test]
     public void A_node_fills_ahead_only_in_a_pause()
     {
         using var stopping = new ManualResetEvent(false);
@@ -144,6 +160,6 @@ public sealed class FillAheadTest
         _disk.Crash();
         using var again = JournalLog.Open(_disk, Options);
         Assert.That(again.RecoveredWithDamage, Is.False);
-        Assert.That(LogScript.Same(LogScript.Content(again), _script.Entries), Is.True);
+        Assert.That(LogScript.Same(LogScript.Content(again), [.. _script.Entries.Skip((int)Log.Base.Index)]), Is.True);
     }
 }
