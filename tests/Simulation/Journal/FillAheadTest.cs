@@ -114,7 +114,7 @@ public sealed class FillAheadTest
 
         Assert.That(_disk.BytesWritten - written, Is.InRange(1, SegmentBytes / 5), "its header, identifiers and unused end");
         GoToNextSegment();
-        AssertACrashLosesNothing();
+        AssertACrashLosesNothing(trimmedEntries: (int)Log.Base.Index);
     }
 
     [Test]
@@ -155,11 +155,11 @@ public sealed class FillAheadTest
         Assert.That(Log.PrepareSpare(), Is.True);
     }
 
-    private void AssertACrashLosesNothing()
+    private void AssertACrashLosesNothing(int trimmedEntries = 0)
     {
         _disk.Crash();
         using var again = JournalLog.Open(_disk, Options);
         Assert.That(again.RecoveredWithDamage, Is.False);
-        Assert.That(LogScript.Same(LogScript.Content(again), [.. _script.Entries.Skip((int)Log.Base.Index)]), Is.True);
+        Assert.That(LogScript.Same(LogScript.Content(again), [.. _script.Entries.Skip(trimmedEntries)]), Is.True);
     }
 }
