@@ -126,12 +126,16 @@ internal sealed class OpenApi
         {
             ["type"] = "object",
             ["required"] = new JsonArray([.. contract.Properties.Where(one => one.IsRequired).Select(one => (JsonNode)one.Name)]),
-            ["properties"] = new JsonObject(contract.Properties.Select(one => KeyValuePair.Create(one.Name, (JsonNode?)SchemaOf(one)))),
+            ["properties"] = new JsonObject(contract.Properties.Select(one => KeyValuePair.Create(one.Name, SchemaOf(name, one)))),
         };
         return With("$ref", $"#/components/schemas/{name}");
     }
 
-    private JsonNode SchemaOf(JsonPropertyInfo property) => property.IsGetNullable
-        ? With("anyOf", new JsonArray(SchemaOf(property.PropertyType), With("type", "null")))
-        : SchemaOf(property.PropertyType);
+    private JsonNode? SchemaOf(string owner, JsonPropertyInfo property)
+    {
+        var schema = SchemaOf(property.PropertyType);
+        if (property.IsGetNullable) schema = With("anyOf", new JsonArray(schema, With("type", "null")));
+        schema["description"] = OpenApiFields.Describe(owner, property.Name);
+        return schema;
+    }
 }

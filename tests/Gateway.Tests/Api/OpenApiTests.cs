@@ -26,6 +26,17 @@ public sealed class OpenApiTests
         Objects().Where(one => one["in"] is JsonValue && $"{one["description"]}".Length == 0).Select(one => $"{one["name"]}"), Is.Empty, "see OpenApiParameters");
 
     [Test]
+    public void Fields_have_descriptions_and_descriptions_have_fields()
+    {
+        var fields = JsonNode.Parse(OpenApi.Document)!["components"]!["schemas"]!.AsObject()
+            .SelectMany(schema => schema.Value!["properties"]!.AsObject(), (schema, field) => (Name: $"{schema.Key}.{field.Key}", field.Key, field.Value))
+            .ToList();
+
+        Assert.That(fields.Where(one => $"{one.Value!["description"]}".Length == 0).Select(one => one.Name), Is.Empty, "see OpenApiFields.tsv");
+        Assert.That(OpenApiFields.Known.Keys.Except(fields.SelectMany(one => new[] { one.Name, one.Key })), Is.Empty);
+    }
+
+    [Test]
     public void Integers_say_how_wide_they_are()
     {
         Assert.That(Objects().Where(one => $"{one["type"]}" == "integer" && one["format"] is null).Select(one => one.GetPath()), Is.Empty);
