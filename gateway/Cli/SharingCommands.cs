@@ -67,6 +67,21 @@ internal sealed class SharingCommands(Verbs verbs)
         foreach (var warning in change.Warnings) Console.Error.WriteLine(PlainText.Of($"nasgate: warning: {warning}"));
     }
 
+    private static void NoteAdded(string kind, string name) =>
+        Console.Error.WriteLine(PlainText.Of($"nasgate: the {kind} {name} did not exist and was added"));
+
+    /// <summary>Under a mistyped name, <c>set</c> would serve the whole volume to those who were meant to get one directory.</summary>
+    /// <param name="confined">The names of those that serve less than a volume.</param>
+    private static void RefuseTypo(string kind, string name, JsonObject fields, IEnumerable<string> confined)
+    {
+        if (fields.ContainsKey("directory") || fields.ContainsKey("volume")) return;
+
+        // Scripts number what they add.
+        var others = confined.Where(other => !other.Where(char.IsLetter).SequenceEqual(name.Where(char.IsLetter)));
+        if (Misspelling.Nearest(name, others) is { } meant)
+            throw new SettingException($"there is no {kind} {name}; did you mean {meant}? --directory / adds it for the whole volume");
+    }
+
     private async Task SetShareAsync(Invocation run, bool mayExist)
     {
         var (name, fields) = (run.Get(_name), new JsonObject());
@@ -80,7 +95,9 @@ internal sealed class SharingCommands(Verbs verbs)
         AddPlace(run, fields);
         if (run.Get(_comment) is { } comment) fields["comment"] = comment;
 
-        var exists = mayExist && (await run.AskAsync<List<ShareOptions>>($"GET shares")).Exists(share => share.IsNamed(name));
+        var shares = mayExist ? await run.AskAsync<List<ShareOptions>>($"GET shares") : [];
+        var exists = shares.Exists(share => share.IsNamed(name));
+        if (!exists) RefuseTypo("share", name, fields, shares.Where(share => share.Directory.Length > 0).Select(share => share.Name));
         var change = exists
             ? await run.AskAsync<SharingChange<ShareOptions>>($"PATCH shares/{name}", fields)
             : await run.AskAsync<SharingChange<ShareOptions>>($"POST shares", fields);
@@ -91,6 +108,7 @@ internal sealed class SharingCommands(Verbs verbs)
             $"share {result.Name}: directory /{result.Directory} of the volume {result.Volume}",
             $"options: {(ShareSettings.OptionsOf(result) is { Length: > 0 } all ? all : "none")}",
             $"comment: {(result.Comment.Length > 0 ? result.Comment : "none")}");
+        if (mayExist && !exists) NoteAdded("share", name);
     }
 
     private async Task SetExportAsync(Invocation run, bool mayExist)
@@ -100,7 +118,9 @@ internal sealed class SharingCommands(Verbs verbs)
         AddPlace(run, fields);
         if (ReadClients(run) is { } clients) fields["clients"] = JsonSerializer.SerializeToNode(clients, ApiJson.Options);
 
-        var exists = mayExist && (await run.AskAsync<List<ExportOptions>>($"GET exports")).Exists(export => export.IsAt(path));
+        var exports = mayExist ? await run.AskAsync<List<ExportOptions>>($"GET exports") : [];
+        var exists = exports.Exists(export => export.IsAt(path));
+        if (!exists) RefuseTypo("export", path, fields, exports.Where(export => export.Directory.Length > 0).Select(export => export.Path));
         var change = exists
             ? await run.AskAsync<SharingChange<ExportOptions>>($"PATCH exports?path={path}", fields)
             : await run.AskAsync<SharingChange<ExportOptions>>($"POST exports", fields);
@@ -110,6 +130,7 @@ internal sealed class SharingCommands(Verbs verbs)
             change,
             $"export {result.Path}: directory /{result.Directory} of the volume {result.Volume}",
             $"clients: {ClientsOf(result)}");
+        if (mayExist && !exists) NoteAdded("export", path);
     }
 
     // An empty value is usually an unset variable of a script. It must not move anything.

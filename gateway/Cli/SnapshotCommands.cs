@@ -2,6 +2,8 @@ using System.CommandLine;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.FileSystem.Past;
+using Gateway.Nfs.Exports;
+using Gateway.Settings;
 
 namespace Gateway.Cli;
 
@@ -37,7 +39,27 @@ internal sealed class SnapshotCommands(Verbs verbs)
 
     private Command Delete() => verbs.Make("delete", "Delete a snapshot", [_name, verbs.Volume, verbs.Json], async run =>
     {
-        await run.SendAsync($"DELETE volumes/{run.Volume}/snapshots/{run.Get(_name)}");
-        run.Report(new { Done = true }, $"snapshot {run.Get(_name)} is deleted");
+        var name = run.Get(_name);
+        var users = await FindUsersAsync(run, name);
+        await run.SendAsync($"DELETE volumes/{run.Volume}/snapshots/{name}");
+        run.Report(new { Done = true }, $"snapshot {name} is deleted");
+
+        // No refusal: backup scripts renew a snapshot below a standing export.
+        foreach (var user in users)
+            Console.Error.WriteLine(PlainText.Of($"nasgate: warning: the {user} served it, and is unusable until {name} is taken again"));
     });
+
+    private static async Task<List<string>> FindUsersAsync(Invocation run, string snapshot)
+    {
+        bool Serves(string volume, string directory) =>
+            volume == run.Volume && $"/{directory}/".Contains($"/.snapshots/{snapshot}/", StringComparison.Ordinal);
+
+        var shares = await run.AskAsync<List<ShareOptions>>($"GET shares");
+        var exports = await run.AskAsync<List<ExportOptions>>($"GET exports");
+        return
+        [
+            .. shares.Where(share => Serves(share.Volume, share.Directory)).Select(share => $"share {share.Name}"),
+            .. exports.Where(export => Serves(export.Volume, export.Directory)).Select(export => $"export {export.Path}"),
+        ];
+    }
 }

@@ -69,7 +69,11 @@ internal static class UsageMistake
 
         var missing = command.Arguments.FirstOrDefault(
             argument => argument.Arity.MinimumNumberOfValues > 0 && parse.GetResult(argument) is null or { Tokens.Count: 0 });
-        return missing is null ? WrongValue(error) ?? error.Message : $"'{command.Name}' needs {missing.Name}: {missing.Description}";
+        if (missing is null) return WrongValue(error) ?? error.Message;
+
+        // With several arguments, the parser cannot know which one was left out.
+        var needed = command.Arguments.Where(argument => argument.Arity.MinimumNumberOfValues > 0);
+        return $"'{command.Name}' needs {string.Join("; and ", needed.Select(argument => $"{argument.Name}: {argument.Description}"))}";
     }
 
     /// <summary>The parser's own messages name a type of the runtime, or take several lines.</summary>

@@ -20,7 +20,9 @@ internal static class ExportChanges
     public static async Task<SharingChange<ExportOptions>> AddAsync(ApiCall call, ExportOptions export)
     {
         call.Subject = export.Path;
-        return await ReviewAsync(call, await List.AddAsync(call, export.Path, Complete(call, export)));
+        var shares = await ShareChanges.List.ListAsync(call);
+        var change = await ReviewAsync(call, await List.AddAsync(call, export.Path, Complete(call, export)));
+        return change with { Warnings = [.. change.Warnings, .. SharingReview.SharesAbove(change.Result, shares)] };
     }
 
     public static Task ReplaceAsync(ApiCall call, ExportOptions export) =>

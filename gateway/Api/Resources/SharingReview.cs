@@ -47,8 +47,14 @@ internal static class SharingReview
             where other.Path != export.Path && Holds((other.Volume, other.Directory), (export.Volume, export.Directory))
             where Gains(export, other).Any()
             select $"the export {other.Path} has the same files, for more clients or with fewer restrictions";
-        return new(export, [.. removed], [.. Unused(export), .. wider]);
+        return new(export, [.. removed], [.. Doubts(export), .. wider]);
     }
+
+    /// <summary>The rules of an export do not apply to SMB, and the default share has the whole volume.</summary>
+    public static IEnumerable<string> SharesAbove(ExportOptions export, IEnumerable<ShareOptions> shares) =>
+        from share in shares
+        where share.Directory != export.Directory && Holds((share.Volume, share.Directory), (export.Volume, export.Directory))
+        select $"SMB users reach the same files through the share {share.Name}, as far as file permissions allow";
 
     private static IEnumerable<string> Move((string Volume, string Directory) from, (string Volume, string Directory) to) =>
         Holds(from, to) ? [] : [$"the limit to /{from.Directory} of the volume {from.Volume}"];
@@ -91,12 +97,13 @@ internal static class SharingReview
         return lost;
     }
 
-    private static IEnumerable<string> Unused(ExportOptions export)
+    private static IEnumerable<string> Doubts(ExportOptions export)
     {
         var rules = RulesOf(export);
         if (rules.Count == 0) yield return "it has no clients, so nobody may mount it";
         foreach (var (at, rule) in rules.Index())
         {
+            if (rule.Range.IsImplausiblyWide) yield return $"{rule.Range} includes a large part of the Internet; check its prefix length";
             if (rules.Take(at).FirstOrDefault(earlier => earlier.Range.Covers(rule.Range)) is { } first)
                 yield return $"the rule for {rule.Range} never counts, because that for {first.Range} comes first";
         }

@@ -33,6 +33,9 @@ internal sealed class AddressRange
         "fc00::/7", "fe80::/10",
     ];
 
+    /// <summary>An IPv4 network larger than any that is assigned, as when a digit of /24 is lost. /0 is deliberate.</summary>
+    public bool IsImplausiblyWide => _network.Length == 4 && _prefixBits is > 0 and < 8;
+
     private bool IsEverybody => _network.Length == 0;
 
     /// <summary>Bits of the address behind the prefix do not matter and may be set.</summary>

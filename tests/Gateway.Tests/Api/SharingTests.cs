@@ -40,6 +40,37 @@ public sealed class SharingTests : ApiFixture
     }
 
     [Test]
+    public async Task A_mistyped_name_does_not_serve_the_whole_volume()
+    {
+        await RunAsync(0, "share", "add", "accounting", "--directory", "accounting");
+        await RunAsync(0, "export", "add", "/films1", "--directory", "films", "--client", "10.0.0.1");
+
+        Assert.That(await RunAsync(2, "share", "set", "acounting", "--comment", "x"), Does.Contain("did you mean accounting?"));
+        Assert.That(await RunAsync(2, "export", "set", "/flims1", "--client", "10.0.0.2"), Does.Contain("did you mean /films1?"));
+        Assert.That(await RunAsync(0, "share", "list"), Does.Not.Contain("acounting"));
+
+        Assert.That(await RunAsync(0, "share", "set", "acounting", "--directory", "/"), Does.Contain("did not exist and was added"));
+        Assert.That(await RunAsync(0, "export", "set", "/films2", "--client", "10.0.0.2"), Does.Contain("did not exist and was added"));
+    }
+
+    [Test]
+    public async Task A_new_export_warns_of_the_share_above_it_and_of_a_lost_digit() => Assert.That(
+        await RunAsync(0, "export", "add", "/backups", "--directory", "backups", "--client", "10.0.0.0/2"),
+        Does.Contain("through the share files").And.Contain("10.0.0.0/2 includes a large part of the Internet"));
+
+    [Test]
+    public async Task Deleting_a_snapshot_names_what_served_it()
+    {
+        await RunAsync(0, "history", "on");
+        await RunAsync(0, "snapshot", "create", "mon");
+        await RunAsync(0, "snapshot", "create", "monday");
+        await RunAsync(0, "share", "add", "backup", "--directory", ".snapshots/monday");
+
+        Assert.That(await RunAsync(0, "snapshot", "delete", "mon"), Does.Not.Contain("warning"));
+        Assert.That(await RunAsync(0, "snapshot", "delete", "monday"), Does.Contain("warning: the share backup served it"));
+    }
+
+    [Test]
     public async Task Patch_keeps_the_rest_and_put_replaces()
     {
         await AskAsync("PUT shares/team", new { directory = "team", readOnly = true, encrypt = true });

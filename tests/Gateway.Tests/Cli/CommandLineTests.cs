@@ -196,6 +196,7 @@ public sealed class CommandLineTests
     [TestCase("quota set user ann --hard 1,500G", "--hard: '1,500G' is ambiguous")]
     [TestCase("deleted --since 01/02/2026", "--since: '01/02/2026' is not a time")]
     [TestCase("up --no-such-option", "'up' has no option --no-such-option")]
+    [TestCase("quota set /backups --hard 5G", "'set' needs KIND: directory, user or group; and NAME")]
     [TestCase("user add --uid 5", "'add' needs NAME")]
     [TestCase("cluster export", "'export' needs FILE: a new file")]
     public Task A_mistake_is_called_by_its_name(string line, string says) => ExpectUsageAsync(line.Split(' '), says);
