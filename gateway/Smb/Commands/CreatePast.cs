@@ -1,5 +1,7 @@
+using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Past;
+using Gateway.FileSystem.Security;
 using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
@@ -17,6 +19,7 @@ internal static class CreatePast
         var (status, place) = call.Contexts.Snapshot is { } time ? FindAt(call, history, time) : await FindAsync(call);
         if (status == FileStatus.Ok)
         {
+            if (await TryClaimAsync(call, place)) place = null;
             call.Past = place;
             return place is not null && (call.Options & CreateOptions.DeleteOnClose) != 0
                 ? NtStatus.MediaWriteProtected
@@ -39,6 +42,20 @@ internal static class CreatePast
         FileStatus.Unavailable => NtStatus.ServerUnavailable,
         _ => status.ToNtStatus(),
     };
+
+    /// <summary>
+    /// An open of <c>.snapshots</c> that can do nothing but set attributes is meant for a real directory, see <see cref="FolderClaim"/>.
+    /// It is made now, because the open cannot move there later. File managers ask for more rights, and get the list of times.
+    /// </summary>
+    private static ValueTask<bool> TryClaimAsync(CreateCall call, PastPlace? place)
+    {
+        var tree = call.Request.Tree;
+        var onlySets = ((AccessMask)call.Access & ~(AccessMask.ReadAttributes | AccessMask.Synchronize)) == AccessMask.WriteAttributes;
+        return onlySets && !tree.Share.IsReadOnly && place?.Tree.Mutations.Volume.TimesFolder is { } folder
+            && Ascii.EqualsIgnoreCase(call.Path.Names[^1].Span, TreeHistory.FolderName)
+            ? FolderClaim.TryAsync(tree.Files, folder.Directory, tree.Token.Caller)
+            : new(false);
+    }
 
     private static bool Makes(CreateDisposition disposition) =>
         disposition is not (CreateDisposition.Open or CreateDisposition.Overwrite);

@@ -122,6 +122,23 @@ public sealed class CreatePastTests : PastHost
         Assert.That(Open($"team\\.snapshots\\{TimeName.Format(_then)}").Status, Is.EqualTo(NtStatus.ObjectNameNotFound));
     }
 
+    [TestCase(0x100u, true)]
+    [TestCase(0x100180u, true)]
+    [TestCase(0x80u, false)]
+    [TestCase(0x181u, false)]
+    [TestCase(0x2000000u, false)]
+    public void AnOpenThatOnlySetsAttributesMakesARealDirectory(uint access, bool isReal)
+    {
+        var folder = Open("team\\.snapshots", null, access).Require(NtStatus.Success).FileId;
+        var times = new byte[40];
+        BinaryPrimitives.WriteInt64LittleEndian(times.AsSpan(16), 130_000_000_000_000_000);
+        var status = Session.Ask(Smb2Command.SetInfo, Bodies.SetInfo(folder, File, 4, times)).Status;
+
+        Assert.That(status == NtStatus.Success, Is.EqualTo(isReal));
+        Assert.That(Listed("team").Contains(".snapshots"), Is.EqualTo(isReal));
+        Assert.That(Read($"team\\{(isReal ? ".nasgate-snapshots" : ".snapshots")}\\{TimeName.Format(_then)}\\plan"), Is.EqualTo("first"));
+    }
+
     [Test]
     public void ThePastOpensForWritingAndRefusesIt()
     {
