@@ -47,13 +47,6 @@ internal sealed class CommittedNames(IVolumeStore store)
         if (directory == above) return true;
 
         using var rows = store.OpenSnapshot();
-        var number = directory.Inode;
-        while (number != NodeId.RootInode && NodeRows.TryGet(rows, number, out var inode) && inode.IsDirectory)
-        {
-            number = inode.Parent;
-            if (number == above.Inode) return true;
-        }
-
-        return false;
+        return Ancestors.Of(rows, directory.Inode).Skip(1).Any(one => one.Number == above.Inode);
     }
 }

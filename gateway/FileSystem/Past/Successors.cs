@@ -62,15 +62,7 @@ internal sealed class Successors
             && _directories.All(directory => Ascend(_latest, directory).TakeWhile(one => !starts.Contains(one)).All(passes));
     }
 
-    /// <summary>A directory and those above it, up to the root.</summary>
-    private static IEnumerable<ulong> Ascend(IRowReader rows, ulong directory)
-    {
-        for (var seen = new HashSet<ulong>(); seen.Add(directory) && NodeRows.TryGet(rows, directory, out var inode);)
-        {
-            yield return directory;
-            directory = inode.Parent;
-        }
-    }
+    private static IEnumerable<ulong> Ascend(IRowReader rows, ulong directory) => Ancestors.Of(rows, directory).Select(one => one.Number);
 
     private bool HasStayed(ulong directory) =>
         NodeRows.TryGet(_then, directory, out var then) && NodeRows.TryGet(_latest, directory, out var latest)

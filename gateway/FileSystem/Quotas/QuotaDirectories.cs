@@ -14,17 +14,8 @@ internal static class QuotaDirectories
     public const int DepthMax = 4;
 
     /// <summary>The quota directories at and above a directory, nearest first. This is right even while the volume is counted.</summary>
-    public static List<ulong> Above(IRowReader rows, ulong directory)
-    {
-        var found = new List<ulong>();
-        for (var number = directory; NodeRows.TryGet(rows, number, out var inode); number = inode.Parent)
-        {
-            if (inode.QuotaDirectory == number) found.Add(number);
-            if (number == NodeId.RootInode || (inode.Flags & InodeFlags.IsUnnamed) != 0) break;
-        }
-
-        return found;
-    }
+    public static List<ulong> Above(IRowReader rows, ulong directory) =>
+        [.. Ancestors.Attached(rows, directory).Where(one => one.Inode.QuotaDirectory == one.Number).Select(one => one.Number)];
 
     /// <summary>0 if no quota directory is at or above a directory.</summary>
     public static ulong Nearest(IRowReader rows, ulong directory) => Above(rows, directory).FirstOrDefault();

@@ -41,17 +41,9 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
     private static bool IsUnnamed(in Inode inode) => (inode.Flags & InodeFlags.IsUnnamed) != 0;
 
     /// <summary>False if the directory is gone, or if the node is above it.</summary>
-    private static bool CanTake(MutationContext context, ulong directory, ulong number, bool isDirectory)
-    {
-        if (!NodeRows.TryGet(context, directory, out var above) || IsUnnamed(above)) return false;
-
-        for (; isDirectory && directory != NodeId.RootInode && !IsUnnamed(above); above = Get(context, directory = above.Parent))
-        {
-            if (directory == number) return false;
-        }
-
-        return directory != number;
-    }
+    private static bool CanTake(MutationContext context, ulong directory, ulong number, bool isDirectory) =>
+        NodeRows.TryGet(context, directory, out var above) && !IsUnnamed(above)
+        && !(isDirectory && Ancestors.Attached(context, directory).Any(one => one.Number == number));
 
     private static Inode Get(MutationContext context, ulong number) =>
         NodeRows.TryGet(context, number, out var inode) ? inode : throw new InvalidDataException("A name leads nowhere.");

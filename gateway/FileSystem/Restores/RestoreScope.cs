@@ -51,7 +51,8 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 
     /// <summary>True for a directory that was below the restored one then. It goes back to its place.</summary>
     public bool IsWanted(ulong directory) =>
-        !job.IsCopy && directory != job.Source && directory != Top.Number && Ascend(past, directory).Any(one => one.Number == job.Source);
+        !job.IsCopy && directory != job.Source && directory != Top.Number
+        && Ancestors.Attached(past, directory).Any(one => one.Number == job.Source);
 
     /// <summary>True for a present directory that can be taken from its place without changing anything outside the restored one.</summary>
     public bool IsMovable(ulong directory)
@@ -59,7 +60,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
         if (job.IsCopy || directory == Top.Number) return false;
 
         using var rows = store.OpenSnapshot();
-        return Ascend(rows, directory).Any(one => one.Number == Top.Number || (one.Inode.Flags & InodeFlags.IsUnnamed) != 0);
+        return Ancestors.Attached(rows, directory).Any(one => one.Number == Top.Number || (one.Inode.Flags & InodeFlags.IsUnnamed) != 0);
     }
 
     /// <summary>True for a deleted directory that can come back under its number.</summary>
@@ -73,15 +74,6 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
         PastNode.Read(rows, number) is { } node
             ? new PresentNode(number, node, PastContent.StreamsOf(rows, number, node.Inode).Count)
             : null;
-
-    private static IEnumerable<(ulong Number, Inode Inode)> Ascend(IRowReader rows, ulong number)
-    {
-        for (; NodeRows.TryGet(rows, number, out var inode) && inode.IsDirectory; number = inode.Parent)
-        {
-            yield return (number, inode);
-            if (number == NodeId.RootInode || (inode.Flags & InodeFlags.IsUnnamed) != 0) break;
-        }
-    }
 
     private static IEnumerable<(byte[] Name, NameLink Link)> List(Func<ulong, List<(byte[] Name, NameLink Link)>> readFrom)
     {
