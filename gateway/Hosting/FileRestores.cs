@@ -35,10 +35,6 @@ internal static class FileRestores
         ? $"The interrupted restore of {done.Path} in {volume} is complete. To undo it, restore at {Format(done.Undo)}"
         : $"In {volume}, {DescribeEnd(done)}";
 
-    /// <summary>The names of a path that a person has typed.</summary>
-    public static ReadOnlyMemory<byte>[] Split(string path) =>
-        [.. path.Split('/', StringSplitOptions.RemoveEmptyEntries).Select(name => (ReadOnlyMemory<byte>)Encoding.UTF8.GetBytes(name))];
-
     private static string Format(long second) => Settings.PastTimeText.Format(second);
 
     private static string DescribeEnd(RestoreResult done) => $"the restore of {done.Path} " + done.Status switch

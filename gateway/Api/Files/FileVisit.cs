@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Gateway.Api.Access;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
 using Gateway.Settings;
 using Gateway.Users;
@@ -108,7 +109,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
 
     private static ReadOnlyMemory<byte>[] Split(string path) => path.Split('/').Any(name => name is "." or "..")
         ? throw ApiException.Invalid("a path must not have . or .. in it")
-        : Hosting.FileRestores.Split(path);
+        : [.. RootWalk.Split(path)];
 }
 
 /// <param name="Present">What has the name now; null for nothing.</param>

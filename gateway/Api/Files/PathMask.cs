@@ -1,5 +1,4 @@
 using Gateway.FileSystem.Names;
-using Gateway.Hosting;
 using Gateway.Users;
 
 namespace Gateway.Api.Files;
@@ -28,7 +27,7 @@ internal sealed class PathMask(ApiCall call)
         if (ShowsAll) return path;
 
         var tree = call.Gateway.Server.Find(volume);
-        return Cut(path, tree is null ? 0 : VisibleNames.Count(tree, FileRestores.Split(path), FileVisit.CallerOf(call)));
+        return Cut(path, tree is null ? 0 : VisibleNames.Count(tree, [.. RootWalk.Split(path)], FileVisit.CallerOf(call)));
     }
 
     /// <summary>For any volume.</summary>
@@ -36,7 +35,7 @@ internal sealed class PathMask(ApiCall call)
     {
         if (ShowsAll || call.Gateway.Server.Find(volume) is not null) return Apply(volume, path);
 
-        var names = NamesOf(path);
+        var names = RootWalk.NamesOf(path);
         var visible = 0;
         while (visible < names.Length && await MayListAsync(volume, "/" + string.Join('/', names[..visible]))) visible++;
         return Cut(path, visible);
@@ -47,11 +46,9 @@ internal sealed class PathMask(ApiCall call)
         ? text
         : text.Replace(path, await ApplyAsync(volume, path), StringComparison.Ordinal);
 
-    private static string[] NamesOf(string path) => path.Split('/', StringSplitOptions.RemoveEmptyEntries);
-
     private static string Cut(string path, int visible)
     {
-        var names = NamesOf(path);
+        var names = RootWalk.NamesOf(path);
         return visible >= names.Length ? path : "/" + string.Join('/', [.. names[..visible], Hidden]);
     }
 

@@ -9,8 +9,10 @@ namespace Gateway.FileSystem.Names;
 internal static class RootWalk
 {
     /// <summary>The names of a path, without empty ones and ".".</summary>
-    public static byte[][] Split(string directory) =>
-        [.. directory.Split('/').Where(name => name is not ("" or ".")).Select(Encoding.UTF8.GetBytes)];
+    public static string[] NamesOf(string path) => [.. path.Split('/').Where(name => name is not ("" or "."))];
+
+    /// <inheritdoc cref="NamesOf"/>
+    public static byte[][] Split(string path) => Array.ConvertAll(NamesOf(path), Encoding.UTF8.GetBytes);
 
     /// <summary>True for the file system of a directory that is not stored, such as the list of snapshots.</summary>
     public static bool IsMadeUp(FileTree tree) => tree.Origin?.Folder is not null;

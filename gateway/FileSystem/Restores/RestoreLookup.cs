@@ -31,7 +31,7 @@ internal static class RestoreLookup
         return (result, job, result.Replaces ? to.Attributes.Node : null);
     }
 
-    private static ReadOnlyMemory<byte>[] Split(string path) => Array.ConvertAll(RootWalk.Split(path), name => (ReadOnlyMemory<byte>)name);
+    private static ReadOnlyMemory<byte>[] Split(string path) => [.. RootWalk.Split(path)];
 
     private static FileStatus Check(ReadOnlyMemory<byte> name) =>
         FileName.IsDotDot(name.Span) ? FileStatus.InvalidArgument : FileName.Check(name.Span);
