@@ -169,13 +169,16 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     }
 
     /// <summary>Keeps what must outlast a node that has lost its last name.</summary>
-    protected static void Bury(
-        MutationContext context, ulong number, in Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced)
+    protected void Bury(MutationContext context, ulong number, in Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced)
     {
         var account = WaitingQuotas.AccountOf(context, number, inode);
-        if (account.Length > 0) WaitingQuotas.Keep(context, account, directory, name);
+        if (account.Length > 0) WaitingQuotas.Keep(context, account, PathOfRemoved(context, number, directory, name));
         Tombstone.Put(context, number, inode, directory, isReplaced ? name : [], account);
     }
+
+    /// <summary>The path at which the quota of a removed directory waits.</summary>
+    protected virtual string PathOfRemoved(MutationContext context, ulong number, ulong directory, ReadOnlySpan<byte> name) =>
+        NodePath.Join(NodePath.Of(context, directory), name);
 
     /// <summary>One for all that the mutation removes.</summary>
     protected NodeRemoval RemovalIn(MutationContext context) => _removal ??= new NodeRemoval(context);

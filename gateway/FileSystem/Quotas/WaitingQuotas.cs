@@ -31,22 +31,20 @@ internal static class WaitingQuotas
     }
 
     /// <summary>To be called when a directory with a quota is removed.</summary>
-    public static void Keep(MutationContext rows, byte[] account, ulong directory, ReadOnlySpan<byte> name)
+    public static void Keep(MutationContext rows, byte[] account, string path)
     {
-        var path = NodePath.Join(NodePath.Of(rows, directory), name);
         if (NodePath.IsWhole(path) && List(rows).Count() < QuotaTable.DirectoriesMax)
             rows.Put(KeyOf(path), [.. account, .. Encoding.UTF8.GetBytes(path)]);
     }
 
     /// <summary>To be called when a directory has got a name, after its inode and that of its parent were put.</summary>
-    /// <param name="returns">It was removed and is restored. Unless a quota waits for the path, it gets the one that it had last.</param>
-    public static void Apply(MutationContext rows, ulong number, ulong directory, ReadOnlySpan<byte> name, bool returns = false)
+    public static void Apply(MutationContext rows, ulong number, ulong directory, ReadOnlySpan<byte> name)
     {
-        var path = List(rows).Any() ? NodePath.Join(NodePath.Of(rows, directory), name) : null;
-        if (path is not null && Find(rows, path) is { } waiting) Apply(rows, number, path, waiting);
-        else if (returns && Tombstone.TryGet(rows, number, out var tombstone) && !tombstone.AccountRow.IsEmpty)
-            Apply(rows, number, null, Account.Read(tombstone.AccountRow).Limits);
-        if (path is null || !NodeRows.TryGet(rows, number, out var inode) || inode.Entries == 0) return;
+        if (!List(rows).Any()) return;
+
+        var path = NodePath.Join(NodePath.Of(rows, directory), name);
+        if (Find(rows, path) is { } waiting) Apply(rows, number, path, waiting);
+        if (!NodeRows.TryGet(rows, number, out var inode) || inode.Entries == 0) return;
 
         var inside = List(rows).Where(one => one.Path.StartsWith(path + "/", StringComparison.Ordinal));
         foreach (var (below, limits) in inside.Take(BelowMax).ToList())
@@ -54,6 +52,26 @@ internal static class WaitingQuotas
             if (FindDirectory(rows, number, below[path.Length..]) is { } found) Apply(rows, found, below, limits);
         }
     }
+
+    /// <summary>
+    /// The same for a directory that a restore has given its name. Those below it get nothing yet, because the restore may still move or
+    /// remove them: see <see cref="Handover"/>.
+    /// </summary>
+    /// <param name="returns">It was removed. Unless a quota waits for the path, it gets the one that it had last.</param>
+    public static void ApplyRestored(MutationContext rows, ulong number, ulong directory, ReadOnlySpan<byte> name, bool returns)
+    {
+        var path = List(rows).Any() ? NodePath.Join(NodePath.Of(rows, directory), name) : null;
+        if (path is not null && Find(rows, path) is { } waiting) Apply(rows, number, path, waiting);
+        else if (returns && Tombstone.TryGet(rows, number, out var tombstone) && !tombstone.AccountRow.IsEmpty)
+            Apply(rows, number, null, Account.Read(tombstone.AccountRow).Limits);
+    }
+
+    /// <summary>The paths at or below one that have both a waiting quota and a directory.</summary>
+    public static List<string> ListDue(IRowReader rows, string top) =>
+    [
+        .. List(rows).Select(one => one.Path).Where(path => $"{path}/".StartsWith(top.TrimEnd('/') + "/", StringComparison.Ordinal)
+            && FindDirectory(rows, NodeId.RootInode, path) is not null),
+    ];
 
     public static IEnumerable<(string Path, QuotaLimits Limits)> List(IRowReader rows)
     {
@@ -87,6 +105,18 @@ internal static class WaitingQuotas
         var id = AccountId.OfDirectory(number);
         if (!AccountRows.Get(rows, id).IsLimited) new SetQuotaMutation(id, limits).Execute(rows);
         if (path is not null && AccountRows.Get(rows, id).IsLimited) rows.Delete(KeyOf(path));
+    }
+
+    /// <summary>Gives the quota that waits for a path to the directory that has the path.</summary>
+    public sealed class Handover(string path) : Mutation
+    {
+        public override bool FreesSpace => true;
+
+        public override void Execute(MutationContext context)
+        {
+            if (Find(context, path) is { } limits && FindDirectory(context, NodeId.RootInode, path) is { } number)
+                Apply(context, number, path, limits);
+        }
     }
 
     /// <summary>Removes the quota that waits for a path.</summary>

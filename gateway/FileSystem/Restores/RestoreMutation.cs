@@ -38,6 +38,10 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         return new ChangeResult { Status = FileStatus.Ok };
     }
 
+    protected override string PathOfRemoved(MutationContext context, ulong number, ulong directory, ReadOnlySpan<byte> name) =>
+        steps.OfType<Unlink>().FirstOrDefault(step => step.Present.Number == number)?.FormerPath
+        ?? base.PathOfRemoved(context, number, directory, name);
+
     private static bool IsUnnamed(in Inode inode) => (inode.Flags & InodeFlags.IsUnnamed) != 0;
 
     /// <summary>False if the directory is gone, or if the node is above it.</summary>
@@ -72,7 +76,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         }
 
         GiveName(context, step, inode);
-        if (inode.IsDirectory) WaitingQuotas.Apply(context, number, directory, name, returns: isFirst);
+        if (inode.IsDirectory) WaitingQuotas.ApplyRestored(context, number, directory, name, returns: isFirst);
     }
 
     private void GiveName(MutationContext context, Link step, Inode inode)

@@ -1,18 +1,22 @@
+using Gateway.FileSystem.Past;
+using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>Goes through the plan of one restore.</summary>
-internal sealed class RestoreRun(FileTree tree, IVolumeStore store, RestoreJob job)
+internal sealed class RestoreRun(PastTrees trees, RestoreJob job)
 {
     private const int BytesPerMutation = 1 << 20;
 
-    private readonly RestoredOpens _opens = new(tree);
+    private readonly RestoredOpens _opens = new(trees.Present);
     private List<RestoreStep> _batch = [];
     private int _bytes;
 
     public RestoreChanges Changes { get; private set; } = new();
+
+    private FileTree Tree => trees.Present;
 
     /// <summary>Changes nothing.</summary>
     /// <param name="isByRoot">Otherwise the status is NotPermitted if the path of a served directory would change.</param>
@@ -20,7 +24,7 @@ internal sealed class RestoreRun(FileTree tree, IVolumeStore store, RestoreJob j
         step =>
         {
             var place = (step as RestoreStep.Link)?.Place ?? (step as RestoreStep.Unlink)?.Place;
-            var isRefused = !isByRoot && place is not null && tree.Names.Roots.Reserves(place.Name, () => place.Path);
+            var isRefused = !isByRoot && place is not null && Tree.Names.Roots.Reserves(place.Name, () => place.Path);
             return ValueTask.FromResult(isRefused ? FileStatus.NotPermitted : FileStatus.Ok);
         },
         cancellation);
@@ -28,17 +32,18 @@ internal sealed class RestoreRun(FileTree tree, IVolumeStore store, RestoreJob j
     public async Task<FileStatus> ApplyAsync(CancellationToken cancellation)
     {
         var status = await ForEachStepAsync(step => TakeAsync(step, cancellation), cancellation);
-        return status == FileStatus.Ok ? await CommitAsync(cancellation) : status;
+        if (status == FileStatus.Ok) status = await CommitAsync(cancellation);
+        return status == FileStatus.Ok ? await HandOverQuotasAsync(cancellation) : status;
     }
 
     private async Task<FileStatus> ForEachStepAsync(Func<RestoreStep, ValueTask<FileStatus>> take, CancellationToken cancellation)
     {
-        var outcome = store.OpenPast(job.Moment, out var opened);
+        var outcome = trees.Store.OpenPast(job.Moment, out var opened);
         using var past = opened;
         if (past is null) return StoreStatus.Of(outcome);
         if (!NodeRows.TryGet(past, job.Source, out _)) return FileStatus.Stale;
 
-        var plan = new RestorePlan(new RestoreScope(store, past, job));
+        var plan = new RestorePlan(new RestoreScope(trees.Store, past, job));
         Changes = plan.Changes;
         foreach (var step in plan.Steps(cancellation))
         {
@@ -55,20 +60,46 @@ internal sealed class RestoreRun(FileTree tree, IVolumeStore store, RestoreJob j
 
         if (step is not RestoreStep.Commit)
         {
-            _batch.Add(step);
+            _batch.Add(step is RestoreStep.Unlink unlink ? WithFormerPath(unlink) : step);
             _bytes += step.Bytes;
             return FileStatus.Ok;
         }
 
         // A directory may move between quotas only when all accounts are nested as their directories are.
-        return await tree.Quotas.CountAsync(cancellation) ? FileStatus.Ok : FileStatus.Unavailable;
+        return await Tree.Quotas.CountAsync(cancellation) ? FileStatus.Ok : FileStatus.Unavailable;
+    }
+
+    /// <summary>The path is that of the undo time, so a restore that is resumed finds the same one.</summary>
+    private RestoreStep.Unlink WithFormerPath(RestoreStep.Unlink step)
+    {
+        if (step.Present.Node.Inode.QuotaDirectory != step.Present.Number) return step;
+
+        using var before = trees.OpenRows(job.Undo, out _);
+        var path = NodePath.Of(before, step.Present.Number);
+        return NodePath.IsWhole(path) ? step with { FormerPath = path } : step;
+    }
+
+    /// <summary>Comes last, when every directory has its final path.</summary>
+    private async Task<FileStatus> HandOverQuotasAsync(CancellationToken cancellation)
+    {
+        List<string> paths;
+        using (var rows = trees.Store.OpenSnapshot()) paths = WaitingQuotas.ListDue(rows, job.Path);
+        foreach (var path in paths)
+        {
+            if (!await Tree.Quotas.CountAsync(cancellation)) return FileStatus.Unavailable;
+
+            var outcome = await trees.Store.ExecuteAsync(new WaitingQuotas.Handover(path), cancellation);
+            if (outcome != StoreOutcome.Ok) return StoreStatus.Of(outcome);
+        }
+
+        return FileStatus.Ok;
     }
 
     private async Task<FileStatus> CommitAsync(CancellationToken cancellation)
     {
         if (_batch.Count == 0) return FileStatus.Ok;
 
-        var result = await tree.Mutations.RunAsync(new RestoreMutation(tree.Mutations.Volume, _batch, _opens), cancellation);
+        var result = await Tree.Mutations.RunAsync(new RestoreMutation(Tree.Mutations.Volume, _batch, _opens), cancellation);
         (_batch, _bytes) = ([], 0);
         if (result.Status == FileStatus.Ok) await _opens.FollowAsync();
         return result.Status;

@@ -38,7 +38,11 @@ internal abstract record RestoreStep(int Bytes)
 
     /// <summary>Removes a name, if it still leads to the node.</summary>
     /// <param name="Parks">The node is a directory that is kept without a name, because a later step needs it.</param>
-    public sealed record Unlink(RestorePlace Place, PresentNode Present, bool Parks = false) : RestoreStep(BytesOf(Present));
+    public sealed record Unlink(RestorePlace Place, PresentNode Present, bool Parks = false) : RestoreStep(BytesOf(Present))
+    {
+        /// <summary>Of a directory with a quota: its path before the restore, which may have moved those above it since.</summary>
+        public string? FormerPath { get; init; }
+    }
 
     /// <summary>Gives a node that stays the attributes of the past.</summary>
     public sealed record Reset(RestoredNode Node, PastNode Past, int Streams)

@@ -99,7 +99,7 @@ internal sealed class TreeRestore(PastTrees trees, TimeProvider clock) : IAsyncD
         if (job is null || (order.IsByRoot && !order.IsDryRun)) return (result, job, replaced);
 
         // Buffered writes count as changes.
-        var (status, run) = (await Tree.FlushAsync(), new RestoreRun(Tree, Store, job));
+        var (status, run) = (await Tree.FlushAsync(), new RestoreRun(trees, job));
         if (status == FileStatus.Ok) status = await run.PreviewAsync(order.IsByRoot, cancellation);
         return (result with { Status = status, Changes = run.Changes }, status == FileStatus.Ok ? job : null, replaced);
     }
@@ -125,7 +125,7 @@ internal sealed class TreeRestore(PastTrees trees, TimeProvider clock) : IAsyncD
 
     private async Task<RestoreResult> FinishAsync(RestoreJob job, RestoreResult result)
     {
-        var (status, run) = (FileStatus.Unavailable, new RestoreRun(Tree, Store, job));
+        var (status, run) = (FileStatus.Unavailable, new RestoreRun(trees, job));
         _lastUndo = job.Undo;
         try
         {

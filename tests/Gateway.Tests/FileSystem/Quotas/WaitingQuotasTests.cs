@@ -86,6 +86,48 @@ public sealed class WaitingQuotasTests : QuotaFixture
     }
 
     [Test]
+    public async Task A_quota_waits_at_the_path_that_its_directory_had_before_the_restore()
+    {
+        await MoveAsync(Tree.Root, "a", Tree.Root, "b");
+        await LimitAsync(Of(await MakeDirectoryAsync(_above, "new")), new(HardBytes: 5));
+        var restored = await RestoreAsync("/", _then);
+        Assert.That(Tree.Quotas.ListWaiting(), Is.EqualTo([("/b/new", new QuotaLimits(HardBytes: 5))]));
+
+        await RestoreAsync("/", restored.Undo);
+        Assert.That(Quotas, Is.EquivalentTo(["/b/q 100", "/b/new 5"]));
+        Assert.That(Tree.Quotas.ListWaiting(), Is.Empty);
+    }
+
+    [Test]
+    public async Task A_quota_goes_to_the_directory_that_has_its_path_after_the_restore()
+    {
+        var (first, second) = (await MakeDirectoryAsync(Tree.Root, "x"), await MakeDirectoryAsync(Tree.Root, "y"));
+        await MakeDirectoryAsync(first, "d");
+        var then = Later();
+        await MoveAsync(Tree.Root, "x", Tree.Root, "z");
+        await MoveAsync(Tree.Root, "y", Tree.Root, "x");
+        await LimitAsync(Of(await MakeDirectoryAsync(second, "d")), new(HardBytes: 5));
+
+        await RestoreAsync("/", then);
+        Assert.That(Quotas, Is.EquivalentTo(["/a/q 100", "/x/d 5"]));
+        Assert.That(Tree.Quotas.ListWaiting(), Is.Empty);
+    }
+
+    [Test]
+    public async Task A_directory_that_has_the_path_only_during_a_restore_does_not_take_the_quota()
+    {
+        await MakeDirectoryAsync(Tree.Root, "z");
+        await OkAsync(Tree.Names.RemoveAsync(_above, Bytes("q"), _limited, Root));
+        var then = Later();
+        await MoveAsync(Tree.Root, "a", Tree.Root, "b");
+        await MoveAsync(Tree.Root, "z", _above, "q");
+
+        await RestoreAsync("/", then);
+        Assert.That(Quotas, Is.Empty);
+        Assert.That(Tree.Quotas.ListWaiting(), Is.EqualTo([("/a/q", new QuotaLimits(HardBytes: 100))]));
+    }
+
+    [Test]
     public async Task A_quota_that_was_removed_does_not_come_back()
     {
         await OkAsync(Tree.Names.RemoveAsync(_above, Bytes("q"), _limited, Root));
