@@ -17,6 +17,8 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     /// <summary>Present files that stand for a file of the past.</summary>
     private readonly HashSet<ulong> _kept = [];
 
+    private readonly IntactLinks _intact = new(scope);
+
     /// <param name="present">What has the name now; no directory.</param>
     public IEnumerable<RestoreStep> Restore(RestorePlace place, ulong source, PastNode past, PresentNode? present)
     {
@@ -28,27 +30,15 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
         }
 
         changes.Files++;
-        var stays = present is not null && CanStay(present, source, past);
-        var isElsewhere = !stays && MayHaveOtherLink(source, past);
-        if (isElsewhere) yield return new Commit();
-
-        var node = stays ? Keep(present!) : isElsewhere && FindOtherLink(source, past) is { } other ? Keep(other) : null;
-        if (node is null)
+        var kept = present is not null && CanStay(present, source, past) ? present : null;
+        if (present?.Number != source && MayHaveOtherLink(source, past))
         {
-            NoteReplaced(place, present);
-            yield return new Descend(Copy(place, node = new RestoredNode { IsNew = true }, source, past, present));
-        }
-        else if (!stays)
-        {
-            yield return Replace(place, node, source, past, present);
-        }
-        else if (!past.HasAttributesOf(present!.Node))
-        {
-            changes.Add(RestoreChange.Changed, place);
-            yield return new Reset(node, past, present.Streams);
+            yield return new Commit();
+            yield return new Descend(_intact.Search());
+            kept = FindOtherLink(source, past, kept);
         }
 
-        if (past.Inode.Links > 1) _linked.Add(source, (node, past.Inode.Links - 1));
+        yield return new Descend(Restore(place, source, past, present, kept));
     }
 
     /// <summary>Makes a node with its content and its streams. It gets its name when it is whole.</summary>
@@ -85,6 +75,27 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
             .Union(_unlinked.Where(one => one.Value is { IsReplaced: true, NamesLeft: > 0 }).Select(one => one.Key).Except(_kept))
             .Count();
 
+    /// <param name="kept">The present file that has the content of the past; null if one must be made.</param>
+    private IEnumerable<RestoreStep> Restore(RestorePlace place, ulong source, PastNode past, PresentNode? present, PresentNode? kept)
+    {
+        var node = kept is null ? new RestoredNode { IsNew = true } : Keep(kept);
+        if (kept is null)
+        {
+            NoteReplaced(place, present);
+            yield return new Descend(Copy(place, node, source, past, present));
+        }
+        else
+        {
+            // The attributes come first, so that the name does not show the file with other permissions.
+            var isReset = !past.HasAttributesOf(kept.Node);
+            if (isReset) yield return new Reset(node, past, kept.Streams);
+            if (kept.Number != present?.Number) yield return Replace(place, node, source, past, present);
+            else if (isReset) changes.Add(RestoreChange.Changed, place);
+        }
+
+        if (past.Inode.Links > 1) _linked.Add(source, (node, past.Inode.Links - 1));
+    }
+
     private IEnumerable<RestoreStep> Content(RestoredNode node, ulong source, PastNode past) =>
         past.Inode.IsFile ? PastContent.Read(scope.Past, source, past.Inode.Size).Select(part => new Fill(node, part)) : [];
 
@@ -97,14 +108,18 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     }
 
     private bool MayHaveOtherLink(ulong source, PastNode past) =>
-        past.Inode.Links > 1 && !scope.Job.IsCopy && scope.Find(source) is not null;
+        past.Inode.Links > 1 && !scope.Job.IsCopy && scope.Find(source) is { } other && scope.HasContentOf(other, source, past);
 
-    /// <summary>The same file, if it has only lost a name since.</summary>
-    private PresentNode? FindOtherLink(ulong source, PastNode past) =>
-        scope.Find(source) is { Links: > 0 } other && other.Links < past.Inode.Links && past.HasAttributesOf(other.Node)
-        && scope.HasContentOf(other, source, past)
-            ? other
-            : null;
+    /// <summary>
+    /// The same file, if it keeps another name within the restored path. Otherwise the substitute, or without one the same file if it has
+    /// only lost a name since.
+    /// </summary>
+    private PresentNode? FindOtherLink(ulong source, PastNode past, PresentNode? substitute)
+    {
+        if (scope.Find(source) is not { Links: > 0 } other || !scope.HasContentOf(other, source, past)) return substitute;
+        if (_intact.Has(source)) return other;
+        return substitute ?? (other.Links < past.Inode.Links && past.HasAttributesOf(other.Node) ? other : null);
+    }
 
     private RestoredNode Keep(PresentNode present)
     {

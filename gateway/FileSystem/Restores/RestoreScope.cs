@@ -26,12 +26,12 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
         return Find(rows, number);
     }
 
-    public PresentNode? Find(RestorePlace place)
-    {
-        if (place.Directory.IsNew) return null;
+    public PresentNode? Find(RestorePlace place) => place.Directory.IsNew ? null : Find(place.Directory.Number, place.Name);
 
+    public PresentNode? Find(ulong directory, byte[] name)
+    {
         using var rows = store.OpenSnapshot();
-        return NodeRows.TryGetLink(rows, place.Directory.Number, place.Name, out var link) ? Find(rows, link.Inode) : null;
+        return NodeRows.TryGetLink(rows, directory, name, out var link) ? Find(rows, link.Inode) : null;
     }
 
     public bool HasContentOf(PresentNode present, ulong source, PastNode then)

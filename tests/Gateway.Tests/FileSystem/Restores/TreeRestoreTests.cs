@@ -182,6 +182,24 @@ public sealed class TreeRestoreTests : QuotaFixture
     }
 
     [Test]
+    public async Task A_file_that_keeps_one_of_its_names_keeps_its_handle(
+        [Values("a", "b")] string lost, [Values("renamed", "moved out", "closed", "in a renamed directory")] string fate)
+    {
+        var team = await MakeDirectoryAsync(Tree.Root, "team");
+        var directory = await MakeDirectoryAsync(team, "d");
+        var file = await CreateAsync(directory, "a");
+        await OkAsync(Tree.Names.LinkAsync(file, directory, Bytes("b"), Root));
+        var (then, mode) = (Later(), (await AttributesAsync(file)).Mode);
+        await MoveAsync(directory, lost, fate == "moved out" ? Tree.Root : await MakeDirectoryAsync(team, "later"), "c");
+        await MoveAsync(team, "d", team, fate == "in a renamed directory" ? "e" : "d");
+        if (fate == "closed") await ChmodAsync(file, 0x100);
+
+        var restored = await RestoreAsync("team", then);
+        Assert.That((await FindAsync(directory, "a"), await FindAsync(directory, "b")), Is.EqualTo((file, file)));
+        Assert.That(((await AttributesAsync(file)).Mode, restored.Changes.SplitFiles), Is.EqualTo((mode, 0)));
+    }
+
+    [Test]
     public async Task A_dry_run_names_the_changes_and_makes_none()
     {
         var team = await MakeTeamAsync();
