@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.FileSystem.Quotas;
@@ -51,7 +50,7 @@ internal sealed class QuotaCommands(Verbs verbs)
     private static (string Name, string? Value)[] Describe(QuotaLimits limits)
     {
         static string? Bytes(long limit) => limit == 0 ? null : StatusTables.Size(limit);
-        static string? Files(long limit) => limit == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"{limit:N0} files");
+        static string? Files(long limit) => limit == 0 ? null : CountText.Format(limit, "file");
         return
         [
             ("hard", Bytes(limits.HardBytes)), ("soft", Bytes(limits.SoftBytes)),

@@ -39,7 +39,8 @@ internal sealed class RestoreCommand(Verbs verbs)
 
     private static IEnumerable<string> Summarize(RestoreDifference difference, string lead)
     {
-        yield return Text($"{lead}: {difference.Added:N0} added, {difference.Changed:N0} changed, {difference.Removed:N0} removed.");
+        var moved = difference.Moved > 0 ? Text($", {difference.Moved:N0} moved back") : "";
+        yield return Text($"{lead}: {difference.Added:N0} added, {difference.Changed:N0} changed, {difference.Removed:N0} removed{moved}.");
         if (difference.SplitFiles > 0)
             yield return Text($"Files that become separate from their hard links outside the path: {difference.SplitFiles:N0}.");
     }
@@ -49,7 +50,7 @@ internal sealed class RestoreCommand(Verbs verbs)
         var found = await run.AskAsync<RestoreDifference>($"POST volumes/{run.Volume}/restore/preview", restore);
         var lines = found.Paths.OrderBy(one => one.Change)
             .Select(one => $"{one.Change.ToString().ToLowerInvariant(),-8} {PlainText.Of(one.Path)}").ToList();
-        var rest = found.Added + found.Changed + found.Removed - found.Paths.Count;
+        var rest = found.Added + found.Changed + found.Removed + found.Moved - found.Paths.Count;
         if (rest > 0) lines.Add(Text($"and {rest:N0} more"));
         run.Report(found, [.. lines, .. Summarize(found, Text($"Dry run of a restore to {found.At:u}"))]);
     }
@@ -60,7 +61,7 @@ internal sealed class RestoreCommand(Verbs verbs)
         var done = await run.AskAsync<Restored>($"POST volumes/{run.Volume}/restore", restore);
         var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
         var what = restore.To is null ? $"{path} is as it was" : $"{restore.To} is as {path} was";
-        List<string> lines = [Text($"{what} at {done.At:u} ({done.Files:N0} files, {seconds:0.0} s).")];
+        List<string> lines = [Text($"{what} at {done.At:u} ({CountText.Format(done.Files, "file")}, {seconds:0.0} s).")];
         if (restore.To is null)
         {
             var where = run.Volume == GatewayOptions.FirstVolume ? "" : $" --volume {run.Volume}";

@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Gateway.Settings;
 
 /// <summary>Counts as people write them: <c>50000</c>, <c>50,000</c>, <c>50k</c>, <c>1.5M</c>. Every unit is a power of 1000.</summary>
@@ -18,6 +20,10 @@ internal static class CountText
         };
         return factor is not null && NumberText.TryScale(number, factor.Value, out count);
     }
+
+    /// <summary>With a noun whose plural ends in s: <c>1 file</c>, <c>8,412 files</c>.</summary>
+    public static string Format(long count, string noun) =>
+        string.Create(CultureInfo.InvariantCulture, $"{count:N0} {noun}{(count == 1 ? "" : "s")}");
 
     /// <summary>What to tell a person about a text that is not a count.</summary>
     public static string MistakeIn(string text) => $"'{text}' is not a count: write 5000, 50k or 1.5M";

@@ -6,15 +6,17 @@ import { action } from "../ui/Form";
 type Difference = Api["RestoreDifference"];
 
 const pathsMax = 8;
-const order = ["removed", "changed", "added"];
+const order = ["removed", "changed", "moved", "added"];
 
 function Changes({ of }: { of: Difference }) {
   const paths = [...of.paths].sort((one, two) => order.indexOf(one.change) - order.indexOf(two.change)).slice(0, pathsMax);
-  const rest = of.added + of.changed + of.removed - paths.length;
+  const moved = of.moved ?? 0;
+  const rest = of.added + of.changed + of.removed + moved - paths.length;
   return (
     <>
       <p>
-        Files and folders: <strong>{number(of.removed)} removed</strong>, {number(of.changed)} changed, {number(of.added)} added.
+        Files and folders: <strong>{number(of.removed)} removed</strong>, {number(of.changed)} changed, {number(of.added)} added
+        {moved > 0 && `, ${number(moved)} moved back`}.
       </p>
       {paths.length > 0 && (
         <ul class="changes">

@@ -67,7 +67,8 @@ internal static class RestoreRoutes
         var paths = changes.Paths.Select(one => new RestoredPath(one.Kind, mask.Apply(call["volume"], one.Path))).Distinct();
         return new RestoreDifference(
             DateTimeOffset.FromUnixTimeSeconds(done.Second), done.Replaces, changes.CountOf(RestoreChange.Added),
-            changes.CountOf(RestoreChange.Changed), changes.CountOf(RestoreChange.Removed), changes.SplitFiles, [.. paths]);
+            changes.CountOf(RestoreChange.Changed), changes.CountOf(RestoreChange.Removed), changes.SplitFiles, [.. paths],
+            changes.CountOf(RestoreChange.Moved));
     }
 }
 
@@ -79,11 +80,13 @@ internal sealed record Restore(string Path, string At, string? To = null);
 /// <param name="Difference">Gateways of earlier versions do not send it.</param>
 internal sealed record Restored(long Files, DateTimeOffset At, DateTimeOffset Undo, RestoreDifference? Difference = null);
 
-/// <summary>How many files and directories a restore adds, changes and removes.</summary>
+/// <summary>How many files and directories a restore adds, changes, removes and moves.</summary>
 /// <param name="Replaces">False if nothing has the path before the restore.</param>
 /// <param name="SplitFiles">Files that no longer share their content with a hard link outside the path.</param>
 /// <param name="Paths">The first hundred of each kind.</param>
+/// <param name="Moved">Directories that move back. What is in them does not count.</param>
 internal sealed record RestoreDifference(
-    DateTimeOffset At, bool Replaces, long Added, long Changed, long Removed, long SplitFiles, IReadOnlyList<RestoredPath> Paths);
+    DateTimeOffset At, bool Replaces, long Added, long Changed, long Removed, long SplitFiles, IReadOnlyList<RestoredPath> Paths,
+    long Moved = 0);
 
 internal sealed record RestoredPath(RestoreChange Change, string Path);

@@ -11,7 +11,7 @@ internal sealed class IntactLinks(RestoreScope scope)
     private readonly HashSet<ulong> _files = [];
     private bool _isSearched;
 
-    /// <summary>Valid after the steps of <see cref="Search"/>.</summary>
+    /// <summary>Valid after the steps of <see cref="Search()"/>.</summary>
     public bool Has(ulong file) => _files.Contains(file);
 
     /// <summary>The steps change nothing. There are none after the first time, or if a single file is restored.</summary>

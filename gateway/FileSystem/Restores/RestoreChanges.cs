@@ -35,4 +35,7 @@ internal enum RestoreChange
 
     /// <summary>The name did not exist then.</summary>
     Removed,
+
+    /// <summary>A directory comes back to the name from another place, with what is in it.</summary>
+    Moved,
 }

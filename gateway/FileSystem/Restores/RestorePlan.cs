@@ -88,7 +88,7 @@ internal sealed class RestorePlan
             yield break;
         }
 
-        Changes.Add(RestoreChange.Added, place);
+        Changes.Add(RestoreChange.Moved, place);
         var subdirectories = (uint)_scope.ListPresent(source).Count(entry => entry.Link.Type == NodeType.Directory);
         yield return new Link(place, new RestoredNode(source), moved.Streams) { Subdirectories = subdirectories };
         yield return new Commit();
@@ -143,8 +143,8 @@ internal sealed class RestorePlan
 
     private IEnumerable<RestoreStep> Remove(RestorePlace place, PresentNode present)
     {
-        Changes.Add(RestoreChange.Removed, place);
         var parks = present.IsDirectory && _scope.Top.Number != 0 && _scope.IsWanted(present.Number);
+        if (!parks) Changes.Add(RestoreChange.Removed, place);
         var directory = new RestoredNode(present.Number);
         foreach (var (name, link) in present.IsDirectory && !parks ? _scope.ListPresent(present.Number) : [])
         {

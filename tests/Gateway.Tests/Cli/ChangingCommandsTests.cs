@@ -40,6 +40,21 @@ public sealed class ChangingCommandsTests : ApiFixture
     }
 
     [Test]
+    public async Task A_restore_counts_a_directory_that_moves_back_and_a_single_file()
+    {
+        await RunAsync("history on");
+        await RunAsync("file mkdir /a");
+        await AskAsync("PUT volumes/files/content?path=/a/f", new StringContent("text"));
+        await RunAsync("snapshot create before");
+        await RunAsync("file move /a /b");
+
+        Assert.That(
+            await RunAsync("restore / --at before --dry-run"),
+            Does.StartWith("moved    /a\nDry run").And.EndWith("0 added, 0 changed, 0 removed, 1 moved back."));
+        Assert.That(await RunAsync("restore / --at before"), Does.Contain("(1 file, ").And.Contain("0 removed, 1 moved back."));
+    }
+
+    [Test]
     public async Task Mail_keeps_its_password_for_the_same_server_only()
     {
         await RunAsync("setting mail --to a@example.org", code: 1);

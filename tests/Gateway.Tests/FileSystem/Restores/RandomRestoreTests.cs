@@ -24,7 +24,7 @@ public sealed class RandomRestoreTests : QuotaFixture
             var restored = await RestoreAsync("/", wanted.Second);
             Assert.That(restored.Status, Is.EqualTo(FileStatus.Ok));
             Assert.That((await DescribeAsync(Tree.Root), await CountNodesAsync()), Is.EqualTo((wanted.Text, wanted.Nodes)), $"round {round}");
-            Assert.That(dryRun.Changes.Paths.Count > 0, Is.EqualTo(restored.Changes.Paths.Count > 0));
+            Assert.That(dryRun.Changes.Paths, Is.EquivalentTo(restored.Changes.Paths), $"round {round}");
             Assert.That(restored.Changes.SplitFiles, Is.Zero, "Nothing is outside the volume.");
             Assert.That(Tree.Quotas.Verify(default), Is.Empty);
         }

@@ -164,7 +164,7 @@ public sealed class TreeRestoreTests : QuotaFixture
         var outside = await DescribeAsync(other);
 
         await RestoreAsync("team", then);
-        Assert.That((await DescribeAsync(await FindAsync(team, "plans")), await DescribeAsync(other)), Is.EqualTo((before, outside.Replace("0 2 4 4", "0 1 4 4"))));
+        Assert.That((await DescribeAsync(await FindAsync(team, "plans")), await DescribeAsync(other)), Is.EqualTo((before.Replace("0 2 4 4", "0 3 4 4"), outside.Replace("0 2 4 4", "0 3 4 4"))), "The unchanged team/b gains a link.");
     }
 
     [Test]
@@ -217,6 +217,19 @@ public sealed class TreeRestoreTests : QuotaFixture
 
         Assert.That((await RestoreAsync("/", then)).Changes.Paths, Is.EqualTo(found.Changes.Paths));
         Assert.That((await RestoreAsync("/", then)).Changes.Paths, Is.Empty);
+    }
+
+    [Test]
+    public async Task A_directory_that_moves_back_counts_once([Values] bool isDryRun, [Values("/", "/a", "/z")] string hiddenIn)
+    {
+        await MakeDirectoryAsync(Tree.Root, "a");
+        await CreateAsync(await MakeDirectoryAsync(Tree.Root, "d"), "f");
+        await MakeDirectoryAsync(Tree.Root, "z");
+        var then = Later();
+        await MoveAsync(Tree.Root, "d", hiddenIn == "/" ? Tree.Root : await FindAsync(Tree.Root, hiddenIn[1..]), "e");
+
+        var found = await RestoreAsync(new RestoreOrder("/", then) { IsDryRun = isDryRun });
+        Assert.That(found.Changes.Paths, Is.EqualTo([(RestoreChange.Moved, "/d")]));
     }
 
     [TestCase("team/..", FileStatus.InvalidArgument)]
