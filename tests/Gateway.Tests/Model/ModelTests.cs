@@ -2,16 +2,17 @@ namespace Gateway.Tests.Model;
 
 /// <summary>
 /// Two users and an administrator take random steps over NFS, SMB and the API, and a model says what each must get. <c>MODEL_SEEDS</c>
-/// chooses other seeds: <c>7</c>, or <c>100-199</c>.
+/// chooses other seeds: <c>7</c>, <c>100-199</c>, or <c>7,100-199</c>.
 /// </summary>
 [Parallelizable(ParallelScope.Children)]
 public sealed class ModelTests
 {
-    private static IEnumerable<int> Seeds()
-    {
-        var range = (Environment.GetEnvironmentVariable("MODEL_SEEDS") ?? "5-8").Split('-').Select(int.Parse).ToList();
-        return Enumerable.Range(range[0], range[^1] - range[0] + 1);
-    }
+    /// <summary>The first four, and those that have found a fault.</summary>
+    private const string UsualSeeds = "1-4,17,27,36";
+
+    private static IEnumerable<int> Seeds() => (Environment.GetEnvironmentVariable("MODEL_SEEDS") ?? UsualSeeds).Split(',')
+        .Select(range => range.Split('-').Select(int.Parse).ToList())
+        .SelectMany(range => Enumerable.Range(range[0], range[^1] - range[0] + 1));
 
     [TestCaseSource(nameof(Seeds))]
     public void The_gateway_does_what_the_model_says(int seed)
