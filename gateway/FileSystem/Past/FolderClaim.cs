@@ -18,7 +18,7 @@ internal static class FolderClaim
             || Ascii.EqualsIgnoreCase(name.Span, "desktop.ini"u8);
         var history = present.History!;
         return !isLitter && history.ListVersions(directory, isDirectory: true, 1) is []
-            && history.ListDeleted(directory, 1).Names.Count == 0 && await TryAsync(present, directory, caller);
+            && history.ListDeleted(directory, 1) is (FileStatus.Ok, []) && await TryAsync(present, directory, caller);
     }
 
     /// <summary>For a client that sets the attributes of <c>.snapshots</c>. It needs the right to make a directory there.</summary>

@@ -1,3 +1,4 @@
+using System.Text;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
 
@@ -98,7 +99,7 @@ internal sealed class PastPath(
         if (DeletedFolder.IsName(names[folder + 1].Span)) return await EnterDeletedAsync(directory, folder + 2, cancellation);
         if (present.History!.Find(names[folder + 1]) is not { } past)
         {
-            var isClaimed = MayCreate && folder == names.Count - 2
+            var isClaimed = MayCreate && folder == names.Count - 2 && Ascii.EqualsIgnoreCase(names[folder].Span, TreeHistory.FolderName)
                 && await FolderClaim.TryByNameAsync(present, directory, names[^1], token.Caller);
             return isClaimed ? Present : Missing;
         }
