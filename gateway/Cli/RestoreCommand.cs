@@ -9,6 +9,8 @@ namespace Gateway.Cli;
 /// <summary>The command <c>restore</c>: files as they were become present files.</summary>
 internal sealed class RestoreCommand(Verbs verbs)
 {
+    private const int PermissionPathsMax = 10;
+
     private readonly Argument<string> _path = new("PATH") { Description = "a file or directory, from the root of the volume; / for all" };
     private readonly Option<string?> _to = new("--to")
     {
@@ -43,6 +45,13 @@ internal sealed class RestoreCommand(Verbs verbs)
         yield return Text($"{lead}: {difference.Added:N0} added, {difference.Changed:N0} changed, {difference.Removed:N0} removed{moved}.");
         if (difference.SplitFiles > 0)
             yield return Text($"Files that become separate from their hard links outside the path: {difference.SplitFiles:N0}.");
+        if (difference is not { Permissions: > 0, PermissionPaths: { } paths }) yield break;
+
+        yield return $"Owner, group, mode or ACL go back for {CountText.Format(difference.Permissions, "path")}:";
+        foreach (var path in paths.Take(PermissionPathsMax)) yield return $"  {PlainText.Of(path)}";
+        var rest = difference.Permissions - Math.Min(paths.Count, PermissionPathsMax);
+        if (rest > 0) yield return Text($"  and {rest:N0} more");
+        yield return "Whoever gains access by that can also read the past there, with the deleted files.";
     }
 
     private static async Task PreviewAsync(Invocation run, Restore restore)

@@ -1,6 +1,7 @@
 using System.Text;
 using Gateway.Admin;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Restores;
 using Gateway.Replication.Owner;
 
@@ -44,11 +45,23 @@ internal static class FileRestores
         _ => "stopped half-way, because that time is no longer kept",
     } + $". To undo it, restore at {Format(done.Undo)}";
 
+    private static string ExplainMissing(RestoreResult done, RestoreOrder order)
+    {
+        var problem = $"{order.Path} did not exist at {DateTimeOffset.FromUnixTimeSeconds(done.Second):u}";
+        if (RootWalk.NamesOf(done.Missing).Length < RootWalk.NamesOf(order.Path).Length)
+            problem += $": there was no directory {done.Missing}";
+
+        // A path that exists now is spelled right, so the time is the reason.
+        return done.Replaces && order.To is null
+            ? problem
+            : $"{problem}. Paths are case-sensitive, use /, and start at the root of the volume, without the name of a share or export";
+    }
+
     private static string Explain(RestoreResult done, RestoreOrder order, VolumeStatus volume) => done.Status switch
     {
         FileStatus.Stale when volume.History is null => HistoryProblems.NotKept(volume.Volume),
         FileStatus.Stale => $"nothing is kept from before {volume.History.Since:u}",
-        FileStatus.NoEntry => $"{order.Path} did not exist at {DateTimeOffset.FromUnixTimeSeconds(done.Second):u}",
+        FileStatus.NoEntry => ExplainMissing(done, order),
         FileStatus.PathNotFound => $"the directory of {done.Path} does not exist now; restore it, or name another place with --to",
         FileStatus.Exists when done.Path == "/" => "the root of a volume cannot be a copy: name a path that does not exist",
         FileStatus.Exists => $"{order.To} exists already",

@@ -8,6 +8,23 @@ type Difference = Api["RestoreDifference"];
 const pathsMax = 8;
 const order = ["removed", "changed", "moved", "added"];
 
+function Permissions({ total, paths }: { total: number; paths: string[] }) {
+  return total === 0 ? null : (
+    <>
+      <p>
+        <strong>Owner, group, mode or ACL go back for {count(total, "path")}.</strong> Whoever gains access by that can also read the past
+        there, with the deleted files.
+      </p>
+      <ul class="changes">
+        {paths.map((path) => (
+          <li>{plain(path)}</li>
+        ))}
+        {total > paths.length && <li>and {number(total - paths.length)} more</li>}
+      </ul>
+    </>
+  );
+}
+
 function Changes({ of }: { of: Difference }) {
   const paths = [...of.paths].sort((one, two) => order.indexOf(one.change) - order.indexOf(two.change)).slice(0, pathsMax);
   const moved = of.moved ?? 0;
@@ -28,6 +45,7 @@ function Changes({ of }: { of: Difference }) {
           {rest > 0 && <li>and {number(rest)} more</li>}
         </ul>
       )}
+      <Permissions total={of.permissions ?? 0} paths={(of.permissionPaths ?? []).slice(0, pathsMax)} />
       {of.splitFiles > 0 && <p>Separated from hard links outside this path: {count(of.splitFiles, "file")}.</p>}
     </>
   );

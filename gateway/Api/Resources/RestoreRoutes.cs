@@ -68,7 +68,8 @@ internal static class RestoreRoutes
         return new RestoreDifference(
             DateTimeOffset.FromUnixTimeSeconds(done.Second), done.Replaces, changes.CountOf(RestoreChange.Added),
             changes.CountOf(RestoreChange.Changed), changes.CountOf(RestoreChange.Removed), changes.SplitFiles, [.. paths],
-            changes.CountOf(RestoreChange.Moved));
+            changes.CountOf(RestoreChange.Moved), changes.Permissions,
+            [.. changes.PermissionPaths.Select(path => mask.Apply(call["volume"], path)).Distinct()]);
     }
 }
 
@@ -85,8 +86,10 @@ internal sealed record Restored(long Files, DateTimeOffset At, DateTimeOffset Un
 /// <param name="SplitFiles">Files that no longer share their content with a hard link outside the path.</param>
 /// <param name="Paths">The first hundred of each kind.</param>
 /// <param name="Moved">Directories that move back. What is in them does not count.</param>
+/// <param name="Permissions">Files and directories that get an earlier owner, group, mode or access list.</param>
+/// <param name="PermissionPaths">The first hundred of those.</param>
 internal sealed record RestoreDifference(
     DateTimeOffset At, bool Replaces, long Added, long Changed, long Removed, long SplitFiles, IReadOnlyList<RestoredPath> Paths,
-    long Moved = 0);
+    long Moved = 0, long Permissions = 0, IReadOnlyList<string>? PermissionPaths = null);
 
 internal sealed record RestoredPath(RestoreChange Change, string Path);

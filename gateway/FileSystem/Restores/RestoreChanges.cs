@@ -17,11 +17,24 @@ internal sealed class RestoreChanges
     /// <summary>The first changes of each kind.</summary>
     public List<(RestoreChange Kind, string Path)> Paths { get; } = [];
 
+    /// <summary>Files and directories that get an earlier owner, group, mode or access list. Each also counts as a change.</summary>
+    public long Permissions { get; private set; }
+
+    /// <summary>The first of those.</summary>
+    public List<string> PermissionPaths { get; } = [];
+
     public long CountOf(RestoreChange kind) => _counts[(int)kind];
 
     public void Add(RestoreChange kind, RestorePlace place)
     {
         if (_counts[(int)kind]++ < PathsMax) Paths.Add((kind, place.Path));
+    }
+
+    /// <param name="latest">What the node of the past is now, or was last. Null if that is not known.</param>
+    public void ComparePermissions(RestorePlace place, PastNode past, PastNode? latest)
+    {
+        if (latest is null || latest.Inode.Type != past.Inode.Type || past.HasPermissionsOf(latest)) return;
+        if (Permissions++ < PathsMax) PermissionPaths.Add(place.Path);
     }
 }
 

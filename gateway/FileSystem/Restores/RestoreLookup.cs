@@ -14,7 +14,7 @@ internal static class RestoreLookup
         var (source, target) = (Split(order.Path), Split(order.To ?? order.Path));
         var result = new RestoreResult(source.Concat(target).Select(Check).FirstOrDefault(status => status != FileStatus.Ok, FileStatus.Ok))
         {
-            Path = "/" + string.Join('/', target.Select(name => Encoding.UTF8.GetString(name.Span))),
+            Path = Join(target),
         };
         if (result.Status != FileStatus.Ok) return (result, null, null);
         if (FindTime(trees, order) is not var (time, second)) return (result with { Status = FileStatus.Stale }, null, null);
@@ -24,6 +24,8 @@ internal static class RestoreLookup
         var to = await present.Paths.WalkAsync(present.Root, target, NameMatch.Exact, null, cancellation);
         var status = Judge(from.Status, to.Status, order.To is not null);
         result = result with { Status = status, Second = second, Replaces = to.Status == FileStatus.Ok };
+        var walked = from.Status is FileStatus.NoEntry or FileStatus.PathNotFound ? from.Walked + 1 : from.Walked;
+        if (status == FileStatus.NoEntry) result = result with { Missing = Join(source.Take(walked)) };
         if (result.Status != FileStatus.Ok) return (result, null, null);
 
         var directory = target.Length == 0 ? 0 : to.Directory.Node.Inode;
@@ -32,6 +34,9 @@ internal static class RestoreLookup
     }
 
     private static ReadOnlyMemory<byte>[] Split(string path) => [.. RootWalk.Split(path)];
+
+    private static string Join(IEnumerable<ReadOnlyMemory<byte>> names) =>
+        "/" + string.Join('/', names.Select(name => Encoding.UTF8.GetString(name.Span)));
 
     private static FileStatus Check(ReadOnlyMemory<byte> name) =>
         FileName.IsDotDot(name.Span) ? FileStatus.InvalidArgument : FileName.Check(name.Span);

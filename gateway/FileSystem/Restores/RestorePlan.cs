@@ -98,6 +98,7 @@ internal sealed class RestorePlan
     private IEnumerable<RestoreStep> MakeDirectory(RestorePlace place, ulong source, PastNode past)
     {
         Changes.Add(RestoreChange.Added, place);
+        Changes.ComparePermissions(place, past, _scope.FindLatest(source));
         var node = new RestoredNode(_scope.CanReturn(source) ? source : 0) { IsNew = true };
         yield return new Descend(_files.Copy(place, node, source, past, replaced: null));
         yield return new Descend(Entries(place, node, source));
@@ -110,6 +111,7 @@ internal sealed class RestorePlan
         var hasStreams = _scope.HasContentOf(present, source, past);
         var hasAttributes = past.HasAttributesOf(present.Node);
         if (!hasStreams || !hasAttributes) Changes.Add(RestoreChange.Changed, place);
+        Changes.ComparePermissions(place, past, present.Node);
 
         // Old files must not appear under the new permissions, nor new files under the old ones.
         if (!past.HasPermissionsOf(present.Node)) yield return new Reset(node, past.Closed(), present.Streams);

@@ -20,6 +20,9 @@ internal sealed record RestoreResult(FileStatus Status)
     /// <summary>False if nothing had the path before.</summary>
     public bool Replaces { get; init; }
 
+    /// <summary>With NoEntry: the path up to the first name that was missing then, or was no directory.</summary>
+    public string Missing { get; init; } = "";
+
     public RestoreChanges Changes { get; init; } = new();
 }
 

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Past;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
@@ -32,6 +33,15 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     {
         using var rows = store.OpenSnapshot();
         return NodeRows.TryGetLink(rows, directory, name, out var link) ? Find(rows, link.Inode) : null;
+    }
+
+    /// <summary>A node as it is now, or with its last permissions if it was deleted. Null for a copy, which succeeds nothing.</summary>
+    public PastNode? FindLatest(ulong number)
+    {
+        if (job.IsCopy) return null;
+
+        using var rows = store.OpenSnapshot();
+        return PastNode.Read(new LatestRows(rows, null), number);
     }
 
     public bool HasContentOf(PresentNode present, ulong source, PastNode then)

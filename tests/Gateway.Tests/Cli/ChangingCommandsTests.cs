@@ -55,6 +55,25 @@ public sealed class ChangingCommandsTests : ApiFixture
     }
 
     [Test]
+    public async Task A_restore_warns_of_old_permissions_and_explains_a_missing_path()
+    {
+        await RunAsync("history on");
+        using var nfs = Mount();
+        var directory = nfs.MkDir(nfs.Root, "team", mode: 0x1FF).Handle!.Value;
+        await RunAsync("snapshot create open");
+        await RunAsync("file mkdir /new");
+        nfs.SetAttributes(directory, new() { Mode = 0x1C0 });
+
+        foreach (var line in new[] { "restore /team --at open --dry-run", "restore /team --at open" })
+            Assert.That(await RunAsync(line), Does.Contain("Owner, group, mode or ACL go back for 1 path:\n  /team\n"));
+
+        await RunAsync("restore /files/team --at open", code: 1);
+        Assert.That(_errors, Does.Contain("there was no directory /files. Paths are case-sensitive"));
+        await RunAsync("restore /new --at open", code: 1);
+        Assert.That(_errors, Does.Contain("/new did not exist at").And.Not.Contain("case-sensitive"));
+    }
+
+    [Test]
     public async Task Mail_keeps_its_password_for_the_same_server_only()
     {
         await RunAsync("setting mail --to a@example.org", code: 1);

@@ -232,6 +232,38 @@ public sealed class TreeRestoreTests : QuotaFixture
         Assert.That(found.Changes.Paths, Is.EqualTo([(RestoreChange.Moved, "/d")]));
     }
 
+    [Test]
+    public async Task Permissions_that_go_back_are_named([Values] bool isDryRun)
+    {
+        var (team, gone) = (await MakeDirectoryAsync(Tree.Root, "team"), await MakeDirectoryAsync(Tree.Root, "gone"));
+        var (kept, written, deleted) = (await CreateAsync(team, "kept"), await CreateAsync(team, "written"), await CreateAsync(team, "deleted"));
+        var open = await CreateAsync(team, "open");
+        await CreateAsync(team, "lost");
+        var then = Later();
+        foreach (var node in new[] { team, gone, written, deleted }) await ChmodAsync(node, 0x140);
+        await SetAsync(kept, new() { Gid = 7 });
+        foreach (var file in new[] { written, open }) await WriteAsync(file, 0, Bytes("x"));
+        foreach (var name in new[] { "deleted", "lost" }) await OkAsync(Tree.Names.RemoveAsync(team, Bytes(name), Root));
+        await RemoveAllAsync(Tree.Root, "gone");
+
+        Assert.That((await RestoreAsync(new RestoreOrder("team", then, To: "copy") { IsDryRun = true })).Changes.Permissions, Is.Zero);
+        var changes = (await RestoreAsync(new RestoreOrder("/", then) { IsDryRun = isDryRun })).Changes;
+        Assert.That(changes.PermissionPaths, Is.EquivalentTo(["/team", "/team/kept", "/team/written", "/team/deleted", "/gone"]));
+        Assert.That(changes.Permissions, Is.EqualTo(5));
+    }
+
+    [TestCase("Team/plans/a", "/Team")]
+    [TestCase("/team/Plans/a", "/team/Plans")]
+    [TestCase("team/plans/A", "/team/plans/A")]
+    [TestCase("team/large/a", "/team/large")]
+    [TestCase("team/link/a", "/team/link")]
+    public async Task The_first_missing_name_is_told(string path, string missing)
+    {
+        await MakeTeamAsync();
+        var result = await RestoreAsync(path, Later());
+        Assert.That((result.Status, result.Missing), Is.EqualTo((FileStatus.NoEntry, missing)));
+    }
+
     [TestCase("team/..", FileStatus.InvalidArgument)]
     [TestCase("team/../x", FileStatus.InvalidArgument)]
     [TestCase("team/a\0b", FileStatus.InvalidArgument)]
