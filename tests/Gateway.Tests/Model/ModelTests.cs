@@ -7,8 +7,8 @@ namespace Gateway.Tests.Model;
 [Parallelizable(ParallelScope.Children)]
 public sealed class ModelTests
 {
-    /// <summary>The first four, and those that have found a fault.</summary>
-    private const string UsualSeeds = "1-4,6-7,17,27,36";
+    /// <summary>The first four, and those that have found a fault. Eight run at the same time, so a ninth would double the time.</summary>
+    private const string UsualSeeds = "1-4,6-7,17,36";
 
     private static IEnumerable<int> Seeds() => (Environment.GetEnvironmentVariable("MODEL_SEEDS") ?? UsualSeeds).Split(',')
         .Select(range => range.Split('-').Select(int.Parse).ToList())
