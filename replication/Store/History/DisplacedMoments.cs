@@ -13,7 +13,8 @@ namespace Gateway.Replication.Store.History;
 /// go instead.
 /// </item>
 /// </list>
-/// A moment without a row cannot be found by a time. Its old values stay.
+/// A moment without a row cannot be found by a time. Its old values stay. So that the times before a step back do not lack all that
+/// changed while the clock was ahead, the last moment gets a second row, at the second when it was by the new clock.
 /// </summary>
 internal static class DisplacedMoments
 {
@@ -24,8 +25,12 @@ internal static class DisplacedMoments
     /// <param name="rows">The present rows.</param>
     /// <param name="last">The moment that ends.</param>
     /// <param name="next">The one that begins.</param>
-    public static MomentWay MakeWay(IRowReader rows, Moment last, Moment next)
+    /// <param name="isLastOwn">This owner has begun the last moment, so the served time between both is all the time between them.</param>
+    public static MomentWay MakeWay(IRowReader rows, Moment last, Moment next, bool isLastOwn)
     {
+        if (RecordClock.IsAhead((last.Second + 1) * StoreLimits.Second, next.Second * StoreLimits.Second))
+            return new MomentWay(next.Second, [], MoveBack(rows, last, next, isLastOwn));
+
         var passed = new Queue<long>();
         var (newest, oldest, isOrdered, isWhole) = (default(Moment), default(Moment), true, true);
         using (var cursor = rows.OpenCursor())
@@ -46,13 +51,27 @@ internal static class DisplacedMoments
 
         if (passed.Count == 0) return new MomentWay(next.Second, [], null);
         if (isOrdered && HasJumpedOver(rows, last, next, newest) && FindSince(rows, last, oldest) is { } since
-            && last.Second - since[^1] < newest.Second - oldest.Second)
+            && last.Second - since.FindLast(moment => moment.Number > newest.Number).Second < newest.Second - oldest.Second)
         {
-            return new MomentWay(next.Second, since, last with { Second = newest.Second + 1 });
+            return new MomentWay(next.Second, since.ConvertAll(moment => moment.Second), last with { Second = newest.Second + 1 });
         }
 
         // If there are too many, the new moment gets an earlier second, and the next mutation goes on from there.
         return new MomentWay(isWhole ? next.Second : passed.Peek(), passed, null);
+    }
+
+    // Null if there is no free second. Rows that exist stay, because the new clock may be the wrong one.
+    private static Moment? MoveBack(IRowReader rows, Moment last, Moment next, bool isLastOwn)
+    {
+        var second = next.Second - Math.Max(0, (long)next.ServedSeconds - last.ServedSeconds) - 1;
+        if (Moment.TryFindBefore(rows, next.Second, out var before))
+        {
+            // Nobody has counted the time between two owners. The earliest possible second hides no change from a later time.
+            if (!isLastOwn) second = Math.Min(second, before.Second + last.ServedSeconds - before.ServedSeconds - 1);
+            second = Math.Max(second, before.Second + 1);
+        }
+
+        return second < next.Second ? last with { Second = second } : null;
     }
 
     private static bool HasJumpedOver(IRowReader rows, Moment last, Moment next, Moment newest)
@@ -64,16 +83,16 @@ internal static class DisplacedMoments
             && cursor.Seek(Moment.KeyPrefix) && cursor.Key.SequenceEqual(Moment.KeyOf(newest.Second));
     }
 
-    // The seconds of the moments since the clock went back, the newest first. Null if there are too many.
-    private static List<long>? FindSince(IRowReader rows, Moment last, Moment oldest)
+    // The moments since the clock went back, the newest first. Null if there are too many.
+    private static List<Moment>? FindSince(IRowReader rows, Moment last, Moment oldest)
     {
-        List<long> since = [last.Second];
+        List<Moment> since = [last];
         using var cursor = rows.OpenCursor();
         var more = cursor.Seek(Moment.KeyOf(last.Second - 1));
         for (; more && Moment.TryRead(cursor.Key, cursor.Value, out var moment) && moment.Number > oldest.Number; more = cursor.MoveNext())
         {
             if (since.Count == DeletedMax) return null;
-            since.Add(moment.Second);
+            since.Add(moment);
         }
 
         return since;

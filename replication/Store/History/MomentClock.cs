@@ -14,6 +14,7 @@ internal sealed class MomentClock(Func<OpenRun> openRun, long runBytes, TimeProv
 {
     private RowKinds _kinds = RowKinds.None;
     private Moment _last;
+    private bool _isLastOwn;
     private uint _servedBefore;
     private long _servedSince;
 
@@ -29,7 +30,7 @@ internal sealed class MomentClock(Func<OpenRun> openRun, long runBytes, TimeProv
     public void Load(IRowReader rows)
     {
         SetKinds(HistoryRow.Find(rows)?.Kinds);
-        _last = Moment.FindPresent(rows);
+        (_last, _isLastOwn) = (Moment.FindPresent(rows), false);
         LastNamed = NamedMoment.ReadAll(rows).Select(named => (long)named.Number).DefaultIfEmpty(-1).Max();
         (_servedBefore, _servedSince) = (_last.ServedSeconds, time.GetTimestamp());
     }
@@ -46,8 +47,8 @@ internal sealed class MomentClock(Func<OpenRun> openRun, long runBytes, TimeProv
         var isFull = open.Number == _last.Run && open.Bytes >= runBytes;
         var served = _servedBefore + (uint)time.GetElapsedTime(_servedSince).TotalSeconds;
         var next = new Moment(second, _last.Number + 1, served, isFull ? _last.Run + 1 : _last.Run);
-        var way = DisplacedMoments.MakeWay(rows, _last, next);
-        _last = next with { Second = way.Second };
+        var way = DisplacedMoments.MakeWay(rows, _last, next, _isLastOwn);
+        (_last, _isLastOwn) = (next with { Second = way.Second }, true);
         return (_last, way);
     }
 

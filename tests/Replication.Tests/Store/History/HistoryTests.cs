@@ -137,6 +137,43 @@ public sealed class HistoryTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task What_changed_while_the_clock_was_ahead_is_there_at_all_later_times([Values] bool isCorrectedByTakeover)
+    {
+        _volume = await Volume.StartAsync(Options, time: _time);
+        await SetAsync(windowSeconds: 100_000);
+        await ChangeForSecondsAsync(5);
+        await TakeOverAsync(seed: 2, isRebuilt: false);
+        _time.IsAhead = TimeSpan.FromDays(1);
+        await ChangeForSecondsAsync(10, isAhead: true);
+        _time.IsAhead = TimeSpan.Zero;
+        for (var second = 0; second < 30; second++)
+        {
+            _past.Record(Second - 1);
+            _time.Advance(TimeSpan.FromSeconds(1));
+        }
+
+        if (isCorrectedByTakeover) await TakeOverAsync(seed: 2, isRebuilt: false);
+        await ChangeForSecondsAsync(3);
+        _past.Check(_volume.Store);
+    }
+
+    [Test]
+    public async Task What_changed_while_the_clock_was_ahead_is_not_there_at_times_before_the_start_of_that_owner()
+    {
+        _volume = await Volume.StartAsync(Options, time: _time);
+        await SetAsync(windowSeconds: 100_000);
+        await ChangeForSecondsAsync(5);
+        _time.Advance(TimeSpan.FromHours(1));
+        _past.Record(Second - 1);
+        await TakeOverAsync(seed: 2, isRebuilt: false);
+        _time.IsAhead = TimeSpan.FromDays(1);
+        await ChangeForSecondsAsync(10, isAhead: true);
+        _time.IsAhead = TimeSpan.Zero;
+        await ChangeForSecondsAsync(3);
+        _past.Check(_volume.Store);
+    }
+
+    [Test]
     public async Task A_clock_that_goes_back_behind_the_floor_loses_nothing()
     {
         _volume = await Volume.StartAsync(Options, time: _time);
@@ -209,7 +246,7 @@ public sealed class HistoryTests : IAsyncDisposable
         _past.Record(Second);
         _past.Check(_volume.Store);
         using var present = _volume.Store.OpenSnapshot();
-        Assert.That(upkeep.StatusOf(present)!.Since, Is.EqualTo(_time.GetUtcNow()));
+        Assert.That(upkeep.StatusOf(present)!.Since, Is.EqualTo(_time.GetUtcNow().AddSeconds(-1)));
         Assert.That(upkeep.Clock.StatusOf(present)?.Seconds, Is.EqualTo(86_399));
         _time.Advance(TimeSpan.FromDays(1));
         Assert.That(upkeep.Clock.StatusOf(present), Is.Null);
