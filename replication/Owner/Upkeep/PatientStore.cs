@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.Past;
 using Gateway.Replication.Slices;
@@ -85,7 +86,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         if (mutation is SetHistory or ForgetName) return ChangeHistoryAsync(mutation, cancellation);
         if (mutation is NameMoment) return NameAsync(mutation, cancellation);
         if (!mutation.NeedsSpace) Volatile.Write(ref _neededLook, Volatile.Read(ref _begunLook) + 1);
-        return mutation.NeedsSpace && store.Space.AvailableBytes <= 0 && MayGive(NeededLook)
+        return mutation.NeedsSpace && _isKept && store.Space is { IsNearlyFull: true } or { AvailableBytes: <= 0 }
             ? ExecuteLaterAsync(mutation, cancellation)
             : store.ExecuteAsync(mutation, cancellation);
     }
@@ -127,11 +128,18 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         return outcome;
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<StoreOutcome> ExecuteLaterAsync(Mutation mutation, CancellationToken cancellation)
     {
-        // Without room, the mutation says itself what is refused.
-        var room = await MakeRoomAsync(1, cancellation);
-        return room == StoreOutcome.Unavailable ? room : await store.ExecuteAsync(mutation, cancellation);
+        var (began, look) = (time.GetTimestamp(), NeededLook);
+        while (true)
+        {
+            // Without room to wait for, the mutation says itself what is refused. The nodes may also become full while it is queued.
+            var waits = store.Space.AvailableBytes <= 0 && MayGive(look);
+            var outcome = waits ? StoreOutcome.NoSpace : await store.ExecuteAsync(mutation, cancellation);
+            if (!waits && (outcome != StoreOutcome.NoSpace || !MayGive(look))) return outcome;
+            if (!await WaitAsync(1, began, cancellation)) return StoreOutcome.Unavailable;
+        }
     }
 
     private async ValueTask<StoreOutcome> MakeRoomAsync(long bytes, CancellationToken cancellation)

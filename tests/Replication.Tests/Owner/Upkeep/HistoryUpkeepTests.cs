@@ -55,6 +55,34 @@ public sealed class HistoryUpkeepTests
     }
 
     [Test]
+    public async Task A_change_waits_for_room_if_the_nodes_become_full_while_it_is_queued()
+    {
+        // A clock of its own, so that the store does not give the change up meanwhile.
+        var time = new ManualTime();
+        var writers = new PatientStore(_volume.Store, time);
+        writers.Tell(isKept: true, canGive: true, SliceBytes);
+        SetAvailable(1);
+        var queued = new TaskCompletionSource<Task<StoreOutcome>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await _volume.Execute(_ =>
+        {
+            queued.SetResult(writers.ExecuteAsync(new Change(context => context.Put([1], [1]))).AsTask());
+            SetAvailable(0);
+        });
+        var change = await queued.Task;
+
+        await TestCluster.UntilAsync(() => change.IsCompleted || writers.Begin() > 0, "the change waits or has ended");
+        SetAvailable(SliceBytes);
+
+        while (!change.IsCompleted)
+        {
+            time.Advance(TimeSpan.FromMilliseconds(100));
+            await Task.Yield();
+        }
+
+        Assert.That(await change, Is.EqualTo(StoreOutcome.Ok));
+    }
+
+    [Test]
     public async Task Nearly_full_nodes_get_room_across_a_quiet_night_before_anybody_waits()
     {
         var slice = await PutAsync();
