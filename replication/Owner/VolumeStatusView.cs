@@ -86,6 +86,11 @@ internal sealed class VolumeStatusView(
             // The volume was lost a moment ago, and its rows are closed. The state says so.
             return default;
         }
+        catch (LmdbException failure) when (failure.IsDamage)
+        {
+            // The rows have reported it, and are built again. Timers read the status, where an exception would end the process.
+            return default;
+        }
     }
 
     private string SpillReason

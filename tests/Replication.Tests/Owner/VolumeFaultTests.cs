@@ -23,6 +23,24 @@ public sealed class VolumeFaultTests : IAsyncDisposable
     public async ValueTask DisposeAsync() => await _cluster.DisposeAsync();
 
     [Test]
+    public async Task The_status_can_be_read_while_the_rows_are_damaged()
+    {
+        var (host, directory) = (await _cluster.OpenAsync(), _cluster.RowsDirectory);
+        await TestCluster.PutAsync(host.Store, "a", [1]);
+
+        // Nothing may write to the rows while they are damaged.
+        _cluster.LoseRows();
+        await _cluster.OpenAsync();
+        await host.Stopped;
+        var path = Directory.GetFiles(directory, "data.mdb", SearchOption.AllDirectories).Single();
+        using (var file = File.OpenHandle(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite))
+            await RandomAccess.WriteAsync(file, new byte[1 << 20], 2L * Environment.SystemPageSize);
+
+        Assert.That(host.Status.State, Is.EqualTo("stopped"));
+        Assert.That(File.Exists(Path.Join(Path.GetDirectoryName(path), "mark")), Is.False, "The damage was met.");
+    }
+
+    [Test]
     public async Task A_node_that_hangs_holds_up_the_heal_of_no_other()
     {
         await using var cluster = new TestCluster(nodes: 5);
