@@ -154,6 +154,10 @@ public sealed partial class JournalLog : IJournalLog
     /// <exception cref="DiskException">The disk failed: the process must end.</exception>
     public bool FillAhead() => _supply.FillAhead();
 
+    /// <inheritdoc cref="SegmentSupply.DropSurplus"/>
+    /// <exception cref="DiskException">The disk failed: the process must end.</exception>
+    public bool DropSurplus() => _supply.DropSurplus();
+
     public void Dispose()
     {
         foreach (var segment in _segments) segment.Dispose();

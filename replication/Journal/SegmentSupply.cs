@@ -70,6 +70,9 @@ internal sealed class SegmentSupply : IDisposable
     public bool IsAheadDue => Volatile.Read(ref _spare) is not null && _retired.IsEmpty
         && Volatile.Read(ref _nextSequence) >= FirstFilledAhead && Volatile.Read(ref _aheadBytes) < NextBytes && HasMuchRoom;
 
+    private bool HasSurplus => _retired.Count > 1
+        || (_retired.TryPeek(out var old) && (old.Bytes != NextBytes || Volatile.Read(ref _aheadBytes) > 0));
+
     /// <summary>Makes a spare segment if there is none, and drops retired ones. False when the disk is full.</summary>
     /// <param name="pause">
     /// Leaves the disk to others for a while. Called between the parts of a new segment, until somebody waits for it. It gets the share
@@ -110,6 +113,15 @@ internal sealed class SegmentSupply : IDisposable
                 return false;
             }
         }
+    }
+
+    /// <summary>
+    /// Deletes the oldest trimmed segment, unless it is the only file for the segment after the spare one. For a journal that has been idle
+    /// for long. False when there is nothing to delete.
+    /// </summary>
+    public bool DropSurplus()
+    {
+        lock (_gate) return HasSurplus && DropOldest();
     }
 
     /// <summary>The next segment, prepared now when the background is late.</summary>
@@ -156,16 +168,19 @@ internal sealed class SegmentSupply : IDisposable
             return false;
         }
 
-        // One by one, each durable before the next: a gap between the files left would look like a lost segment.
         var kept = HasMuchRoom ? KeptMax : 0;
-        while (_retired.Count > kept && _retired.TryDequeue(out var old))
-        {
-            old.Dispose();
-            _disk.Delete(old.Name);
-            _disk.SyncDirectory();
-        }
-
+        while (_retired.Count > kept) DropOldest();
         if (kept == 0 && _aheadBytes > 0) DropPartial();
+        return true;
+    }
+
+    // One by one, each durable before the next: a gap between the files left would look like a lost segment.
+    private bool DropOldest()
+    {
+        if (!_retired.TryDequeue(out var old)) return false;
+        old.Dispose();
+        _disk.Delete(old.Name);
+        _disk.SyncDirectory();
         return true;
     }
 

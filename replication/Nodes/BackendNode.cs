@@ -122,6 +122,7 @@ public sealed class BackendNode : IDisposable
                 var isFull = !_pace.PrepareSpare(_directory.Journal);
                 if (isFull && !wasFull) Log.Full(_logger, _options.Node);
                 wasFull = isFull;
+                _pace.DropSurplus(_directory.Journal);
                 if (_pace.FillAhead(_directory.Journal)) _spareWanted.WaitOne(FillPace.IdleAfter);
                 else _spareWanted.WaitOne(isFull || !_directory.Journal.HasMuchRoom ? SpareTick : RoomySpareTick);
             }

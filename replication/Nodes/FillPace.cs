@@ -12,6 +12,9 @@ internal sealed class FillPace(ManualResetEvent stopping, TimeProvider time)
     /// <summary>A journal that has not flushed for so long counts as idle.</summary>
     public static readonly TimeSpan IdleAfter = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A journal that has not flushed for so long gives back the trimmed segments that it kept for a steady load.</summary>
+    public static readonly TimeSpan SurplusAfter = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan PauseMax = TimeSpan.FromMilliseconds(50);
 
     private long _partBegan;
@@ -50,6 +53,13 @@ internal sealed class FillPace(ManualResetEvent stopping, TimeProvider time)
         }
 
         return false;
+    }
+
+    /// <summary>Deletes trimmed segments while the journal has been idle for long.</summary>
+    public void DropSurplus(JournalLog journal)
+    {
+        var mayHaveMore = true;
+        while (mayHaveMore && Quiet >= SurplusAfter) mayHaveMore = journal.DropSurplus();
     }
 
     private bool Pause(double filled)

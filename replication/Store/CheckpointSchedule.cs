@@ -1,3 +1,4 @@
+using Gateway.Replication.Journal;
 using Gateway.Replication.Rows;
 using Microsoft.Extensions.Logging;
 
@@ -7,7 +8,8 @@ namespace Gateway.Replication.Store;
 /// Decides when the next checkpoint is due, and writes one at a time. A checkpoint is due when the journal since the last one is larger
 /// than a minimum and than a share of the last checkpoint (quorum-protocol.md §10.2). It takes most of the disk for seconds. So one that is
 /// nearly due is written in a pause, instead of in the next burst of writes. A pause is also used when most rows have
-/// been deleted: the checkpoints from before and the journal behind them would stay until much more is written.
+/// been deleted: the checkpoints from before and the journal behind them would stay until much more is written. A long pause is used to
+/// let go of the journal, which small entries make many times larger on the disks than its bytes say.
 /// </summary>
 internal sealed class CheckpointSchedule(
     VolumeStoreOptions options, CheckpointWriter writer, ISliceStorage slices, ILogger logger)
@@ -24,6 +26,9 @@ internal sealed class CheckpointSchedule(
     /// <summary>So many ticks without a change make a pause: at least a second.</summary>
     private const int PauseTicks = 3;
 
+    /// <summary>So many make a long pause: half a minute.</summary>
+    private const int LongPauseTicks = 60;
+
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
     private Task _running = Task.CompletedTask;
@@ -34,6 +39,7 @@ internal sealed class CheckpointSchedule(
     private volatile CheckpointManifest? _beforeLast;
     private volatile bool _failed;
     private long _rows;
+    private ulong _index;
 
     /// <summary>The most that the next checkpoint takes: the last one, and what the journal has added to it. Any thread.</summary>
     public long NextBytes
@@ -48,7 +54,7 @@ internal sealed class CheckpointSchedule(
     /// <summary>Called by the sequencer, with the number of all journal bytes so far. Returns at once.</summary>
     public void Advance(long journalBytes, IRowStore rows)
     {
-        (_quietTicks, _rows) = (0, rows.Count);
+        (_quietTicks, _rows, _index) = (0, rows.Count, rows.Applied.Index);
         Volatile.Write(ref _journalBytes, journalBytes);
         var due = Volatile.Read(ref _dueAt);
         if (due < 0) Volatile.Write(ref _dueAt, due = FirstDue(rows));
@@ -58,8 +64,14 @@ internal sealed class CheckpointSchedule(
     /// <summary>Called by the sequencer twice a second. Returns at once: true when it has begun a checkpoint.</summary>
     public bool Tick()
     {
-        if (_quietTicks == PauseTicks || ++_quietTicks < PauseTicks || _failed || !slices.HasEnoughNodes) return false;
-        if (!IsNearlyDue && !IsMostlyDeleted(_last) && !IsMostlyDeleted(_beforeLast)) return false;
+        if (_quietTicks == LongPauseTicks) return false;
+        var isDue = ++_quietTicks switch
+        {
+            PauseTicks => IsNearlyDue || IsMostlyDeleted(_last) || IsMostlyDeleted(_beforeLast),
+            LongPauseTicks => KeptJournalBytes >= Math.Max(options.JournalRestBytes, _last?.Bytes ?? 0),
+            _ => false,
+        };
+        if (!isDue || _failed || !slices.HasEnoughNodes) return false;
 
         _ = RunAsync();
         return true;
@@ -105,6 +117,11 @@ internal sealed class CheckpointSchedule(
 
     private bool IsNearlyDue => _journalBytes - (_last?.JournalBytes ?? 0) >= options.CheckpointEarlyBytes
         && Volatile.Read(ref _dueAt) - _journalBytes <= options.CheckpointEarlyBytes;
+
+    /// <summary>The most that the entries since the last but one checkpoint take on a node: each flush is padded to a block.</summary>
+    private long KeptJournalBytes => _beforeLast is { } kept
+        ? _journalBytes - kept.JournalBytes + (long)(_index - kept.Position.Index) * JournalFormat.BlockBytes
+        : _journalBytes + (long)_index * JournalFormat.BlockBytes;
 
     private bool IsMostlyDeleted(CheckpointManifest? kept) => kept?.Bytes >= options.CheckpointShrunkBytesMin && _rows < kept.Count / 2;
 

@@ -36,6 +36,11 @@ public sealed record VolumeStoreOptions
     public long CheckpointShrunkBytesMin { get; init; } = 16 << 20;
 
     /// <summary>
+    /// In a long pause, checkpoints are written until the journal takes less of a node's disk than this, or than the last checkpoint.
+    /// </summary>
+    public long JournalRestBytes { get; init; } = 16 << 20;
+
+    /// <summary>
     /// A run of old values is full when it has so many bytes. Together they become one slice in most cases.
     /// </summary>
     public long RunBytes { get; init; } = 4 << 20;

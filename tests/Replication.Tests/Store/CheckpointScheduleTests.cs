@@ -51,6 +51,18 @@ public sealed class CheckpointScheduleTests
         Assert.That(Ticks(schedule, 6), Is.EqualTo("000000"));
     }
 
+    [TestCase(15 << 20, ExpectedResult = -1)]
+    [TestCase(16 << 20, ExpectedResult = 59)]
+    public async Task<int> A_long_pause_begins_a_checkpoint_only_for_a_journal_that_is_worth_it(int journalBytes)
+    {
+        await using var volume = await Volume.StartAsync(slices: new MemorySlices { Space = new StoreSpace(1L << 40, 1L << 40, 1L << 40) });
+        await using var schedule = ScheduleOf(volume, 256 << 20);
+
+        schedule.Advance(journalBytes, volume.Rows);
+
+        return Ticks(schedule, 200).LastIndexOf('1');
+    }
+
     private static CheckpointSchedule ScheduleOf(Volume volume, int distance) => new(
         new VolumeStoreOptions { CheckpointBytesMin = distance, CheckpointEarlyBytes = Early },
         new CheckpointWriter(volume.Store, volume.Store.OpenSnapshot, volume.Slices, volume.Journal), volume.Slices, NullLogger.Instance);

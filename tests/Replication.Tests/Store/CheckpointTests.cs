@@ -109,6 +109,23 @@ public sealed class CheckpointTests
             "only small checkpoints are left");
     }
 
+    [Test]
+    public async Task A_journal_of_many_small_entries_is_let_go_in_a_long_pause()
+    {
+        var time = new ManualTime();
+        await using var volume = await Volume.StartAsync(new VolumeStoreOptions { JournalRestBytes = 100_000 }, time: time);
+        for (byte i = 0; i < 100; i++) await volume.Execute(context => context.Put([1, i], [i]));
+        var last = volume.Rows.Applied.Index;
+
+        await TestCluster.UntilAsync(
+            () =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(500));
+                return volume.Journal.Trimmed >= last;
+            },
+            "the journal is trimmed");
+    }
+
     /// <summary>Or the journal would fill the disk before anything of it can be dropped.</summary>
     [Test]
     public async Task On_a_small_disk_a_checkpoint_is_due_earlier()

@@ -133,6 +133,30 @@ public sealed class FillAheadTest
         Assert.That((pace.FillAhead(Log), Log.IsAheadDue), Is.EqualTo((false, false)));
     }
 
+    [Test]
+    public void A_long_pause_leaves_one_trimmed_file_for_reuse([Values] bool isOneFilledAhead)
+    {
+        using var stopping = new ManualResetEvent(false);
+        var clock = new JumpingClock();
+        var pace = new FillPace(stopping, clock);
+        for (var segment = 0; segment < 5; segment++) GoToNextSegment();
+        if (isOneFilledAhead) Log.FillAhead();
+        Log.Trim(Log.LastIndex);
+        _script.Flush();
+        pace.NoteFlush(Log);
+        var files = _disk.List().Count;
+
+        clock.Advance(FillPace.SurplusAfter - TimeSpan.FromSeconds(1));
+        pace.DropSurplus(Log);
+        Assert.That(_disk.List().Count, Is.EqualTo(files).And.GreaterThan(6));
+
+        clock.Advance(TimeSpan.FromSeconds(1));
+        pace.DropSurplus(Log);
+        Assert.That(_disk.List().Count, Is.EqualTo(3), "the one in use and the next two");
+        GoToNextSegment();
+        AssertACrashLosesNothing(trimmedEntries: (int)Log.Base.Index);
+    }
+
     private void FillOnePart()
     {
         GoToNextSegment();
