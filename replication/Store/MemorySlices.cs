@@ -19,6 +19,9 @@ public sealed class MemorySlices : ISliceStorage
 
     public StoreSpace Space { get; set; } = new(1L << 40, 1L << 40, 1L << 40);
 
+    /// <summary>Refuses slices whatever <see cref="Space"/> says, as nodes do that have become full since their last report.</summary>
+    public bool IsFullUnreported { get; set; }
+
     /// <summary>Slices that exist, referenced or not.</summary>
     public IReadOnlyCollection<SliceId> Stored => (IReadOnlyCollection<SliceId>)_slices.Keys;
 
@@ -38,7 +41,7 @@ public sealed class MemorySlices : ISliceStorage
         cancellation.ThrowIfCancellationRequested();
         if (data.IsEmpty || data.Length > SliceLimits.BytesMax)
             throw new ArgumentException($"A slice has 1 to {SliceLimits.BytesMax} bytes.", nameof(data));
-        if (Space.AvailableBytes < data.Length)
+        if (IsFullUnreported || Space.AvailableBytes < data.Length)
             return ValueTask.FromResult(new SliceWriteResult(StoreOutcome.NoSpace, default));
 
         var bytes = data.ToArray();

@@ -99,9 +99,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
         ReadOnlyMemory<byte> data, IPayloadSource? source = null, CancellationToken cancellation = default) =>
-        _isKept && store.Space.IsNearlyFull
-            ? WriteLaterAsync(data, source, cancellation)
-            : store.WriteSliceAsync(data, source, cancellation);
+        _isKept ? WriteLaterAsync(data, source, cancellation) : store.WriteSliceAsync(data, source, cancellation);
 
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
@@ -154,13 +152,14 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         return StoreOutcome.Ok;
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SliceWriteResult> WriteLaterAsync(
         ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation)
     {
         var (began, look) = (time.GetTimestamp(), NeededLook);
         while (true)
         {
-            // The nodes may also refuse what seems to fit.
+            // The nodes may also refuse what seems to fit: a fast writer fills them between two reports of their space.
             var written = store.Space.AvailableBytes < data.Length && MayGive(look)
                 ? new SliceWriteResult(StoreOutcome.NoSpace, default)
                 : await store.WriteSliceAsync(data, source, cancellation);

@@ -83,6 +83,21 @@ public sealed class HistoryUpkeepTests
     }
 
     [Test]
+    public async Task A_slice_waits_for_room_if_the_nodes_are_full_before_they_have_reported_it()
+    {
+        _writers.Tell(isKept: true, canGive: true, SliceBytes);
+        _volume.Slices.IsFullUnreported = true;
+
+        var written = _writers.WriteSliceAsync(new byte[5000]).AsTask();
+        await TestCluster.UntilAsync(() => written.IsCompleted || _writers.Begin() > 0, "the write waits or has ended");
+        _volume.Slices.IsFullUnreported = false;
+
+        Assert.That(await EndAsync(OutcomeAsync()), Is.EqualTo(StoreOutcome.Ok));
+
+        async Task<StoreOutcome> OutcomeAsync() => (await written).Outcome;
+    }
+
+    [Test]
     public async Task Nearly_full_nodes_get_room_across_a_quiet_night_before_anybody_waits()
     {
         var slice = await PutAsync();
