@@ -173,8 +173,8 @@ internal sealed class HeldAddress
     private async Task RecordAsync(HashSet<ClientConnection> present)
     {
         var removed = _recorded.Except(present).ToList();
-        var room = ConnectionList.ConnectionsMax - _recorded.Count + removed.Count;
-        var added = present.Except(_recorded).Take(room).ToList();
+        var space = ConnectionList.ConnectionsMax - _recorded.Count + removed.Count;
+        var added = present.Except(_recorded).Take(space).ToList();
         foreach (var less in removed.Chunk(ConnectionList.ChangesMax))
         {
             if (!await ChangeAsync([], less)) return;

@@ -32,7 +32,7 @@ internal sealed record FileReport
         var sha256 = digest is null ? null : Convert.ToHexStringLower(digest);
         return new FileReport
         {
-            Type = content.Type switch { NodeType.File => "file", NodeType.SymbolicLink => "link", _ => "special" },
+            Type = content.Type switch { InodeType.File => "file", InodeType.SymbolicLink => "link", _ => "special" },
             Bytes = content.Size,
             Sha256 = sha256,
             Equal = result.Clean,

@@ -34,7 +34,7 @@ internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
     public string Target => http.Request.Path.ToUriComponent()[Route.Prefix.Length..] + http.Request.QueryString;
 
     /// <summary>The gateway that serves the volume of the path; null if none is known.</summary>
-    public string? Owner => Gateway.Volumes.Find(this["volume"]) is { Owned: null } seat ? seat.Status.Owner : null;
+    public string? Owner => Gateway.Volumes.Find(this["volume"]) is { Owned: null } lifecycle ? lifecycle.Status.Owner : null;
 
     /// <summary>The files of the volume of the path.</summary>
     public FileTree Tree => Gateway.Server.Find(this["volume"]) ?? throw (Gateway.Volumes.Find(this["volume"]) is null
@@ -54,7 +54,7 @@ internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
     public DateTimeOffset ReadTime(string name, DateTimeOffset otherwise) =>
         this[name].Length == 0 ? otherwise
         : DateTimeOffset.TryParse(this[name], CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time
-        : PastTimeText.TryParseUtc(this[name], Gateway.Time, out var second) ? DateTimeOffset.FromUnixTimeSeconds(second)
+        : PointInTimeText.TryParseUtc(this[name], Gateway.Time, out var second) ? DateTimeOffset.FromUnixTimeSeconds(second)
         : throw ApiException.Invalid($"'{this[name]}' is no time for {name}: write 2026-12-18T14:05:00Z, or 2h for two hours ago");
 
     public int ReadLimit(int usual, int max) =>

@@ -14,7 +14,7 @@ internal sealed record AuditRecord(
     long Number, DateTime Time, string Gateway, string By, string User, string From, string Did, string Result,
     string? Volume = null, string? Path = null, string? To = null, string? Detail = null)
 {
-    /// <summary>The values of <see cref="Did"/>. The first ones are in the order of <see cref="FileSystem.Acts.ActKind"/>.</summary>
+    /// <summary>The values of <see cref="Did"/>. The first ones are in the order of <see cref="FileSystem.Audit.AuditAction"/>.</summary>
     public static IReadOnlyList<string> Verbs { get; } =
         ["create", "remove", "rename", "link", "write", "truncate", "permit", "read", "restore", "logon", "administer", "lose"];
 }

@@ -113,11 +113,11 @@ internal sealed class AuditStore : IDisposable
 
     private void MakeRoomForFile()
     {
-        var room = _bytesMax - _bytesMax / FilesPerBound - BlockBytesMax;
+        var space = _bytesMax - _bytesMax / FilesPerBound - BlockBytesMax;
         foreach (var file in NewestFiles())
         {
-            room -= file.Bytes;
-            if (room < 0) file.Delete();
+            space -= file.Bytes;
+            if (space < 0) file.Delete();
         }
     }
 

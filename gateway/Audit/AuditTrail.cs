@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Threading.Channels;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.Users;
 using Microsoft.Extensions.Logging;
 
@@ -39,11 +39,11 @@ internal sealed class AuditTrail : IAsyncDisposable
 
     public Func<bool> RecordsReads { private get; init; } = () => false;
 
-    public ActListener ListenerOf(string volume) => new VolumeListener(this, volume);
+    public AuditListener ListenerOf(string volume) => new VolumeListener(this, volume);
 
     /// <summary>Records something that no file system tells.</summary>
     public void Note(Origin origin, string did, string result, string? detail = null, string? volume = null, string? path = null) =>
-        Add(new Act { Origin = origin, Path = new ActPath(path) }, did, result, volume, detail);
+        Add(new AuditEvent { Origin = origin, Path = new AuditPath(path) }, did, result, volume, detail);
 
     /// <summary>Completes when the earlier records can be read from the store.</summary>
     public async Task FlushAsync()
@@ -86,9 +86,9 @@ internal sealed class AuditTrail : IAsyncDisposable
         _ => "denied",
     };
 
-    private void Add(in Act act, string did, string result, string? volume, string? detail)
+    private void Add(in AuditEvent audited, string did, string result, string? volume, string? detail)
     {
-        if (!_queue.Writer.TryWrite(new Entry(_time.GetUtcNow().UtcDateTime, act, did, result, volume, detail)))
+        if (!_queue.Writer.TryWrite(new Entry(_time.GetUtcNow().UtcDateTime, audited, did, result, volume, detail)))
             Interlocked.Increment(ref _lost);
     }
 
@@ -122,18 +122,19 @@ internal sealed class AuditTrail : IAsyncDisposable
 
     private AuditRecord ToRecord(in Entry entry)
     {
-        var (act, origin) = (entry.Act, entry.Act.Origin);
+        var (audited, origin) = (entry.AuditEvent, entry.AuditEvent.Origin);
         return new AuditRecord(
-            Store.NextNumber, entry.Time, _gateway, origin.Protocol, origin.User ?? _users.Newest.NameOf(act.Uid), origin.Address,
-            entry.Did, entry.Result, entry.Volume, act.Path.ToText(), act.To.ToText(), entry.Detail);
+            Store.NextNumber, entry.Time, _gateway, origin.Protocol, origin.User ?? _users.Newest.NameOf(audited.Uid), origin.Address,
+            entry.Did, entry.Result, entry.Volume, audited.Path.ToText(), audited.To.ToText(), entry.Detail);
     }
 
-    private readonly record struct Entry(DateTime Time, Act Act, string Did, string Result, string? Volume, string? Detail);
+    private readonly record struct Entry(DateTime Time, AuditEvent AuditEvent, string Did, string Result, string? Volume, string? Detail);
 
-    private sealed class VolumeListener(AuditTrail trail, string volume) : ActListener
+    private sealed class VolumeListener(AuditTrail trail, string volume) : AuditListener
     {
         public override bool WantsReads => trail.RecordsReads();
 
-        public override void OnAct(in Act act) => trail.Add(act, AuditRecord.Verbs[(int)act.Kind], ResultOf(act.Status), volume, null);
+        public override void OnAudit(in AuditEvent audited) =>
+            trail.Add(audited, AuditRecord.Verbs[(int)audited.Kind], ResultOf(audited.Status), volume, null);
     }
 }

@@ -21,7 +21,7 @@ internal sealed class AuditCommand(Verbs verbs)
     public Command Audit() => verbs.Make(
         "audit", "Show who did what, the newest first", [_path, _did, _user, _volume, _since, _before, _limit, _csv, verbs.Json], RunAsync);
 
-    private static string? ForApi(long? second) => second is null ? null : PastTimeText.Format(second.Value);
+    private static string? ForApi(long? second) => second is null ? null : PointInTimeText.Format(second.Value);
 
     private static object?[] Row(AuditRecord one) =>
     [

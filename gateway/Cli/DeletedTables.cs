@@ -21,7 +21,7 @@ internal static class DeletedTables
         {
             var name = PlainText.Of(one.Name);
             table.AddRow(
-                PastTimeText.Format(one.At.ToUnixTimeSeconds()),
+                PointInTimeText.Format(one.At.ToUnixTimeSeconds()),
                 one.IsDirectory ? "" : StatusTables.Size(one.Size),
                 Markup.Escape(one.IsDirectory ? name + "/" : name));
         }

@@ -29,12 +29,12 @@ internal sealed class FileCommands(Verbs verbs)
             run.SendAsync($"DELETE volumes/{run.Volume}/files?path={run.Get(_path)}&recursive={run.Get(_recursive)}")),
     };
 
-    private static object?[] Row(FileEntry one) => one.Type == NodeType.Directory
+    private static object?[] Row(FileEntry one) => one.Type == InodeType.Directory
         ? [one.Modified, one.Owner, "", one.Fate, one.Name + "/"]
         : [one.Modified, one.Owner, StatusTables.Size(one.Bytes), one.Fate, one.Name];
 
     private async Task<string> ReadAtAsync(Invocation run) =>
-        run.Get(_at) is { Length: > 0 } at ? await PastPoint.ForApiAsync(run, at) : "";
+        run.Get(_at) is { Length: > 0 } at ? await HistoryPoint.ForApiAsync(run, at) : "";
 
     private async Task ListAsync(Invocation run)
     {

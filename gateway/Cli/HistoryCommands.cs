@@ -2,7 +2,7 @@ using System.CommandLine;
 using Gateway.Admin;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Settings;
 using Spectre.Console;
 

@@ -77,7 +77,7 @@ internal sealed class RestoreCommand(Verbs verbs)
             if (done.Difference is { } difference) lines.AddRange(Summarize(difference, "Files and directories"));
             lines.Add(done.Difference is { Replaces: false }
                 ? $"Undo: nasgate file remove {Quote(path)} --recursive{where}"
-                : $"Undo: nasgate restore {Quote(path)} --at {PastTimeText.Format(done.Undo.ToUnixTimeSeconds())}{where}");
+                : $"Undo: nasgate restore {Quote(path)} --at {PointInTimeText.Format(done.Undo.ToUnixTimeSeconds())}{where}");
         }
 
         run.Report(done, lines);
@@ -85,7 +85,7 @@ internal sealed class RestoreCommand(Verbs verbs)
 
     private async Task RunAsync(Invocation run)
     {
-        var restore = new Restore(run.Get(_path), await PastPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_to));
+        var restore = new Restore(run.Get(_path), await HistoryPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_to));
         await (run.Get(_dryRun) ? PreviewAsync(run, restore) : RestoreAsync(run, restore));
     }
 }

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
 

@@ -26,7 +26,7 @@ internal static class TextTable
 
     private static string Format(object? value) => value switch
     {
-        DateTimeOffset time => PastTimeText.Format(time.ToUnixTimeSeconds()),
+        DateTimeOffset time => PointInTimeText.Format(time.ToUnixTimeSeconds()),
         Enum choice => ApiJson.NameOf(choice),
         _ => $"{value}",
     };

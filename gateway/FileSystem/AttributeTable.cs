@@ -7,12 +7,12 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem;
 
-/// <summary>The attributes of all nodes, extended ones included, and of the volume. Thread-safe.</summary>
+/// <summary>The attributes of all inodes, extended ones included, and of the volume. Thread-safe.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of all operations on attributes.")]
 public sealed class AttributeTable
 {
-    /// <summary>The least space that a new node takes, to estimate how many nodes still fit.</summary>
-    private const int BytesPerNodeMin = 512;
+    /// <summary>The least space that a new inode takes, to estimate how many inodes still fit.</summary>
+    private const int BytesPerInodeMin = 512;
 
     private readonly IVolumeStore _store;
     private readonly MutationRunner _mutations;
@@ -26,40 +26,40 @@ public sealed class AttributeTable
     }
 
     /// <summary>The status is Ok, Stale or Unavailable. Completes synchronously while the owner lease is valid.</summary>
-    public ValueTask<AttributesResult> GetAsync(NodeId node, CancellationToken cancellation = default)
+    public ValueTask<AttributesResult> GetAsync(InodeId inode, CancellationToken cancellation = default)
     {
-        var result = _mutations.Volume.View.TryDescribe(node, out var attributes)
+        var result = _mutations.Volume.View.TryDescribe(inode, out var attributes)
             ? new AttributesResult(FileStatus.Ok, attributes)
             : new AttributesResult(FileStatus.Stale, default);
         return _store.ConfirmAsync(result, new AttributesResult(FileStatus.Unavailable, default), cancellation);
     }
 
     /// <summary>
-    /// Sets attributes. The status is GuardMismatch when the guard is not the node's change time. It is NotPermitted or AccessDenied by the
-    /// rules of chmod, chown, utimes and truncate.
+    /// Sets attributes. The status is GuardMismatch when the guard is not the inode's change time. It is NotPermitted or AccessDenied by
+    /// the rules of chmod, chown, utimes and truncate.
     /// </summary>
     public ValueTask<ChangeResult> SetAsync(
-        NodeId node, AttributeChanges changes, Timestamp? guardChangeTime, Caller caller, RecordedReply? reply = null,
+        InodeId inode, AttributeChanges changes, Timestamp? guardChangeTime, Caller caller, RecordedReply? reply = null,
         DataAccess access = DataAccess.OwnerOverride, CancellationToken cancellation = default) =>
-        SetAsync(node, changes, guardChangeTime, caller, reply, access, default, cancellation);
+        SetAsync(inode, changes, guardChangeTime, caller, reply, access, default, cancellation);
 
     /// <param name="directory">
     /// When this call is the second part of a create: the change of the directory, to return with the result.
     /// </param>
-    /// <inheritdoc cref="SetAsync(NodeId, AttributeChanges, Timestamp?, Caller, RecordedReply?, DataAccess, CancellationToken)"/>
+    /// <inheritdoc cref="SetAsync(InodeId, AttributeChanges, Timestamp?, Caller, RecordedReply?, DataAccess, CancellationToken)"/>
     internal async ValueTask<ChangeResult> SetAsync(
-        NodeId node, AttributeChanges changes, Timestamp? guard, Caller caller, RecordedReply? reply, DataAccess access,
-        NodeChange directory, CancellationToken cancellation)
+        InodeId inode, AttributeChanges changes, Timestamp? guard, Caller caller, RecordedReply? reply, DataAccess access,
+        InodeChange directory, CancellationToken cancellation)
     {
         // This comes before later writes are held back, because clients may have to write back what they cache.
         var opens = _mutations.Volume.Opens;
         if (changes.Size is not null && opens.Count != 0 && !caller.IsTrusted)
-            await opens.YieldAsync(node, CachingUse.Write, cancellation);
+            await opens.YieldAsync(inode, CachingUse.Write, cancellation);
 
         DirtyFile? dirty = null;
         if (guard is not null || ComesAfterWrites(changes))
         {
-            (var status, dirty) = await _content.WriteBack.EnterExclusiveAsync(node.Inode, cancellation);
+            (var status, dirty) = await _content.WriteBack.EnterExclusiveAsync(inode.Number, cancellation);
             if (status != FileStatus.Ok) return new ChangeResult { Status = status };
         }
 
@@ -67,16 +67,16 @@ public sealed class AttributeTable
         {
             for (; ; )
             {
-                var mutation = new SetAttributesMutation(_mutations.Volume, caller, reply, node, changes, guard, access)
+                var mutation = new SetAttributesMutation(_mutations.Volume, caller, reply, inode, changes, guard, access)
                 {
-                    Shrinks = changes.Size is { } size && size < SizeOf(node),
+                    Shrinks = changes.Size is { } size && size < SizeOf(inode),
                     Directory = directory,
                 };
                 var result = await _mutations.RunAsync(mutation, cancellation);
-                if (changes.ModifyTime.Kind != TimeChangeKind.Unchanged) opens.ShowWriteTime(node);
+                if (changes.ModifyTime.Kind != TimeChangeKind.Unchanged) opens.ShowWriteTime(inode);
                 if (!mutation.MustReclaim || result.Status != FileStatus.Ok) return result;
 
-                var reclaimed = await _content.Changes.ReclaimAsync(node.Inode);
+                var reclaimed = await _content.Changes.ReclaimAsync(inode.Number);
                 if (reclaimed != FileStatus.Ok) return new ChangeResult { Status = reclaimed };
             }
         }
@@ -87,21 +87,21 @@ public sealed class AttributeTable
     }
 
     /// <summary>The space of the volume, the number of its inodes, and an estimate of how many more fit.</summary>
-    public ValueTask<StatisticsResult> GetStatisticsAsync(NodeId node, CancellationToken cancellation = default)
+    public ValueTask<StatisticsResult> GetStatisticsAsync(InodeId id, CancellationToken cancellation = default)
     {
         StatisticsResult result;
         using (var rows = _store.OpenSnapshot())
         {
-            if (NodeRows.TryGet(rows, node, out var inode))
+            if (InodeRows.TryGet(rows, id, out var inode))
             {
                 var space = _store.Space;
-                var nodes = NodeRows.GetCounters(rows).Nodes;
-                var free = Math.Max(0, space.AvailableBytes / BytesPerNodeMin);
+                var inodes = InodeRows.GetCounters(rows).Inodes;
+                var free = Math.Max(0, space.AvailableBytes / BytesPerInodeMin);
                 result = new StatisticsResult(
                     FileStatus.Ok,
                     new FileSystemStatistics(
-                        space.TotalBytes, space.FreeBytes, space.AvailableBytes, nodes + free, free),
-                    _mutations.Volume.View.Describe(node.Inode, inode));
+                        space.TotalBytes, space.FreeBytes, space.AvailableBytes, inodes + free, free),
+                    _mutations.Volume.View.Describe(id.Number, inode));
             }
             else
             {
@@ -112,14 +112,14 @@ public sealed class AttributeTable
         return _store.ConfirmAsync(result, new StatisticsResult(FileStatus.Unavailable, default, null), cancellation);
     }
 
-    public ValueTask<ExtendedAttributesResult> ReadExtendedAsync(NodeId node, CancellationToken cancellation = default)
+    public ValueTask<ExtendedAttributesResult> ReadExtendedAsync(InodeId id, CancellationToken cancellation = default)
     {
         ExtendedAttributesResult result;
         using (var rows = _store.OpenSnapshot())
         {
-            if (!NodeRows.TryGet(rows, node, out var inode)) result = new(FileStatus.Stale, []);
+            if (!InodeRows.TryGet(rows, id, out var inode)) result = new(FileStatus.Stale, []);
             else if (inode.ExtendedAttributeBytes == 0) result = new(FileStatus.Ok, []);
-            else result = new(FileStatus.Ok, AttributeRows.Get(rows, node.Inode));
+            else result = new(FileStatus.Ok, AttributeRows.Get(rows, id.Number));
         }
 
         return _store.ConfirmAsync(result, new ExtendedAttributesResult(FileStatus.Unavailable, []), cancellation);
@@ -130,13 +130,13 @@ public sealed class AttributeTable
     /// status is ExtendedAttributesTooLarge and nothing changes.
     /// </summary>
     public ValueTask<ChangeResult> SetExtendedAsync(
-        NodeId node, IReadOnlyList<ExtendedAttribute> attributes, Caller caller,
+        InodeId inode, IReadOnlyList<ExtendedAttribute> attributes, Caller caller,
         CancellationToken cancellation = default)
     {
         var status = AttributeRows.Check(attributes);
         return status == FileStatus.Ok
             ? _mutations.RunAsync(
-                new SetExtendedAttributesMutation(_mutations.Volume, caller, node, attributes), cancellation)
+                new SetExtendedAttributesMutation(_mutations.Volume, caller, inode, attributes), cancellation)
             : ValueTask.FromResult(new ChangeResult { Status = status });
     }
 
@@ -146,12 +146,12 @@ public sealed class AttributeTable
         || changes.ModifyTime.Kind != TimeChangeKind.Unchanged
         || changes.AccessTime.Kind != TimeChangeKind.Unchanged;
 
-    /// <summary>The size with buffered writes; null when the node does not exist.</summary>
-    private long? SizeOf(NodeId node)
+    /// <summary>The size with buffered writes; null when the inode does not exist.</summary>
+    private long? SizeOf(InodeId id)
     {
         using var rows = _store.OpenSnapshot();
-        if (!NodeRows.TryGet(rows, node, out var inode)) return null;
-        _content.Dirty.Overlay(node.Inode, ref inode);
+        if (!InodeRows.TryGet(rows, id, out var inode)) return null;
+        _content.Dirty.Overlay(id.Number, ref inode);
         return inode.Size;
     }
 }

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Opens;
 
 namespace Gateway.FileSystem;

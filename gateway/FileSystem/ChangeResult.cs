@@ -13,15 +13,15 @@ public sealed class ChangeResult
     public required FileStatus Status { get; init; }
 
     /// <summary>
-    /// The node made, set, linked or removed. For a removed node <c>After</c> is null when it is gone.
+    /// The inode made, set, linked or removed. For a removed inode <c>After</c> is null when it is gone.
     /// </summary>
-    public NodeChange Node { get; init; }
+    public InodeChange Inode { get; init; }
 
     /// <summary>The directory changed; for a rename the one the entry left.</summary>
-    public NodeChange Directory { get; init; }
+    public InodeChange Directory { get; init; }
 
     /// <summary>
     /// Rename only: the directory the entry went to. Equal to <see cref="Directory"/> when it is the same.
     /// </summary>
-    public NodeChange TargetDirectory { get; init; }
+    public InodeChange TargetDirectory { get; init; }
 }

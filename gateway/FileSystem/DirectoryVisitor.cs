@@ -31,14 +31,14 @@ public readonly ref struct DirectoryEntry()
 
     public required ulong FileId { get; init; }
 
-    public required NodeType Type { get; init; }
+    public required InodeType Type { get; init; }
 
     /// <summary>Position behind this entry: listing goes on from here, whatever others add and remove.</summary>
     public required ulong Cookie { get; init; }
 
-    /// <summary>The visitor's <see cref="DirectoryVisitor.Reader"/>, if there is one, may read the node.</summary>
+    /// <summary>The visitor's <see cref="DirectoryVisitor.Reader"/>, if there is one, may read the inode.</summary>
     public bool IsReadable { get; init; } = true;
 
     /// <summary>Null unless wanted.</summary>
-    public NodeAttributes? Attributes { get; init; }
+    public InodeAttributes? Attributes { get; init; }
 }

@@ -3,20 +3,20 @@ namespace Gateway.FileSystem;
 /// <summary>The numbers by which clients tell files apart.</summary>
 internal static class FileIds
 {
-    private const ulong PastBit = 1UL << 63;
+    private const ulong HistoryBit = 1UL << 63;
 
-    /// <summary>The inode number, or, of a node of the past, one that looks random and is above all inode numbers.</summary>
-    public static ulong Of(ulong inode, ulong pastKey)
+    /// <summary>The inode number, or, of an inode of the past, one that looks random and is above all inode numbers.</summary>
+    public static ulong Of(ulong inode, ulong historyKey)
     {
-        if (pastKey == 0) return inode;
+        if (historyKey == 0) return inode;
 
         // The finalizer of SplitMix64: different inodes have different numbers.
         unchecked
         {
-            var mixed = inode ^ pastKey;
+            var mixed = inode ^ historyKey;
             mixed = (mixed ^ (mixed >> 30)) * 0xBF58476D1CE4E5B9;
             mixed = (mixed ^ (mixed >> 27)) * 0x94D049BB133111EB;
-            return (mixed ^ (mixed >> 31)) | PastBit;
+            return (mixed ^ (mixed >> 31)) | HistoryBit;
         }
     }
 }

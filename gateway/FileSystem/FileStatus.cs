@@ -32,7 +32,7 @@ public enum FileStatus
     /// <summary>EROFS: the past cannot be changed.</summary>
     ReadOnly,
 
-    /// <summary>EINVAL: an argument that this kind of node cannot take.</summary>
+    /// <summary>EINVAL: an argument that this kind of inode cannot take.</summary>
     InvalidArgument,
 
     /// <summary>EFBIG: beyond <see cref="FileSystemLimits.FileBytesMax"/>.</summary>
@@ -50,19 +50,19 @@ public enum FileStatus
     /// <summary>ENOTEMPTY.</summary>
     NotEmpty,
 
-    /// <summary>ESTALE: the node is gone.</summary>
+    /// <summary>ESTALE: the inode is gone.</summary>
     Stale,
 
     /// <summary>The handle was not sealed by this volume.</summary>
     BadHandle,
 
-    /// <summary>The guard of a change did not match the node's change time.</summary>
+    /// <summary>The guard of a change did not match the inode's change time.</summary>
     GuardMismatch,
 
     /// <summary>The cookie was never given out for this directory.</summary>
     BadCookie,
 
-    /// <summary>The node is of a kind this operation does not know, e.g. a special file of unknown type.</summary>
+    /// <summary>The inode is of a kind this operation does not know, e.g. a special file of unknown type.</summary>
     BadType,
 
     /// <summary>
@@ -113,7 +113,7 @@ public enum FileStatus
     /// <summary>A symbolic link stands where a directory is needed; the client resolves it.</summary>
     StoppedOnSymbolicLink,
 
-    /// <summary>The node is no reparse point, that is, no symbolic link.</summary>
+    /// <summary>The inode is no reparse point, that is, no symbolic link.</summary>
     NotAReparsePoint,
 
     /// <summary>An open does not share what is asked for.</summary>
@@ -131,12 +131,12 @@ public enum FileStatus
     /// <summary>The limit on streams of a file is reached.</summary>
     TooManyStreams,
 
-    /// <summary>The extended attributes of the node would be larger than 64 KiB.</summary>
+    /// <summary>The extended attributes of the inode would be larger than 64 KiB.</summary>
     ExtendedAttributesTooLarge,
 
     /// <summary>The change would pass the quota of a user, a group or a directory.</summary>
     QuotaExceeded,
 
-    /// <summary>The node cannot be moved or linked into another quota directory. Clients copy it instead.</summary>
+    /// <summary>The inode cannot be moved or linked into another quota directory. Clients copy it instead.</summary>
     CrossDevice,
 }

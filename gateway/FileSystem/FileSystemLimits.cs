@@ -16,7 +16,7 @@ public static class FileSystemLimits
     /// <summary>Named streams of one file.</summary>
     public const int StreamsMax = 1024;
 
-    /// <summary>Extended attributes of one node, as OS/2 counts them.</summary>
+    /// <summary>Extended attributes of one inode, as OS/2 counts them.</summary>
     public const int ExtendedAttributesBytesMax = 64 << 10;
 
     public const int ExtendedAttributeNameBytesMax = 255;

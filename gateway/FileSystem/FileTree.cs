@@ -1,12 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Data;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Locks;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
-using Gateway.FileSystem.Past;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
@@ -32,12 +32,13 @@ public sealed class FileTree : IAsyncDisposable
     private readonly FileContent _content;
 
     private FileTree(
-        IVolumeStore store, FileTreeOptions options, TimeProvider clock, ILogger logger, VolumeIdentity identity, PastOrigin? past = null)
+        IVolumeStore store, FileTreeOptions options, TimeProvider clock, ILogger logger, VolumeIdentity identity,
+        HistoryOrigin? past = null)
     {
         _store = store;
         Origin = past;
         VolumeId = identity.VolumeId;
-        Root = new NodeId(NodeId.RootInode, identity.RootGeneration);
+        Root = new InodeId(InodeId.RootInode, identity.RootGeneration);
         Sids = new SidMap(options.SidAuthority ?? identity.VolumeId);
         Handles = past?.Seal ?? new HandleSeal(identity.VolumeId, identity.HandleKey);
         Opens = new OpenTable(this, store, options.Opens, identity, clock);
@@ -46,12 +47,12 @@ public sealed class FileTree : IAsyncDisposable
         Connections = new ConnectionList(store);
 
         var dirty = new DirtyFiles(store, clock);
-        var access = past is null ? new NodeAccess(Sids) : new PastAccess(past.Trees, past.Folder);
-        if (past is null) History = new TreeHistory(store, new PastTrees(this, store, identity, clock, OpenPast), clock);
+        var access = past is null ? new InodeAccess(Sids) : new HistoryAccess(past.Trees, past.Folder);
+        if (past is null) History = new TreeHistory(store, new HistoryTrees(this, store, identity, clock, OpenHistory), clock);
         var volume = new VolumeContext(store, identity, access, Opens, dirty, Changes, options.LinksMax, past)
         {
             History = History,
-            Acts = new TreeActs(store, past is null ? options.Audit : null, clock),
+            Audit = new TreeAudit(store, past is null ? options.Audit : null, clock),
             Quotas = new QuotaGuard(store, dirty, clock),
         };
         _content = new FileContent(store, volume, dirty, options, clock, logger);
@@ -62,21 +63,21 @@ public sealed class FileTree : IAsyncDisposable
         Directories = new DirectoryReader(store, volume, _content.AccessTimes);
         Paths = new PathWalker(store, volume);
         Links = new SymbolicLinks(store, Mutations);
-        Nodes = new NodeMaker(Mutations, Attributes, _content.WriteBack);
-        Names = new NodeNames(Mutations);
+        Inodes = new InodeMaker(Mutations, Attributes, _content.WriteBack);
+        Names = new InodeNames(Mutations);
         Ranges = new FileRanges(store, _content, Attributes, volume.Quotas);
         Slices = new FileSlices(store);
         Watches = new WatchTable(Paths);
         Changes.Add(Watches);
         Changes.Add(new NameFollower(Opens));
 
-        FileTree OpenPast(ReadOnlyStore rows, PastOrigin origin) =>
+        FileTree OpenHistory(ReadOnlyStore rows, HistoryOrigin origin) =>
             new(rows, options with { BackgroundPeriod = TimeSpan.Zero, NotesAccessTimes = false }, clock, logger, identity, origin);
     }
 
     public Guid VolumeId { get; }
 
-    public NodeId Root { get; }
+    public InodeId Root { get; }
 
     /// <summary>Seals the file handles that clients get.</summary>
     public HandleSeal Handles { get; }
@@ -105,11 +106,11 @@ public sealed class FileTree : IAsyncDisposable
     /// <summary>Targets of symbolic links.</summary>
     public SymbolicLinks Links { get; }
 
-    /// <summary>Makes nodes.</summary>
-    public NodeMaker Nodes { get; }
+    /// <summary>Makes inodes.</summary>
+    public InodeMaker Inodes { get; }
 
-    /// <summary>Removes, renames and links nodes.</summary>
-    public NodeNames Names { get; }
+    /// <summary>Removes, renames and links inodes.</summary>
+    public InodeNames Names { get; }
 
     public AttributeTable Attributes { get; }
 
@@ -137,17 +138,17 @@ public sealed class FileTree : IAsyncDisposable
 
     internal QuotaTable Quotas => _content.Quotas;
 
-    /// <summary>Makes the attributes of nodes.</summary>
-    internal NodeView View => Mutations.Volume.View;
+    /// <summary>Makes the attributes of inodes.</summary>
+    internal InodeView View => Mutations.Volume.View;
 
     /// <summary>The volume as it was earlier. Null in the past itself.</summary>
     internal TreeHistory? History { get; }
 
     /// <summary>Null for the present.</summary>
-    internal PastOrigin? Origin { get; }
+    internal HistoryOrigin? Origin { get; }
 
     /// <summary>Nothing can be changed in it.</summary>
-    internal bool IsPast => History is null;
+    internal bool IsHistorical => History is null;
 
     /// <summary>True when nobody has opened the file system of the volume yet, according to its committed rows.</summary>
     public static bool IsNew(IVolumeStore store)
@@ -176,11 +177,11 @@ public sealed class FileTree : IAsyncDisposable
     /// <summary>For the root of a mount or a share: a time as a file system of its own. Any other stays as it is.</summary>
     internal FileTree StandAlone() => Origin?.Time is { } time ? Origin.Trees.At(time with { StandsAlone = true }) : this;
 
-    /// <summary>Opens the handle of a node as it was earlier. False when this volume did not make it.</summary>
-    public bool TryOpenPast(ReadOnlySpan<byte> handle, out FileTree past, out NodeId node)
+    /// <summary>Opens the handle of an inode as it was earlier. False when this volume did not make it.</summary>
+    public bool TryOpenHistory(ReadOnlySpan<byte> handle, out FileTree past, out InodeId inode)
     {
-        (past, node) = (this, default);
-        return History?.TryOpen(handle, out past, out node) == true;
+        (past, inode) = (this, default);
+        return History?.TryOpen(handle, out past, out inode) == true;
     }
 
     /// <summary>

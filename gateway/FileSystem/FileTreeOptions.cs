@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Opens;
 
 namespace Gateway.FileSystem;
@@ -66,5 +66,5 @@ public sealed record FileTreeOptions
     public int LinksMax { get; init; } = FileSystemLimits.LinksMax;
 
     /// <summary>Hears who did what; null for nobody.</summary>
-    internal ActListener? Audit { get; init; }
+    internal AuditListener? Audit { get; init; }
 }

@@ -1,27 +1,27 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 
 namespace Gateway.FileSystem;
 
 /// <summary>
 /// Makes and checks file handles: (volume, inode, generation) under a keyed MAC of the volume. The key is a row of the
 /// volume, so a handle is good on every gateway and across restarts, does not depend on the path that led to the
-/// node, and cannot be forged.
+/// inode, and cannot be forged.
 /// </summary>
 /// <remarks>
 /// <code>
 /// 0      1        4           20          28            32                    48
 /// | 0x01 | zero   | volume id | inode LE  | generation  | SipHash-2-4-128 of the rest |
 /// </code>
-/// The same node always gives the same bytes: clients compare handles. Nodes of the past have longer ones (<see cref="PastSeal"/>).
+/// The same inode always gives the same bytes: clients compare handles. Inodes of the past have longer ones (<see cref="HistorySeal"/>).
 /// Thread-safe.
 /// </remarks>
 public class HandleSeal
 {
     public const int HandleBytes = 48;
 
-    /// <summary>The longest handle that NFS version 3 has (RFC 1813 §2.4), and that of a node of the past.</summary>
+    /// <summary>The longest handle that NFS version 3 has (RFC 1813 §2.4), and that of an inode of the past.</summary>
     public const int HandleBytesMax = 64;
 
     public const int KeyBytes = SipHash.KeyBytes;
@@ -46,35 +46,35 @@ public class HandleSeal
     public static bool TryReadVolume(ReadOnlySpan<byte> handle, out Guid volumeId)
     {
         volumeId = default;
-        var isKnown = handle.Length == HandleBytes && handle[0] == Version || PastSeal.IsMade(handle);
+        var isKnown = handle.Length == HandleBytes && handle[0] == Version || HistorySeal.IsMade(handle);
         if (!isKnown) return false;
 
         volumeId = new Guid(handle.Slice(VolumeAt, 16));
         return true;
     }
 
-    /// <summary>Writes the handle of the node and returns its length.</summary>
-    public virtual int Seal(NodeId node, Span<byte> destination)
+    /// <summary>Writes the handle of the inode and returns its length.</summary>
+    public virtual int Seal(InodeId inode, Span<byte> destination)
     {
         destination = destination[..HandleBytes];
         destination.Clear();
         destination[0] = Version;
         VolumeId.TryWriteBytes(destination[VolumeAt..]);
-        BinaryPrimitives.WriteUInt64LittleEndian(destination[InodeAt..], node.Inode);
-        BinaryPrimitives.WriteUInt32LittleEndian(destination[GenerationAt..], node.Generation);
+        BinaryPrimitives.WriteUInt64LittleEndian(destination[InodeAt..], inode.Number);
+        BinaryPrimitives.WriteUInt32LittleEndian(destination[GenerationAt..], inode.Generation);
         Hash.Hash(destination[..TagAt], destination[TagAt..]);
         return HandleBytes;
     }
 
     /// <summary>Checks a handle in constant time; false when this volume did not seal it.</summary>
-    public bool TryOpen(ReadOnlySpan<byte> handle, out NodeId node)
+    public bool TryOpen(ReadOnlySpan<byte> handle, out InodeId inode)
     {
-        node = default;
+        inode = default;
         if (handle.Length != HandleBytes || handle[0] != Version) return false;
 
         if (!IsGenuine(handle, TagAt)) return false;
 
-        node = new NodeId(
+        inode = new InodeId(
             BinaryPrimitives.ReadUInt64LittleEndian(handle[InodeAt..]),
             BinaryPrimitives.ReadUInt32LittleEndian(handle[GenerationAt..]));
         return true;

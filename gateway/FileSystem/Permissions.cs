@@ -2,7 +2,7 @@ using Gateway.FileSystem.Tables;
 
 namespace Gateway.FileSystem;
 
-/// <summary>Checks by POSIX mode bits. What a node has besides, <see cref="Security.NodeAccess"/> knows.</summary>
+/// <summary>Checks by POSIX mode bits. What an inode has besides, <see cref="Security.InodeAccess"/> knows.</summary>
 internal static class Permissions
 {
     public const uint SetUid = 0x800;

@@ -12,9 +12,9 @@ public readonly record struct PosixListChanges
 
     public bool SetsDefault { get; init; }
 
-    /// <summary>Null: new nodes get permission bits.</summary>
+    /// <summary>Null: new inodes get permission bits.</summary>
     public PosixList? Default { get; init; }
 }
 
 /// <summary><see cref="Lists"/> are there when the status is Ok.</summary>
-public readonly record struct PosixListsResult(FileStatus Status, PosixLists? Lists, NodeAttributes? Attributes);
+public readonly record struct PosixListsResult(FileStatus Status, PosixLists? Lists, InodeAttributes? Attributes);

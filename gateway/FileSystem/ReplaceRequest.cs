@@ -6,12 +6,12 @@ namespace Gateway.FileSystem;
 /// </summary>
 public sealed record ReplaceRequest
 {
-    public required NodeId Node { get; init; }
+    public required InodeId Inode { get; init; }
 
     public DosAttributes Dos { get; init; }
 
     public IReadOnlyList<ExtendedAttribute> ExtendedAttributes { get; init; } = [];
 
     /// <summary>Streams that stay, as somebody has them open.</summary>
-    public IReadOnlyCollection<NodeId> KeptStreams { get; init; } = [];
+    public IReadOnlyCollection<InodeId> KeptStreams { get; init; } = [];
 }

@@ -1,39 +1,39 @@
 namespace Gateway.FileSystem;
 
-public readonly record struct AttributesResult(FileStatus Status, NodeAttributes Attributes);
+public readonly record struct AttributesResult(FileStatus Status, InodeAttributes Attributes);
 
 /// <summary>
 /// <see cref="Attributes"/> are valid when the status is Ok. <see cref="Directory"/> is known unless the directory
 /// itself is not.
 /// </summary>
-public readonly record struct LookupResult(FileStatus Status, NodeAttributes Attributes, NodeAttributes? Directory);
+public readonly record struct LookupResult(FileStatus Status, InodeAttributes Attributes, InodeAttributes? Directory);
 
-public readonly record struct AccessResult(FileStatus Status, AccessRights Granted, NodeAttributes? Attributes);
+public readonly record struct AccessResult(FileStatus Status, AccessRights Granted, InodeAttributes? Attributes);
 
 public readonly record struct ReadLinkResult(
-    FileStatus Status, ReadOnlyMemory<byte> Target, NodeAttributes? Attributes);
+    FileStatus Status, ReadOnlyMemory<byte> Target, InodeAttributes? Attributes);
 
 /// <summary>
 /// <see cref="Bytes"/> were written to the destination; <see cref="EndOfFile"/> when they reach the end.
 /// </summary>
-public readonly record struct ReadResult(FileStatus Status, int Bytes, bool EndOfFile, NodeAttributes? Attributes);
+public readonly record struct ReadResult(FileStatus Status, int Bytes, bool EndOfFile, InodeAttributes? Attributes);
 
 /// <summary>
 /// All bytes were taken, or none. <see cref="Stability"/> is what was reached, never less than asked for.
 /// </summary>
 public readonly record struct WriteResult(
-    FileStatus Status, int Bytes, WriteStability Stability, ulong Verifier, NodeChange File);
+    FileStatus Status, int Bytes, WriteStability Stability, ulong Verifier, InodeChange File);
 
-public readonly record struct CommitResult(FileStatus Status, ulong Verifier, NodeChange File);
+public readonly record struct CommitResult(FileStatus Status, ulong Verifier, InodeChange File);
 
-public readonly record struct ReadDirectoryResult(FileStatus Status, bool EndOfDirectory, NodeAttributes? Directory);
+public readonly record struct ReadDirectoryResult(FileStatus Status, bool EndOfDirectory, InodeAttributes? Directory);
 
-/// <summary>Space and node counts of the volume. Bytes are of one copy.</summary>
+/// <summary>Space and inode counts of the volume. Bytes are of one copy.</summary>
 public readonly record struct FileSystemStatistics(
-    long TotalBytes, long FreeBytes, long AvailableBytes, long TotalNodes, long FreeNodes);
+    long TotalBytes, long FreeBytes, long AvailableBytes, long TotalInodes, long FreeInodes);
 
 public readonly record struct StatisticsResult(
-    FileStatus Status, FileSystemStatistics Statistics, NodeAttributes? Attributes);
+    FileStatus Status, FileSystemStatistics Statistics, InodeAttributes? Attributes);
 
 /// <summary>How durable written data is (RFC 1813 stable_how).</summary>
 public enum WriteStability : byte

@@ -23,7 +23,7 @@ public sealed class StreamTable
     private VolumeContext Volume => _mutations.Volume;
 
     public ValueTask<StreamResult> FindAsync(
-        NodeId file, ReadOnlyMemory<byte> name, CancellationToken cancellation = default)
+        InodeId file, ReadOnlyMemory<byte> name, CancellationToken cancellation = default)
     {
         StreamResult result;
         using (var rows = _store.OpenSnapshot()) result = Find(rows, file, name.Span);
@@ -33,12 +33,12 @@ public sealed class StreamTable
 
     /// <summary>Makes a stream. When the file has one of this name, the status is Exists, and the result describes that one.</summary>
     public ValueTask<StreamResult> MakeAsync(
-        NodeId file, ReadOnlyMemory<byte> name, Caller caller, CancellationToken cancellation = default) =>
+        InodeId file, ReadOnlyMemory<byte> name, Caller caller, CancellationToken cancellation = default) =>
         MakeAsync(file, name, caller, null, cancellation);
 
-    /// <inheritdoc cref="MakeAsync(NodeId, ReadOnlyMemory{byte}, Caller, CancellationToken)"/>
+    /// <inheritdoc cref="MakeAsync(InodeId, ReadOnlyMemory{byte}, Caller, CancellationToken)"/>
     internal async ValueTask<StreamResult> MakeAsync(
-        NodeId file, ReadOnlyMemory<byte> name, Caller caller, NodeClaim? claim, CancellationToken cancellation)
+        InodeId file, ReadOnlyMemory<byte> name, Caller caller, InodeClaim? claim, CancellationToken cancellation)
     {
         var status = FileName.Check(name.Span);
         if (status != FileStatus.Ok) return new StreamResult(status, default, default);
@@ -50,14 +50,14 @@ public sealed class StreamTable
 
     /// <summary>Removes a stream with its content; NoEntry when the name does not lead to the expected one.</summary>
     public ValueTask<ChangeResult> RemoveAsync(
-        NodeId file, ReadOnlyMemory<byte> name, NodeId expected, Caller caller,
+        InodeId file, ReadOnlyMemory<byte> name, InodeId expected, Caller caller,
         CancellationToken cancellation = default) =>
         RemoveAsync(file, name, expected, caller, null, cancellation);
 
     /// <param name="ended">A persistent open whose rows are removed with the stream.</param>
-    /// <inheritdoc cref="RemoveAsync(NodeId, ReadOnlyMemory{byte}, NodeId, Caller, CancellationToken)"/>
+    /// <inheritdoc cref="RemoveAsync(InodeId, ReadOnlyMemory{byte}, InodeId, Caller, CancellationToken)"/>
     internal ValueTask<ChangeResult> RemoveAsync(
-        NodeId file, ReadOnlyMemory<byte> name, NodeId expected, Caller caller, Open? ended,
+        InodeId file, ReadOnlyMemory<byte> name, InodeId expected, Caller caller, Open? ended,
         CancellationToken cancellation = default) =>
         FileName.Check(name.Span) == FileStatus.Ok
             ? _mutations.RunAsync(
@@ -66,7 +66,7 @@ public sealed class StreamTable
 
     /// <summary>Renames a stream. When the new name exists, the status is Exists, unless <paramref name="replace"/> is set.</summary>
     public ValueTask<ChangeResult> RenameAsync(
-        NodeId file, ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, bool replace, Caller caller,
+        InodeId file, ReadOnlyMemory<byte> from, ReadOnlyMemory<byte> to, bool replace, Caller caller,
         CancellationToken cancellation = default)
     {
         var status = FileName.Check(to.Span);
@@ -78,7 +78,7 @@ public sealed class StreamTable
     }
 
     /// <summary>All streams of a file except the main one, which has no name.</summary>
-    public ValueTask<StreamsResult> ListAsync(NodeId file, CancellationToken cancellation = default)
+    public ValueTask<StreamsResult> ListAsync(InodeId file, CancellationToken cancellation = default)
     {
         StreamsResult result;
         using (var rows = _store.OpenSnapshot()) result = List(rows, file);
@@ -86,31 +86,31 @@ public sealed class StreamTable
         return _store.ConfirmAsync(result, new StreamsResult(FileStatus.Unavailable, []), cancellation);
     }
 
-    private StreamResult Find(IRowView rows, NodeId file, ReadOnlySpan<byte> name)
+    private StreamResult Find(IRowView rows, InodeId file, ReadOnlySpan<byte> name)
     {
-        if (!NodeRows.TryGet(rows, file, out var inode)) return new StreamResult(FileStatus.Stale, default, default);
+        if (!InodeRows.TryGet(rows, file, out var inode)) return new StreamResult(FileStatus.Stale, default, default);
 
         var status = FileName.Check(name);
         if (status != FileStatus.Ok) return new StreamResult(status, default, default);
-        if ((inode.Flags & InodeFlags.HasStreams) == 0 || !StreamRows.TryGet(rows, file.Inode, name, out var link))
+        if ((inode.Flags & InodeFlags.HasStreams) == 0 || !StreamRows.TryGet(rows, file.Number, name, out var link))
             return new StreamResult(FileStatus.NoEntry, default, default);
 
         return new StreamResult(FileStatus.Ok, Describe(rows, link), link.Name);
     }
 
-    private StreamsResult List(IRowView rows, NodeId file)
+    private StreamsResult List(IRowView rows, InodeId file)
     {
-        if (!NodeRows.TryGet(rows, file, out var inode)) return new StreamsResult(FileStatus.Stale, []);
+        if (!InodeRows.TryGet(rows, file, out var inode)) return new StreamsResult(FileStatus.Stale, []);
         if ((inode.Flags & InodeFlags.HasStreams) == 0) return new StreamsResult(FileStatus.Ok, []);
 
         var streams = new List<StreamEntry>();
-        foreach (var link in StreamRows.List(rows, file.Inode))
+        foreach (var link in StreamRows.List(rows, file.Number))
             streams.Add(new StreamEntry(link.Name, Describe(rows, link)));
         return new StreamsResult(FileStatus.Ok, streams);
     }
 
-    private NodeAttributes Describe(IRowReader rows, in StreamLink link) =>
-        NodeRows.TryGet(rows, link.Inode, out var stream)
+    private InodeAttributes Describe(IRowReader rows, in StreamLink link) =>
+        InodeRows.TryGet(rows, link.Inode, out var stream)
             ? Volume.View.DescribeStream(rows, link.Inode, stream)
             : throw new InvalidDataException("A stream's name leads nowhere.");
 }

@@ -14,10 +14,10 @@ internal static class DeletedFiles
     public static async Task<VolumeAnswer> AnswerAsync(string path, FileTree tree, VolumeStatus volume, CancellationToken cancellation)
     {
         var found = await tree.Paths.WalkAsync(tree.Root, [.. RootWalk.Split(path)], NameMatch.Exact, null, cancellation);
-        if (found.Status != FileStatus.Ok || found.Attributes.Type != NodeType.Directory)
+        if (found.Status != FileStatus.Ok || found.Attributes.Type != InodeType.Directory)
             return new VolumeAnswer($"{path} is no directory now; look at the one above it");
 
-        var (status, names) = tree.History!.ListDeleted(found.Attributes.Node, CountMax);
+        var (status, names) = tree.History!.ListDeleted(found.Attributes.Inode, CountMax);
         return status switch
         {
             FileStatus.Ok => new VolumeAnswer(null) { Deleted = [.. names.Select(ToReport)] },
@@ -26,6 +26,6 @@ internal static class DeletedFiles
         };
     }
 
-    private static DeletedReport ToReport(FileSystem.Past.DeletedName one) => new(
-        Encoding.UTF8.GetString(one.Name.Span), one.Type == NodeType.Directory, one.Size, DateTimeOffset.FromUnixTimeSeconds(one.Second));
+    private static DeletedReport ToReport(FileSystem.History.DeletedName one) => new(
+        Encoding.UTF8.GetString(one.Name.Span), one.Type == InodeType.Directory, one.Size, DateTimeOffset.FromUnixTimeSeconds(one.Second));
 }

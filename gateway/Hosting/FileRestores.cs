@@ -36,7 +36,7 @@ internal static class FileRestores
         ? $"The interrupted restore of {done.Path} in {volume} is complete. To undo it, restore at {Format(done.Undo)}"
         : $"In {volume}, {DescribeEnd(done)}";
 
-    private static string Format(long second) => Settings.PastTimeText.Format(second);
+    private static string Format(long second) => Settings.PointInTimeText.Format(second);
 
     private static string DescribeEnd(RestoreResult done) => $"the restore of {done.Path} " + done.Status switch
     {

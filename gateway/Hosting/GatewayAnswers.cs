@@ -60,9 +60,9 @@ internal sealed class GatewayAnswers(
         if (path is not null) return await VerifyPathAsync(path, cancellation);
 
         var reports = new List<VerifyReport>();
-        foreach (var (volume, seat) in volumes.Seats)
+        foreach (var (volume, lifecycle) in volumes.Lifecycles)
         {
-            if (seat.Owned is not null) reports.Add(await VerifyVolumeAsync(volume, cancellation));
+            if (lifecycle.Owned is not null) reports.Add(await VerifyVolumeAsync(volume, cancellation));
         }
 
         return reports.Count > 0 ? VerifyReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
@@ -120,7 +120,7 @@ internal sealed class GatewayAnswers(
 
     private static RateCounts Count(FileServer server, GatewayVolumes volumes)
     {
-        var owned = volumes.Seats.Select(seat => seat.Seat.Owned?.Status).OfType<VolumeStatus>().ToList();
+        var owned = volumes.Lifecycles.Select(lifecycle => lifecycle.Lifecycle.Owned?.Status).OfType<VolumeStatus>().ToList();
         return new RateCounts(
             server.Protocols?.Metrics.RpcRequestsTotal ?? 0,
             owned.Sum(status => status.ReadBytes),

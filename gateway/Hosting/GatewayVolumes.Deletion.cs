@@ -33,29 +33,29 @@ internal sealed partial class GatewayVolumes
 
     private string? WhyNotDelete(string volume)
     {
-        var seat = Find(volume);
-        if (seat?.Owned is not null) return _server.UsersOf(volume) is { } users ? $"volume {volume} is in use, {users}" : null;
+        var lifecycle = Find(volume);
+        if (lifecycle?.Owned is not null) return _server.UsersOf(volume) is { } users ? $"volume {volume} is in use, {users}" : null;
 
-        return seat?.Status.Owner is { } owner
+        return lifecycle?.Status.Owner is { } owner
             ? $"gateway {owner} serves volume {volume} and knows who uses it: ask that one"
             : $"no gateway serves volume {volume} now, and none knows who uses it";
     }
 
-    private bool IsOpen(Guid volume) => _seats.Values.Any(seat => seat.VolumeId == volume);
+    private bool IsOpen(Guid volume) => _lifecycles.Values.Any(lifecycle => lifecycle.VolumeId == volume);
 
     // A missing record is no proof. The control plane lists the deleted volumes separately.
     private async Task CloseDeletedAsync(ControlView records, CancellationToken cancellation)
     {
-        var missing = _seats.Where(seat => !VolumeRecords.IsThere(records, seat.Key, seat.Value.VolumeId!.Value)).ToList();
+        var missing = _lifecycles.Where(pair => !VolumeRecords.IsThere(records, pair.Key, pair.Value.VolumeId!.Value)).ToList();
         var isFirst = !_hasWithdrawn;
         if (missing.Count == 0 && !isFirst) return;
 
         var deleted = await _deleted.ListAsync(cancellation);
         if (isFirst) await ForgetEarlierAsync(deleted, cancellation);
         _hasWithdrawn = true;
-        foreach (var (name, seat) in missing)
+        foreach (var (name, lifecycle) in missing)
         {
-            if (deleted.Any(one => one.Record.VolumeId == seat.VolumeId)) await CloseAsync(name, seat, cancellation);
+            if (deleted.Any(one => one.Record.VolumeId == lifecycle.VolumeId)) await CloseAsync(name, lifecycle, cancellation);
         }
     }
 
@@ -76,17 +76,17 @@ internal sealed partial class GatewayVolumes
     }
 
     // This order allows a repetition after a failure at any point.
-    private async Task CloseAsync(string volume, VolumeSeat seat, CancellationToken cancellation)
+    private async Task CloseAsync(string volume, VolumeLifecycle lifecycle, CancellationToken cancellation)
     {
-        var id = seat.VolumeId!.Value;
-        await seat.StopAsync();
-        if (seat.FindRow(RowKeys.Volume) is { } row)
+        var id = lifecycle.VolumeId!.Value;
+        await lifecycle.StopAsync();
+        if (lifecycle.FindRow(RowKeys.Volume) is { } row)
             await _deleted.NoteClientsIdAsync(id, VolumeIdentity.Read(row).VolumeId, cancellation);
 
-        await seat.DisposeAsync();
+        await lifecycle.DisposeAsync();
         _server.Withdraw(volume);
         await ForgetAsync(id, cancellation);
-        _seats.TryRemove(volume, out _);
+        _lifecycles.TryRemove(volume, out _);
         Log.VolumeDeleted(_logger, volume);
         _removal?.Wake();
     }

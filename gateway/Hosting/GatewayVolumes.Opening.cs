@@ -33,7 +33,7 @@ internal sealed partial class GatewayVolumes
                 _openings.Remove(name);
             }
 
-            foreach (var name in names.Where(name => !_seats.ContainsKey(name) && !_openings.ContainsKey(name)))
+            foreach (var name in names.Where(name => !_lifecycles.ContainsKey(name) && !_openings.ContainsKey(name)))
             {
                 var opening = new Opening(isFirst);
                 _openings[name] = opening;
@@ -81,7 +81,7 @@ internal sealed partial class GatewayVolumes
         await _changing.WaitAsync(opening.Stopping);
         try
         {
-            await SeatAsync(volume, nodes, opening.IsFirst, opening.Stopping);
+            await LifecycleAsync(volume, nodes, opening.IsFirst, opening.Stopping);
             opening.IsDone = true;
         }
         finally

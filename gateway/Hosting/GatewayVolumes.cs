@@ -35,7 +35,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     private readonly KnownNodes _resolver;
     private readonly RowDirectories _rows;
     private readonly DeletedVolumes _deleted;
-    private readonly ConcurrentDictionary<string, VolumeSeat> _seats = new();
+    private readonly ConcurrentDictionary<string, VolumeLifecycle> _lifecycles = new();
 
     /// <summary>What volumes without a seat wait for. The key is an opening, or a request for a new volume.</summary>
     private readonly ConcurrentDictionary<object, (string Volume, string Reason)> _awaited = new();
@@ -75,14 +75,14 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     public Task<Exception?> FirstStart => _first.Task;
 
     /// <summary>The seats, ordered by the names of their volumes.</summary>
-    public IEnumerable<(string Volume, VolumeSeat Seat)> Seats =>
-        _seats.OrderBy(seat => seat.Key, StringComparer.Ordinal).Select(seat => (seat.Key, seat.Value));
+    public IEnumerable<(string Volume, VolumeLifecycle Lifecycle)> Lifecycles =>
+        _lifecycles.OrderBy(lifecycle => lifecycle.Key, StringComparer.Ordinal).Select(lifecycle => (lifecycle.Key, lifecycle.Value));
 
     /// <summary>The status of all volumes, including those whose nodes are not known yet.</summary>
     public IEnumerable<VolumeStatus> Statuses =>
     [
-        .. Seats.Select(seat => seat.Seat.Status),
-        .. _awaited.Values.Where(wait => !_seats.ContainsKey(wait.Volume)).DistinctBy(wait => wait.Volume)
+        .. Lifecycles.Select(lifecycle => lifecycle.Lifecycle.Status),
+        .. _awaited.Values.Where(wait => !_lifecycles.ContainsKey(wait.Volume)).DistinctBy(wait => wait.Volume)
             .Select(wait => VolumeStatus.Starting(wait.Volume) with
             {
                 Gateway = _options.Name,
@@ -93,7 +93,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     /// <summary>Finds the addresses at which clients find volumes.</summary>
     public VolumePlaces Places { get; }
 
-    public VolumeSeat? Find(string volume) => _seats.GetValueOrDefault(volume);
+    public VolumeLifecycle? Find(string volume) => _lifecycles.GetValueOrDefault(volume);
 
     public void Start()
     {
@@ -123,7 +123,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         }
 
         if (known is not null) return $"there is a volume '{volume}' already";
-        if (_seats.Count >= NodeVolumes.VolumesMax) return $"there are {NodeVolumes.VolumesMax} volumes already";
+        if (_lifecycles.Count >= NodeVolumes.VolumesMax) return $"there are {NodeVolumes.VolumesMax} volumes already";
 
         var nodes = await FindNodesForNewAsync(volume, cancellation);
         if (owner is { } uid) await new VolumeRoots(_control, uid).SetOwnerAsync(volume, uid, cancellation);
@@ -139,13 +139,13 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         if (_deletions is not null) await _deletions.DisposeAsync();
         if (_removal is not null) await _removal.DisposeAsync();
         await StopOpeningAsync();
-        await Task.WhenAll(_seats.Values.Select(seat => seat.StopAsync()));
+        await Task.WhenAll(_lifecycles.Values.Select(lifecycle => lifecycle.StopAsync()));
     }
 
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
-        foreach (var seat in _seats.Values) await seat.DisposeAsync();
+        foreach (var lifecycle in _lifecycles.Values) await lifecycle.DisposeAsync();
         await _places.DisposeAsync();
         if (_watch is not null) await _watch.DisposeAsync();
         if (_deletions is not null) await _deletions.DisposeAsync();
@@ -153,7 +153,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         _changing.Dispose();
     }
 
-    private async Task SeatAsync(
+    private async Task LifecycleAsync(
         string volume, IReadOnlyList<NodeAddress> nodes, bool isFirst, CancellationToken cancellation)
     {
         var record = (await new VolumeRecords(_control).ReadAsync(volume, cancellation))?.Record;
@@ -164,12 +164,12 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
 
         _rows.Adopt(volume, record.VolumeId, (await _deleted.ListAsync(cancellation)).Any(deleted => deleted.Name == volume));
         var service = new ServedVolume(volume, _server, _address);
-        var seat = new VolumeSeat(
+        var lifecycle = new VolumeLifecycle(
             OptionsOf(volume, record.VolumeId, nodes), _control, service, _time,
             new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), _loggers);
-        _seats[volume] = seat;
-        _server.Declare(volume, client => Places.IsElsewhere(seat.Status, client));
-        seat.Start();
+        _lifecycles[volume] = lifecycle;
+        _server.Declare(volume, client => Places.IsElsewhere(lifecycle.Status, client));
+        lifecycle.Start();
         _ = service.FirstStart.ContinueWith(
             started => _first.TrySetResult(started.Result),
             CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -219,10 +219,10 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         return (await new VolumeRecords(_control).CompareAndSetAsync(volume, 0, first, cancellation))?.Record;
     }
 
-    private VolumeSeatOptions OptionsOf(string volume, Guid id, IReadOnlyList<NodeAddress> nodes)
+    private VolumeLifecycleOptions OptionsOf(string volume, Guid id, IReadOnlyList<NodeAddress> nodes)
     {
         var address = _options.ReachedAt.ToString();
-        return new VolumeSeatOptions
+        return new VolumeLifecycleOptions
         {
             Gateway = _options.Name,
             Addresses = [address],
@@ -238,7 +238,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
                 ReadsByMajority = _options.ReadsByMajority,
                 SpillAfter = _options.SpillAfter,
                 RowsDirectory = _rows.Of(id),
-                SliceCacheBytes = () => _options.Memory.CachedBytes(_seats.Count),
+                SliceCacheBytes = () => _options.Memory.CachedBytes(_lifecycles.Count),
             },
         };
     }

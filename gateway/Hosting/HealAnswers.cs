@@ -19,9 +19,9 @@ internal sealed class HealAnswers(GatewayVolumes volumes, FileServer server)
         if (path is null)
         {
             var reports = new List<HealReport>();
-            foreach (var (name, seat) in volumes.Seats)
+            foreach (var (name, lifecycle) in volumes.Lifecycles)
             {
-                if (seat.Owned is { } each && server.Find(name) is { } tree)
+                if (lifecycle.Owned is { } each && server.Find(name) is { } tree)
                     reports.Add(await AnswerAsync(name, each, tree, [], null, now, cancellation));
             }
 

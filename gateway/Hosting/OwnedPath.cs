@@ -7,9 +7,9 @@ namespace Gateway.Hosting;
 /// <summary>A path that an administrator has entered, in a volume that this gateway owns.</summary>
 /// <param name="Tree">The files of the volume.</param>
 /// <param name="Names">The path from the root of the volume.</param>
-/// <param name="Nodes">The inodes, slices and rows of the file, or of everything below the directory.</param>
+/// <param name="Inodes">The inodes, slices and rows of the file, or of everything below the directory.</param>
 internal sealed record OwnedPath(
-    string Volume, OwnedVolume Owned, FileTree Tree, IReadOnlyList<byte[]> Names, CollectedNodes Nodes)
+    string Volume, OwnedVolume Owned, FileTree Tree, IReadOnlyList<byte[]> Names, CollectedInodes Inodes)
 {
     /// <summary>Returns null if there is nothing at the path.</summary>
     /// <exception cref="StartException">Another gateway owns the volume.</exception>
@@ -23,7 +23,7 @@ internal sealed record OwnedPath(
         // Buffered data belongs to the file too.
         await tree.FlushAsync();
         var names = VolumePath.Of(path, volume);
-        var nodes = tree.Slices.Collect(names, cancellation);
-        return nodes.Status == FileStatus.Ok ? new OwnedPath(volume, owned, tree, names, nodes) : null;
+        var inodes = tree.Slices.Collect(names, cancellation);
+        return inodes.Status == FileStatus.Ok ? new OwnedPath(volume, owned, tree, names, inodes) : null;
     }
 }

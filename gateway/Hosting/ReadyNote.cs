@@ -28,7 +28,7 @@ internal sealed record ReadyNote
     public required bool HasPortmap { get; init; }
 
     /// <summary>The attributes of the root directory; null if they cannot be read.</summary>
-    public required NodeAttributes? Root { get; init; }
+    public required InodeAttributes? Root { get; init; }
 
     /// <summary>Where SMB listens; null without SMB.</summary>
     public required IPEndPoint? Smb { get; init; }
@@ -57,7 +57,7 @@ internal sealed record ReadyNote
         {
             Volume = volume,
             Nfs = protocols.NfsAddress,
-            Place = (volumes.Find(volume) is { } seat ? volumes.Places.Of(seat.Status) : null) ?? OwnAddress.Of(options),
+            Place = (volumes.Find(volume) is { } lifecycle ? volumes.Places.Of(lifecycle.Status) : null) ?? OwnAddress.Of(options),
             Exports = server.PathsOf(volume),
             HasPortmap = protocols.IsInPortmap,
             Root = root.Status == FileStatus.Ok ? root.Attributes : null,
@@ -94,7 +94,7 @@ internal sealed record ReadyNote
     }
 
     /// <summary>Describes who may create files in a root directory.</summary>
-    internal static string Writers(in NodeAttributes root)
+    internal static string Writers(in InodeAttributes root)
     {
         const uint OthersWrite = 2;
         const uint GroupWrites = 16;

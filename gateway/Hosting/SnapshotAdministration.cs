@@ -1,7 +1,7 @@
 using Gateway.Admin;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Past;
-using Gateway.Replication.Rows.Past;
+using Gateway.FileSystem.History;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store.History;
 
 namespace Gateway.Hosting;
@@ -33,7 +33,7 @@ internal static class SnapshotAdministration
             _ when status != FileStatus.Ok => Explain(status, request),
             NamingOutcome.NoHistory => HistoryProblems.NotKept(request.Volume),
             NamingOutcome.Exists => $"there is a snapshot '{name}' already",
-            NamingOutcome.TooMany => $"there are {NamedMoment.CountMax} snapshots, which is the limit",
+            NamingOutcome.TooMany => $"there are {Snapshot.CountMax} snapshots, which is the limit",
             _ => null,
         };
     }
@@ -53,8 +53,8 @@ internal static class SnapshotAdministration
     {
         if (request.Schedule is { } wanted)
         {
-            if (wanted.Hourly + wanted.Daily + wanted.Weekly + wanted.Monthly > NamedMoment.CountMax / 2)
-                return new VolumeAnswer($"at most {NamedMoment.CountMax / 2} snapshots can be kept by a schedule");
+            if (wanted.Hourly + wanted.Daily + wanted.Weekly + wanted.Monthly > Snapshot.CountMax / 2)
+                return new VolumeAnswer($"at most {Snapshot.CountMax / 2} snapshots can be kept by a schedule");
             var status = await snapshots.SetScheduleAsync(new SnapshotSchedule(wanted.Hourly, wanted.Daily, wanted.Weekly, wanted.Monthly));
             if (status != FileStatus.Ok) return new VolumeAnswer(Explain(status, request));
         }

@@ -34,19 +34,19 @@ internal sealed class VolumeAdministration(AdminSeal seal, GatewayVolumes volume
     {
         if (request.Action == VolumeAction.Create) return await volumes.TryCreateAsync(request.Volume, request.Owner, cancellation);
         if (request.Action == VolumeAction.Delete) return await volumes.TryDeleteAsync(request.Volume, request.Force, cancellation);
-        if (volumes.Find(request.Volume) is not { } seat) return Missing(request);
+        if (volumes.Find(request.Volume) is not { } lifecycle) return Missing(request);
         if (request.Action == VolumeAction.Move)
-            return Explain(request, await seat.MoveAsync(request.Gateway, cancellation));
+            return Explain(request, await lifecycle.MoveAsync(request.Gateway, cancellation));
 
-        return seat.TryAbandon() ? null : $"this gateway does not own the volume {request.Volume}";
+        return lifecycle.TryAbandon() ? null : $"this gateway does not own the volume {request.Volume}";
     }
 
     private async Task<VolumeAnswer> ChangeFilesAsync(VolumeRequest request, CancellationToken cancellation)
     {
-        if (volumes.Find(request.Volume) is not { } seat) return new VolumeAnswer(Missing(request));
+        if (volumes.Find(request.Volume) is not { } lifecycle) return new VolumeAnswer(Missing(request));
         return server.Find(request.Volume) is { } tree
-            ? await HistoryAdministration.AnswerAsync(request, tree, seat.Status, cancellation)
-            : throw OtherOwner.Of(request.Volume, seat.Status);
+            ? await HistoryAdministration.AnswerAsync(request, tree, lifecycle.Status, cancellation)
+            : throw OtherOwner.Of(request.Volume, lifecycle.Status);
     }
 
     private static string Missing(VolumeRequest request) => $"there is no volume '{request.Volume}'";

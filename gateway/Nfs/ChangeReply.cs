@@ -14,7 +14,7 @@ internal static class ChangeReply
         switch (procedure)
         {
             case Nfs3Procedure.SetAttr:
-                new WccRes(status, result.Node.ToNfs3()).Write(output);
+                new WccRes(status, result.Inode.ToNfs3()).Write(output);
                 break;
 
             case Nfs3Procedure.Remove:
@@ -27,15 +27,15 @@ internal static class ChangeReply
                 break;
 
             case Nfs3Procedure.Link:
-                new LinkRes(status, result.Node.After?.ToNfs3(), result.Directory.ToNfs3()).Write(output);
+                new LinkRes(status, result.Inode.After?.ToNfs3(), result.Directory.ToNfs3()).Write(output);
                 break;
 
             default:
-                var made = status == Nfs3Status.Ok ? result.Node.After : null;
+                var made = status == Nfs3Status.Ok ? result.Inode.After : null;
                 new NewObjectRes
                 {
                     Status = status,
-                    Handle = made is { } node ? at.HandleOf(node.Node) : null,
+                    Handle = made is { } inode ? at.HandleOf(inode.Inode) : null,
                     ObjectAttributes = made?.ToNfs3(),
                     DirectoryWcc = result.Directory.ToNfs3(),
                 }.Write(output);
@@ -44,7 +44,7 @@ internal static class ChangeReply
     }
 
     /// <summary>
-    /// Writes a failure; <paramref name="second"/> is of the other node of RENAME and LINK, else the same.
+    /// Writes a failure; <paramref name="second"/> is of the other inode of RENAME and LINK, else the same.
     /// </summary>
     public static void WriteRefusal(
         XdrWriter output, Nfs3Procedure procedure, Nfs3Status status, Nfs3Attributes? first, Nfs3Attributes? second)

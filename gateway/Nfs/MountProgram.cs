@@ -56,7 +56,7 @@ internal sealed class MountProgram(ExportTable exports) : IRpcProgram
         {
             var found = await ExportWalk.FindAsync(export!, names);
             status = ToMount(found.Status);
-            handle = export!.HandleOf(found.Tree, found.Node);
+            handle = export!.HandleOf(found.Tree, found.Inode);
         }
 
         if (call.Version == MountProtocol.Version1)

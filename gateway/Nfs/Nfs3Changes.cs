@@ -15,9 +15,9 @@ internal sealed class Nfs3Changes(ExportTable exports)
     private readonly RetransmissionTable _retransmissions = new();
 
     public Admission Enter(
-        RpcContext call, ReadOnlySpan<byte> handle, out NodeId node, out Nfs3Status status)
+        RpcContext call, ReadOnlySpan<byte> handle, out InodeId inode, out Nfs3Status status)
     {
-        var at = exports.Enter(call, handle, out node);
+        var at = exports.Enter(call, handle, out inode);
         var mayClaim = at.MayClaimFolder && (Nfs3Procedure)call.Procedure
             is Nfs3Procedure.SetAttr or Nfs3Procedure.Create or Nfs3Procedure.MkDir or Nfs3Procedure.SymLink;
         status = at.IsAdmitted && at.IsReadOnly && !mayClaim ? Nfs3Status.ReadOnly : at.Outcome.ToNfs3();
@@ -64,14 +64,14 @@ internal sealed class Nfs3Changes(ExportTable exports)
 
     // Refused before the file system was asked, with the attributes the client is owed all the same.
     public static ValueTask<RpcAcceptStatus> RefuseAsync(
-        RpcContext call, Nfs3Status status, Admission at, NodeId node) =>
-        RefuseAsync(call, status, at, node, at, node);
+        RpcContext call, Nfs3Status status, Admission at, InodeId inode) =>
+        RefuseAsync(call, status, at, inode, at, inode);
 
     public static async ValueTask<RpcAcceptStatus> RefuseAsync(
-        RpcContext call, Nfs3Status status, Admission at, NodeId node, Admission target, NodeId targetNode)
+        RpcContext call, Nfs3Status status, Admission at, InodeId inode, Admission target, InodeId targetInode)
     {
-        var first = (await at.AttributesAsync(node))?.ToNfs3();
-        var second = target == at && targetNode == node ? first : (await target.AttributesAsync(targetNode))?.ToNfs3();
+        var first = (await at.AttributesAsync(inode))?.ToNfs3();
+        var second = target == at && targetInode == inode ? first : (await target.AttributesAsync(targetInode))?.ToNfs3();
         ChangeReply.WriteRefusal(call.Output, (Nfs3Procedure)call.Procedure, status, first, second);
         return RpcAcceptStatus.Success;
     }

@@ -22,7 +22,7 @@ internal sealed class Nfs3Content(ExportTable exports)
         var isBeyond = args.Offset > (ulong)FileSystemLimits.FileBytesMax;
         var offset = isBeyond ? FileSystemLimits.FileBytesMax : (long)args.Offset;
         var count = isBeyond ? 0 : (int)Math.Min(args.Count, Nfs3Protocol.TransferBytesMax);
-        var at = exports.Enter(call, args.Handle, out var node);
+        var at = exports.Enter(call, args.Handle, out var inode);
         if (!at.IsAdmitted)
         {
             new ReadRes { Status = at.Outcome.ToNfs3() }.Write(call.Output);
@@ -30,7 +30,7 @@ internal sealed class Nfs3Content(ExportTable exports)
         }
 
         var content = ReadRes.PrepareInPlace(call.Output, count);
-        var read = await at.Tree.Reader.ReadAsync(node, offset, content, at.Caller, DataAccess.OwnerOverride, call.Aborted);
+        var read = await at.Tree.Reader.ReadAsync(inode, offset, content, at.Caller, DataAccess.OwnerOverride, call.Aborted);
         var status = read.Status.ToNfs3OfContent();
         if (status == Nfs3Status.Ok && read.Attributes is { } attributes)
         {
@@ -53,7 +53,7 @@ internal sealed class Nfs3Content(ExportTable exports)
         var content = call.Arguments.Slice(contentStart, args.Content.Length);
         var stability = (WriteStability)args.Stability;
         var offset = args.Offset;
-        var at = exports.Enter(call, args.Handle, out var node);
+        var at = exports.Enter(call, args.Handle, out var inode);
         var status = at.Outcome.ToNfs3();
         if (status == Nfs3Status.Ok && at.IsReadOnly) status = Nfs3Status.ReadOnly;
         if (status == Nfs3Status.Ok && offset > (ulong)(FileSystemLimits.FileBytesMax - content.Length))
@@ -61,13 +61,13 @@ internal sealed class Nfs3Content(ExportTable exports)
 
         if (status != Nfs3Status.Ok)
         {
-            var wcc = new Nfs3WccData(null, (await at.AttributesAsync(node))?.ToNfs3());
+            var wcc = new Nfs3WccData(null, (await at.AttributesAsync(inode))?.ToNfs3());
             new WriteRes { Status = status, Wcc = wcc }.Write(call.Output);
             return RpcAcceptStatus.Success;
         }
 
         var written = await at.Tree.Writer.WriteAsync(
-            node, (long)offset, new ReadOnlySequence<byte>(content), stability, at.Caller, DataAccess.OwnerOverride);
+            inode, (long)offset, new ReadOnlySequence<byte>(content), stability, at.Caller, DataAccess.OwnerOverride);
         new WriteRes
         {
             Status = written.Status.ToNfs3OfContent(),
@@ -85,16 +85,16 @@ internal sealed class Nfs3Content(ExportTable exports)
     {
         if (!CommitArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
-        var at = exports.Enter(call, args.Handle, out var node);
+        var at = exports.Enter(call, args.Handle, out var inode);
         var status = at.IsAdmitted && at.IsReadOnly ? Nfs3Status.ReadOnly : at.Outcome.ToNfs3();
         if (status != Nfs3Status.Ok)
         {
-            var wcc = new Nfs3WccData(null, (await at.AttributesAsync(node))?.ToNfs3());
+            var wcc = new Nfs3WccData(null, (await at.AttributesAsync(inode))?.ToNfs3());
             new CommitRes(status, wcc, 0).Write(call.Output);
             return RpcAcceptStatus.Success;
         }
 
-        var done = await at.Tree.Writer.CommitAsync(node, at.Caller);
+        var done = await at.Tree.Writer.CommitAsync(inode, at.Caller);
         new CommitRes(done.Status.ToNfs3OfContent(), done.File.ToNfs3(), done.Verifier)
             .Write(call.Output);
         return RpcAcceptStatus.Success;

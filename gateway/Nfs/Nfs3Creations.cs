@@ -18,7 +18,7 @@ internal sealed class Nfs3Creations(Nfs3Changes changes)
         if (status != Nfs3Status.Ok) return Nfs3Changes.RefuseAsync(call, status, at, directory);
 
         var reply = changes.Record(call, at);
-        return Nfs3Changes.AnswerAsync(call, at, reply, at.Tree.Nodes.CreateAsync(
+        return Nfs3Changes.AnswerAsync(call, at, reply, at.Tree.Inodes.CreateAsync(
             directory, args.Where.Name, (CreateMode)args.Mode, wanted, args.Verifier, at.Caller, reply));
     }
 
@@ -32,7 +32,7 @@ internal sealed class Nfs3Creations(Nfs3Changes changes)
         if (status != Nfs3Status.Ok) return Nfs3Changes.RefuseAsync(call, status, at, directory);
 
         var reply = changes.Record(call, at);
-        return Nfs3Changes.AnswerAsync(call, at, reply, at.Tree.Nodes.MakeDirectoryAsync(
+        return Nfs3Changes.AnswerAsync(call, at, reply, at.Tree.Inodes.MakeDirectoryAsync(
             directory, args.Where.Name, wanted, at.Caller, reply));
     }
 
@@ -46,7 +46,7 @@ internal sealed class Nfs3Creations(Nfs3Changes changes)
         if (status != Nfs3Status.Ok) return Nfs3Changes.RefuseAsync(call, status, at, directory);
 
         var reply = changes.Record(call, at);
-        return Nfs3Changes.AnswerAsync(call, at, reply, at.Tree.Nodes.MakeSymbolicLinkAsync(
+        return Nfs3Changes.AnswerAsync(call, at, reply, at.Tree.Inodes.MakeSymbolicLinkAsync(
             directory, args.Where.Name, args.Path, wanted, at.Caller, reply));
     }
 
@@ -61,10 +61,10 @@ internal sealed class Nfs3Creations(Nfs3Changes changes)
         if (status != Nfs3Status.Ok) return Nfs3Changes.RefuseAsync(call, status, at, directory);
 
         var reply = changes.Record(call, at);
-        return Nfs3Changes.AnswerAsync(call, at, reply, at.Tree.Nodes.MakeSpecialAsync(
+        return Nfs3Changes.AnswerAsync(call, at, reply, at.Tree.Inodes.MakeSpecialAsync(
             directory,
             args.Where.Name,
-            (NodeType)args.Type,
+            (InodeType)args.Type,
             new DeviceNumber(args.Device.Major, args.Device.Minor),
             wanted,
             at.Caller,

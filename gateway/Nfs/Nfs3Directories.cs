@@ -47,7 +47,7 @@ internal sealed class Nfs3Directories(ExportTable exports)
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private static async ValueTask<RpcAcceptStatus> ListAsync(
-        RpcContext call, Admission at, NodeId directory, DirectoryRequest request)
+        RpcContext call, Admission at, InodeId directory, DirectoryRequest request)
     {
         var status = at.Outcome.ToNfs3();
         if (status == Nfs3Status.Ok && request.Cookie != 0 && request.Verifier is not (0 or CookieVerifier))

@@ -19,14 +19,14 @@ internal sealed class Nfs3Lookups(ExportTable exports)
     {
         if (!HandleArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
-        var at = exports.Enter(call, args.Handle, out var node);
+        var at = exports.Enter(call, args.Handle, out var inode);
         if (!at.IsAdmitted)
         {
             new GetAttrRes { Status = at.Outcome.ToNfs3() }.Write(call.Output);
             return RpcAcceptStatus.Success;
         }
 
-        var found = await at.Tree.Attributes.GetAsync(node, call.Aborted);
+        var found = await at.Tree.Attributes.GetAsync(inode, call.Aborted);
         var ok = found.Status == FileStatus.Ok;
         new GetAttrRes { Status = found.Status.ToNfs3(), Attributes = ok ? found.Attributes.ToNfs3() : null }
             .Write(call.Output);
@@ -39,14 +39,14 @@ internal sealed class Nfs3Lookups(ExportTable exports)
         if (!AccessArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
         var wanted = (AccessRights)(args.Access & Nfs3AccessBits.All);
-        var at = exports.Enter(call, args.Handle, out var node);
+        var at = exports.Enter(call, args.Handle, out var inode);
         if (!at.IsAdmitted)
         {
             new AccessRes { Status = at.Outcome.ToNfs3() }.Write(call.Output);
             return RpcAcceptStatus.Success;
         }
 
-        var result = await at.Tree.Security.AccessAsync(node, wanted, at.Caller, call.Aborted);
+        var result = await at.Tree.Security.AccessAsync(inode, wanted, at.Caller, call.Aborted);
         var granted = at.IsReadOnly ? result.Granted & ~ChangeRights : result.Granted;
         new AccessRes
         {
@@ -88,14 +88,14 @@ internal sealed class Nfs3Lookups(ExportTable exports)
     {
         if (!HandleArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
-        var at = exports.Enter(call, args.Handle, out var node);
+        var at = exports.Enter(call, args.Handle, out var inode);
         if (!at.IsAdmitted)
         {
             new ReadLinkRes { Status = at.Outcome.ToNfs3() }.Write(call.Output);
             return RpcAcceptStatus.Success;
         }
 
-        var found = await at.Tree.Links.ReadAsync(node, at.Caller, call.Aborted);
+        var found = await at.Tree.Links.ReadAsync(inode, at.Caller, call.Aborted);
         new ReadLinkRes
         {
             Status = found.Status.ToNfs3(),

@@ -17,7 +17,7 @@ internal class Nfs3RecordedReply : RecordedReply
     private readonly Admission _at;
 
     /// <param name="call">The request; only looked at here.</param>
-    /// <param name="at">Makes the handle of a new node.</param>
+    /// <param name="at">Makes the handle of a new inode.</param>
     /// <param name="key">Of the call.</param>
     /// <param name="ordinal">Tells equal requests of different clients apart, see <see
     /// cref="RetransmissionTable"/>.</param>

@@ -12,14 +12,14 @@ internal sealed class Nfs3Removals(Nfs3Changes changes)
     {
         if (!SetAttrArgs.TryParse(call.Arguments.Span, out var args)) return new(RpcAcceptStatus.GarbageArguments);
 
-        var at = changes.Enter(call, args.Handle, out var node, out var status);
+        var at = changes.Enter(call, args.Handle, out var inode, out var status);
         var wanted = default(AttributeChanges);
         if (status == Nfs3Status.Ok) status = args.Attributes.TryToChanges(out wanted);
-        if (status != Nfs3Status.Ok) return Nfs3Changes.RefuseAsync(call, status, at, node);
+        if (status != Nfs3Status.Ok) return Nfs3Changes.RefuseAsync(call, status, at, inode);
 
         var reply = changes.Record(call, at);
         return Nfs3Changes.AnswerAsync(call, at, reply, at.Tree.Attributes.SetAsync(
-            node, wanted, args.Guard?.ToTimestamp(), at.Caller, reply));
+            inode, wanted, args.Guard?.ToTimestamp(), at.Caller, reply));
     }
 
     public ValueTask<RpcAcceptStatus> RemoveAsync(RpcContext call)
@@ -64,14 +64,14 @@ internal sealed class Nfs3Removals(Nfs3Changes changes)
     {
         if (!LinkArgs.TryParse(call.Arguments.Span, out var args)) return new(RpcAcceptStatus.GarbageArguments);
 
-        var at = changes.Enter(call, args.Handle, out var node, out var status);
+        var at = changes.Enter(call, args.Handle, out var inode, out var status);
         var target = changes.Enter(call, args.Link.Directory, out var directory, out var targetStatus);
         if (status == Nfs3Status.Ok) status = targetStatus;
         if (status == Nfs3Status.Ok && !at.Reaches(target)) status = Nfs3Status.CrossDevice;
-        if (status != Nfs3Status.Ok) return Nfs3Changes.RefuseAsync(call, status, at, node, target, directory);
+        if (status != Nfs3Status.Ok) return Nfs3Changes.RefuseAsync(call, status, at, inode, target, directory);
 
         var reply = changes.Record(call, at);
         return Nfs3Changes.AnswerAsync(
-            call, at, reply, at.Tree.Names.LinkAsync(node, directory, args.Link.Name, at.Caller, reply));
+            call, at, reply, at.Tree.Names.LinkAsync(inode, directory, args.Link.Name, at.Caller, reply));
     }
 }

@@ -19,15 +19,15 @@ internal sealed class Nfs3Statistics(ExportTable exports)
     {
         if (!HandleArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
-        var at = exports.Enter(call, args.Handle, out var node);
+        var at = exports.Enter(call, args.Handle, out var inode);
         if (!at.IsAdmitted)
         {
             new FsStatRes { Status = at.Outcome.ToNfs3() }.Write(call.Output);
             return RpcAcceptStatus.Success;
         }
 
-        var found = await at.Tree.Attributes.GetStatisticsAsync(node, call.Aborted);
-        var space = at.Tree.Quotas.Narrow(found.Statistics, node, null);
+        var found = await at.Tree.Attributes.GetStatisticsAsync(inode, call.Aborted);
+        var space = at.Tree.Quotas.Narrow(found.Statistics, inode, null);
         new FsStatRes
         {
             Status = found.Status.ToNfs3(),
@@ -35,9 +35,9 @@ internal sealed class Nfs3Statistics(ExportTable exports)
             TotalBytes = (ulong)space.TotalBytes,
             FreeBytes = (ulong)space.FreeBytes,
             AvailableBytes = (ulong)space.AvailableBytes,
-            TotalFiles = (ulong)space.TotalNodes,
-            FreeFiles = (ulong)space.FreeNodes,
-            AvailableFiles = (ulong)space.FreeNodes,
+            TotalFiles = (ulong)space.TotalInodes,
+            FreeFiles = (ulong)space.FreeInodes,
+            AvailableFiles = (ulong)space.FreeInodes,
         }.Write(call.Output);
         return RpcAcceptStatus.Success;
     }
@@ -46,8 +46,8 @@ internal sealed class Nfs3Statistics(ExportTable exports)
     {
         if (!HandleArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
-        var at = exports.Enter(call, args.Handle, out var node);
-        var (status, attributes) = await DescribeAsync(at, node);
+        var at = exports.Enter(call, args.Handle, out var inode);
+        var (status, attributes) = await DescribeAsync(at, inode);
         new FsInfoRes
         {
             Status = status,
@@ -70,8 +70,8 @@ internal sealed class Nfs3Statistics(ExportTable exports)
     {
         if (!HandleArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
-        var at = exports.Enter(call, args.Handle, out var node);
-        var (status, attributes) = await DescribeAsync(at, node);
+        var at = exports.Enter(call, args.Handle, out var inode);
+        var (status, attributes) = await DescribeAsync(at, inode);
         new PathConfRes
         {
             Status = status,
@@ -87,11 +87,11 @@ internal sealed class Nfs3Statistics(ExportTable exports)
     }
 
     private static async ValueTask<(Nfs3Status Status, Nfs3Attributes? Attributes)> DescribeAsync(
-        Admission at, NodeId node)
+        Admission at, InodeId inode)
     {
         if (!at.IsAdmitted) return (at.Outcome.ToNfs3(), null);
 
-        var found = await at.Tree.Attributes.GetAsync(node);
+        var found = await at.Tree.Attributes.GetAsync(inode);
         return (found.Status.ToNfs3(), found.Status == FileStatus.Ok ? found.Attributes.ToNfs3() : null);
     }
 }

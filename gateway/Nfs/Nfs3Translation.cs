@@ -36,7 +36,7 @@ internal static class Nfs3Translation
             _ => status.ToNfs3Unusual(),
         };
 
-        // ISDIR is not among the errors of READ, WRITE and COMMIT (RFC 1813 §3.3.6, §3.3.7). INVAL is, for any node that is no file.
+        // ISDIR is not among the errors of READ, WRITE and COMMIT (RFC 1813 §3.3.6, §3.3.7). INVAL is, for any inode that is no file.
         public Nfs3Status ToNfs3OfContent() =>
             status == FileStatus.IsDirectory ? Nfs3Status.Invalid : status.ToNfs3();
 
@@ -74,7 +74,7 @@ internal static class Nfs3Translation
         public Timestamp ToTimestamp() => new(time.Seconds, time.Nanoseconds);
     }
 
-    extension(in NodeAttributes attributes)
+    extension(in InodeAttributes attributes)
     {
         public Nfs3Attributes ToNfs3() => new()
         {
@@ -94,7 +94,7 @@ internal static class Nfs3Translation
         };
     }
 
-    extension(in NodeChange change)
+    extension(in InodeChange change)
     {
         public Nfs3WccData ToNfs3()
         {

@@ -96,7 +96,7 @@ internal static class GatewayProcess
                 log.Factory.CreateLogger("Gateway.Addresses.ServiceAddresses"));
             await using var volumes = new GatewayVolumes(
                 options, nodes, control, server, addresses, trust, time, log.Factory);
-            using var metrics = new VolumeMetrics(() => volumes.Seats.Select(seat => seat.Seat.Status), time);
+            using var metrics = new VolumeMetrics(() => volumes.Lifecycles.Select(lifecycle => lifecycle.Lifecycle.Status), time);
             using var certificateMetrics = new CertificateMetrics(() => trust.Certificate, time);
             await using var metricsEndpoint = options.Process.MetricsPort is { } metricsPort
                 ? await MetricsEndpoint.ListenAsync(new IPEndPoint(options.Listen, metricsPort), log.Factory)

@@ -8,7 +8,7 @@ namespace Gateway.Smb;
 /// slowest node are done with it. So a WRITE is not copied between its message and the slice.
 /// </summary>
 /// <remarks>
-/// Threading: any. Bounds: what nodes hold beyond the end of a request counts to what they may be behind
+/// Threading: any. Bounds: what inodes hold beyond the end of a request counts to what they may be behind
 /// (<see cref="Replication.Owner.ReplicationOptions.StragglerBytesMax"/>).
 /// </remarks>
 internal sealed class LentMessage(byte[] buffer, TransferBuffers buffers) : IPayloadSource, IPayloadLender

@@ -3,7 +3,7 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb;
 
-/// <summary>Attributes of a node as SMB shows them (MS-FSCC 2.4, 2.6), in CREATE, CLOSE, QUERY_INFO and listings alike.</summary>
+/// <summary>Attributes of an inode as SMB shows them (MS-FSCC 2.4, 2.6), in CREATE, CLOSE, QUERY_INFO and listings alike.</summary>
 internal static class SmbAttributes
 {
     /// <summary>Of a cluster, the unit in which sizes on disk and free space are told.</summary>
@@ -24,12 +24,12 @@ internal static class SmbAttributes
     private const ushort SocketMode = 0xC000;
 
     /// <summary>FILE_ATTRIBUTE_NORMAL stands for none, and never beside another.</summary>
-    public static Smb2FileAttributes ToSmb(this in NodeAttributes attributes)
+    public static Smb2FileAttributes ToSmb(this in InodeAttributes attributes)
     {
         // The stored bits are those of the wire.
         var shown = (Smb2FileAttributes)attributes.Dos;
-        if (attributes.Type == NodeType.Directory && !attributes.IsStream) shown |= Smb2FileAttributes.Directory;
-        if (attributes.Type == NodeType.SymbolicLink) shown |= Smb2FileAttributes.ReparsePoint;
+        if (attributes.Type == InodeType.Directory && !attributes.IsStream) shown |= Smb2FileAttributes.Directory;
+        if (attributes.Type == InodeType.SymbolicLink) shown |= Smb2FileAttributes.ReparsePoint;
         return shown == Smb2FileAttributes.None ? Smb2FileAttributes.Normal : shown;
     }
 
@@ -37,39 +37,39 @@ internal static class SmbAttributes
     /// The same in a listing, where a link that is followed has what its target has, and stays a reparse point for those who know
     /// what that is.
     /// </summary>
-    public static Smb2FileAttributes ToSmbOfLink(this in NodeAttributes attributes, NodeAttributes? target) => target is { } shown
+    public static Smb2FileAttributes ToSmbOfLink(this in InodeAttributes attributes, InodeAttributes? target) => target is { } shown
         ? ((shown.ToSmb() | attributes.ToSmb()) & ~Smb2FileAttributes.Normal)
         : attributes.ToSmb();
 
-    /// <summary>The bits that a client may set; what the node is does not change by them.</summary>
+    /// <summary>The bits that a client may set; what the inode is does not change by them.</summary>
     public static DosAttributes ToDos(this Smb2FileAttributes attributes) =>
         (DosAttributes)(attributes & Smb2FileAttributes.Settable);
 
-    /// <summary>Zero when the node is no reparse point.</summary>
-    public static uint ReparseTag(this in NodeAttributes attributes) =>
-        attributes.Type == NodeType.SymbolicLink ? SymbolicLinkTag : 0;
+    /// <summary>Zero when the inode is no reparse point.</summary>
+    public static uint ReparseTag(this in InodeAttributes attributes) =>
+        attributes.Type == InodeType.SymbolicLink ? SymbolicLinkTag : 0;
 
     /// <summary>Zero for a directory and for a link, which have no content. A stream of a directory has.</summary>
-    public static long EndOfFile(this in NodeAttributes attributes) =>
-        attributes is { Type: NodeType.Directory or NodeType.SymbolicLink, IsStream: false } ? 0 : attributes.Size;
+    public static long EndOfFile(this in InodeAttributes attributes) =>
+        attributes is { Type: InodeType.Directory or InodeType.SymbolicLink, IsStream: false } ? 0 : attributes.Size;
 
     /// <summary>What the content occupies, holes not counted, or shall while it is open, in whole clusters.</summary>
-    public static long AllocationSize(this in NodeAttributes attributes) => attributes.Type == NodeType.File || attributes.IsStream
+    public static long AllocationSize(this in InodeAttributes attributes) => attributes.Type == InodeType.File || attributes.IsStream
         ? (Math.Max(attributes.Used, attributes.ReservedBytes) + ClusterBytes - 1) & -ClusterBytes
         : 0;
 
     /// <summary>Directories have one name here, whatever POSIX counts.</summary>
-    public static uint ShownLinks(this in NodeAttributes attributes) =>
-        attributes.Type == NodeType.Directory ? 1 : attributes.Links;
+    public static uint ShownLinks(this in InodeAttributes attributes) =>
+        attributes.Type == InodeType.Directory ? 1 : attributes.Links;
 
     /// <summary>
     /// What a client set last, while nothing changed since (MS-FSCC 2.4.7, ChangeTime); else what POSIX has.
     /// </summary>
-    public static Timestamp ShownChangeTime(this in NodeAttributes attributes) =>
+    public static Timestamp ShownChangeTime(this in InodeAttributes attributes) =>
         attributes.DeclaredChangeTime ?? attributes.ChangeTime;
 
     /// <summary>What open files are shown with while they are being written (MS-FSA 2.1.4.17); else what POSIX has.</summary>
-    public static Timestamp ShownModifyTime(this in NodeAttributes attributes) =>
+    public static Timestamp ShownModifyTime(this in InodeAttributes attributes) =>
         attributes.HeldModifyTime ?? attributes.ModifyTime;
 
     public static long ToFileTime(this Timestamp time) => FileTime.FromUnixNanoseconds(time.Nanoseconds);
@@ -78,16 +78,16 @@ internal static class SmbAttributes
     public static Timestamp ToTimestamp(long fileTime) => new(FileTime.ToUnixNanoseconds(fileTime));
 
     /// <summary>st_mode: the type and the permission bits.</summary>
-    public static ushort UnixMode(this in NodeAttributes attributes)
+    public static ushort UnixMode(this in InodeAttributes attributes)
     {
         var type = attributes.Type switch
         {
-            NodeType.Directory => DirectoryMode,
-            NodeType.SymbolicLink => SymbolicLinkMode,
-            NodeType.BlockDevice => BlockDeviceMode,
-            NodeType.CharacterDevice => CharacterDeviceMode,
-            NodeType.Fifo => FifoMode,
-            NodeType.Socket => SocketMode,
+            InodeType.Directory => DirectoryMode,
+            InodeType.SymbolicLink => SymbolicLinkMode,
+            InodeType.BlockDevice => BlockDeviceMode,
+            InodeType.CharacterDevice => CharacterDeviceMode,
+            InodeType.Fifo => FifoMode,
+            InodeType.Socket => SocketMode,
             _ => FileMode,
         };
         return (ushort)(type | (attributes.Mode & 0xFFF));

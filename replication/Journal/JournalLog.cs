@@ -138,7 +138,7 @@ public sealed partial class JournalLog : IJournalLog
     public bool IsAheadDue => _supply.IsAheadDue;
 
     /// <summary>True when the disk has so much room that trimmed segments are kept. Any thread.</summary>
-    public bool HasMuchRoom => _supply.HasMuchRoom;
+    public bool HasAmpleSpace => _supply.HasAmpleSpace;
 
     /// <summary>The share of the last segment that is used.</summary>
     public double UsedShare => 1 - (double)_writer.RoomBytes / _writer.Segment.Bytes;

@@ -64,11 +64,11 @@ internal sealed class SegmentSupply : IDisposable
     public bool FlushesWhatIsLeft => _options.FlushesWhatItLeaves;
 
     /// <summary>True when trimmed segments may be kept.</summary>
-    public bool HasMuchRoom => _disk.Space.AvailableBytes > KeptAboveSegments * _options.SegmentBytes;
+    public bool HasAmpleSpace => _disk.Space.AvailableBytes > KeptAboveSegments * _options.SegmentBytes;
 
     /// <summary>True when <see cref="FillAhead"/> has something to do. Reading it never waits for the lock.</summary>
     public bool IsAheadDue => Volatile.Read(ref _spare) is not null && _retired.IsEmpty
-        && Volatile.Read(ref _nextSequence) >= FirstFilledAhead && Volatile.Read(ref _aheadBytes) < NextBytes && HasMuchRoom;
+        && Volatile.Read(ref _nextSequence) >= FirstFilledAhead && Volatile.Read(ref _aheadBytes) < NextBytes && HasAmpleSpace;
 
     private bool HasSurplus => _retired.Count > 1
         || (_retired.TryPeek(out var old) && (old.Bytes != NextBytes || Volatile.Read(ref _aheadBytes) > 0));
@@ -168,7 +168,7 @@ internal sealed class SegmentSupply : IDisposable
             return false;
         }
 
-        var kept = HasMuchRoom ? KeptMax : 0;
+        var kept = HasAmpleSpace ? KeptMax : 0;
         while (_retired.Count > kept) DropOldest();
         if (kept == 0 && _aheadBytes > 0) DropPartial();
         return true;
@@ -238,7 +238,7 @@ internal sealed class SegmentSupply : IDisposable
     private void Pause(double filled)
     {
         var pauses = true;
-        while (pauses && !_isAwaited) pauses = _pause?.Invoke(filled) == true && HasMuchRoom;
+        while (pauses && !_isAwaited) pauses = _pause?.Invoke(filled) == true && HasAmpleSpace;
     }
 
     private IDiskFile OpenPartial() => _aheadBytes == 0 ? _disk.Create(_partial) : _disk.Open(_partial);

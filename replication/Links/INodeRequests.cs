@@ -47,7 +47,7 @@ public interface INodeRequests
     NodeCondition Condition(NodeConditionRequest request);
 
     /// <summary>Answered from memory.</summary>
-    NodeRoom Room(NodeRoomRequest request) => NodeRoom.Of(Condition(new NodeConditionRequest(request.Volume)));
+    NodeFreeSpace FreeSpace(NodeFreeSpaceRequest request) => NodeFreeSpace.Of(Condition(new NodeConditionRequest(request.Volume)));
 
     /// <summary>Answered from memory.</summary>
     HeldVolumes HeldVolumes(HeldVolumesRequest request) => new(Array.Empty<Guid>());

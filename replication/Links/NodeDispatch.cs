@@ -45,8 +45,8 @@ internal sealed class NodeDispatch
         FrameKind.VerifyJournal => RunAsync(header, Decode<VerifyJournalRequest>(), _node.VerifyJournalAsync, closing),
         FrameKind.Condition => RunAsync(
             header, Decode<NodeConditionRequest>(), (request, _) => new ValueTask<NodeCondition>(_node.Condition(request)), closing),
-        FrameKind.Room => RunAsync(
-            header, Decode<NodeRoomRequest>(), (request, _) => new ValueTask<NodeRoom>(_node.Room(request)), closing),
+        FrameKind.FreeSpace => RunAsync(
+            header, Decode<NodeFreeSpaceRequest>(), (request, _) => new ValueTask<NodeFreeSpace>(_node.FreeSpace(request)), closing),
         FrameKind.HeldVolumes => RunAsync(
             header, Decode<HeldVolumesRequest>(), (request, _) => new ValueTask<HeldVolumes>(_node.HeldVolumes(request)), closing),
         _ => throw new WireViolationException($"an unknown request {(ushort)header.Kind}"),

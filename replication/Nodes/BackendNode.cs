@@ -19,7 +19,7 @@ public sealed class BackendNode : IDisposable
     private static readonly TimeSpan SpareTick = TimeSpan.FromSeconds(1);
 
     /// <summary>On a disk with much room, the tick only has to notice that another program fills it.</summary>
-    private static readonly TimeSpan RoomySpareTick = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan AmpleSpareTick = TimeSpan.FromSeconds(10);
 
     private readonly BackendNodeOptions _options;
     private readonly TimeProvider _time;
@@ -124,7 +124,7 @@ public sealed class BackendNode : IDisposable
                 wasFull = isFull;
                 _pace.DropSurplus(_directory.Journal);
                 if (_pace.FillAhead(_directory.Journal)) _spareWanted.WaitOne(FillPace.IdleAfter);
-                else _spareWanted.WaitOne(isFull || !_directory.Journal.HasMuchRoom ? SpareTick : RoomySpareTick);
+                else _spareWanted.WaitOne(isFull || !_directory.Journal.HasAmpleSpace ? SpareTick : AmpleSpareTick);
             }
         }
         catch (DiskException e)

@@ -17,10 +17,10 @@ internal sealed class JournalThread
 
     private const int BatchRequestsMax = 512;
 
-    /// <summary>With more room than this, the room is read once in <see cref="RoomAge"/>, and not for each append.</summary>
-    private const long RoomyBytes = 4L << 30;
+    /// <summary>With more room than this, the room is read once in <see cref="FreeSpaceAge"/>, and not for each append.</summary>
+    private const long AmpleBytes = 4L << 30;
 
-    private static readonly TimeSpan RoomAge = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan FreeSpaceAge = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan StallAfter = TimeSpan.FromSeconds(10);
 
     private readonly NodeCore _core;
@@ -38,7 +38,7 @@ internal sealed class JournalThread
     private readonly TailWaits _tails;
     private readonly Thread _thread;
     private long _flushStarted;
-    private long _roomRead;
+    private long _freeSpaceRead;
     private long _flushes;
     private long _flushedBytes;
     private double _flushMicroseconds;
@@ -169,9 +169,9 @@ internal sealed class JournalThread
     /// </summary>
     private void RefreshSpace()
     {
-        if (_core.Space.AvailableBytes > RoomyBytes && _time.GetElapsedTime(_roomRead) < RoomAge) return;
+        if (_core.Space.AvailableBytes > AmpleBytes && _time.GetElapsedTime(_freeSpaceRead) < FreeSpaceAge) return;
 
-        _roomRead = _time.GetTimestamp();
+        _freeSpaceRead = _time.GetTimestamp();
         var disk = _disk.Space;
         _core.Space = new DiskSpace(disk.TotalBytes, _log.AppendableBytes(disk.AvailableBytes));
     }

@@ -9,12 +9,12 @@ internal sealed class NodeHealth(NodeDirectory directory, JournalThread journal,
 {
     private readonly SliceStore _slices = directory.Slices;
 
-    public NodeRoom Room
+    public NodeFreeSpace FreeSpace
     {
         get
         {
-            var room = _slices.Room;
-            return new NodeRoom(directory.FileSystem, room.SharedBytes, room.OwnBytes);
+            var space = _slices.FreeSpace;
+            return new NodeFreeSpace(directory.FileSystem, space.SharedBytes, space.OwnBytes);
         }
     }
 

@@ -26,11 +26,11 @@ internal sealed class NodeRequests(
         WriteSliceRequest request, LentPayload data, CancellationToken cancellation)
     {
         var refusal = journal.Snapshot.Refusal(request.Volume, request.Epoch);
-        if (refusal is { } outcome) return new WriteSliceReply(outcome, slices.Room.AvailableBytes);
+        if (refusal is { } outcome) return new WriteSliceReply(outcome, slices.FreeSpace.AvailableBytes);
 
         var written = await slices.WriteAsync(
             request.Volume, request.Slice, data.Bytes, request.Replace, data.Lender?.BlockCrcs ?? default, data.IsSpare, cancellation);
-        return new WriteSliceReply(SliceOutcomes.ToWire(written), slices.Room.AvailableBytes);
+        return new WriteSliceReply(SliceOutcomes.ToWire(written), slices.FreeSpace.AvailableBytes);
     }
 
     public async ValueTask<ReadSliceReply> ReadSliceAsync(
@@ -81,7 +81,7 @@ internal sealed class NodeRequests(
 
     public NodeCondition Condition(NodeConditionRequest request) => health.Read(request.Volume);
 
-    public NodeRoom Room(NodeRoomRequest request) => health.Room;
+    public NodeFreeSpace FreeSpace(NodeFreeSpaceRequest request) => health.FreeSpace;
 
     public HeldVolumes HeldVolumes(HeldVolumesRequest request) => new(heldVolumes());
 }

@@ -69,7 +69,7 @@ internal sealed class JournalFeed(OwnerContext context)
 
         if (reply.Position.Index > stream.Match) stream.Measure(context.Now - sentAt);
         stream.Matched(reply.Position);
-        if (!stream.Counts) stream.Level = IsLevel(stream);
+        if (!stream.Counts) stream.Level = IsCaughtUp(stream);
     }
 
     public void OnFull(MemberStream stream, long sentAt)
@@ -104,7 +104,7 @@ internal sealed class JournalFeed(OwnerContext context)
         stream.ProbeFrom(catchUp.FromIndex, context.Now);
     }
 
-    private bool IsLevel(MemberStream learner) => learner.Limbo == LimboReason.None
+    private bool IsCaughtUp(MemberStream learner) => learner.Limbo == LimboReason.None
         && context.Ring.BytesBetween(learner.Match, context.Ring.LastIndex, context.Options.LearnerBehindBytesMax)
             <= context.Options.LearnerBehindBytesMax;
 

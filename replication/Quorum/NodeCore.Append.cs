@@ -14,7 +14,7 @@ public sealed partial class NodeCore
         var end = request.Previous.Index + (ulong)entries.Length;
         if (end <= _log.Base.Index && _log.Base.Index != 0) return Matched(request, _log.Base.Index);
         if (!Follows(request.Previous)) return BackTo(request);
-        if (!HasRoomFor(entries)) return Plain(request, NodeStatus.Full);
+        if (!HasSpaceFor(entries)) return Plain(request, NodeStatus.Full);
         if (Store(entries)) return Matched(request, end);
 
         return Refuse(request, $"Epoch {request.Header.Epoch} would cut entries, committed up to {_commitHint} (I4).");
@@ -52,7 +52,7 @@ public sealed partial class NodeCore
         };
     }
 
-    private bool HasRoomFor(ReadOnlySpan<JournalEntry> entries)
+    private bool HasSpaceFor(ReadOnlySpan<JournalEntry> entries)
     {
         if (entries.IsEmpty || Space.TotalBytes == 0) return true;
 

@@ -84,7 +84,7 @@ internal sealed class OwnerContext
     /// </summary>
     public bool JournalIsFull => _journalIsFull;
 
-    public void UpdateRoom() => _journalIsFull = Voters.IsHeldByMajorities(IsAnswering)
+    public void UpdateFreeSpace() => _journalIsFull = Voters.IsHeldByMajorities(IsAnswering)
         && !Voters.IsHeldByMajorities(stream => stream.HasRoom && IsAnswering(stream));
 
     public RequestHeader Header(MemberStream stream) => new(

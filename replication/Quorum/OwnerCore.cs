@@ -134,7 +134,7 @@ public sealed partial class OwnerCore
         if (Phase == OwnerPhase.Recovering) _recovery.Wake();
         foreach (var stream in _context.Streams) Serve(stream);
         if (Phase != OwnerPhase.Releasing) _feed.AlignHeartbeats();
-        _context.UpdateRoom();
+        _context.UpdateFreeSpace();
         Settle();
     }
 

@@ -59,7 +59,7 @@ internal sealed class ReplyGate(OwnerContext context, JournalRecovery recovery)
         stream.Stalled = header.Stalled;
         var hadRoom = stream.HasRoom;
         stream.Space = header.Space;
-        if (stream.HasRoom != hadRoom) context.UpdateRoom();
+        if (stream.HasRoom != hadRoom) context.UpdateFreeSpace();
         return true;
     }
 

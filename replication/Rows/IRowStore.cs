@@ -1,4 +1,4 @@
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Rows;
 
@@ -30,7 +30,7 @@ public interface IRowStore : IDisposable
     /// Opens the rows as they were at the end of a moment that the history still reaches. Null if this copy lacks some of the runs since
     /// then: they are loaded from the nodes, and a later attempt may succeed.
     /// </summary>
-    IRowView? OpenPast(in Moment moment);
+    IRowView? OpenHistory(in Moment moment);
 
     /// <summary>The run that takes old values now, staged ones included. Only the writer may ask.</summary>
     OpenRun OpenRun { get; }

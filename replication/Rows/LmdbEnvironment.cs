@@ -122,7 +122,7 @@ internal sealed class LmdbEnvironment : IDisposable
 
     public nint BeginWrite()
     {
-        EnsureRoom();
+        EnsureFreeSpace();
         _space.Begin();
         Lmdb.Check(Lmdb.Begin(_handle, 0, 0, out var transaction), "txn_begin");
         return transaction;
@@ -263,7 +263,7 @@ internal sealed class LmdbEnvironment : IDisposable
     private static bool IsNarrow(long usedBytes, long mapBytes) => usedBytes > mapBytes / 4 * 3;
 
     // Grows when it is convenient past three quarters, and waits for the readers past seven eighths.
-    private void EnsureRoom()
+    private void EnsureFreeSpace()
     {
         var used = UsedBytes;
         if (!IsNarrow(used, _mapBytes)) return;

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Disks;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Rows;
 
@@ -36,7 +36,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
     private readonly LmdbEnvironment _environment;
     private readonly RunFiles _runs;
     private readonly RunMover _mover;
-    private readonly LmdbPast _past;
+    private readonly LmdbHistory _past;
     private nint _transaction;
     private nint _cursor;
     private long _usedBytes;
@@ -64,7 +64,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
         }
 
         _mover = new RunMover(_environment, _runs);
-        _past = new LmdbPast(_environment, _mover);
+        _past = new LmdbHistory(_environment, _mover);
     }
 
     public AppliedPosition Applied { get; private set; }
@@ -117,7 +117,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     public IRowSnapshot OpenSnapshot() => OpenRows();
 
-    public IRowView? OpenPast(in Moment moment) => OpenRows().AsOf(moment);
+    public IRowView? OpenHistory(in Moment moment) => OpenRows().AsOf(moment);
 
     public void Stage(RowBatchReader batch, in AppliedPosition position)
     {
@@ -312,7 +312,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
                 }
 
                 EnsureSpace(batch.Value.Length);
-                Change(batch.Change, batch.Key, batch.Value, hasPast: !isRebuild && _past.Keeps(batch.Key));
+                Change(batch.Change, batch.Key, batch.Value, hasHistory: !isRebuild && _past.Keeps(batch.Key));
                 if (!isRebuild) Follow(batch);
             }
         }
@@ -353,11 +353,11 @@ public sealed unsafe class LmdbRowStore : IRowStore
         _environment.EnsureSpace(_usedBytes, _changedBytes + RoomBytes);
     }
 
-    private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool hasPast)
+    private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool hasHistory)
     {
         if (change == RowChange.Past)
         {
-            if (hasPast) Keep(key, value);
+            if (hasHistory) Keep(key, value);
             return;
         }
 
@@ -365,7 +365,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
         {
             var wanted = new Lmdb.Bytes(keyData, key.Length);
             var exists = Find(wanted, out var old);
-            if (hasPast && (exists || change == RowChange.Put)) Keep(key, exists ? old.Span : default);
+            if (hasHistory && (exists || change == RowChange.Put)) Keep(key, exists ? old.Span : default);
             if (exists) _setHash = unchecked(_setHash - RowHash.Of(key, old.Span));
             if (change == RowChange.Put) Put(wanted, value, exists);
             else if (exists) Delete();

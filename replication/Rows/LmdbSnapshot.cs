@@ -1,4 +1,4 @@
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Rows;
 
@@ -47,7 +47,7 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
 
     public IRowCursor? OpenRun(uint run)
     {
-        if (HasTable(run)) return Reader.OpenCursor(LmdbPast.TableOf(environment, run), OldValueKey.BytesMax);
+        if (HasTable(run)) return Reader.OpenCursor(LmdbHistory.TableOf(environment, run), OldValueKey.BytesMax);
         if (runs.EnterOnly(run) is not { } reader) return null;
         (_runs ??= []).Add(reader);
         return reader.OpenCursor();
@@ -60,11 +60,11 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
 
         // Rows without a position are being built from a checkpoint, and their old values are not there yet.
         var isBuilding = Meta.Position.Index == 0 && Count > 0;
-        return !isBuilding && run >= Math.Max(1, Meta.WholeSince) && run <= open && run >= LmdbPast.OldestTable(environment, open);
+        return !isBuilding && run >= Math.Max(1, Meta.WholeSince) && run <= open && run >= LmdbHistory.OldestTable(environment, open);
     }
 
     /// <summary>The rows as they were at the end of a moment. Takes over the snapshot.</summary>
-    public PastView? AsOf(in Moment moment)
+    public HistoryView? AsOf(in Moment moment)
     {
         try
         {
@@ -74,10 +74,10 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
             var first = found.Count == 0 ? moment.Run : Math.Max(moment.Run, found[^1].Last + 1);
             for (var run = first; run <= open; run++)
             {
-                if (HasTable(run)) found.Add(new LmdbRunReader(Reader, LmdbPast.TableOf(environment, run), run));
+                if (HasTable(run)) found.Add(new LmdbRunReader(Reader, LmdbHistory.TableOf(environment, run), run));
             }
 
-            return PastView.Open(this, found, moment, open);
+            return HistoryView.Open(this, found, moment, open);
         }
         catch
         {

@@ -1,4 +1,4 @@
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Rows;
 
@@ -10,7 +10,7 @@ public sealed class MemoryRowStore : IRowStore
 {
     private readonly RowTree _tree = new();
     private readonly SnapshotCount _snapshots = new();
-    private readonly MemoryPast _past = new();
+    private readonly MemoryHistory _past = new();
     private RowTreeState _published = RowTreeState.Empty;
 
     public AppliedPosition Applied { get; private set; }
@@ -26,7 +26,7 @@ public sealed class MemoryRowStore : IRowStore
 
     public IRowSnapshot OpenSnapshot() => new MemorySnapshot(_snapshots, Volatile.Read(ref _published));
 
-    public IRowView? OpenPast(in Moment moment) => Volatile.Read(ref _published).OpenPast(_snapshots, moment);
+    public IRowView? OpenHistory(in Moment moment) => Volatile.Read(ref _published).OpenHistory(_snapshots, moment);
 
     public void Stage(RowBatchReader batch, in AppliedPosition position)
     {

@@ -1,4 +1,4 @@
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Rows;
 
@@ -7,11 +7,11 @@ internal sealed record RowTreeState(RowTree.Version Rows, AppliedPosition Positi
 {
     public static RowTreeState Empty { get; } = new(default, default, MemoryRuns.None);
 
-    /// <inheritdoc cref="IRowStore.OpenPast"/>
-    public IRowView? OpenPast(SnapshotCount open, Moment at)
+    /// <inheritdoc cref="IRowStore.OpenHistory"/>
+    public IRowView? OpenHistory(SnapshotCount open, Moment at)
     {
         var runs = Runs.Whole.Where(run => run.Run >= at.Run).ToArray();
-        return PastView.Open(new MemorySnapshot(open, this), runs, at, Runs.Open);
+        return HistoryView.Open(new MemorySnapshot(open, this), runs, at, Runs.Open);
     }
 }
 

@@ -43,7 +43,7 @@ public sealed class RowBatchWriter
     }
 
     /// <summary>Gives the value that the row had at the end of the last moment. The row's own change follows.</summary>
-    public void GivePast(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    public void KeepOldValue(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         CheckKey(key);
         Write(RowChange.Past, key, value);

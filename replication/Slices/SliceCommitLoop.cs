@@ -28,7 +28,7 @@ internal sealed class SliceCommitLoop(
     private bool _isMeasured;
     private volatile bool _mayHaveDead = true;
 
-    public SliceRoom Room => writer.Room;
+    public SliceSpace FreeSpace => writer.FreeSpace;
 
     public long CompactedBytes => compaction.BytesMoved;
 

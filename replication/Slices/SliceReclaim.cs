@@ -19,7 +19,7 @@ internal sealed class SliceReclaim(IDisk disk)
     private const int RestsPerWork = 2;
 
     /// <summary>With less of the disk free, room is worth more than latency, and the thread does not rest.</summary>
-    private const double RoomyShare = 0.1;
+    private const double AmpleShare = 0.1;
 
     private static readonly TimeSpan TurnMin = TimeSpan.FromMilliseconds(2);
 
@@ -131,7 +131,7 @@ internal sealed class SliceReclaim(IDisk disk)
         while (hasMore && Stopwatch.GetElapsedTime(began) < TurnMin);
 
         var worked = Stopwatch.GetElapsedTime(began);
-        if (hasMore && disk.Space is var space && space.AvailableBytes > space.TotalBytes * RoomyShare) _stop.Sleep(worked * RestsPerWork);
+        if (hasMore && disk.Space is var space && space.AvailableBytes > space.TotalBytes * AmpleShare) _stop.Sleep(worked * RestsPerWork);
         return hasMore;
     }
 

@@ -47,12 +47,12 @@ internal sealed class SliceSegment(uint sequence, IDiskFile file, long bytes)
     public bool HasEndMark => Records.Count > 0 && End > Records[^1].Offset + SliceRecord.BytesOf(Records[^1].Length);
 
     /// <summary>Room for one more record, its footer entry, and what ends a segment.</summary>
-    public bool HasRoomFor(long recordBytes) => HasRoomForEnd(recordBytes, Records.Count + 1);
+    public bool HasSpaceFor(long recordBytes) => HasSpaceForEnd(recordBytes, Records.Count + 1);
 
     /// <summary>Room for the end mark, the footer and the trailer.</summary>
-    public bool HasRoomForEnd() => HasRoomForEnd(0, Records.Count);
+    public bool HasSpaceForEnd() => HasSpaceForEnd(0, Records.Count);
 
-    private bool HasRoomForEnd(long recordBytes, long records) =>
+    private bool HasSpaceForEnd(long recordBytes, long records) =>
         End + recordBytes + SliceRecord.HeaderBytes + SliceFormat.AlignUp(records * SliceFormat.FooterEntryBytes)
             + SliceFormat.BlockBytes <= Bytes;
 

@@ -22,7 +22,7 @@ public sealed class SliceStore : IDisposable
     /// <summary>The most writes that wait for the commit thread. Links limit their bytes.</summary>
     public const int QueuedWritesMax = 256;
 
-    private const long MuchRoomBytes = 16L << 30;
+    private const long AmpleBytes = 16L << 30;
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
@@ -40,7 +40,7 @@ public sealed class SliceStore : IDisposable
     private readonly Thread _thread;
     private readonly Thread _reclaimThread;
     private volatile bool _isFailed;
-    private volatile SliceRoom _room;
+    private volatile SliceSpace _freeSpace;
 
     private SliceStore(IDisk disk, SliceStoreOptions options, Action<Exception> failed)
     {
@@ -53,7 +53,7 @@ public sealed class SliceStore : IDisposable
         _reclaim = new SliceReclaim(disk);
         var compaction = new SliceCompaction(options, _catalog, writer, _reader, _reclaim);
         _loop = new SliceCommitLoop(_catalog, writer, compaction, new SliceRelease(_catalog, writer, _reclaim), _reclaim);
-        _room = writer.Room;
+        _freeSpace = writer.FreeSpace;
         _thread = new Thread(Run) { IsBackground = true, Name = "slices" };
         _reclaimThread = new Thread(_reclaim.Run) { IsBackground = true, Name = "reclaim" };
         _thread.Start();
@@ -66,12 +66,12 @@ public sealed class SliceStore : IDisposable
         {
             var (count, bytes, damaged) = _catalog.Totals;
             return new SliceStoreStatus(
-                count, bytes, damaged, _catalog.DamageFound, _catalog.DamageRepaired, Room.AvailableBytes, _loop.CompactedBytes);
+                count, bytes, damaged, _catalog.DamageFound, _catalog.DamageRepaired, FreeSpace.AvailableBytes, _loop.CompactedBytes);
         }
     }
 
     /// <summary>The free space after the last group, or at the last tick.</summary>
-    public SliceRoom Room => _room;
+    public SliceSpace FreeSpace => _freeSpace;
 
     public DiskSpace DiskSpace => _disk.Space;
 
@@ -164,11 +164,11 @@ public sealed class SliceStore : IDisposable
         var group = new List<SliceWrite>();
         try
         {
-            while (_queue.Wait(_loop.IsResting && _room.AvailableBytes > MuchRoomBytes ? RestingTick : Tick))
+            while (_queue.Wait(_loop.IsResting && _freeSpace.AvailableBytes > AmpleBytes ? RestingTick : Tick))
             {
                 Collect(group);
                 _loop.Commit(group);
-                _room = _loop.Room;
+                _freeSpace = _loop.FreeSpace;
                 foreach (var write in group) write.Complete(write.Outcome!.Value);
                 _loop.DropSpares();
                 group.Clear();

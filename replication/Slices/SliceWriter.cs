@@ -25,14 +25,14 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
     public void Resume(SliceSegment? open, uint nextSequence) => (_active, _nextSequence) = (open, nextSequence);
 
     /// <summary>Room that slices may still use, in whole new segments and in the open one.</summary>
-    public SliceRoom Room
+    public SliceSpace FreeSpace
     {
         get
         {
             var free = Math.Max(0, disk.Space.AvailableBytes - options.ReserveBytes);
             var least = options.SegmentBytesIn(0);
             var open = _active is { IsSealed: false } active ? active.Bytes - active.End - 3 * SliceFormat.BlockBytes : 0;
-            return new SliceRoom(free / least * least, Math.Max(0, open));
+            return new SliceSpace(free / least * least, Math.Max(0, open));
         }
     }
 
@@ -118,7 +118,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         }
 
         // One that an older version filled may have no room.
-        if (segment.HasRoomForEnd()) segment.End = WriteDiscards(segment, [SliceFormat.EndMark]);
+        if (segment.HasSpaceForEnd()) segment.End = WriteDiscards(segment, [SliceFormat.EndMark]);
         var footer = new byte[segment.Records.Count * SliceFormat.FooterEntryBytes];
         for (var i = 0; i < segment.Records.Count; i++)
         {
@@ -194,7 +194,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
 
     private bool MakeRoom(long recordBytes, bool mayUseReserve)
     {
-        if (_active is not null && _active.HasRoomFor(recordBytes)) return true;
+        if (_active is not null && _active.HasSpaceFor(recordBytes)) return true;
 
         var free = disk.Space.AvailableBytes - (mayUseReserve ? 0 : options.ReserveBytes);
         var bytes = options.SegmentBytesIn(free);

@@ -3,7 +3,7 @@ using Gateway.Replication.Owner;
 namespace Gateway.Replication.Standby;
 
 /// <summary>What a gateway runs while it owns a volume: the file server, with its addresses.</summary>
-/// <remarks>The <see cref="VolumeSeat"/> makes one call at a time. It may start and stop the server any number of times.</remarks>
+/// <remarks>The <see cref="VolumeLifecycle"/> makes one call at a time. It may start and stop the server any number of times.</remarks>
 public interface IVolumeServer
 {
     /// <summary>Starts the server. Completes when clients are answered.</summary>

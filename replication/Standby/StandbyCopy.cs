@@ -19,7 +19,7 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
 
     private readonly StandbyRows _rows = new(site.Rows!, site.Options.Store.StateHashEvery);
     private readonly SemaphoreSlim _writing = new(1);
-    private long _levelAt = site.Time.GetTimestamp();
+    private long _caughtUpAt = site.Time.GetTimestamp();
 
     public ulong AppliedIndex => _rows.Applied.Index;
 
@@ -27,7 +27,7 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
     public JournalEntry? Handover => _rows.Handover;
 
     /// <summary>Time since the rows last had everything that the answering node knew to be committed.</summary>
-    public TimeSpan SinceLevel => site.Time.GetElapsedTime(Volatile.Read(ref _levelAt));
+    public TimeSpan SinceCaughtUp => site.Time.GetElapsedTime(Volatile.Read(ref _caughtUpAt));
 
     public async Task TakeAsync(TailReply reply, CancellationToken cancellation)
     {
@@ -36,7 +36,7 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
         {
             if (AppliedIndex < reply.Base.Index) await RestoreAsync(reply.Base, cancellation);
             else _rows.Apply(reply.Entries.Span);
-            if (AppliedIndex >= reply.CommitHint) Volatile.Write(ref _levelAt, site.Time.GetTimestamp());
+            if (AppliedIndex >= reply.CommitHint) Volatile.Write(ref _caughtUpAt, site.Time.GetTimestamp());
         }
         catch (InvariantException wrong)
         {

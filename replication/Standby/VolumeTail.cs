@@ -76,7 +76,7 @@ internal sealed class VolumeTail : IAsyncDisposable
     }
 
     /// <summary>How long the rows have lacked entries; zero when they lack none.</summary>
-    public TimeSpan Behind => BehindEntries == 0 ? TimeSpan.Zero : _copy.SinceLevel;
+    public TimeSpan Behind => BehindEntries == 0 ? TimeSpan.Zero : _copy.SinceCaughtUp;
 
     private ulong KnownIndex
     {

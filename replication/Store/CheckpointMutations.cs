@@ -1,5 +1,5 @@
 using Gateway.Replication.Journal;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store.History;
 
 namespace Gateway.Replication.Store;

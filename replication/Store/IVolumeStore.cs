@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
 
@@ -28,7 +28,7 @@ public interface IVolumeStore
     /// NoSpace if so many bytes do not fit. If the past can give up space, completes when it has done so, or with Unavailable if that
     /// takes long.
     /// </summary>
-    ValueTask<StoreOutcome> FindRoomAsync(long bytes, CancellationToken cancellation = default) =>
+    ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default) =>
         ValueTask.FromResult(Space.AvailableBytes < bytes ? StoreOutcome.NoSpace : StoreOutcome.Ok);
 
     /// <summary>
@@ -48,7 +48,7 @@ public interface IVolumeStore
     /// Opens the rows as they were at the end of a moment. The outcome is Pruned when the history does not reach back to it, and
     /// Unavailable while old values since then are still being loaded.
     /// </summary>
-    StoreOutcome OpenPast(in Moment moment, out IRowView? rows);
+    StoreOutcome OpenHistory(in Moment moment, out IRowView? rows);
 
     /// <summary>
     /// Completes once this process is known to have been the owner at a moment after the call. For that, the owner lease is compared with
@@ -156,7 +156,7 @@ public abstract class MutationContext : IRowReader
     /// Number of the moment in which the row got its value, or of an earlier one. If a moment got a name since then, that needs the true
     /// value, and the call has no effect.
     /// </param>
-    public abstract void GivePast(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long since);
+    public abstract void KeepOldValue(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long since);
 
     /// <summary>
     /// To be called when the slice gets its first reference. It must have been written before (quorum-protocol.md I7). Once discarded, it

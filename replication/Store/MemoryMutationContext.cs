@@ -1,12 +1,12 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
 
 namespace Gateway.Replication.Store;
 
 /// <summary>Changes of one mutation at a time, straight into a <see cref="RowTree"/>.</summary>
-internal sealed class MemoryMutationContext(RowTree tree, MemoryPast past, MomentClock moments, MemorySlices slices)
+internal sealed class MemoryMutationContext(RowTree tree, MemoryHistory past, MomentClock moments, MemorySlices slices)
     : StoreContext(moments)
 {
     private readonly List<RowTreeCursor> _cursors = [];
@@ -45,7 +45,7 @@ internal sealed class MemoryMutationContext(RowTree tree, MemoryPast past, Momen
 
     protected override void DeleteRow(ReadOnlySpan<byte> key) => Change(RowChange.Delete, key, default);
 
-    protected override void GivePastRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Change(RowChange.Past, key, value);
+    protected override void KeepOldRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Change(RowChange.Past, key, value);
 
     protected override bool IsKnown(ReadOnlySpan<byte> key) =>
         TryGet(key, out _) || SystemRows.TryReadLiveSliceKey(key, out var slice) && Discarded.Contains(slice);

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store.History;
 
 namespace Gateway.Replication.Store;
@@ -16,7 +16,7 @@ internal sealed class MemorySequencer
     private readonly MemorySlices _slices;
     private readonly MemoryMutationContext _context;
     private readonly TimeProvider _time;
-    private readonly MemoryPast _past = new();
+    private readonly MemoryHistory _past = new();
     private RowTreeState _published = RowTreeState.Empty;
     private long _clock;
 
@@ -37,7 +37,7 @@ internal sealed class MemorySequencer
 
     public IRowSnapshot OpenSnapshot() => new MemorySnapshot(_snapshots, Volatile.Read(ref _published));
 
-    public IRowView? OpenPast(in Moment moment) => Volatile.Read(ref _published).OpenPast(_snapshots, moment);
+    public IRowView? OpenHistory(in Moment moment) => Volatile.Read(ref _published).OpenHistory(_snapshots, moment);
 
     public void StartNextEpoch()
     {

@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
 using Gateway.Replication.Wire;
@@ -74,13 +74,13 @@ public sealed class MemoryVolumeStore : IVolumeStore
 
     IRowView IVolumeStore.OpenSnapshot() => OpenSnapshot();
 
-    public StoreOutcome OpenPast(in Moment moment, out IRowView? rows)
+    public StoreOutcome OpenHistory(in Moment moment, out IRowView? rows)
     {
         rows = null;
-        if (Interfere?.Invoke(StoreCall.OpenPast) is { Outcome: not StoreOutcome.Ok } interference) return interference.Outcome;
+        if (Interfere?.Invoke(StoreCall.OpenHistory) is { Outcome: not StoreOutcome.Ok } interference) return interference.Outcome;
 
         var at = moment;
-        return PastOpening.Open(_sequencer.OpenSnapshot, () => _sequencer.OpenPast(at), at, out rows);
+        return HistoryOpening.Open(_sequencer.OpenSnapshot, () => _sequencer.OpenHistory(at), at, out rows);
     }
 
     public async ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default)
@@ -120,7 +120,7 @@ public sealed class MemoryVolumeStore : IVolumeStore
 public enum StoreCall
 {
     Execute,
-    OpenPast,
+    OpenHistory,
     ConfirmRead,
     WriteSlice,
     ReadSlice,

@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
 
@@ -27,7 +27,7 @@ public abstract class ReadOnlyStore(IVolumeStore present) : IVolumeStore
 
     public abstract IRowView OpenSnapshot();
 
-    public StoreOutcome OpenPast(in Moment moment, out IRowView? rows) => present.OpenPast(moment, out rows);
+    public StoreOutcome OpenHistory(in Moment moment, out IRowView? rows) => present.OpenHistory(moment, out rows);
 
     public ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default) =>
         IsIncomplete ? ValueTask.FromResult(StoreOutcome.Unavailable) : present.ConfirmReadAsync(cancellation);

@@ -54,7 +54,7 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
     protected override void DeleteRow(ReadOnlySpan<byte> key) =>
         overlay.Set(_batch, _batch.Add(RowChange.Delete, key, default));
 
-    protected override void GivePastRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
+    protected override void KeepOldRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         _batch.Add(RowChange.Past, key, value);
 
     protected override bool IsKnown(ReadOnlySpan<byte> key) => overlay.Find(key) is not null || Committed.TryGet(key, out _);

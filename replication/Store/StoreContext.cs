@@ -1,4 +1,4 @@
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
 
@@ -56,12 +56,12 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
         if (_isSystem) moments.Follow(key);
     }
 
-    public sealed override void GivePast(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long since)
+    public sealed override void KeepOldValue(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long since)
     {
         if (!_isSystem && (!moments.Keeps(key) || moments.LastNamed >= since)) return;
         StoreLimits.CheckChange(key, value, _isSystem);
         if (moments.Keeps(key)) BeginMomentIfDue();
-        GivePastRow(key, value);
+        KeepOldRow(key, value);
     }
 
     public sealed override void Reference(SliceRef slice)
@@ -109,7 +109,7 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
 
     protected abstract void DeleteRow(ReadOnlySpan<byte> key);
 
-    protected abstract void GivePastRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
+    protected abstract void KeepOldRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
 
     /// <summary>True when the row exists, or was deleted a moment ago.</summary>
     protected abstract bool IsKnown(ReadOnlySpan<byte> key);

@@ -12,7 +12,7 @@ internal sealed class TransactionBatch
 {
     private byte[] _bytes = [];
     private int _start;
-    private bool _hasPast;
+    private bool _hasHistory;
 
     public ulong Index { get; private set; }
 
@@ -38,18 +38,18 @@ internal sealed class TransactionBatch
         Length = TransactionRecord.HeadBytes;
         Changes = 0;
         Index = 0;
-        _hasPast = false;
+        _hasHistory = false;
     }
 
     /// <summary>Adds a change; the places of key and value in the payload.</summary>
     public RowPlace Add(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        var room = RowBatchWriter.EncodedBytesMax(key.Length, value.Length);
-        if (Length + room > _bytes.Length) Grow(room);
+        var space = RowBatchWriter.EncodedBytesMax(key.Length, value.Length);
+        if (Length + space > _bytes.Length) Grow(space);
         var keyAt = Length + RowBatchWriter.Encode(_bytes.AsSpan(Length), change, key, value);
         Length = keyAt + key.Length + value.Length;
         Changes++;
-        _hasPast |= change == RowChange.Past;
+        _hasHistory |= change == RowChange.Past;
         return new RowPlace(keyAt, key.Length, change == RowChange.Put ? value.Length : RowPlace.Deleted);
     }
 
@@ -58,7 +58,7 @@ internal sealed class TransactionBatch
     {
         buffer = _bytes;
         var payload = arena.Take(Length);
-        TransactionRecord.WriteHead(payload, clockNanoseconds, journalBytes, _hasPast);
+        TransactionRecord.WriteHead(payload, clockNanoseconds, journalBytes, _hasHistory);
         const int head = TransactionRecord.HeadBytes;
         buffer.AsSpan(head, Length - head).CopyTo(payload.AsSpan(head));
         (_bytes, _start) = (payload.Array!, payload.Offset);
@@ -76,9 +76,9 @@ internal sealed class TransactionBatch
         Length = 0;
     }
 
-    private void Grow(int room)
+    private void Grow(int space)
     {
-        var needed = checked(Length + room);
+        var needed = checked(Length + space);
         if (needed > JournalLimits.PayloadBytesMax)
             throw new InvalidOperationException($"A mutation changes more than {StoreLimits.MutationBytesMax} bytes.");
 

@@ -16,7 +16,7 @@ public static class TransactionRecord
 {
     public const byte Version = 1;
 
-    private const byte VersionWithPast = 2;
+    private const byte VersionWithHistory = 2;
 
     /// <summary>Version, flags and the clock row, which every transaction begins with.</summary>
     internal const int HeadBytes = 2 + 3 + 2 + 16;
@@ -25,14 +25,14 @@ public static class TransactionRecord
     /// <exception cref="InvalidDataException">The payload is of a version that this program does not know.</exception>
     public static RowBatchReader ReadRows(ReadOnlySpan<byte> payload)
     {
-        if (payload.Length < 2 || payload[0] is not (Version or VersionWithPast) || payload[1] != 0)
+        if (payload.Length < 2 || payload[0] is not (Version or VersionWithHistory) || payload[1] != 0)
             throw new InvalidDataException("A transaction record has an unknown version.");
         return new RowBatchReader(payload[2..]);
     }
 
-    internal static void WriteHead(Span<byte> payload, long clockNanoseconds, long journalBytes, bool hasPast)
+    internal static void WriteHead(Span<byte> payload, long clockNanoseconds, long journalBytes, bool hasHistory)
     {
-        payload[0] = hasPast ? VersionWithPast : Version;
+        payload[0] = hasHistory ? VersionWithHistory : Version;
         payload[1] = 0;
         Span<byte> clock = stackalloc byte[16];
         SystemRows.WriteClock(clock, clockNanoseconds, journalBytes);

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
 using Gateway.Replication.Wire;
@@ -99,10 +99,10 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
 
     IRowView IVolumeStore.OpenSnapshot() => OpenSnapshot();
 
-    public StoreOutcome OpenPast(in Moment moment, out IRowView? rows)
+    public StoreOutcome OpenHistory(in Moment moment, out IRowView? rows)
     {
         var at = moment;
-        return PastOpening.Open(_rows.OpenSnapshot, () => _rows.OpenPast(at), at, out rows);
+        return HistoryOpening.Open(_rows.OpenSnapshot, () => _rows.OpenHistory(at), at, out rows);
     }
 
     public ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default) =>

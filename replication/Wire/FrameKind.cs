@@ -25,7 +25,7 @@ public enum FrameKind : ushort
     Condition = 39,
 
     /// <summary>Since version 3.</summary>
-    Room = 40,
+    FreeSpace = 40,
 
     /// <summary>Since version 3.</summary>
     HeldVolumes = 41,

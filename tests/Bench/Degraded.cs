@@ -43,7 +43,7 @@ internal sealed class Degraded(Target target, int node, Uri status, int rounds)
                 Signals.Send(node, SignalContinue);
             }
 
-            await WaitUntilLevelAsync();
+            await WaitUntilCaughtUpAsync();
         }
 
         // A node that missed much, and clients who do not wait for it.
@@ -61,7 +61,7 @@ internal sealed class Degraded(Target target, int node, Uri status, int rounds)
         var began = Stopwatch.GetTimestamp();
         healing.Add(await load.RunWhileAsync(() => Owed() > 0, Turn));
         var healed = Stopwatch.GetElapsedTime(began);
-        await WaitUntilLevelAsync();
+        await WaitUntilCaughtUpAsync();
         healthy.Add(await load.RunAsync(Turn));
         return Report(output, whole, hung, healthy, healing, healed);
     }
@@ -88,7 +88,7 @@ internal sealed class Degraded(Target target, int node, Uri status, int rounds)
         return isMet;
     }
 
-    private async Task WaitUntilLevelAsync()
+    private async Task WaitUntilCaughtUpAsync()
     {
         var began = Stopwatch.GetTimestamp();
         while (Owed() > 0)

@@ -8,8 +8,8 @@ internal static class DiskFiller
     /// <summary>Most of the room is allocated and not written; the rest is written until nothing fits.</summary>
     public static void Fill(string path)
     {
-        var room = new DriveInfo(Path.GetDirectoryName(path)!).AvailableFreeSpace;
-        using var file = Create(path, Math.Max(0, room - ReserveBytes));
+        var space = new DriveInfo(Path.GetDirectoryName(path)!).AvailableFreeSpace;
+        using var file = Create(path, Math.Max(0, space - ReserveBytes));
         file.Seek(0, SeekOrigin.End);
         foreach (var step in new[] { 256 << 10, 4 << 10 })
         {

@@ -122,7 +122,7 @@ internal sealed class LabCluster : IDisposable
     }
 
     /// <summary>Waits until every node is up and has everything, without asking for it.</summary>
-    public async Task LevelAsync(TimeSpan within)
+    public async Task CaughtUpAsync(TimeSpan within)
     {
         var report = "";
         var deadline = TimeProvider.System.GetUtcNow() + within;
@@ -130,7 +130,7 @@ internal sealed class LabCluster : IDisposable
         {
             var status = await Nasgate.StatusAsync();
             report = status.ToString();
-            if (status.GetProperty("volumes").EnumerateArray().All(IsLevel))
+            if (status.GetProperty("volumes").EnumerateArray().All(IsCaughtUp))
                 return;
 
             await Task.Delay(TimeSpan.FromMilliseconds(200));
@@ -162,7 +162,7 @@ internal sealed class LabCluster : IDisposable
     }
 
     /// <summary>Whether all nodes of a volume, as status tells it, have all that it has.</summary>
-    public static bool IsLevel(JsonElement volume)
+    public static bool IsCaughtUp(JsonElement volume)
     {
         var committed = volume.GetProperty("committedIndex").GetUInt64();
         return volume.GetProperty("owedSlices").GetInt64() == 0

@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.Users;
 
 namespace Gateway.Api.Access;

@@ -5,14 +5,14 @@ namespace Gateway.Api.Files;
 /// <summary>Some entries of a directory, with their attributes.</summary>
 internal sealed class DirectoryPage(int max) : DirectoryVisitor
 {
-    public List<(byte[] Name, NodeAttributes Attributes)> Entries { get; } = [];
+    public List<(byte[] Name, InodeAttributes Attributes)> Entries { get; } = [];
 
     /// <summary>The cookie to go on with; null at the end.</summary>
     public ulong? Next { get; private set; }
 
     public override bool WantsAttributes => true;
 
-    public static async Task<DirectoryPage> ReadAsync(FileVisit visit, NodeId directory, ulong after, int max, string path)
+    public static async Task<DirectoryPage> ReadAsync(FileVisit visit, InodeId directory, ulong after, int max, string path)
     {
         var page = new DirectoryPage(max);
         var read = await visit.Tree.Directories.ListAsync(
@@ -27,7 +27,7 @@ internal sealed class DirectoryPage(int max) : DirectoryVisitor
         if (Entries.Count == max) return false;
 
         // Who may read a directory but not enter it gets no attributes.
-        Entries.Add((entry.Name.ToArray(), entry.Attributes ?? default(NodeAttributes) with { Type = entry.Type }));
+        Entries.Add((entry.Name.ToArray(), entry.Attributes ?? default(InodeAttributes) with { Type = entry.Type }));
         Next = entry.Cookie;
         return true;
     }

@@ -10,10 +10,10 @@ internal static class DownloadHeaders
     /// <summary>Always an attachment: a browser must not run what users have stored.</summary>
     /// <returns>The bytes to send.</returns>
     /// <exception cref="ApiException">The range begins after the end of the file.</exception>
-    public static (long Start, long End) Write(HttpContext http, string name, in NodeAttributes file)
+    public static (long Start, long End) Write(HttpContext http, string name, in InodeAttributes file)
     {
         var response = http.Response;
-        var version = $"\"{file.Node.Inode:x}-{file.ChangeTime.Nanoseconds:x}-{file.Size:x}\"";
+        var version = $"\"{file.Inode.Number:x}-{file.ChangeTime.Nanoseconds:x}-{file.Size:x}\"";
         var range = FindRange(http.Request, version, file.Size);
         var (start, end) = range ?? (0, file.Size);
         if (range is not null)

@@ -34,8 +34,8 @@ internal static class FileRoutes
     private static async Task MakeDirectoryAsync(ApiCall call)
     {
         var visit = FileVisit.Of(call);
-        var draft = visit.Draft(await visit.LocateAsync(call["path"]), NodeType.Directory);
-        ApiException.Require((await visit.Tree.Nodes.MakeAsync(draft, visit.Caller, call.Aborted)).Status, call["path"]);
+        var draft = visit.Draft(await visit.LocateAsync(call["path"]), InodeType.Directory);
+        ApiException.Require((await visit.Tree.Inodes.MakeAsync(draft, visit.Caller, call.Aborted)).Status, call["path"]);
     }
 
     private static async Task RenameAsync(ApiCall call, Rename rename)

@@ -31,8 +31,8 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     /// <summary>The parameter <c>at</c> as a name in the past. That of a snapshot wins over a time such as <c>2h</c>.</summary>
     public static string ReadAt(ApiCall call) =>
         call["at"] is [_, ..] at && call.Tree.History!.Find(Encoding.UTF8.GetBytes(at)) is null
-        && PastTimeText.TryParseUtc(at, call.Gateway.Time, out var second)
-            ? PastTimeText.Format(second)
+        && PointInTimeText.TryParseUtc(at, call.Gateway.Time, out var second)
+            ? PointInTimeText.Format(second)
             : call["at"];
 
     /// <param name="at">A time or the name of a snapshot; empty for the present.</param>
@@ -47,7 +47,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
         return await Tree.Paths.WalkAsync(Tree.Root, Split(path), NameMatch.Exact, token, Aborted);
     }
 
-    public async Task<NodeAttributes> FindAsync(string path)
+    public async Task<InodeAttributes> FindAsync(string path)
     {
         var found = await WalkAsync(path);
         ApiException.Require(found.Status, path);
@@ -59,7 +59,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     {
         if (Caller.IsRoot) return;
 
-        var access = await Tree.Security.AccessAsync((await FindAsync(path)).Node, AccessRights.Read, Caller, Aborted);
+        var access = await Tree.Security.AccessAsync((await FindAsync(path)).Inode, AccessRights.Read, Caller, Aborted);
         ApiException.Require(access.Status, path);
         if (access.Granted == AccessRights.None) ApiException.Require(FileStatus.AccessDenied, path);
     }
@@ -75,29 +75,29 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     }
 
     /// <summary>Refuses before anything in a shared directory is removed.</summary>
-    public NodeId RequireMovable(FilePlace place, string path) =>
-        place.RequirePresent(path).Node is var node && Tree.Names.Roots.Forbids(node, Caller)
+    public InodeId RequireMovable(FilePlace place, string path) =>
+        place.RequirePresent(path).Inode is var inode && Tree.Names.Roots.Forbids(inode, Caller)
             ? throw new ApiException(
                 403, $"{path} is the directory of a share or export, or above one", "only an administrator may move or remove it")
-            : node;
+            : inode;
 
-    public NewNode Draft(FilePlace place, NodeType type) => new()
+    public NewInode Draft(FilePlace place, InodeType type) => new()
     {
-        Directory = place.Directory.Node,
+        Directory = place.Directory.Inode,
         Name = place.Name,
         Type = type,
         Uid = Caller.IsRoot ? Maker ?? place.Directory.Uid : null,
         Gid = Caller.IsRoot ? place.Directory.Gid : null,
     };
 
-    public async Task<FileStatus> RenameAsync(FilePlace from, NodeId node, FilePlace to, bool replace)
+    public async Task<FileStatus> RenameAsync(FilePlace from, InodeId inode, FilePlace to, bool replace)
     {
         var request = new RenameRequest
         {
-            From = from.Directory.Node,
+            From = from.Directory.Inode,
             FromName = from.Name,
-            Expected = node,
-            To = to.Directory.Node,
+            Expected = inode,
+            To = to.Directory.Inode,
             ToName = to.Name,
             Replace = replace,
         };
@@ -113,10 +113,10 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
 }
 
 /// <param name="Present">What has the name now; null for nothing.</param>
-internal sealed record FilePlace(NodeAttributes Directory, ReadOnlyMemory<byte> Name, NodeAttributes? Present)
+internal sealed record FilePlace(InodeAttributes Directory, ReadOnlyMemory<byte> Name, InodeAttributes? Present)
 {
     /// <exception cref="ApiException">Nothing has the name.</exception>
-    public NodeAttributes RequirePresent(string path)
+    public InodeAttributes RequirePresent(string path)
     {
         if (Present is null) ApiException.Require(FileStatus.NoEntry, path);
         return Present.GetValueOrDefault();

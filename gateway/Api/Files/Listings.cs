@@ -12,20 +12,20 @@ internal static class Listings
     {
         var (present, path, limit) = (FileVisit.Of(call), call["path"], call.ReadLimit(EntriesMax, EntriesMax));
         var visit = present.At(FileVisit.ReadAt(call));
-        var directory = (await visit.FindAsync(path)).Node;
+        var directory = (await visit.FindAsync(path)).Inode;
         var page = await DirectoryPage.ReadAsync(visit, directory, call.Read("after", 0UL), limit, path);
-        if (!visit.Tree.IsPast) return new Listing(page.Entries.ConvertAll(entry => Describe(call, entry, null)), page.Next);
+        if (!visit.Tree.IsHistorical) return new Listing(page.Entries.ConvertAll(entry => Describe(call, entry, null)), page.Next);
 
         var now = await present.WalkAsync(path);
         if (now.Status is FileStatus.Unavailable or FileStatus.AccessDenied) ApiException.Require(now.Status, path);
-        if (now is not { Status: FileStatus.Ok, Attributes.Type: NodeType.Directory })
+        if (now is not { Status: FileStatus.Ok, Attributes.Type: InodeType.Directory })
             return new Listing(page.Entries.ConvertAll(entry => Describe(call, entry, Fate.Deleted)), page.Next);
 
         var entries = new List<FileEntry>();
-        foreach (var entry in page.Entries) entries.Add(Describe(call, entry, await CompareAsync(present, now.Attributes.Node, entry)));
+        foreach (var entry in page.Entries) entries.Add(Describe(call, entry, await CompareAsync(present, now.Attributes.Inode, entry)));
         if (page.Next is not null) return new Listing(entries, page.Next);
 
-        foreach (var entry in (await DirectoryPage.ReadAsync(present, now.Attributes.Node, 0, EntriesMax, path)).Entries)
+        foreach (var entry in (await DirectoryPage.ReadAsync(present, now.Attributes.Inode, 0, EntriesMax, path)).Entries)
         {
             if (await CompareAsync(visit, directory, entry) == Fate.Deleted) entries.Add(Describe(call, entry, Fate.New));
         }
@@ -33,7 +33,7 @@ internal static class Listings
         return new Listing(entries, null);
     }
 
-    private static async Task<Fate> CompareAsync(FileVisit other, NodeId directory, (byte[] Name, NodeAttributes Attributes) entry)
+    private static async Task<Fate> CompareAsync(FileVisit other, InodeId directory, (byte[] Name, InodeAttributes Attributes) entry)
     {
         var found = await other.Tree.Directories.LookupAsync(directory, entry.Name, other.Caller, other.Aborted);
         if (found.Status == FileStatus.NoEntry) return Fate.Deleted;
@@ -43,13 +43,13 @@ internal static class Listings
         return (one.Type, one.Size, one.ModifyTime) == (two.Type, two.Size, two.ModifyTime) ? Fate.Same : Fate.Changed;
     }
 
-    private static FileEntry Describe(ApiCall call, (byte[] Name, NodeAttributes Attributes) entry, Fate? fate)
+    private static FileEntry Describe(ApiCall call, (byte[] Name, InodeAttributes Attributes) entry, Fate? fate)
     {
-        var node = entry.Attributes;
+        var inode = entry.Attributes;
         var second =
-            Math.Clamp(node.ModifyTime.Seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds());
+            Math.Clamp(inode.ModifyTime.Seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds());
         return new FileEntry(
-            Encoding.UTF8.GetString(entry.Name), node.Type, node.Size, call.Gateway.Users.Known.Newest.NameOf(node.Uid),
+            Encoding.UTF8.GetString(entry.Name), inode.Type, inode.Size, call.Gateway.Users.Known.Newest.NameOf(inode.Uid),
             DateTimeOffset.FromUnixTimeSeconds(second), fate);
     }
 }
@@ -58,7 +58,7 @@ internal static class Listings
 internal sealed record Listing(IReadOnlyList<FileEntry> Items, ulong? Next);
 
 /// <param name="Fate">Only in the past.</param>
-internal sealed record FileEntry(string Name, NodeType Type, long Bytes, string Owner, DateTimeOffset Modified, Fate? Fate);
+internal sealed record FileEntry(string Name, InodeType Type, long Bytes, string Owner, DateTimeOffset Modified, Fate? Fate);
 
 /// <summary>What has become of a name since a time, judged by type, size and time of the last write.</summary>
 internal enum Fate

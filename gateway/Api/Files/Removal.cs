@@ -16,13 +16,13 @@ internal static class Removal
         while (left.TryPeek(out var place))
         {
             visit.Aborted.ThrowIfCancellationRequested();
-            var entries = isRecursive && place.Present is { Type: NodeType.Directory } directory
-                ? (await DirectoryPage.ReadAsync(visit, directory.Node, 0, Together, path)).Entries
+            var entries = isRecursive && place.Present is { Type: InodeType.Directory } directory
+                ? (await DirectoryPage.ReadAsync(visit, directory.Inode, 0, Together, path)).Entries
                     .ConvertAll(entry => new FilePlace(directory, entry.Name, entry.Attributes))
                 : [];
             if (entries.Count == 0) await RemoveAsync(visit, left.Pop(), path);
 
-            var byKind = entries.ToLookup(entry => entry.Present is { Type: NodeType.Directory });
+            var byKind = entries.ToLookup(entry => entry.Present is { Type: InodeType.Directory });
             await Task.WhenAll(byKind[false].Select(file => RemoveAsync(visit, file, $"a file in {path}")));
             foreach (var below in byKind[true]) left.Push(below);
         }
@@ -31,7 +31,7 @@ internal static class Removal
     private static async Task RemoveAsync(FileVisit visit, FilePlace place, string path)
     {
         var removed =
-            await visit.Tree.Names.RemoveAsync(place.Directory.Node, place.Name, place.Present!.Value.Node, visit.Caller, visit.Aborted);
+            await visit.Tree.Names.RemoveAsync(place.Directory.Inode, place.Name, place.Present!.Value.Inode, visit.Caller, visit.Aborted);
         if (removed.Status != FileStatus.NoEntry) ApiException.Require(removed.Status, path);
     }
 }

@@ -18,9 +18,9 @@ internal sealed class Upload(ApiCall call, PatientVisit visit, FilePlace place)
     private readonly FilePlace _partial =
         place with { Name = Encoding.ASCII.GetBytes(".nasgate-upload-" + RandomNumberGenerator.GetHexString(16, lowercase: true)) };
 
-    private NodeId _file;
+    private InodeId _file;
 
-    private NodeId Directory => place.Directory.Node;
+    private InodeId Directory => place.Directory.Inode;
 
     /// <summary>For the partial file, which may belong to the owner of the replaced one. The audit trail still names the caller.</summary>
     private Caller Keeper => Caller.Root with { Origin = call.Identity.Origin };
@@ -53,24 +53,24 @@ internal sealed class Upload(ApiCall call, PatientVisit visit, FilePlace place)
         }
     }
 
-    private async ValueTask<FileStatus> CheckAsync(FileVisit now, NodeAttributes? present) =>
+    private async ValueTask<FileStatus> CheckAsync(FileVisit now, InodeAttributes? present) =>
         present is not { } old ? FileStatus.Ok
-        : !_replaces || old.Type != NodeType.File ? FileStatus.Exists
-        : await new FileSuccession(now.Tree, now.Caller).CheckAsync(Directory, old.Node, now.Aborted);
+        : !_replaces || old.Type != InodeType.File ? FileStatus.Exists
+        : await new FileSuccession(now.Tree, now.Caller).CheckAsync(Directory, old.Inode, now.Aborted);
 
     private async ValueTask<FileStatus> MakeAsync(FileVisit now)
     {
         // A successor counts for the quotas of the old owner from its first byte, and is closed to others until it is whole.
-        var draft = now.Draft(_partial, NodeType.File);
+        var draft = now.Draft(_partial, InodeType.File);
         var made = place.Present is { } old
-            ? await now.Tree.Nodes.MakeAsync(draft with { Mode = OwnerOnly, Uid = old.Uid, Gid = old.Gid }, Keeper)
-            : await now.Tree.Nodes.MakeAsync(draft, now.Caller);
-        if (made.Status == FileStatus.Ok) _file = made.Node.After!.Value.Node;
+            ? await now.Tree.Inodes.MakeAsync(draft with { Mode = OwnerOnly, Uid = old.Uid, Gid = old.Gid }, Keeper)
+            : await now.Tree.Inodes.MakeAsync(draft, now.Caller);
+        if (made.Status == FileStatus.Ok) _file = made.Inode.After!.Value.Inode;
         if (made.Status != FileStatus.Exists) return made.Status;
 
         // An earlier attempt has made it.
         var found = await now.Tree.Directories.LookupAsync(Directory, _partial.Name.Span, Keeper);
-        _file = found.Attributes.Node;
+        _file = found.Attributes.Inode;
         return found.Status;
     }
 
@@ -79,11 +79,11 @@ internal sealed class Upload(ApiCall call, PatientVisit visit, FilePlace place)
     {
         var found = await now.Tree.Directories.LookupAsync(Directory, place.Name.Span, now.Caller, now.Aborted);
         if (found.Status == FileStatus.NoEntry) return await now.RenameAsync(_partial, _file, place, replace: false);
-        if (found.Status != FileStatus.Ok || found.Attributes.Node == _file) return found.Status;
+        if (found.Status != FileStatus.Ok || found.Attributes.Inode == _file) return found.Status;
 
         var status = await CheckAsync(now, found.Attributes);
         if (status == FileStatus.Ok)
-            status = await new FileSuccession(now.Tree, now.Caller).InheritAsync(found.Attributes.Node, _file, now.Aborted);
+            status = await new FileSuccession(now.Tree, now.Caller).InheritAsync(found.Attributes.Inode, _file, now.Aborted);
         return status == FileStatus.Ok ? await now.RenameAsync(_partial, _file, place, replace: true) : status;
     }
 

@@ -14,7 +14,7 @@ internal static class UploadContent
     /// <summary>So many pieces are written at once, to share the flushes of the nodes.</summary>
     private const int PiecesMax = 6;
 
-    public static async Task ReceiveAsync(ApiCall call, PatientVisit visit, NodeId file)
+    public static async Task ReceiveAsync(ApiCall call, PatientVisit visit, InodeId file)
     {
         using var transfer = new Transfer(call.Http);
         var writes = new Queue<Task>();
@@ -39,7 +39,7 @@ internal static class UploadContent
         }
     }
 
-    private static async Task WriteAsync(ApiCall call, PatientVisit visit, NodeId file, long offset, ArraySegment<byte> piece)
+    private static async Task WriteAsync(ApiCall call, PatientVisit visit, InodeId file, long offset, ArraySegment<byte> piece)
     {
         var bytes = new ReadOnlySequence<byte>(piece);
         var status = await visit.RunAsync(

@@ -26,7 +26,7 @@ internal static class NfsClients
         from held in served.Tree.Locks.ListAll()
         select new LockReport(
             IdOf(gateway, AddressOf(held)), "NFS", "", AddressOf(held).ToPlainText(), served.Volume,
-            served.Tree.Paths.TextOf(held.Node.Inode),
+            served.Tree.Paths.TextOf(held.Inode.Number),
             LockReport.RangeOf(held.Range), held.Exclusive);
 
     public static async Task<bool> TryReleaseAsync(GatewayParts gateway, string id)

@@ -22,7 +22,7 @@ internal sealed record QuotaList(IReadOnlyList<QuotaReport> Items, bool IsCounti
 
         // A removed directory keeps its account while it is open.
         var mask = new PathMask(call);
-        var shown = quotas.Where(quota => NodePath.IsWhole(quota.Name)).Concat(waiting)
+        var shown = quotas.Where(quota => InodePath.IsWhole(quota.Name)).Concat(waiting)
             .Select(quota => quota.Kind == QuotaKind.Directory ? quota with { Name = mask.Apply(call["volume"], quota.Name) } : quota);
         return new QuotaList([.. shown], isCounting);
     }

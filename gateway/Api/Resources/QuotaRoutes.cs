@@ -87,7 +87,7 @@ internal static class QuotaRoutes
         var (kind, name) = (call["kind"], call["name"]);
         if (name.Length == 0) throw ApiException.Invalid("the name is missing; the root directory is /");
         if (kind == "directory")
-            return AccountId.OfDirectory((await new FileVisit(call.Tree, Caller.Root, call.Aborted).FindAsync(name)).Node.Inode);
+            return AccountId.OfDirectory((await new FileVisit(call.Tree, Caller.Root, call.Aborted).FindAsync(name)).Inode.Number);
 
         uint? id = kind switch
         {

@@ -68,7 +68,7 @@ internal sealed class SharingList<T>(string key, string noun)
         }
     }
 
-    private static IEnumerable<string> VolumesOf(ApiCall call) => call.Gateway.Volumes.Seats.Select(seat => seat.Volume);
+    private static IEnumerable<string> VolumesOf(ApiCall call) => call.Gateway.Volumes.Lifecycles.Select(lifecycle => lifecycle.Volume);
 
     private IReadOnlyList<T> List(ApiCall call, ControlValue? value) =>
         WithDefaults(value is null ? Configured(call.Gateway.Options) : Read(value), VolumesOf(call));

@@ -27,9 +27,9 @@ internal static class ValueOptions
 
     /// <summary>An option for a time of the past, in seconds since 1970.</summary>
     public static Option<long?> Time(string name, string description) => Make<long?>(name, description, "TIME", (text, result) =>
-        PastTimeText.TryParse(text, TimeProvider.System, out var second)
+        PointInTimeText.TryParse(text, TimeProvider.System, out var second)
             ? second
-            : Refuse<long?>(result, PastTimeText.MistakeIn(text, TimeProvider.System)));
+            : Refuse<long?>(result, PointInTimeText.MistakeIn(text, TimeProvider.System)));
 
     public static Option<Role?> Role(string description) => Make<Role?>("--role", description, "ROLE", (text, result) =>
         text.Equals("admin", StringComparison.OrdinalIgnoreCase) ? Users.Role.Administrator

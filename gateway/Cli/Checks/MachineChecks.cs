@@ -6,7 +6,7 @@ namespace Gateway.Cli.Checks;
 /// <summary>Checks the library, the memory, the clock and the disk. Changes nothing.</summary>
 internal static partial class MachineChecks
 {
-    private const long RoomMin = 256L << 20;
+    private const long FreeSpaceMin = 256L << 20;
     private const int ClockNotSynchronised = 5; // TIME_ERROR
     private const int MayWriteAndEnter = 3; // W_OK | X_OK
 
@@ -40,14 +40,15 @@ internal static partial class MachineChecks
         }
 
         var drive = new DriveInfo(existing);
-        var room = $"{data} has {StatusTables.Size(drive.AvailableFreeSpace)} free";
+        var space = $"{data} has {StatusTables.Size(drive.AvailableFreeSpace)} free";
         if (drive.DriveFormat is "tmpfs" or "ramfs" or "udev" || drive.DriveType == DriveType.Network)
             return new(Verdict.Problem, "disk", $"{data} is in memory or on the network", "name a directory on a local disk by --data");
 
-        return drive.AvailableFreeSpace >= Math.Max(RoomMin, drive.TotalSize / 10)
-            ? new(Verdict.Ok, "disk", room)
+        return drive.AvailableFreeSpace >= Math.Max(FreeSpaceMin, drive.TotalSize / 10)
+            ? new(Verdict.Ok, "disk", space)
             : new(
-                drive.AvailableFreeSpace < RoomMin ? Verdict.Problem : Verdict.Warning, "disk", room, "make room, or name another --data");
+                drive.AvailableFreeSpace < FreeSpaceMin ? Verdict.Problem : Verdict.Warning,
+                "disk", space, "make room, or name another --data");
     }
 
     [LibraryImport("libc", EntryPoint = "adjtimex")]

@@ -9,7 +9,7 @@ namespace Gateway.FileSystem.Changes;
 /// Makes written bytes the content of a file, in place of what was there. The bytes are fragments of a durable slice, or inline
 /// in the rows. A write over very many extents takes several runs, each of them bounded.
 /// </summary>
-internal sealed class AttachMutation(VolumeContext volume, NodeId node, FragmentList fragments) : Mutation
+internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentList fragments) : Mutation
 {
     private const int InlineRowBytesMax = 32 << 10;
 
@@ -18,7 +18,7 @@ internal sealed class AttachMutation(VolumeContext volume, NodeId node, Fragment
     private int _within;
     private bool _referenced;
 
-    public NodeId Node => node;
+    public InodeId Inode => id;
 
     public int Pieces => fragments.Count;
 
@@ -48,7 +48,7 @@ internal sealed class AttachMutation(VolumeContext volume, NodeId node, Fragment
     /// <summary>True when the space of an earlier cut must be freed first.</summary>
     public bool MustReclaim { get; private set; }
 
-    public NodeChange File { get; private set; }
+    public InodeChange File { get; private set; }
 
     public override void Execute(MutationContext context)
     {
@@ -61,7 +61,7 @@ internal sealed class AttachMutation(VolumeContext volume, NodeId node, Fragment
             return;
         }
 
-        if (!NodeRows.TryGet(context, node, out var inode) || !inode.IsFile)
+        if (!InodeRows.TryGet(context, id, out var inode) || !inode.IsFile)
         {
             Status = FileStatus.Stale;
             Done = true;
@@ -82,7 +82,7 @@ internal sealed class AttachMutation(VolumeContext volume, NodeId node, Fragment
 
         var before = inode.Before();
         Apply(context, ref inode);
-        File = new NodeChange(before, volume.View.Describe(node.Inode, inode));
+        File = new InodeChange(before, volume.View.Describe(id.Number, inode));
     }
 
     private void Apply(MutationContext context, ref Inode inode)
@@ -102,21 +102,21 @@ internal sealed class AttachMutation(VolumeContext volume, NodeId node, Fragment
         var written = inode.ModifyTime;
         if (Time == 0) inode.TouchContent(context.ClockNanoseconds, KeepsDeclared);
         else Stamp(ref inode, context.ClockNanoseconds);
-        if (volume.Opens.KeepsWriteTime(node.Inode)) inode.ModifyTime = written;
+        if (volume.Opens.KeepsWriteTime(id.Number)) inode.ModifyTime = written;
         if (ClearsPrivileges) inode.Mode = Permissions.WithoutPrivileges(inode.Mode);
-        NodeRows.Put(context, node.Inode, inode);
+        InodeRows.Put(context, id.Number, inode);
         if (inode.IsStream) TouchFile(context, inode);
     }
 
     /// <summary>The times of a stream are those of its file.</summary>
     private void TouchFile(MutationContext context, in Inode stream)
     {
-        if (volume.Opens.KeepsWriteTime(stream.StreamOf) && NodeRows.TryGet(context, stream.StreamOf, out var file))
+        if (volume.Opens.KeepsWriteTime(stream.StreamOf) && InodeRows.TryGet(context, stream.StreamOf, out var file))
         {
             var written = file.ModifyTime;
             file.TouchContent(context.ClockNanoseconds, KeepsDeclared);
             file.ModifyTime = written;
-            NodeRows.Put(context, stream.StreamOf, file);
+            InodeRows.Put(context, stream.StreamOf, file);
         }
         else
         {
@@ -138,7 +138,7 @@ internal sealed class AttachMutation(VolumeContext volume, NodeId node, Fragment
         var to = fragment.End;
         budget--;
         if (from < inode.Size)
-            to = ExtentRows.Clear(context, node.Inode, ref inode, from, to, ref budget, _scratch);
+            to = ExtentRows.Clear(context, id.Number, ref inode, from, to, ref budget, _scratch);
         if (to == from) return 0;
 
         var offset = fragment.Offset + _within;
@@ -146,7 +146,7 @@ internal sealed class AttachMutation(VolumeContext volume, NodeId node, Fragment
         if (Slice is { } slice)
         {
             var extent = new Extent { End = to, Length = length, Slice = slice, SliceOffset = offset };
-            ExtentRows.PutSlice(context, node.Inode, ref inode, extent);
+            ExtentRows.PutSlice(context, id.Number, ref inode, extent);
         }
         else
         {
@@ -163,7 +163,7 @@ internal sealed class AttachMutation(VolumeContext volume, NodeId node, Fragment
         for (; !bytes.IsEmpty; bytes = bytes[Math.Min(bytes.Length, InlineRowBytesMax)..])
         {
             var part = bytes[..Math.Min(bytes.Length, InlineRowBytesMax)];
-            ExtentRows.PutInline(context, node.Inode, ref inode, start, part);
+            ExtentRows.PutInline(context, id.Number, ref inode, start, part);
             start += part.Length;
         }
     }

@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Changes;
 /// Gives a range of one file the content of a range of another file, or of the same one. Extents share their slices; inline bytes are
 /// copied. Each run continues where the last one ended, up to the limits of one mutation.
 /// </summary>
-internal sealed class CloneMutation(QuotaGuard quotas, NodeId source, long offset, NodeId target, long targetOffset, long length)
+internal sealed class CloneMutation(QuotaGuard quotas, InodeId source, long offset, InodeId target, long targetOffset, long length)
     : Mutation
 {
     /// <summary>Extents copied by one mutation. Each may have 32 KiB of inline bytes.</summary>
@@ -21,7 +21,7 @@ internal sealed class CloneMutation(QuotaGuard quotas, NodeId source, long offse
     private readonly List<Extent> _scratch = [];
     private long _done;
 
-    public NodeId Target => target;
+    public InodeId Target => target;
 
     /// <summary>The change time that SMB clients are shown stays as it is.</summary>
     public bool KeepsDeclared { get; init; }
@@ -50,7 +50,7 @@ internal sealed class CloneMutation(QuotaGuard quotas, NodeId source, long offse
         {
             // Clearing may have split an extent that lies in both ranges.
             extents.Clear();
-            ExtentRows.Collect(context, source.Inode, offset + _done, offset + _done + window, int.MaxValue, extents);
+            ExtentRows.Collect(context, source.Number, offset + _done, offset + _done + window, int.MaxValue, extents);
         }
 
         foreach (var extent in extents) Copy(context, ref to, extent, offset + _done, offset + _done + window);
@@ -59,14 +59,14 @@ internal sealed class CloneMutation(QuotaGuard quotas, NodeId source, long offse
         Done = _done == length;
         to.Size = Math.Max(to.Size, targetOffset + _done);
         to.TouchContent(context.ClockNanoseconds, KeepsDeclared);
-        NodeRows.Put(context, target.Inode, to);
+        InodeRows.Put(context, target.Number, to);
         if (to.IsStream) StreamRows.TouchFile(context, to, KeepsDeclared);
     }
 
     private FileStatus Load(MutationContext context, out Inode to)
     {
         to = default;
-        if (!NodeRows.TryGet(context, source, out var from) || !NodeRows.TryGet(context, target, out to))
+        if (!InodeRows.TryGet(context, source, out var from) || !InodeRows.TryGet(context, target, out to))
             return FileStatus.Stale;
         if (!from.IsFile || !to.IsFile || offset + length > from.Size) return FileStatus.InvalidArgument;
 
@@ -80,7 +80,7 @@ internal sealed class CloneMutation(QuotaGuard quotas, NodeId source, long offse
         extents = [];
         var from = offset + _done;
         var end = offset + length;
-        ExtentRows.Collect(context, source.Inode, from, end, ExtentsMax, extents);
+        ExtentRows.Collect(context, source.Number, from, end, ExtentsMax, extents);
         var inline = 0;
         for (var i = 0; i < extents.Count; i++)
         {
@@ -99,7 +99,7 @@ internal sealed class CloneMutation(QuotaGuard quotas, NodeId source, long offse
         var budget = ExtentRows.ExtentsPerMutationMax;
         var from = targetOffset + _done;
         if (from >= to.Size) return window;
-        return ExtentRows.Clear(context, target.Inode, ref to, from, from + window, ref budget, _scratch) - from;
+        return ExtentRows.Clear(context, target.Number, ref to, from, from + window, ref budget, _scratch) - from;
     }
 
     private void Copy(MutationContext context, ref Inode to, in Extent extent, long from, long end)
@@ -118,20 +118,20 @@ internal sealed class CloneMutation(QuotaGuard quotas, NodeId source, long offse
         }
 
         var copied = extent with { End = at + bytes, Length = bytes, SliceOffset = extent.SliceOffset + inside };
-        ExtentRows.PutSlice(context, target.Inode, ref to, copied);
+        ExtentRows.PutSlice(context, target.Number, ref to, copied);
         ExtentRows.AddReferences(context, extent.Slice, 1, first: false);
     }
 
     private void CopyInline(MutationContext context, ref Inode to, in Extent extent, int inside, int bytes, long at)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
-        if (!context.TryGet(RowKeys.Extent(key, source.Inode, extent.End), out var row))
+        if (!context.TryGet(RowKeys.Extent(key, source.Number, extent.End), out var row))
             throw new InvalidDataException("An extent is gone.");
 
         // The row is valid only until the next change.
         var copy = ArrayPool<byte>.Shared.Rent(bytes);
         row.Slice(Extent.InlineHeadBytes + inside, bytes).CopyTo(copy);
-        ExtentRows.PutInline(context, target.Inode, ref to, at, copy.AsSpan(0, bytes));
+        ExtentRows.PutInline(context, target.Number, ref to, at, copy.AsSpan(0, bytes));
         ArrayPool<byte>.Shared.Return(copy);
     }
 }

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -7,19 +7,19 @@ namespace Gateway.FileSystem.Changes;
 
 /// <summary>
 /// Turns an empty file or directory into a symbolic link, or a symbolic link into an empty file. SMB clients do this to a
-/// node that they have open (MS-FSA 2.1.5.10.37, FSCTL_SET_REPARSE_POINT).
+/// inode that they have open (MS-FSA 2.1.5.10.37, FSCTL_SET_REPARSE_POINT).
 /// </summary>
 /// <param name="target">The target of the link; null to make a file.</param>
-internal sealed class ConvertMutation(VolumeContext volume, Caller caller, NodeId node, byte[]? target)
+internal sealed class ConvertMutation(VolumeContext volume, Caller caller, InodeId id, byte[]? target)
     : TreeMutation(volume, caller, null)
 {
-    private NodeType Type => target is null ? NodeType.File : NodeType.SymbolicLink;
+    private InodeType Type => target is null ? InodeType.File : InodeType.SymbolicLink;
 
-    protected override ActSubject? Subject => new(ActKind.Write, node);
+    protected override AuditSubject? Subject => new(AuditAction.Write, id);
 
     protected override ChangeResult Run(MutationContext context)
     {
-        if (!NodeRows.TryGet(context, node, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
+        if (!InodeRows.TryGet(context, id, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
 
         var before = inode.Before();
         var status = Check(context, inode);
@@ -27,48 +27,50 @@ internal sealed class ConvertMutation(VolumeContext volume, Caller caller, NodeI
         if (status == FileStatus.Ok)
         {
             Convert(context, ref inode);
-            TellChange(context, node, inode, ChangedParts.Attributes | ChangedParts.Size);
+            TellChange(context, id, inode, ChangedParts.Attributes | ChangedParts.Size);
         }
 
         return new ChangeResult
         {
             Status = status,
-            Node = new NodeChange(before, Volume.View.Describe(node.Inode, inode)),
+            Inode = new InodeChange(before, Volume.View.Describe(id.Number, inode)),
         };
     }
 
     private FileStatus Check(MutationContext context, in Inode inode)
     {
-        if (!Allows(context, node.Inode, inode, Permissions.Write)) return FileStatus.AccessDenied;
-        if (target is null) return inode.Type == NodeType.SymbolicLink ? FileStatus.Ok : FileStatus.NotAReparsePoint;
-        if (inode.Type == NodeType.SymbolicLink) return FileStatus.Ok;
+        if (!Allows(context, id.Number, inode, Permissions.Write)) return FileStatus.AccessDenied;
+        if (target is null) return inode.Type == InodeType.SymbolicLink ? FileStatus.Ok : FileStatus.NotAReparsePoint;
+        if (inode.Type == InodeType.SymbolicLink) return FileStatus.Ok;
         if (inode.IsDirectory) return inode.Entries > 0 ? FileStatus.NotEmpty : FileStatus.Ok;
         return inode.IsFile && !inode.IsStream && inode.Size == 0 ? FileStatus.Ok : FileStatus.InvalidArgument;
     }
 
-    /// <summary>Directory entries hold the type too. Of a node with several names not all entries can be found, so it is refused.</summary>
+    /// <summary>
+    /// Directory entries hold the type too. Of an inode with several names not all entries can be found, so it is refused.
+    /// </summary>
     private FileStatus Rename(MutationContext context, in Inode inode)
     {
         if (inode.Type == Type) return FileStatus.Ok;
         if (!inode.IsDirectory && inode.Links != 1) return FileStatus.InvalidArgument;
-        if (!NameRows.TryGetOwn(context, node.Inode, out var directory, out var name)
-            || !NodeRows.TryGetLink(context, directory, name, out var link)
-            || !NodeRows.TryGet(context, directory, out var parent))
+        if (!NameRows.TryGetOwn(context, id.Number, out var directory, out var name)
+            || !InodeRows.TryGetLink(context, directory, name, out var link)
+            || !InodeRows.TryGet(context, directory, out var parent))
         {
             return FileStatus.InvalidArgument;
         }
 
-        NodeRows.ChangeType(context, directory, name, link, Type);
+        InodeRows.ChangeType(context, directory, name, link, Type);
         if (!inode.IsDirectory) return FileStatus.Ok;
 
         parent.Links--;
-        NodeRows.Put(context, directory, parent);
+        InodeRows.Put(context, directory, parent);
         return FileStatus.Ok;
     }
 
     private void Convert(MutationContext context, ref Inode inode)
     {
-        // These fields have other meanings in a node of the other type.
+        // These fields have other meanings in an inode of the other type.
         if (inode.Type != Type)
         {
             inode.CreateVerifier = 0;
@@ -78,7 +80,7 @@ internal sealed class ConvertMutation(VolumeContext volume, Caller caller, NodeI
         }
 
         Span<byte> buffer = stackalloc byte[RowKeys.OneNumberBytes];
-        var key = RowKeys.One(buffer, RowKeys.TargetPrefix, node.Inode);
+        var key = RowKeys.One(buffer, RowKeys.TargetPrefix, id.Number);
         if (target is null) context.Delete(key);
         else context.Put(key, target);
 
@@ -86,6 +88,6 @@ internal sealed class ConvertMutation(VolumeContext volume, Caller caller, NodeI
         inode.Links = 1;
         inode.Size = inode.Used = target?.Length ?? 0;
         inode.TouchContent(context.ClockNanoseconds, KeepsDeclared);
-        NodeRows.Put(context, node.Inode, inode);
+        InodeRows.Put(context, id.Number, inode);
     }
 }

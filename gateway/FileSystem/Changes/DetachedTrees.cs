@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Changes;
 /// </summary>
 internal sealed class DetachedTrees(IVolumeStore store, VolumeContext volume, WriteBack writeBack)
 {
-    private const int NodesPerRead = 256;
+    private const int InodesPerRead = 256;
 
     /// <summary>Removes the trees that nobody uses.</summary>
     public async Task RemoveAsync(CancellationToken stopping)
@@ -28,22 +28,22 @@ internal sealed class DetachedTrees(IVolumeStore store, VolumeContext volume, Wr
         }
     }
 
-    private List<NodeId> Find()
+    private List<InodeId> Find()
     {
-        var found = new List<NodeId>();
+        var found = new List<InodeId>();
         using var rows = store.OpenSnapshot();
-        for (ulong last = 0; found.Count < NodesPerRead;)
+        for (ulong last = 0; found.Count < InodesPerRead;)
         {
-            var numbers = UnnamedNodes.List(rows, last, NodesPerRead);
+            var numbers = UnnamedInodes.List(rows, last, InodesPerRead);
             foreach (var number in numbers)
             {
                 last = number;
-                if (!NodeRows.TryGet(rows, number, out var inode) || !inode.IsDirectory) continue;
-                var directory = new NodeId(number, inode.Generation);
+                if (!InodeRows.TryGet(rows, number, out var inode) || !inode.IsDirectory) continue;
+                var directory = new InodeId(number, inode.Generation);
                 if (!volume.Opens.IsOpen(directory)) found.Add(directory);
             }
 
-            if (numbers.Count < NodesPerRead) break;
+            if (numbers.Count < InodesPerRead) break;
         }
 
         return found;

@@ -4,21 +4,21 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// Removes a node without a name, unless it is open. <see cref="DetachedTrees"/> removes directories with entries,
+/// Removes an inode without a name, unless it is open. <see cref="DetachedTrees"/> removes directories with entries,
 /// and those that a running restore may still need.
 /// </summary>
-internal sealed class EndUnnamedMutation(VolumeContext volume, NodeId node) : TreeMutation(volume, Caller.Root, null)
+internal sealed class EndUnnamedMutation(VolumeContext volume, InodeId id) : TreeMutation(volume, Caller.Root, null)
 {
     protected override bool Frees => true;
 
     protected override ChangeResult Run(MutationContext context)
     {
-        if (NodeRows.TryGet(context, node, out var inode)
+        if (InodeRows.TryGet(context, id, out var inode)
             && (inode.Flags & InodeFlags.IsUnnamed) != 0
             && !(inode.IsDirectory && (inode.Entries > 0 || context.TryGet(RowKeys.RestoreJob, out _)))
-            && !Volume.Opens.IsOpen(node))
+            && !Volume.Opens.IsOpen(id))
         {
-            Destroy(context, node.Inode, inode);
+            Destroy(context, id.Number, inode);
         }
 
         return new ChangeResult { Status = FileStatus.Ok };

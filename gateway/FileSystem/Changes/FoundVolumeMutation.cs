@@ -28,18 +28,18 @@ internal sealed class FoundVolumeMutation(uint owner) : Mutation
         Span<byte> made = stackalloc byte[VolumeIdentity.Bytes];
         Identity.Write(made);
         context.Put(RowKeys.Volume, made);
-        NodeRows.PutCounters(context, new Counters(NodeId.RootInode + 1, 1));
-        NodeRows.Put(context, NodeId.RootInode, new Inode
+        InodeRows.PutCounters(context, new Counters(InodeId.RootInode + 1, 1));
+        InodeRows.Put(context, InodeId.RootInode, new Inode
         {
-            Type = NodeType.Directory,
+            Type = InodeType.Directory,
             Mode = TeamGroup.RootMode,
             Uid = owner,
             Gid = TeamGroup.Gid,
             Generation = Identity.RootGeneration,
             Links = 2,
-            Size = NodeSizes.DirectoryBytes,
-            Used = NodeSizes.DirectoryBytes,
-            Parent = NodeId.RootInode,
+            Size = InodeSizes.DirectoryBytes,
+            Used = InodeSizes.DirectoryBytes,
+            Parent = InodeId.RootInode,
             NextCookie = FileSystemLimits.FirstEntryCookie,
             AccessTime = clock,
             ModifyTime = clock,

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Quotas;
@@ -9,7 +9,7 @@ namespace Gateway.FileSystem.Changes;
 
 /// <summary>LINK (RFC 1813 §3.3.15).</summary>
 internal sealed class LinkMutation(
-    VolumeContext volume, Caller caller, RecordedReply? reply, NodeId node, NodeId directory, byte[] name)
+    VolumeContext volume, Caller caller, RecordedReply? reply, InodeId id, InodeId directory, byte[] name)
     : TreeMutation(volume, caller, reply)
 {
     /// <summary>How the new name is compared with existing ones.</summary>
@@ -18,7 +18,7 @@ internal sealed class LinkMutation(
     /// <summary>An existing name that matches is replaced, except the name of a directory.</summary>
     public bool Replaces { get; init; }
 
-    protected override ActSubject? Subject => new(ActKind.Link, directory, name);
+    protected override AuditSubject? Subject => new(AuditAction.Link, directory, name);
 
     protected override ValueTask YieldAsync(OpenTable opens, CancellationToken cancellation)
     {
@@ -28,33 +28,33 @@ internal sealed class LinkMutation(
 
     protected override ChangeResult Run(MutationContext context)
     {
-        if (!NodeRows.TryGet(context, node, out var inode) || inode.Links == 0)
+        if (!InodeRows.TryGet(context, id, out var inode) || inode.Links == 0)
             return new ChangeResult { Status = FileStatus.Stale };
 
         var status = LoadDirectory(context, directory, out var parent);
-        if (status == FileStatus.Ok && !Allows(context, directory.Inode, parent, Permissions.Execute))
+        if (status == FileStatus.Ok && !Allows(context, directory.Number, parent, Permissions.Execute))
             status = FileStatus.AccessDenied;
         if (status == FileStatus.Ok) status = Suits(context, inode, parent);
         Inode target = default;
-        var meets = NameRows.TryFind(context, directory.Inode, name, Match, out var met, out var stored);
+        var meets = NameRows.TryFind(context, directory.Number, name, Match, out var met, out var stored);
         if (status == FileStatus.Ok && meets) status = Meet(context, met, out target);
-        if (status == FileStatus.Ok && !Allows(context, directory.Inode, parent, Permissions.Write))
+        if (status == FileStatus.Ok && !Allows(context, directory.Number, parent, Permissions.Write))
             status = FileStatus.AccessDenied;
         if (status != FileStatus.Ok) return RefuseBoth(status, inode, parent);
 
         var before = parent.Before();
         var inodeBefore = inode.Before();
         if (meets) Unlink(context, ref parent, stored, met, target);
-        NodeRows.Link(context, directory.Inode, ref parent, name, node.Inode, inode.Type);
-        if (IsTold) Tell(OfName(TreeChangeKind.Added, node, inode.Type, directory, name));
+        InodeRows.Link(context, directory.Number, ref parent, name, id.Number, inode.Type);
+        if (IsTold) Tell(OfName(TreeChangeKind.Added, id, inode.Type, directory, name));
         inode.Links++;
-        QuotaDirectories.Adopt(context, directory.Inode, parent, node.Inode, ref inode);
+        QuotaDirectories.Adopt(context, directory.Number, parent, id.Number, ref inode);
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
-        NodeRows.Put(context, node.Inode, inode);
+        InodeRows.Put(context, id.Number, inode);
         return new ChangeResult
         {
             Status = FileStatus.Ok,
-            Node = new NodeChange(inodeBefore, Volume.View.Describe(node.Inode, inode)),
+            Inode = new InodeChange(inodeBefore, Volume.View.Describe(id.Number, inode)),
             Directory = PutChanged(context, directory, ref parent, before),
         };
     }
@@ -63,18 +63,18 @@ internal sealed class LinkMutation(
     {
         target = default;
         if (!Replaces) return FileStatus.Exists;
-        if (!NodeRows.TryGet(context, link.Inode, out target)) throw new InvalidDataException("A name leads nowhere.");
+        if (!InodeRows.TryGet(context, link.Inode, out target)) throw new InvalidDataException("A name leads nowhere.");
 
-        // The node already has this name, perhaps in another spelling.
-        return target.IsDirectory || link.Inode == node.Inode ? FileStatus.Exists : FileStatus.Ok;
+        // The inode already has this name, perhaps in another spelling.
+        return target.IsDirectory || link.Inode == id.Number ? FileStatus.Exists : FileStatus.Ok;
     }
 
     private void Unlink(
         MutationContext context, ref Inode parent, ReadOnlyMemory<byte> stored, in NameLink link, Inode target)
     {
         if (IsTold) Tell(OfRemoval(link, target, directory, stored));
-        NodeRows.Unlink(context, directory.Inode, ref parent, stored.Span, link);
-        DropLink(context, link.Inode, ref target, directory.Inode, name, isReplaced: true);
+        InodeRows.Unlink(context, directory.Number, ref parent, stored.Span, link);
+        DropLink(context, link.Inode, ref target, directory.Number, name, isReplaced: true);
     }
 
     private FileStatus Suits(MutationContext context, in Inode inode, in Inode parent)
@@ -87,18 +87,18 @@ internal sealed class LinkMutation(
     // While the volume is counted, the inodes may not say yet where they belong.
     private bool IsElsewhere(MutationContext context, in Inode inode)
     {
-        var place = NameRows.TryGetOwn(context, node.Inode, out var above, out _)
+        var place = NameRows.TryGetOwn(context, id.Number, out var above, out _)
             ? QuotaDirectories.Nearest(context, above)
             : inode.QuotaDirectory ?? 0;
-        return place != QuotaDirectories.Nearest(context, directory.Inode);
+        return place != QuotaDirectories.Nearest(context, directory.Number);
     }
 
     private ChangeResult RefuseBoth(FileStatus status, in Inode inode, in Inode parent) => new()
     {
         Status = status,
-        Node = new NodeChange(null, Volume.View.Describe(node.Inode, inode)),
+        Inode = new InodeChange(null, Volume.View.Describe(id.Number, inode)),
         Directory = parent.Type == 0
             ? default
-            : new NodeChange(parent.Before(), Volume.View.Describe(directory.Inode, parent)),
+            : new InodeChange(parent.Before(), Volume.View.Describe(directory.Number, parent)),
     };
 }

@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
-using Gateway.FileSystem.Past;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -10,11 +10,11 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// Makes a node of any type under a new name: CREATE, MKDIR, SYMLINK, MKNOD (RFC 1813 §3.3.8 to §3.3.11).
+/// Makes an inode of any type under a new name: CREATE, MKDIR, SYMLINK, MKNOD (RFC 1813 §3.3.8 to §3.3.11).
 /// </summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "A new node meets every rule of the file system.")]
 internal sealed class MakeMutation(
-    VolumeContext volume, Caller caller, RecordedReply? reply, NodeId directory, byte[] name, NodeDraft draft)
+    VolumeContext volume, Caller caller, RecordedReply? reply, InodeId directory, byte[] name, InodeDraft draft)
     : TreeMutation(volume, caller, reply)
 {
     /// <summary>What to do when the name exists; only for regular files.</summary>
@@ -23,19 +23,19 @@ internal sealed class MakeMutation(
     /// <summary>Only for exclusive creates.</summary>
     public ulong Verifier { get; init; }
 
-    public NodeClaim? Claim { get; init; }
+    public InodeClaim? Claim { get; init; }
 
     /// <summary>How the new name is compared with existing ones.</summary>
     public NameMatch Match { get; init; }
 
     /// <summary>An existing file whose size must be set by another mutation. If it is set, this mutation has changed nothing.</summary>
-    public NodeId? ToCut { get; private set; }
+    public InodeId? ToCut { get; private set; }
 
-    protected override ActSubject? Subject => Result.Node.Before is null ? new(ActKind.Create, directory, name) : null;
+    protected override AuditSubject? Subject => Result.Inode.Before is null ? new(AuditAction.Create, directory, name) : null;
 
     protected override bool Records => ToCut is null;
 
-    public override ValueTask<bool> TryClaimAsync(FileTree present, NodeId directory) =>
+    public override ValueTask<bool> TryClaimAsync(FileTree present, InodeId directory) =>
         FolderClaim.TryByNameAsync(present, directory, name, Caller);
 
     protected override ValueTask YieldAsync(OpenTable opens, CancellationToken cancellation)
@@ -48,13 +48,13 @@ internal sealed class MakeMutation(
     {
         var status = LoadDirectory(context, directory, out var parent);
         if (status != FileStatus.Ok) return Refuse(status, directory, parent);
-        if (!Allows(context, directory.Inode, parent, Permissions.Execute))
+        if (!Allows(context, directory.Number, parent, Permissions.Execute))
             return Refuse(FileStatus.AccessDenied, directory, parent);
 
         if (FileName.IsDot(name) || FileName.IsDotDot(name)) return Refuse(FileStatus.Exists, directory, parent);
-        if (NameRows.TryFind(context, directory.Inode, name, Match, out var link, out _))
+        if (NameRows.TryFind(context, directory.Number, name, Match, out var link, out _))
             return Meet(context, parent, link);
-        if (!Allows(context, directory.Inode, parent, Permissions.Write))
+        if (!Allows(context, directory.Number, parent, Permissions.Write))
             return Refuse(FileStatus.AccessDenied, directory, parent);
         if (Volume.Roots.Forbids(context, directory, name, Caller)) return Refuse(FileStatus.NotPermitted, directory, parent);
 
@@ -63,8 +63,8 @@ internal sealed class MakeMutation(
 
     private ChangeResult Meet(MutationContext context, in Inode parent, in NameLink link)
     {
-        if (draft.Type != NodeType.File || Mode == CreateMode.Guarded) return Refuse(FileStatus.Exists, directory, parent);
-        if (!NodeRows.TryGet(context, link.Inode, out var inode))
+        if (draft.Type != InodeType.File || Mode == CreateMode.Guarded) return Refuse(FileStatus.Exists, directory, parent);
+        if (!InodeRows.TryGet(context, link.Inode, out var inode))
             throw new InvalidDataException("A name leads nowhere.");
         if (inode.IsDirectory && Mode == CreateMode.Unchecked)
             return Refuse(FileStatus.IsDirectory, directory, parent);
@@ -74,12 +74,12 @@ internal sealed class MakeMutation(
             return Refuse(FileStatus.Exists, directory, parent);
 
         if (Mode == CreateMode.Unchecked && draft.Changes.Size is not null)
-            ToCut = new NodeId(link.Inode, inode.Generation);
+            ToCut = new InodeId(link.Inode, inode.Generation);
         return new ChangeResult
         {
             Status = FileStatus.Ok,
-            Node = new NodeChange(inode.Before(), Volume.View.Describe(link.Inode, inode)),
-            Directory = new NodeChange(parent.Before(), Volume.View.Describe(directory.Inode, parent)),
+            Inode = new InodeChange(inode.Before(), Volume.View.Describe(link.Inode, inode)),
+            Directory = new InodeChange(parent.Before(), Volume.View.Describe(directory.Number, parent)),
         };
     }
 
@@ -95,40 +95,40 @@ internal sealed class MakeMutation(
     private ChangeResult Make(MutationContext context, Inode parent)
     {
         var before = parent.Before();
-        var counters = NodeRows.GetCounters(context);
-        var inode = draft.In(context, Volume, directory.Inode, parent, Caller);
+        var counters = InodeRows.GetCounters(context);
+        var inode = draft.In(context, Volume, directory.Number, parent, Caller);
         if (!Volume.Quotas.Allows(context, default, inode)) return Refuse(FileStatus.QuotaExceeded, directory, parent);
 
-        var node = new NodeId(counters.NextInode, inode.Generation);
-        var content = draft.Stream.Length == 0 ? node : node with { Inode = node.Inode + 1 };
-        var claimed = Claim?.Invoke(context, node, content) ?? FileStatus.Ok;
+        var id = new InodeId(counters.NextInode, inode.Generation);
+        var content = draft.Stream.Length == 0 ? id : id with { Number = id.Number + 1 };
+        var claimed = Claim?.Invoke(context, id, content) ?? FileStatus.Ok;
         if (claimed != FileStatus.Ok) return Refuse(claimed, directory, parent);
 
-        NodeRows.PutCounters(
-            context, new Counters(content.Inode + 1, counters.Nodes + (draft.Stream.Length == 0 ? 1 : 2)));
-        if (draft.Type == NodeType.File && Mode == CreateMode.Exclusive)
+        InodeRows.PutCounters(
+            context, new Counters(content.Number + 1, counters.Inodes + (draft.Stream.Length == 0 ? 1 : 2)));
+        if (draft.Type == InodeType.File && Mode == CreateMode.Exclusive)
         {
             inode.Flags |= InodeFlags.HasVerifier;
             inode.CreateVerifier = Verifier;
         }
 
-        draft.Put(context, node.Inode, ref inode);
-        NodeRows.Link(context, directory.Inode, ref parent, name, node.Inode, draft.Type);
-        if (draft.Type == NodeType.Directory) parent.Links++;
-        if (IsTold) TellMade(node);
+        draft.Put(context, id.Number, ref inode);
+        InodeRows.Link(context, directory.Number, ref parent, name, id.Number, draft.Type);
+        if (draft.Type == InodeType.Directory) parent.Links++;
+        if (IsTold) TellMade(id);
         var changed = PutChanged(context, directory, ref parent, before);
-        if (draft.Type == NodeType.Directory) WaitingQuotas.Apply(context, node.Inode, directory.Inode, name);
+        if (draft.Type == InodeType.Directory) WaitingQuotas.Apply(context, id.Number, directory.Number, name);
         return new ChangeResult
         {
             Status = FileStatus.Ok,
-            Node = new NodeChange(null, inode.Describe(node.Inode, Volume.View.FileSystemId)),
+            Inode = new InodeChange(null, inode.Describe(id.Number, Volume.View.FileSystemId)),
             Directory = changed,
         };
     }
 
-    private void TellMade(NodeId node)
+    private void TellMade(InodeId inode)
     {
-        var added = OfName(TreeChangeKind.Added, node, draft.Type, directory, name);
+        var added = OfName(TreeChangeKind.Added, inode, draft.Type, directory, name);
         Tell(added);
         if (draft.Stream.Length > 0)
             Tell(added with { Kind = TreeChangeKind.StreamAdded, Parts = ChangedParts.StreamName, Stream = draft.Stream });

@@ -5,10 +5,10 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>Makes a named stream. The status is Exists when the file has a stream of this name.</summary>
-internal sealed class MakeStreamMutation(VolumeContext volume, Caller caller, NodeId file, byte[] name)
+internal sealed class MakeStreamMutation(VolumeContext volume, Caller caller, InodeId file, byte[] name)
     : TreeMutation(volume, caller, null)
 {
-    public NodeClaim? Claim { get; init; }
+    public InodeClaim? Claim { get; init; }
 
     /// <summary>The stream that was made, or that existed.</summary>
     public StreamResult Stream { get; private set; } = new(FileStatus.Stale, default, default);
@@ -16,7 +16,7 @@ internal sealed class MakeStreamMutation(VolumeContext volume, Caller caller, No
     protected override ChangeResult Run(MutationContext context)
     {
         var status = FileStatus.Stale;
-        if (NodeRows.TryGet(context, file, out var inode)) status = Make(context, inode);
+        if (InodeRows.TryGet(context, file, out var inode)) status = Make(context, inode);
         Stream = Stream with { Status = status };
         return new ChangeResult { Status = status };
     }
@@ -24,37 +24,37 @@ internal sealed class MakeStreamMutation(VolumeContext volume, Caller caller, No
     private FileStatus Make(MutationContext context, Inode inode)
     {
         if (!StreamRows.AreAllowed(inode)) return FileStatus.BadType;
-        if (StreamRows.TryGet(context, file.Inode, name, out var present))
+        if (StreamRows.TryGet(context, file.Number, name, out var present))
         {
-            if (!NodeRows.TryGet(context, present.Inode, out var existing))
+            if (!InodeRows.TryGet(context, present.Inode, out var existing))
                 throw new InvalidDataException("A stream's name leads nowhere.");
             Stream = new StreamResult(
                 FileStatus.Exists, existing.DescribeStream(present.Inode, inode, Volume.View.FileSystemId), present.Name);
             return FileStatus.Exists;
         }
 
-        if (!Allows(context, file.Inode, inode, Permissions.Write)) return FileStatus.AccessDenied;
+        if (!Allows(context, file.Number, inode, Permissions.Write)) return FileStatus.AccessDenied;
         if ((inode.Flags & InodeFlags.HasStreams) != 0
-            && StreamRows.List(context, file.Inode).Count >= FileSystemLimits.StreamsMax)
+            && StreamRows.List(context, file.Number).Count >= FileSystemLimits.StreamsMax)
         {
             return FileStatus.TooManyStreams;
         }
 
         if (!Volume.Quotas.Allows(context, default, inode with { Size = 0 })) return FileStatus.QuotaExceeded;
 
-        var counters = NodeRows.GetCounters(context);
+        var counters = InodeRows.GetCounters(context);
         var number = counters.NextInode;
-        var made = new NodeId(number, Inode.GenerationAt(context.ClockNanoseconds));
+        var made = new InodeId(number, Inode.GenerationAt(context.ClockNanoseconds));
         var claimed = Claim?.Invoke(context, file, made) ?? FileStatus.Ok;
         if (claimed != FileStatus.Ok) return claimed;
 
-        NodeRows.PutCounters(context, new Counters(number + 1, counters.Nodes + 1));
-        var stream = StreamRows.Make(context, file.Inode, ref inode, number, name);
+        InodeRows.PutCounters(context, new Counters(number + 1, counters.Inodes + 1));
+        var stream = StreamRows.Make(context, file.Number, ref inode, number, name);
         inode.Touch(context.ClockNanoseconds);
-        NodeRows.Put(context, file.Inode, inode);
+        InodeRows.Put(context, file.Number, inode);
         Stream = new StreamResult(FileStatus.Ok, stream.DescribeStream(number, inode, Volume.View.FileSystemId), name);
         if (IsTold && ChangeNames.DescribeStream(
-                context, file.Inode, inode, TreeChangeKind.StreamAdded, name, ChangedParts.StreamName) is { } told)
+                context, file.Number, inode, TreeChangeKind.StreamAdded, name, ChangedParts.StreamName) is { } told)
         {
             Tell(told);
         }

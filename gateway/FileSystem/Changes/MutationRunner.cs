@@ -23,7 +23,8 @@ internal sealed class MutationRunner(IVolumeStore store, VolumeContext volume, W
         finally
         {
             if (mutation.Place != 0) volume.Notices.Tell(mutation.Place, outcome == StoreOutcome.Ok ? mutation.Told : []);
-            if (mutation.Act is { } act) volume.Acts.Tell(outcome == StoreOutcome.Ok ? act : act with { Status = StoreStatus.Of(outcome) });
+            if (mutation.AuditEvent is { } audited)
+                volume.Audit.Tell(outcome == StoreOutcome.Ok ? audited : audited with { Status = StoreStatus.Of(outcome) });
         }
 
         if (outcome != StoreOutcome.Ok)
@@ -38,58 +39,58 @@ internal sealed class MutationRunner(IVolumeStore store, VolumeContext volume, W
 
         foreach (var file in mutation.Destroyed) writeBack.Forget(file);
 
-        // If the last open ended before the mutation was committed, it could not remove the node.
+        // If the last open ended before the mutation was committed, it could not remove the inode.
         if (mutation.Unnamed is { } unnamed) await EndUnnamedAsync(unnamed);
         return mutation.Result;
     }
 
     /// <summary>The answer to a request that is refused before it reaches the sequencer, with the attributes of the directory.</summary>
-    public ChangeResult Refuse(FileStatus status, NodeId directory)
+    public ChangeResult Refuse(FileStatus status, InodeId directory)
     {
         var known = volume.View.Unchanged(directory);
         return new ChangeResult { Status = known.After is null ? FileStatus.Stale : status, Directory = known };
     }
 
     /// <summary>
-    /// The last open of a node ended: removes the node when it has no name. To be called after the open has left the
+    /// The last open of an inode ended: removes the inode when it has no name. To be called after the open has left the
     /// table of opens.
     /// </summary>
-    public async ValueTask EndUnnamedAsync(NodeId node)
+    public async ValueTask EndUnnamedAsync(InodeId id)
     {
-        if (volume.Opens.IsOpen(node)) return;
+        if (volume.Opens.IsOpen(id)) return;
 
         bool isUnnamed;
         using (var rows = store.OpenSnapshot())
         {
-            isUnnamed = NodeRows.TryGet(rows, node, out var inode) && (inode.Flags & InodeFlags.IsUnnamed) != 0;
+            isUnnamed = InodeRows.TryGet(rows, id, out var inode) && (inode.Flags & InodeFlags.IsUnnamed) != 0;
         }
 
         // If it cannot be removed now, the gateway that opens the volume next does it.
-        if (isUnnamed) await RunAsync(new EndUnnamedMutation(volume, node), CancellationToken.None);
+        if (isUnnamed) await RunAsync(new EndUnnamedMutation(volume, id), CancellationToken.None);
     }
 
     /// <summary>
-    /// Removes the nodes that were open without a name when the volume was last closed, except those that are open again.
+    /// Removes the inodes that were open without a name when the volume was last closed, except those that are open again.
     /// </summary>
     public async ValueTask EndAllUnnamedAsync()
     {
         for (ulong last = 0; ;)
         {
-            var nodes = new List<NodeId>();
+            var inodes = new List<InodeId>();
             var found = 0;
             using (var rows = store.OpenSnapshot())
             {
-                foreach (var number in UnnamedNodes.List(rows, last, UnnamedPerRound))
+                foreach (var number in UnnamedInodes.List(rows, last, UnnamedPerRound))
                 {
                     last = number;
                     found++;
-                    if (NodeRows.TryGet(rows, number, out var inode)) nodes.Add(new NodeId(number, inode.Generation));
+                    if (InodeRows.TryGet(rows, number, out var inode)) inodes.Add(new InodeId(number, inode.Generation));
                 }
             }
 
-            foreach (var node in nodes)
+            foreach (var id in inodes)
             {
-                var ended = await RunAsync(new EndUnnamedMutation(volume, node), CancellationToken.None);
+                var ended = await RunAsync(new EndUnnamedMutation(volume, id), CancellationToken.None);
                 if (ended.Status != FileStatus.Ok) return;
             }
 

@@ -28,7 +28,7 @@ internal sealed class ReclaimMutation(ulong number) : Mutation
 
     public override void Execute(MutationContext context)
     {
-        var lives = NodeRows.TryGet(context, number, out var inode);
+        var lives = InodeRows.TryGet(context, number, out var inode);
         var from = lives ? inode.Size : 0;
         if (!lives) inode = new Inode { Used = long.MaxValue, InlineBytes = ulong.MaxValue };
         var budget = ExtentRows.ExtentsPerMutationMax;
@@ -37,7 +37,7 @@ internal sealed class ReclaimMutation(ulong number) : Mutation
         if (lives)
         {
             if (Done) inode.Flags &= ~InodeFlags.Cutting;
-            NodeRows.Put(context, number, inode);
+            InodeRows.Put(context, number, inode);
         }
         else if (Done)
         {

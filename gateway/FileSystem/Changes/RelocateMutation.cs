@@ -9,7 +9,7 @@ namespace Gateway.FileSystem.Changes;
 /// Replaces extents by ranges of one new slice with the same bytes. Extents that changed since they were copied are
 /// left alone. Attributes do not change.
 /// </summary>
-internal sealed class RelocateMutation(NodeId node, IReadOnlyList<RelocatedRun> runs, SliceRef slice) : Mutation
+internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> runs, SliceRef slice) : Mutation
 {
     /// <summary>Extents that were put in place of others.</summary>
     public int Replaced { get; private set; }
@@ -19,7 +19,7 @@ internal sealed class RelocateMutation(NodeId node, IReadOnlyList<RelocatedRun> 
         Replaced = 0;
         if (context.Epoch != slice.Id.Epoch) return;
 
-        var lives = NodeRows.TryGet(context, node, out var inode);
+        var lives = InodeRows.TryGet(context, id, out var inode);
         if (lives)
         {
             foreach (var run in runs) Replace(context, ref inode, run);
@@ -28,7 +28,7 @@ internal sealed class RelocateMutation(NodeId node, IReadOnlyList<RelocatedRun> 
         if (Replaced > 0)
         {
             ExtentRows.AddReferences(context, slice, Replaced, first: true);
-            NodeRows.Put(context, node.Inode, inode);
+            InodeRows.Put(context, id.Number, inode);
         }
         else
         {
@@ -50,7 +50,7 @@ internal sealed class RelocateMutation(NodeId node, IReadOnlyList<RelocatedRun> 
     }
 
     private bool IsUnchanged(MutationContext context, in Extent extent) =>
-        ExtentRows.TryGet(context, node.Inode, extent.End, out var present) && present == extent;
+        ExtentRows.TryGet(context, id.Number, extent.End, out var present) && present == extent;
 
     /// <summary>One extent of a slice gains nothing from being in another one.</summary>
     private static bool IsWorth(RelocatedRun run, int first, int count) =>
@@ -58,7 +58,7 @@ internal sealed class RelocateMutation(NodeId node, IReadOnlyList<RelocatedRun> 
 
     private void Replace(MutationContext context, ref Inode inode, RelocatedRun run, int first, int count)
     {
-        var since = ExtentRows.InlineSince(context, node.Inode);
+        var since = ExtentRows.InlineSince(context, id.Number);
         var start = run.Extents[first].Start;
         var end = run.Extents[first + count - 1].End;
         for (var i = first; i < first + count; i++)
@@ -66,8 +66,8 @@ internal sealed class RelocateMutation(NodeId node, IReadOnlyList<RelocatedRun> 
             // The past gets the same bytes in the slice, so they are not kept a second time.
             var extent = run.Extents[i];
             if (extent.IsInline && extent.Length > ExtentRows.InlineKeptBytes)
-                ExtentRows.GivePast(context, node.Inode, extent, slice, run.SliceOffset + (int)(extent.Start - run.Start), since);
-            ExtentRows.Remove(context, node.Inode, ref inode, extent);
+                ExtentRows.KeepOldValue(context, id.Number, extent, slice, run.SliceOffset + (int)(extent.Start - run.Start), since);
+            ExtentRows.Remove(context, id.Number, ref inode, extent);
         }
 
         var moved = new Extent
@@ -77,7 +77,7 @@ internal sealed class RelocateMutation(NodeId node, IReadOnlyList<RelocatedRun> 
             Slice = slice,
             SliceOffset = run.SliceOffset + (int)(start - run.Start),
         };
-        ExtentRows.PutSlice(context, node.Inode, ref inode, moved);
+        ExtentRows.PutSlice(context, id.Number, ref inode, moved);
         Replaced++;
     }
 }

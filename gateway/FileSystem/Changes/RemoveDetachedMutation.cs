@@ -7,7 +7,7 @@ namespace Gateway.FileSystem.Changes;
 /// Removes some entries of a directory without a name, and the directory when it is empty. Directories in it lose their names too, so each
 /// is removed by itself.
 /// </summary>
-internal sealed class RemoveDetachedMutation(VolumeContext volume, NodeId directory) : Mutation
+internal sealed class RemoveDetachedMutation(VolumeContext volume, InodeId directory) : Mutation
 {
     private const int EntriesMax = 250;
 
@@ -27,39 +27,39 @@ internal sealed class RemoveDetachedMutation(VolumeContext volume, NodeId direct
     public override void Execute(MutationContext context)
     {
         Destroyed = [];
-        Done = !NodeRows.TryGet(context, directory, out var inode) || (inode.Flags & InodeFlags.IsUnnamed) == 0;
+        Done = !InodeRows.TryGet(context, directory, out var inode) || (inode.Flags & InodeFlags.IsUnnamed) == 0;
         if (Done || volume.Opens.IsOpen(directory) || context.TryGet(RowKeys.RestoreJob, out _))
         {
             Done = true;
             return;
         }
 
-        var (removal, bytes) = (new NodeRemoval(context), 0);
-        foreach (var (name, link) in NodeRows.ListEntries(context, directory.Inode, EntriesMax))
+        var (removal, bytes) = (new InodeRemoval(context), 0);
+        foreach (var (name, link) in InodeRows.ListEntries(context, directory.Number, EntriesMax))
         {
-            NodeRows.Unlink(context, directory.Inode, ref inode, name, link);
+            InodeRows.Unlink(context, directory.Number, ref inode, name, link);
             bytes += Drop(context, removal, link.Inode);
             if (bytes > TombstoneBytesMax || removal.Files.Count > FilesMax) break;
         }
 
         Done = inode.Entries == 0;
-        if (Done) removal.Remove(directory.Inode, ref inode);
-        else NodeRows.Put(context, directory.Inode, inode);
+        if (Done) removal.Remove(directory.Number, ref inode);
+        else InodeRows.Put(context, directory.Number, inode);
         Destroyed = removal.Files;
     }
 
     /// <returns>The bytes of the tombstone.</returns>
-    private int Drop(MutationContext context, NodeRemoval removal, ulong number)
+    private int Drop(MutationContext context, InodeRemoval removal, ulong number)
     {
-        if (!NodeRows.TryGet(context, number, out var inode)) throw new InvalidDataException("A name leads nowhere.");
+        if (!InodeRows.TryGet(context, number, out var inode)) throw new InvalidDataException("A name leads nowhere.");
         if (!inode.IsDirectory && --inode.Links > 0)
         {
-            NodeRows.Put(context, number, inode);
+            InodeRows.Put(context, number, inode);
             return 0;
         }
 
-        var bytes = Tombstone.Put(context, number, inode, directory.Inode, [], []);
-        if (inode.IsDirectory || volume.Opens.IsOpen(new NodeId(number, inode.Generation))) UnnamedNodes.Keep(context, number, ref inode);
+        var bytes = Tombstone.Put(context, number, inode, directory.Number, [], []);
+        if (inode.IsDirectory || volume.Opens.IsOpen(new InodeId(number, inode.Generation))) UnnamedInodes.Keep(context, number, ref inode);
         else removal.Remove(number, ref inode);
         return bytes;
     }

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -7,13 +7,13 @@ namespace Gateway.FileSystem.Changes;
 
 /// <summary>REMOVE and RMDIR (RFC 1813 §3.3.12, §3.3.13).</summary>
 internal sealed class RemoveMutation(
-    VolumeContext volume, Caller caller, RecordedReply? reply, NodeId directory, byte[] name, bool ofDirectory)
+    VolumeContext volume, Caller caller, RecordedReply? reply, InodeId directory, byte[] name, bool ofDirectory)
     : TreeMutation(volume, caller, reply)
 {
-    /// <summary>The node that the name must lead to; it may be of any kind. Null accepts any node of the right kind.</summary>
-    public NodeId? Expected { get; init; }
+    /// <summary>The inode that the name must lead to; it may be of any kind. Null accepts any inode of the right kind.</summary>
+    public InodeId? Expected { get; init; }
 
-    protected override ActSubject? Subject => new(ActKind.Remove, directory, name);
+    protected override AuditSubject? Subject => new(AuditAction.Remove, directory, name);
 
     protected override bool Frees => true;
 
@@ -27,15 +27,15 @@ internal sealed class RemoveMutation(
     {
         var status = LoadDirectory(context, directory, out var parent);
         if (status != FileStatus.Ok) return Refuse(status, directory, parent);
-        if (!Allows(context, directory.Inode, parent, Permissions.Execute))
+        if (!Allows(context, directory.Number, parent, Permissions.Execute))
             return Refuse(FileStatus.AccessDenied, directory, parent);
-        if (!NodeRows.TryGetLink(context, directory.Inode, name, out var link))
+        if (!InodeRows.TryGetLink(context, directory.Number, name, out var link))
             return Refuse(FileStatus.NoEntry, directory, parent);
-        if (!Allows(context, directory.Inode, parent, Permissions.Write))
+        if (!Allows(context, directory.Number, parent, Permissions.Write))
             return Refuse(FileStatus.AccessDenied, directory, parent);
-        if (!NodeRows.TryGet(context, link.Inode, out var inode))
+        if (!InodeRows.TryGet(context, link.Inode, out var inode))
             throw new InvalidDataException("A name leads nowhere.");
-        if (!Volume.Access.AllowsRemoval(context, directory.Inode, parent, link.Inode, inode, Caller))
+        if (!Volume.Access.AllowsRemoval(context, directory.Number, parent, link.Inode, inode, Caller))
             return Refuse(FileStatus.NotPermitted, directory, parent);
         if (Volume.Roots.Forbids(context, directory, name, Caller)) return Refuse(FileStatus.NotPermitted, directory, parent);
 
@@ -44,9 +44,9 @@ internal sealed class RemoveMutation(
 
         var before = parent.Before();
         if (IsTold) Tell(OfRemoval(link, inode, directory, name));
-        NodeRows.Unlink(context, directory.Inode, ref parent, name, link);
+        InodeRows.Unlink(context, directory.Number, ref parent, name, link);
         if (inode.IsDirectory) parent.Links--;
-        DropLink(context, link.Inode, ref inode, directory.Inode, name, isReplaced: false);
+        DropLink(context, link.Inode, ref inode, directory.Number, name, isReplaced: false);
         return new ChangeResult
         {
             Status = FileStatus.Ok,
@@ -58,7 +58,7 @@ internal sealed class RemoveMutation(
     {
         if (Expected is { } expected)
         {
-            if (expected != new NodeId(link.Inode, inode.Generation)) return FileStatus.NoEntry;
+            if (expected != new InodeId(link.Inode, inode.Generation)) return FileStatus.NoEntry;
             return inode.IsDirectory && inode.Entries > 0 ? FileStatus.NotEmpty : FileStatus.Ok;
         }
 

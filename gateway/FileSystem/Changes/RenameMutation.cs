@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Quotas;
@@ -11,11 +11,11 @@ namespace Gateway.FileSystem.Changes;
 /// <summary>RENAME with the rules of POSIX (RFC 1813 §3.3.14).</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "A rename meets every rule of the file system.")]
 internal sealed class RenameMutation(
-    VolumeContext volume, Caller caller, RecordedReply? reply, NodeId from, byte[] fromName, NodeId to, byte[] toName)
+    VolumeContext volume, Caller caller, RecordedReply? reply, InodeId from, byte[] fromName, InodeId to, byte[] toName)
     : TreeMutation(volume, caller, reply)
 {
-    /// <summary>The node that the old name must lead to; null accepts any.</summary>
-    public NodeId? Expected { get; init; }
+    /// <summary>The inode that the old name must lead to; null accepts any.</summary>
+    public InodeId? Expected { get; init; }
 
     /// <summary>An existing target is replaced.</summary>
     public bool Replaces { get; init; } = true;
@@ -23,7 +23,7 @@ internal sealed class RenameMutation(
     /// <summary>How the new name is compared with existing ones.</summary>
     public NameMatch Match { get; init; }
 
-    private readonly bool _sameDirectory = from.Inode == to.Inode;
+    private readonly bool _sameDirectory = from.Number == to.Number;
 
     private Inode _from;
     private Inode _to;
@@ -34,7 +34,7 @@ internal sealed class RenameMutation(
     private ReadOnlyMemory<byte> _targetName;
     private bool _hasTarget;
 
-    protected override ActSubject? Subject => new(ActKind.Rename, from, fromName, to, toName);
+    protected override AuditSubject? Subject => new(AuditAction.Rename, from, fromName, to, toName);
 
     protected override async ValueTask YieldAsync(OpenTable opens, CancellationToken cancellation)
     {
@@ -65,20 +65,20 @@ internal sealed class RenameMutation(
 
     private FileStatus CheckSource(MutationContext context)
     {
-        if (!NodeRows.TryGetLink(context, from.Inode, fromName, out _link)) return FileStatus.NoEntry;
-        if (!NodeRows.TryGet(context, _link.Inode, out _moved)) throw new InvalidDataException("A name leads nowhere.");
-        if (Expected is { } expected && expected != new NodeId(_link.Inode, _moved.Generation))
+        if (!InodeRows.TryGetLink(context, from.Number, fromName, out _link)) return FileStatus.NoEntry;
+        if (!InodeRows.TryGet(context, _link.Inode, out _moved)) throw new InvalidDataException("A name leads nowhere.");
+        if (Expected is { } expected && expected != new InodeId(_link.Inode, _moved.Generation))
             return FileStatus.NoEntry;
-        return Volume.Access.AllowsRemoval(context, from.Inode, _from, _link.Inode, _moved, Caller)
+        return Volume.Access.AllowsRemoval(context, from.Number, _from, _link.Inode, _moved, Caller)
             ? FileStatus.Ok
             : FileStatus.NotPermitted;
     }
 
     private FileStatus CheckTarget(MutationContext context)
     {
-        _hasTarget = NameRows.TryFind(context, to.Inode, toName, Match, out _targetLink, out _targetName);
+        _hasTarget = NameRows.TryFind(context, to.Number, toName, Match, out _targetLink, out _targetName);
 
-        // The node's own name in another spelling does not count as a target.
+        // The inode's own name in another spelling does not count as a target.
         if (_hasTarget && _sameDirectory && _targetLink.Cookie == _link.Cookie) _hasTarget = false;
         if (!_hasTarget) return FileStatus.Ok;
         if (!Replaces) return FileStatus.Exists;
@@ -88,10 +88,10 @@ internal sealed class RenameMutation(
             return FileStatus.Ok;
         }
 
-        if (!NodeRows.TryGet(context, _targetLink.Inode, out _target))
+        if (!InodeRows.TryGet(context, _targetLink.Inode, out _target))
             throw new InvalidDataException("A name leads nowhere.");
 
-        if (!Volume.Access.AllowsRemoval(context, to.Inode, _to, _targetLink.Inode, _target, Caller)) return FileStatus.NotPermitted;
+        if (!Volume.Access.AllowsRemoval(context, to.Number, _to, _targetLink.Inode, _target, Caller)) return FileStatus.NotPermitted;
         if (_moved.IsDirectory && !_target.IsDirectory) return FileStatus.NotDirectory;
         if (!_moved.IsDirectory && _target.IsDirectory) return FileStatus.IsDirectory;
         return _target.IsDirectory && _target.Entries > 0 ? FileStatus.NotEmpty : FileStatus.Ok;
@@ -117,10 +117,10 @@ internal sealed class RenameMutation(
     {
         if (!Allows(context, _link.Inode, _moved, Permissions.Write)) return FileStatus.AccessDenied;
 
-        for (var above = to.Inode; above != NodeId.RootInode;)
+        for (var above = to.Number; above != InodeId.RootInode;)
         {
             if (above == _link.Inode) return FileStatus.InvalidArgument;
-            if (!NodeRows.TryGet(context, above, out var inode))
+            if (!InodeRows.TryGet(context, above, out var inode))
                 throw new InvalidDataException("A directory has no parent.");
             above = inode.Parent;
         }
@@ -128,11 +128,11 @@ internal sealed class RenameMutation(
         return FileStatus.Ok;
     }
 
-    /// <summary>Only a single node takes its charge along. A tree cannot be counted in one mutation.</summary>
+    /// <summary>Only a single inode takes its charge along. A tree cannot be counted in one mutation.</summary>
     private FileStatus CheckQuotas(MutationContext context)
     {
         if (!_moved.IsDirectory && _from.QuotaDirectory == _to.QuotaDirectory) return FileStatus.Ok;
-        if (QuotaDirectories.Nearest(context, from.Inode) == QuotaDirectories.Nearest(context, to.Inode)) return FileStatus.Ok;
+        if (QuotaDirectories.Nearest(context, from.Number) == QuotaDirectories.Nearest(context, to.Number)) return FileStatus.Ok;
 
         var isSingle = _moved.IsDirectory ? _moved.Entries == 0 && _moved.QuotaDirectory != _link.Inode : _moved.Links == 1;
         if (!isSingle || (_moved.Flags & InodeFlags.HasStreams) != 0) return FileStatus.CrossDevice;
@@ -147,52 +147,52 @@ internal sealed class RenameMutation(
     {
         var fromBefore = _from.Before();
         var toBefore = _to.Before();
-        NodeRows.Unlink(context, from.Inode, ref _from, fromName, _link);
+        InodeRows.Unlink(context, from.Number, ref _from, fromName, _link);
         if (_moved.IsDirectory) _from.Links--;
         if (_sameDirectory) _to = _from;
 
         if (_hasTarget) Replace(context);
         if (IsTold) TellRenamed();
 
-        NodeRows.Link(context, to.Inode, ref _to, toName, _link.Inode, _moved.Type);
+        InodeRows.Link(context, to.Number, ref _to, toName, _link.Inode, _moved.Type);
         if (_moved.IsDirectory)
         {
             _to.Links++;
-            _moved.Parent = to.Inode;
-            Volume.Acts.ForgetPaths();
+            _moved.Parent = to.Number;
+            Volume.Audit.ForgetPaths();
         }
 
-        if (!_sameDirectory) QuotaDirectories.Adopt(context, to.Inode, _to, _link.Inode, ref _moved);
+        if (!_sameDirectory) QuotaDirectories.Adopt(context, to.Number, _to, _link.Inode, ref _moved);
         _moved.Touch(context.ClockNanoseconds, KeepsDeclared);
-        NodeRows.Put(context, _link.Inode, _moved);
-        Volume.Opens.RecordMove(context, new NodeId(_link.Inode, _moved.Generation), (from, fromName), (to, toName));
+        InodeRows.Put(context, _link.Inode, _moved);
+        Volume.Opens.RecordMove(context, new InodeId(_link.Inode, _moved.Generation), (from, fromName), (to, toName));
         PutChanged(context, to, ref _to, toBefore);
         if (_sameDirectory) _from = _to;
         else PutChanged(context, from, ref _from, fromBefore);
-        if (_moved.IsDirectory) WaitingQuotas.Apply(context, _link.Inode, to.Inode, toName);
+        if (_moved.IsDirectory) WaitingQuotas.Apply(context, _link.Inode, to.Number, toName);
         return Finish(FileStatus.Ok, fromBefore, toBefore);
     }
 
     private void Replace(MutationContext context)
     {
         if (IsTold) Tell(OfRemoval(_targetLink, _target, to, _targetName));
-        NodeRows.Unlink(context, to.Inode, ref _to, _targetName.Span, _targetLink);
+        InodeRows.Unlink(context, to.Number, ref _to, _targetName.Span, _targetLink);
         if (_target.IsDirectory) _to.Links--;
         if (_targetLink.Inode == _link.Inode) _moved.Links--;
-        else DropLink(context, _targetLink.Inode, ref _target, to.Inode, toName, isReplaced: true);
+        else DropLink(context, _targetLink.Inode, ref _target, to.Number, toName, isReplaced: true);
     }
 
     private void TellRenamed()
     {
-        var node = new NodeId(_link.Inode, _moved.Generation);
-        var change = OfName(TreeChangeKind.Renamed, node, _moved.Type, to, toName);
+        var inode = new InodeId(_link.Inode, _moved.Generation);
+        var change = OfName(TreeChangeKind.Renamed, inode, _moved.Type, to, toName);
         Tell(change with { FromDirectory = from, FromName = fromName });
     }
 
     private ChangeResult Finish(FileStatus status, AttributesBefore fromBefore, AttributesBefore toBefore) => new()
     {
         Status = status,
-        Directory = _from.Type == 0 ? default : new NodeChange(fromBefore, Volume.View.Describe(from.Inode, _from)),
-        TargetDirectory = _to.Type == 0 ? default : new NodeChange(toBefore, Volume.View.Describe(to.Inode, _to)),
+        Directory = _from.Type == 0 ? default : new InodeChange(fromBefore, Volume.View.Describe(from.Number, _from)),
+        TargetDirectory = _to.Type == 0 ? default : new InodeChange(toBefore, Volume.View.Describe(to.Number, _to)),
     };
 }

@@ -7,12 +7,12 @@ namespace Gateway.FileSystem.Changes;
 
 /// <summary>Renames a named stream (MS-FSA 2.1.5.14.11).</summary>
 internal sealed class RenameStreamMutation(
-    VolumeContext volume, Caller caller, NodeId file, byte[] fromName, byte[] toName, bool replaces)
+    VolumeContext volume, Caller caller, InodeId file, byte[] fromName, byte[] toName, bool replaces)
     : TreeMutation(volume, caller, null)
 {
     protected override ChangeResult Run(MutationContext context)
     {
-        if (!NodeRows.TryGet(context, file, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
+        if (!InodeRows.TryGet(context, file, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
 
         var before = inode.Before();
         var status = Check(context, inode, out var stream, out var target);
@@ -20,34 +20,34 @@ internal sealed class RenameStreamMutation(
         return new ChangeResult
         {
             Status = status,
-            Node = new NodeChange(before, Volume.View.Describe(file.Inode, inode)),
+            Inode = new InodeChange(before, Volume.View.Describe(file.Number, inode)),
         };
     }
 
     private FileStatus Check(MutationContext context, in Inode inode, out StreamLink stream, out StreamLink? target)
     {
         target = null;
-        if (!StreamRows.TryGet(context, file.Inode, fromName, out stream)) return FileStatus.NoEntry;
+        if (!StreamRows.TryGet(context, file.Number, fromName, out stream)) return FileStatus.NoEntry;
         if (!CaseFolding.AreEqual(fromName, toName)
-            && StreamRows.TryGet(context, file.Inode, toName, out var present))
+            && StreamRows.TryGet(context, file.Number, toName, out var present))
         {
             target = present;
         }
 
         if (target is not null && !replaces) return FileStatus.Exists;
-        return Allows(context, file.Inode, inode, Permissions.Write) ? FileStatus.Ok : FileStatus.AccessDenied;
+        return Allows(context, file.Number, inode, Permissions.Write) ? FileStatus.Ok : FileStatus.AccessDenied;
     }
 
     private void Move(MutationContext context, ref Inode inode, in StreamLink stream, StreamLink? target)
     {
-        if (target is { } replaced) DestroyStream(new NodeRemoval(context), file.Inode, replaced);
-        StreamRows.Delete(context, file.Inode, stream.Name);
-        StreamRows.Put(context, file.Inode, stream with { Name = toName });
+        if (target is { } replaced) DestroyStream(new InodeRemoval(context), file.Number, replaced);
+        StreamRows.Delete(context, file.Number, stream.Name);
+        StreamRows.Put(context, file.Number, stream with { Name = toName });
         Volume.Opens.RecordStreamMove(context, file, stream.Inode, toName);
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
-        NodeRows.Put(context, file.Inode, inode);
+        InodeRows.Put(context, file.Number, inode);
         if (IsTold && ChangeNames.DescribeStream(
-                context, file.Inode, inode, TreeChangeKind.StreamRenamed, toName, ChangedParts.StreamName)
+                context, file.Number, inode, TreeChangeKind.StreamRenamed, toName, ChangedParts.StreamName)
             is { } told)
         {
             Tell(told with { FromName = stream.Name });

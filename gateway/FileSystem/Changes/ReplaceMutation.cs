@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -9,33 +9,33 @@ namespace Gateway.FileSystem.Changes;
 internal sealed class ReplaceMutation(VolumeContext volume, Caller caller, ReplaceRequest request)
     : TreeMutation(volume, caller, null)
 {
-    private NodeId Node => request.Node;
+    private InodeId Inode => request.Inode;
 
-    protected override ActSubject? Subject => new(ActKind.Truncate, Node);
+    protected override AuditSubject? Subject => new(AuditAction.Truncate, Inode);
 
     protected override ChangeResult Run(MutationContext context)
     {
-        if (!NodeRows.TryGet(context, Node, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
+        if (!InodeRows.TryGet(context, Inode, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
 
         var before = inode.Before();
         var status = Check(context, inode);
         if (status == FileStatus.Ok)
         {
             inode.TouchContent(context.ClockNanoseconds);
-            ContentCut.SetSize(context, Node.Inode, ref inode, 0);
+            ContentCut.SetSize(context, Inode.Number, ref inode, 0);
             RemoveStreams(context, ref inode);
             AttributeRows.Put(
-                context, Node.Inode, ref inode, AttributeRows.Merge([], request.ExtendedAttributes));
+                context, Inode.Number, ref inode, AttributeRows.Merge([], request.ExtendedAttributes));
             inode.Dos = request.Dos;
-            NodeRows.Put(context, Node.Inode, inode);
+            InodeRows.Put(context, Inode.Number, inode);
             TellChange(
-                context, Node, inode, ChangedParts.Size | ChangedParts.LastWrite | ChangedParts.Attributes);
+                context, Inode, inode, ChangedParts.Size | ChangedParts.LastWrite | ChangedParts.Attributes);
         }
 
         return new ChangeResult
         {
             Status = status,
-            Node = new NodeChange(before, Volume.View.Describe(Node.Inode, inode)),
+            Inode = new InodeChange(before, Volume.View.Describe(Inode.Number, inode)),
         };
     }
 
@@ -43,7 +43,7 @@ internal sealed class ReplaceMutation(VolumeContext volume, Caller caller, Repla
     {
         if (inode.IsDirectory) return FileStatus.IsDirectory;
         if (!inode.IsFile || inode.IsStream) return FileStatus.InvalidArgument;
-        return Allows(context, Node.Inode, inode, Permissions.Write) ? FileStatus.Ok : FileStatus.AccessDenied;
+        return Allows(context, Inode.Number, inode, Permissions.Write) ? FileStatus.Ok : FileStatus.AccessDenied;
     }
 
     private void RemoveStreams(MutationContext context, ref Inode inode)
@@ -51,8 +51,8 @@ internal sealed class ReplaceMutation(VolumeContext volume, Caller caller, Repla
         if ((inode.Flags & InodeFlags.HasStreams) == 0) return;
 
         var kept = 0;
-        var removal = new NodeRemoval(context);
-        foreach (var stream in StreamRows.List(context, Node.Inode))
+        var removal = new InodeRemoval(context);
+        foreach (var stream in StreamRows.List(context, Inode.Number))
         {
             if (IsKept(context, stream))
             {
@@ -60,9 +60,9 @@ internal sealed class ReplaceMutation(VolumeContext volume, Caller caller, Repla
                 continue;
             }
 
-            DestroyStream(removal, Node.Inode, stream);
+            DestroyStream(removal, Inode.Number, stream);
             if (IsTold && ChangeNames.DescribeStream(
-                    context, Node.Inode, inode, TreeChangeKind.StreamRemoved, stream.Name, ChangedParts.StreamName)
+                    context, Inode.Number, inode, TreeChangeKind.StreamRemoved, stream.Name, ChangedParts.StreamName)
                 is { } told)
             {
                 Tell(told);
@@ -74,6 +74,6 @@ internal sealed class ReplaceMutation(VolumeContext volume, Caller caller, Repla
 
     private bool IsKept(MutationContext context, in StreamLink stream) =>
         request.KeptStreams.Count > 0
-        && NodeRows.TryGet(context, stream.Inode, out var inode)
-        && request.KeptStreams.Contains(new NodeId(stream.Inode, inode.Generation));
+        && InodeRows.TryGet(context, stream.Inode, out var inode)
+        && request.KeptStreams.Contains(new InodeId(stream.Inode, inode.Generation));
 }

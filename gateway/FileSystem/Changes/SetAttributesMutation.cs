@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Notices;
-using Gateway.FileSystem.Past;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Changes;
 /// <summary>SETATTR (RFC 1813 §3.3.2), with the rules of POSIX on who may set what.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Meets the rules of all attributes.")]
 internal sealed class SetAttributesMutation(
-    VolumeContext volume, Caller caller, RecordedReply? reply, NodeId node, AttributeChanges changes, Timestamp? guard,
+    VolumeContext volume, Caller caller, RecordedReply? reply, InodeId id, AttributeChanges changes, Timestamp? guard,
     DataAccess access)
     : TreeMutation(volume, caller, reply)
 {
@@ -21,25 +21,25 @@ internal sealed class SetAttributesMutation(
     public bool Shrinks { get; init; }
 
     /// <summary>The directory of the name, when this is the second part of a create.</summary>
-    public NodeChange Directory { get; init; }
+    public InodeChange Directory { get; init; }
 
-    protected override ActSubject? Subject => changes switch
+    protected override AuditSubject? Subject => changes switch
     {
         _ when MustReclaim => null,
-        { Size: not null } => new(ActKind.Truncate, node),
+        { Size: not null } => new(AuditAction.Truncate, id),
         { Mode: null, Uid: null, Gid: null } => null,
-        _ => new(ActKind.Permit, node),
+        _ => new(AuditAction.Permit, id),
     };
 
     protected override bool Frees => Shrinks;
 
     protected override bool Records => !MustReclaim;
 
-    public override ValueTask<bool> TryClaimAsync(FileTree present, NodeId directory) => FolderClaim.TryAsync(present, directory, Caller);
+    public override ValueTask<bool> TryClaimAsync(FileTree present, InodeId directory) => FolderClaim.TryAsync(present, directory, Caller);
 
     protected override ChangeResult Run(MutationContext context)
     {
-        if (!NodeRows.TryGet(context, node, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
+        if (!InodeRows.TryGet(context, id, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
 
         var status = CheckWithQuotas(context, inode);
         if (status != FileStatus.Ok) return Answer(status, inode.Before(), inode);
@@ -58,9 +58,9 @@ internal sealed class SetAttributesMutation(
         if (changes.ModifyTime.Kind != TimeChangeKind.Unchanged) inode.ModifyTime = TimeOf(changes.ModifyTime, inode);
         if (changes.BirthTime.Kind != TimeChangeKind.Unchanged) inode.BirthTime = TimeOf(changes.BirthTime, inode);
         if (changes.DeclaredChangeTime is { } declared) inode.DeclaredChangeTime = declared.Nanoseconds;
-        NodeRows.Put(context, node.Inode, inode);
+        InodeRows.Put(context, id.Number, inode);
         if (inode.IsStream && changes.Size is not null) StreamRows.TouchFile(context, inode, KeepsDeclared);
-        TellChange(context, node, inode, Parts(rights != (inode.Uid, inode.Gid, inode.Mode)));
+        TellChange(context, id, inode, Parts(rights != (inode.Uid, inode.Gid, inode.Mode)));
         return Answer(FileStatus.Ok, before, inode);
     }
 
@@ -81,7 +81,7 @@ internal sealed class SetAttributesMutation(
 
         var touches = changes.AccessTime.Kind != TimeChangeKind.Unchanged
             || changes.ModifyTime.Kind != TimeChangeKind.Unchanged;
-        if (touches && !owner && !Allows(context, node.Inode, inode, Permissions.Write)) return FileStatus.AccessDenied;
+        if (touches && !owner && !Allows(context, id.Number, inode, Permissions.Write)) return FileStatus.AccessDenied;
 
         return changes.Size is { } size ? CheckSize(context, inode, size) : FileStatus.Ok;
     }
@@ -99,7 +99,7 @@ internal sealed class SetAttributesMutation(
     {
         if (inode.IsDirectory) return FileStatus.IsDirectory;
         if (!inode.IsFile || size < 0) return FileStatus.InvalidArgument;
-        return Volume.Access.AllowsData(context, node.Inode, inode, Caller, Permissions.Write, access)
+        return Volume.Access.AllowsData(context, id.Number, inode, Caller, Permissions.Write, access)
             ? FileStatus.Ok
             : FileStatus.AccessDenied;
     }
@@ -119,7 +119,7 @@ internal sealed class SetAttributesMutation(
     {
         var gives = changes.Uid is not null || changes.Gid is not null;
         if ((inode.Flags & InodeFlags.HasDescriptor) != 0 && ContradictsDescriptor(inode))
-            DescriptorRows.Delete(context, node.Inode, ref inode);
+            DescriptorRows.Delete(context, id.Number, ref inode);
         inode.Uid = changes.Uid ?? inode.Uid;
         inode.Gid = changes.Gid ?? inode.Gid;
         if (changes.Mode is { } mode)
@@ -128,8 +128,8 @@ internal sealed class SetAttributesMutation(
             if (!Caller.IsUnbound && !Caller.IsMember(inode.Gid)) inode.Mode &= unchecked((ushort)~Permissions.SetGid);
             if ((inode.Flags & InodeFlags.HasPosixLists) != 0)
             {
-                var lists = PosixListRows.Get(context, node.Inode);
-                PosixListRows.Put(context, node.Inode, ref inode, lists with { Access = lists.Access.WithMode(mode) });
+                var lists = PosixListRows.Get(context, id.Number);
+                PosixListRows.Put(context, id.Number, ref inode, lists with { Access = lists.Access.WithMode(mode) });
             }
         }
         else if (!inode.IsDirectory && (gives || (changes.Size is not null && !Caller.IsRoot)))
@@ -146,7 +146,7 @@ internal sealed class SetAttributesMutation(
 
     private void SetSize(MutationContext context, ref Inode inode, long size)
     {
-        ContentCut.SetSize(context, node.Inode, ref inode, size);
+        ContentCut.SetSize(context, id.Number, ref inode, size);
         inode.ModifyTime = inode.ChangeTime;
         inode.Dos |= DosAttributes.Archive;
     }
@@ -169,7 +169,7 @@ internal sealed class SetAttributesMutation(
     private ChangeResult Answer(FileStatus status, in AttributesBefore before, in Inode inode) => new()
     {
         Status = status,
-        Node = new NodeChange(before, Volume.View.Describe(node.Inode, inode)),
+        Inode = new InodeChange(before, Volume.View.Describe(id.Number, inode)),
         Directory = Directory,
     };
 }

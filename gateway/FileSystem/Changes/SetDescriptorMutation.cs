@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
@@ -7,16 +7,16 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>Stores a security descriptor, and sets owner, group and mode to match it.</summary>
-internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller, NodeId node, SecurityDescriptor descriptor)
+internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller, InodeId id, SecurityDescriptor descriptor)
     : TreeMutation(volume, caller, null)
 {
     private readonly byte[] _bytes = descriptor.ToBytes();
 
-    protected override ActSubject? Subject => new(ActKind.Permit, node);
+    protected override AuditSubject? Subject => new(AuditAction.Permit, id);
 
     protected override ChangeResult Run(MutationContext context)
     {
-        if (!NodeRows.TryGet(context, node, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
+        if (!InodeRows.TryGet(context, id, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
 
         var before = inode.Before();
         var status = FileStatus.Ok;
@@ -27,14 +27,14 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
         {
             if (!IsWrittenBack(context, inode)) Set(context, ref inode);
             inode.Touch(context.ClockNanoseconds, KeepsDeclared);
-            NodeRows.Put(context, node.Inode, inode);
-            TellChange(context, node, inode, ChangedParts.Security);
+            InodeRows.Put(context, id.Number, inode);
+            TellChange(context, id, inode, ChangedParts.Security);
         }
 
         return new ChangeResult
         {
             Status = status,
-            Node = new NodeChange(before, Volume.View.Describe(node.Inode, inode)),
+            Inode = new InodeChange(before, Volume.View.Describe(id.Number, inode)),
         };
     }
 
@@ -44,7 +44,7 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
     /// </summary>
     private bool IsWrittenBack(MutationContext context, in Inode inode) =>
         (inode.Flags & InodeFlags.HasDescriptor) == 0
-        && Volume.Access.DescriptorOf(context, node.Inode, inode).ToBytes().AsSpan().SequenceEqual(_bytes);
+        && Volume.Access.DescriptorOf(context, id.Number, inode).ToBytes().AsSpan().SequenceEqual(_bytes);
 
     private bool FitsNewOwner(MutationContext context, in Inode inode)
     {
@@ -60,6 +60,6 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
         inode.Gid = owned.Gid;
         inode.Mode = (ushort)((inode.Mode & (Permissions.SetUid | Permissions.SetGid)) | owned.Mode);
         if (gives && !inode.IsDirectory) inode.Mode = Permissions.WithoutPrivileges(inode.Mode);
-        DescriptorRows.Put(context, node.Inode, ref inode, _bytes);
+        DescriptorRows.Put(context, id.Number, ref inode, _bytes);
     }
 }

@@ -1,8 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
-using Gateway.FileSystem.Past;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -17,7 +17,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 {
     private List<ulong>? _destroyed;
     private List<TreeChange>? _told;
-    private NodeRemoval? _removal;
+    private InodeRemoval? _removal;
 
     /// <summary>The outcome; set when the mutation has run.</summary>
     public ChangeResult Result { get; private set; } = null!;
@@ -25,13 +25,13 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     public RecordedReply? Reply => reply;
 
     /// <summary>For the audit trail; null if there is nothing to tell.</summary>
-    public Act? Act { get; private set; }
+    public AuditEvent? AuditEvent { get; private set; }
 
     /// <summary>Inodes of the files and streams that the change removed.</summary>
     public IReadOnlyList<ulong> Destroyed => _destroyed ?? (IReadOnlyList<ulong>)[];
 
-    /// <summary>A node that lost its last name while it was open.</summary>
-    public NodeId? Unnamed { get; private set; }
+    /// <summary>An inode that lost its last name while it was open.</summary>
+    public InodeId? Unnamed { get; private set; }
 
     /// <summary>Place of the change in the order of notices; 0 when nobody listens.</summary>
     public ulong Place { get; private set; }
@@ -51,7 +51,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     protected virtual bool Frees => false;
 
     /// <summary>Read after the mutation has run. Null for changes that are not audited.</summary>
-    protected virtual ActSubject? Subject => null;
+    protected virtual AuditSubject? Subject => null;
 
     protected VolumeContext Volume => volume;
 
@@ -72,7 +72,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         }
 
         Result = context.IsFull && !Frees ? new ChangeResult { Status = FileStatus.NoSpace } : Change(context);
-        if (Subject is { } subject) Act = volume.Acts.Describe(context, subject, caller, Result.Status);
+        if (Subject is { } subject) AuditEvent = volume.Audit.Describe(context, subject, caller, Result.Status);
         if (reply is null) return;
 
         if (Result.Status != FileStatus.Ok) volume.Replies.Refuse(context, reply, Result.Status);
@@ -88,7 +88,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     /// <summary>True if the change was meant for a real <c>.snapshots</c>, and that exists now. See <see cref="FolderClaim"/>.</summary>
     /// <param name="directory">The present directory whose list of times the change was sent to.</param>
-    public virtual ValueTask<bool> TryClaimAsync(FileTree present, NodeId directory) => ValueTask.FromResult(false);
+    public virtual ValueTask<bool> TryClaimAsync(FileTree present, InodeId directory) => ValueTask.FromResult(false);
 
     private ChangeResult Change(MutationContext context)
     {
@@ -105,45 +105,45 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     protected bool Allows(MutationContext context, ulong number, in Inode inode, uint wanted) =>
         volume.Access.Allows(context, number, inode, caller, wanted);
 
-    protected static FileStatus LoadDirectory(MutationContext context, NodeId id, out Inode directory)
+    protected static FileStatus LoadDirectory(MutationContext context, InodeId id, out Inode directory)
     {
-        if (!NodeRows.TryGet(context, id, out directory) || (directory.Flags & InodeFlags.IsUnnamed) != 0)
+        if (!InodeRows.TryGet(context, id, out directory) || (directory.Flags & InodeFlags.IsUnnamed) != 0)
             return FileStatus.Stale;
         return directory.IsDirectory ? FileStatus.Ok : FileStatus.NotDirectory;
     }
 
     /// <summary>Loads a directory and checks that the caller may change its entries.</summary>
-    protected FileStatus LoadForChange(MutationContext context, NodeId id, out Inode directory)
+    protected FileStatus LoadForChange(MutationContext context, InodeId id, out Inode directory)
     {
         var status = LoadDirectory(context, id, out directory);
         if (status != FileStatus.Ok) return status;
 
-        return Allows(context, id.Inode, directory, Permissions.Write | Permissions.Execute)
+        return Allows(context, id.Number, directory, Permissions.Write | Permissions.Execute)
             ? FileStatus.Ok
             : FileStatus.AccessDenied;
     }
 
     /// <summary>A refusal, with the attributes of the directory when they are known.</summary>
-    protected ChangeResult Refuse(FileStatus status, NodeId directory, in Inode inode) => new()
+    protected ChangeResult Refuse(FileStatus status, InodeId directory, in Inode inode) => new()
     {
         Status = status,
-        Directory = inode.Type == 0 ? default : new NodeChange(inode.Before(), volume.View.Describe(directory.Inode, inode)),
+        Directory = inode.Type == 0 ? default : new InodeChange(inode.Before(), volume.View.Describe(directory.Number, inode)),
     };
 
     /// <summary>Sets the times of a directory whose entries have changed, and puts it.</summary>
-    protected NodeChange PutChanged(MutationContext context, NodeId id, ref Inode directory, in AttributesBefore before)
+    protected InodeChange PutChanged(MutationContext context, InodeId id, ref Inode directory, in AttributesBefore before)
     {
         directory.TouchContent(context.ClockNanoseconds);
-        NodeRows.Put(context, id.Inode, directory);
-        return new NodeChange(before, volume.View.Describe(id.Inode, directory));
+        InodeRows.Put(context, id.Number, directory);
+        return new InodeChange(before, volume.View.Describe(id.Number, directory));
     }
 
     /// <summary>
-    /// Takes one link from a node. A node without links is destroyed; if it is open, it stays without a name until the last
+    /// Takes one link from an inode. An inode without links is destroyed; if it is open, it stays without a name until the last
     /// open ends.
     /// </summary>
     /// <param name="directory">With <paramref name="name"/>, the link.</param>
-    /// <param name="isReplaced">Another node gets the name.</param>
+    /// <param name="isReplaced">Another inode gets the name.</param>
     protected void DropLink(
         MutationContext context, ulong number, ref Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced)
     {
@@ -151,24 +151,24 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         if (!inode.IsDirectory && inode.Links > 0)
         {
             inode.Touch(context.ClockNanoseconds);
-            NodeRows.Put(context, number, inode);
+            InodeRows.Put(context, number, inode);
             return;
         }
 
         Bury(context, number, inode, directory, name, isReplaced);
-        var node = new NodeId(number, inode.Generation);
-        if (volume.Opens.IsOpen(node))
+        var id = new InodeId(number, inode.Generation);
+        if (volume.Opens.IsOpen(id))
         {
-            Unnamed = node;
+            Unnamed = id;
             inode.Touch(context.ClockNanoseconds);
-            UnnamedNodes.Keep(context, number, ref inode);
+            UnnamedInodes.Keep(context, number, ref inode);
             return;
         }
 
         Destroy(context, number, inode);
     }
 
-    /// <summary>Keeps what must outlast a node that has lost its last name.</summary>
+    /// <summary>Keeps what must outlast an inode that has lost its last name.</summary>
     protected void Bury(MutationContext context, ulong number, in Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced)
     {
         var account = WaitingQuotas.AccountOf(context, number, inode);
@@ -178,10 +178,10 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     /// <summary>The path at which the quota of a removed directory waits.</summary>
     protected virtual string PathOfRemoved(MutationContext context, ulong number, ulong directory, ReadOnlySpan<byte> name) =>
-        NodePath.Join(NodePath.Of(context, directory), name);
+        InodePath.Join(InodePath.Of(context, directory), name);
 
     /// <summary>One for all that the mutation removes.</summary>
-    protected NodeRemoval RemovalIn(MutationContext context) => _removal ??= new NodeRemoval(context);
+    protected InodeRemoval RemovalIn(MutationContext context) => _removal ??= new InodeRemoval(context);
 
     protected void Destroy(MutationContext context, ulong number, Inode inode)
     {
@@ -191,17 +191,17 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     }
 
     /// <summary>Removes one stream of a file. The caller updates the inode of the file.</summary>
-    protected void DestroyStream(NodeRemoval removal, ulong file, in StreamLink stream)
+    protected void DestroyStream(InodeRemoval removal, ulong file, in StreamLink stream)
     {
         removal.RemoveStream(file, stream);
         _destroyed = removal.Files;
     }
 
-    /// <summary>Reports a change of a node by its youngest name.</summary>
-    protected void TellChange(MutationContext context, NodeId node, in Inode inode, ChangedParts parts)
+    /// <summary>Reports a change of an inode by its youngest name.</summary>
+    protected void TellChange(MutationContext context, InodeId id, in Inode inode, ChangedParts parts)
     {
         if (Place == 0 || parts == ChangedParts.None) return;
-        if (ChangeNames.Describe(context, node.Inode, inode, parts) is { } change) Tell(change);
+        if (ChangeNames.Describe(context, id.Number, inode, parts) is { } change) Tell(change);
     }
 
     /// <summary>Adds a notice. To be called only while <see cref="IsTold"/>.</summary>
@@ -211,11 +211,11 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     /// <summary>The notice of a changed name.</summary>
     protected static TreeChange OfName(
-        TreeChangeKind kind, NodeId node, NodeType type, NodeId directory, ReadOnlyMemory<byte> name) => new()
+        TreeChangeKind kind, InodeId inode, InodeType type, InodeId directory, ReadOnlyMemory<byte> name) => new()
         {
             Kind = kind,
-            Parts = type == NodeType.Directory ? ChangedParts.DirectoryName : ChangedParts.FileName,
-            Node = node,
+            Parts = type == InodeType.Directory ? ChangedParts.DirectoryName : ChangedParts.FileName,
+            Inode = inode,
             Type = type,
             Directory = directory,
             Name = name,
@@ -223,8 +223,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     /// <summary>The notice of a removed name. To be made before the removal.</summary>
     protected static TreeChange OfRemoval(
-        in NameLink link, in Inode inode, NodeId directory, ReadOnlyMemory<byte> name) =>
-        OfName(TreeChangeKind.Removed, new NodeId(link.Inode, inode.Generation), inode.Type, directory, name) with
+        in NameLink link, in Inode inode, InodeId directory, ReadOnlyMemory<byte> name) =>
+        OfName(TreeChangeKind.Removed, new InodeId(link.Inode, inode.Generation), inode.Type, directory, name) with
         {
             IsLastName = inode.IsDirectory || inode.Links == 1,
         };

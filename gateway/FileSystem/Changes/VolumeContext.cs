@@ -1,9 +1,9 @@
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Data;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
-using Gateway.FileSystem.Past;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
@@ -16,14 +16,14 @@ namespace Gateway.FileSystem.Changes;
 /// <see cref="MutationContext"/>.
 /// </summary>
 internal sealed class VolumeContext(
-    IVolumeStore store, VolumeIdentity identity, NodeAccess access, OpenTable opens, DirtyFiles dirty, TreeChanges notices, int linksMax,
-    PastOrigin? past)
+    IVolumeStore store, VolumeIdentity identity, InodeAccess access, OpenTable opens, DirtyFiles dirty, TreeChanges notices, int linksMax,
+    HistoryOrigin? past)
 {
     /// <summary>Makes the attributes of the answers.</summary>
-    public NodeView View { get; } = new(store, past?.FileSystemId ?? identity.FileSystemId, dirty, opens, past);
+    public InodeView View { get; } = new(store, past?.FileSystemId ?? identity.FileSystemId, dirty, opens, past);
 
     /// <summary>Who may do what.</summary>
-    public NodeAccess Access => access;
+    public InodeAccess Access => access;
 
     /// <summary>Names that only root may change.</summary>
     public ServedRoots Roots { get; } = new(store);
@@ -52,5 +52,5 @@ internal sealed class VolumeContext(
     /// <summary>Decides what fits into the quotas.</summary>
     public required QuotaGuard Quotas { get; init; }
 
-    public required TreeActs Acts { get; init; }
+    public required TreeAudit Audit { get; init; }
 }

@@ -5,7 +5,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>Makes a range of a file a hole. Each run continues where the last one ended, up to the limit of one mutation.</summary>
-internal sealed class ZeroMutation(NodeId node, long start, long end) : Mutation
+internal sealed class ZeroMutation(InodeId id, long start, long end) : Mutation
 {
     private long _next = start;
 
@@ -22,16 +22,16 @@ internal sealed class ZeroMutation(NodeId node, long start, long end) : Mutation
     {
         Status = FileStatus.Stale;
         Done = true;
-        if (!NodeRows.TryGet(context, node, out var inode) || !inode.IsFile) return;
+        if (!InodeRows.TryGet(context, id, out var inode) || !inode.IsFile) return;
 
         Status = FileStatus.Ok;
         var to = Math.Min(end, inode.Size);
         var budget = ExtentRows.ExtentsPerMutationMax;
         inode.DataVersion++;
-        if (_next < to) _next = ExtentRows.Clear(context, node.Inode, ref inode, _next, to, ref budget, []);
+        if (_next < to) _next = ExtentRows.Clear(context, id.Number, ref inode, _next, to, ref budget, []);
         Done = _next >= to;
         inode.TouchContent(context.ClockNanoseconds, KeepsDeclared);
-        NodeRows.Put(context, node.Inode, inode);
+        InodeRows.Put(context, id.Number, inode);
         if (inode.IsStream) StreamRows.TouchFile(context, inode, KeepsDeclared);
     }
 }

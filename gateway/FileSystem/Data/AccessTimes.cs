@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Data;
 /// </summary>
 internal sealed class AccessTimes(IVolumeStore store, TimeProvider clock, TimeSpan delay, bool isOn)
 {
-    /// <summary>Nodes noted at most; more are not noted, which relatime allows.</summary>
+    /// <summary>Inodes noted at most; more are not noted, which relatime allows.</summary>
     private const int NotedMax = 1 << 16;
 
     private const int PerMutationMax = 256;
@@ -19,14 +19,14 @@ internal sealed class AccessTimes(IVolumeStore store, TimeProvider clock, TimeSp
     private readonly ConcurrentDictionary<ulong, Noted> _noted = new();
     private int _count;
 
-    public void Note(NodeId node, in Inode inode)
+    public void Note(InodeId id, in Inode inode)
     {
         if (!isOn) return;
         var due = inode.AccessTime <= inode.ModifyTime || inode.AccessTime <= inode.ChangeTime;
         var now = Timestamp.NanosecondsNow(clock);
         if (!due && now - inode.AccessTime < DayNanoseconds) return;
         if (!Replaces(now, inode) || Volatile.Read(ref _count) >= NotedMax) return;
-        if (_noted.TryAdd(node.Inode, new Noted(node, now, clock.GetTimestamp()))) Interlocked.Increment(ref _count);
+        if (_noted.TryAdd(id.Number, new Noted(id, now, clock.GetTimestamp()))) Interlocked.Increment(ref _count);
     }
 
     public async ValueTask FlushAsync(bool all)
@@ -53,7 +53,7 @@ internal sealed class AccessTimes(IVolumeStore store, TimeProvider clock, TimeSp
     private static bool Replaces(long now, in Inode inode) =>
         now > inode.AccessTime || (inode.AccessTime <= inode.ChangeTime && RecordClock.IsAhead(inode.ChangeTime, now));
 
-    private readonly record struct Noted(NodeId Node, long Time, long At);
+    private readonly record struct Noted(InodeId Inode, long Time, long At);
 
     private sealed class AccessMutation(Noted[] batch) : Mutation
     {
@@ -61,9 +61,9 @@ internal sealed class AccessTimes(IVolumeStore store, TimeProvider clock, TimeSp
         {
             foreach (var noted in batch)
             {
-                if (!NodeRows.TryGet(context, noted.Node, out var inode) || !Replaces(noted.Time, inode)) continue;
+                if (!InodeRows.TryGet(context, noted.Inode, out var inode) || !Replaces(noted.Time, inode)) continue;
                 inode.AccessTime = noted.Time;
-                NodeRows.Put(context, noted.Node.Inode, inode);
+                InodeRows.Put(context, noted.Inode.Number, inode);
             }
         }
     }

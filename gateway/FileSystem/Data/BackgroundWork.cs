@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Restores;
 using Microsoft.Extensions.Logging;
 

@@ -16,18 +16,18 @@ public sealed class CommittedContent
 
     private readonly List<Piece> _pieces = [];
 
-    private CommittedContent(NodeType type, long size) => (Type, Size) = (type, size);
+    private CommittedContent(InodeType type, long size) => (Type, Size) = (type, size);
 
-    public NodeType Type { get; }
+    public InodeType Type { get; }
 
     public long Size { get; }
 
     /// <summary>Null for a directory.</summary>
     internal static CommittedContent? Read(IRowReader rows, ulong number)
     {
-        if (!NodeRows.TryGet(rows, number, out var inode) || inode.Type == NodeType.Directory) return null;
+        if (!InodeRows.TryGet(rows, number, out var inode) || inode.Type == InodeType.Directory) return null;
         var content = new CommittedContent(inode.Type, inode.Size);
-        if (inode.Type == NodeType.SymbolicLink) content.AddTarget(rows, number);
+        if (inode.Type == InodeType.SymbolicLink) content.AddTarget(rows, number);
         else content.AddExtents(rows, number);
         return content;
     }

@@ -20,11 +20,11 @@ internal sealed class ContentChanges(IVolumeStore store, Settler settler)
             var outcome = await store.ExecuteAsync(attach);
             if (outcome != StoreOutcome.Ok) return StoreStatus.Of(outcome);
             if (attach.Done && attach.Status == FileStatus.Ok && attach.Pieces >= SettlePass.MergedExtentsMin)
-                settler.Suggest(attach.Node);
+                settler.Suggest(attach.Inode);
             if (attach.Done) return attach.Status;
             if (!attach.MustReclaim) continue;
 
-            var status = await ReclaimAsync(attach.Node.Inode);
+            var status = await ReclaimAsync(attach.Inode.Number);
             if (status != FileStatus.Ok) return status;
         }
     }
@@ -38,7 +38,7 @@ internal sealed class ContentChanges(IVolumeStore store, Settler settler)
             if (outcome != StoreOutcome.Ok) return StoreStatus.Of(outcome);
             if (!clone.MustReclaim) continue;
 
-            var status = await ReclaimAsync(clone.Target.Inode);
+            var status = await ReclaimAsync(clone.Target.Number);
             if (status != FileStatus.Ok) return status;
         }
 

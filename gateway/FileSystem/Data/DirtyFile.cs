@@ -8,14 +8,14 @@ namespace Gateway.FileSystem.Data;
 /// whose snapshot is from before the last attach still sees them.
 /// </summary>
 /// <remarks>All members are guarded by <see cref="Sync"/>, which is never held across a wait.</remarks>
-internal sealed class DirtyFile(NodeId node)
+internal sealed class DirtyFile(InodeId id)
 {
     /// <summary>A change time from a clock that was ahead. The writes are later, although their time is less.</summary>
     private long _superseded;
 
     public Lock Sync { get; } = new();
 
-    public NodeId Node => node;
+    public InodeId Inode => id;
 
     /// <summary>Oldest first; only the last one may be open.</summary>
     public List<WriteBuffer> Buffers { get; } = [];

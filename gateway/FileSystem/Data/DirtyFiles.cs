@@ -24,12 +24,12 @@ internal sealed class DirtyFiles(IVolumeStore store, TimeProvider clock)
     }
 
     /// <summary>The file's entry; a new one when there is none.</summary>
-    public DirtyFile GetOrAdd(NodeId node)
+    public DirtyFile GetOrAdd(InodeId inode)
     {
-        if (_files.TryGetValue(node.Inode, out var file)) return file;
+        if (_files.TryGetValue(inode.Number, out var file)) return file;
 
-        var added = new DirtyFile(node) { Epoch = store.Epoch, TouchedAt = clock.GetTimestamp() };
-        file = _files.GetOrAdd(node.Inode, added);
+        var added = new DirtyFile(inode) { Epoch = store.Epoch, TouchedAt = clock.GetTimestamp() };
+        file = _files.GetOrAdd(inode.Number, added);
         if (ReferenceEquals(file, added)) Interlocked.Increment(ref _count);
         return file;
     }

@@ -19,12 +19,12 @@ internal sealed class ExclusiveFiles : IDisposable
     /// other.
     /// </summary>
     public static async ValueTask<ExclusiveFiles> EnterAsync(
-        WriteBack writeBack, NodeId node, NodeId? second, CancellationToken cancellation)
+        WriteBack writeBack, InodeId inode, InodeId? second, CancellationToken cancellation)
     {
         var entered = new ExclusiveFiles();
-        ulong[] numbers = second is not { } other || other.Inode == node.Inode
-            ? [node.Inode]
-            : [Math.Min(node.Inode, other.Inode), Math.Max(node.Inode, other.Inode)];
+        ulong[] numbers = second is not { } other || other.Number == inode.Number
+            ? [inode.Number]
+            : [Math.Min(inode.Number, other.Number), Math.Max(inode.Number, other.Number)];
         foreach (var number in numbers)
         {
             try

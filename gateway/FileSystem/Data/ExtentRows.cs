@@ -2,7 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 
@@ -122,13 +122,13 @@ internal static class ExtentRows
     }
 
     /// <summary>Tells the history that an inline extent was this part of a slice, which has the same bytes.</summary>
-    public static void GivePast(MutationContext rows, ulong number, in Extent extent, SliceRef slice, int offset, long since)
+    public static void KeepOldValue(MutationContext rows, ulong number, in Extent extent, SliceRef slice, int offset, long since)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         Span<byte> row = stackalloc byte[Extent.SliceRowBytes];
         var moved = new Extent { End = extent.End, Length = extent.Length, Slice = slice, SliceOffset = offset };
         moved.WriteSlice(row);
-        rows.GivePast(RowKeys.Extent(key, number, extent.End), row, since);
+        rows.KeepOldValue(RowKeys.Extent(key, number, extent.End), row, since);
     }
 
     /// <summary>Removes an extent whole.</summary>

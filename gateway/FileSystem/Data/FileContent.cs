@@ -1,5 +1,5 @@
 using Gateway.FileSystem.Changes;
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Quotas;
 using Gateway.Replication.Store;
 using Microsoft.Extensions.Logging;

@@ -23,18 +23,18 @@ public sealed class FileRanges
 
     /// <summary>Makes a range of a file read as zeros and frees its space. The size stays.</summary>
     public async ValueTask<FileStatus> ZeroAsync(
-        NodeId node, long start, long end, Caller caller, DataAccess access, CancellationToken cancellation = default)
+        InodeId inode, long start, long end, Caller caller, DataAccess access, CancellationToken cancellation = default)
     {
         if (start < 0 || end < start) return FileStatus.InvalidArgument;
-        var status = _content.Writer.Check(node, start, 0, caller, access, out _, out _);
+        var status = _content.Writer.Check(inode, start, 0, caller, access, out _, out _);
         if (status != FileStatus.Ok || start == end) return status;
 
-        using var alone = await ExclusiveFiles.EnterAsync(_content.WriteBack, node, null, cancellation);
+        using var alone = await ExclusiveFiles.EnterAsync(_content.WriteBack, inode, null, cancellation);
         if (alone.Status != FileStatus.Ok) return alone.Status;
 
-        var zero = new ZeroMutation(node, start, end) { KeepsDeclared = caller.KeepsDeclared };
+        var zero = new ZeroMutation(inode, start, end) { KeepsDeclared = caller.KeepsDeclared };
         status = await _content.Changes.ZeroAsync(zero, cancellation);
-        if (status == FileStatus.Ok) _content.Writer.TellWritten(node, caller);
+        if (status == FileStatus.Ok) _content.Writer.TellWritten(inode, caller);
         return status;
     }
 
@@ -43,21 +43,21 @@ public sealed class FileRanges
     /// Written data is made durable first.
     /// </summary>
     public async ValueTask<AllocatedRangesResult> ListAllocatedAsync(
-        NodeId node, long start, long end, int max, CancellationToken cancellation = default)
+        InodeId id, long start, long end, int max, CancellationToken cancellation = default)
     {
         if (start < 0 || end < start || max <= 0) return new AllocatedRangesResult(FileStatus.InvalidArgument, [], false);
-        var status = await _content.WriteBack.FlushAsync(node.Inode);
+        var status = await _content.WriteBack.FlushAsync(id.Number);
         if (status != FileStatus.Ok) return new AllocatedRangesResult(status, [], false);
 
         AllocatedRangesResult result;
         using (var rows = _store.OpenSnapshot())
         {
-            if (!NodeRows.TryGet(rows, node, out var inode))
+            if (!InodeRows.TryGet(rows, id, out var inode))
                 result = new AllocatedRangesResult(FileStatus.Stale, [], false);
             else if (!inode.IsFile)
                 result = new AllocatedRangesResult(FileStatus.InvalidArgument, [], false);
             else
-                result = AllocatedRanges.Find(rows, node.Inode, start, Math.Min(end, inode.Size), max);
+                result = AllocatedRanges.Find(rows, id.Number, start, Math.Min(end, inode.Size), max);
         }
 
         return await _store.ConfirmAsync(
@@ -69,7 +69,7 @@ public sealed class FileRanges
     /// source. Both may be of one file if they do not overlap.
     /// </summary>
     public async ValueTask<FileStatus> CloneAsync(
-        NodeId source, long offset, NodeId target, long targetOffset, long length, Caller caller, DataAccess access,
+        InodeId source, long offset, InodeId target, long targetOffset, long length, Caller caller, DataAccess access,
         CancellationToken cancellation = default)
     {
         if (offset < 0 || length < 0 || targetOffset < 0 || offset > FileSystemLimits.FileBytesMax - length)
@@ -94,15 +94,15 @@ public sealed class FileRanges
     /// NoSpace when there is not as much.
     /// </summary>
     public async ValueTask<FileStatus> PreallocateAsync(
-        NodeId node, long bytes, Caller caller, DataAccess access, CancellationToken cancellation = default)
+        InodeId id, long bytes, Caller caller, DataAccess access, CancellationToken cancellation = default)
     {
         if (bytes < 0) return FileStatus.InvalidArgument;
-        var status = _content.Writer.Check(node, 0, 0, caller, access, out var inode, out _);
+        var status = _content.Writer.Check(id, 0, 0, caller, access, out var inode, out _);
         if (status != FileStatus.Ok) return status;
         if (bytes >= inode.Size) return bytes - inode.Used > _store.Space.AvailableBytes ? FileStatus.NoSpace : FileStatus.Ok;
 
         var cut = await _attributes.SetAsync(
-            node, new AttributeChanges { Size = bytes }, null, caller, null, access, cancellation);
+            id, new AttributeChanges { Size = bytes }, null, caller, null, access, cancellation);
         return cut.Status;
     }
 }

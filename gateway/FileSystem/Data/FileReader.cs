@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
@@ -27,29 +27,29 @@ public sealed class FileReader
 
     /// <summary>
     /// Reads into the destination, at most <see cref="FileSystemLimits.TransferBytesMax"/> bytes. Holes read as zeros. A very
-    /// fragmented file may give fewer bytes without being at its end. InputOutput when no node has an intact copy. An SMB
+    /// fragmented file may give fewer bytes without being at its end. InputOutput when no inode has an intact copy. An SMB
     /// client that has written data in its cache writes it back first.
     /// </summary>
     public ValueTask<ReadResult> ReadAsync(
-        NodeId node, long offset, Memory<byte> destination, Caller caller, DataAccess access,
+        InodeId inode, long offset, Memory<byte> destination, Caller caller, DataAccess access,
         CancellationToken cancellation = default) =>
         _volume.Opens.Count == 0 || caller.IsTrusted
-            ? ReadNowAsync(node, offset, destination, caller, access, cancellation)
-            : ReadYieldedAsync(node, offset, destination, caller, access, cancellation);
+            ? ReadNowAsync(inode, offset, destination, caller, access, cancellation)
+            : ReadYieldedAsync(inode, offset, destination, caller, access, cancellation);
 
     private async ValueTask<ReadResult> ReadYieldedAsync(
-        NodeId node, long offset, Memory<byte> destination, Caller caller, DataAccess access,
+        InodeId inode, long offset, Memory<byte> destination, Caller caller, DataAccess access,
         CancellationToken cancellation)
     {
-        await _volume.Opens.YieldAsync(node, CachingUse.Read, cancellation);
-        return await ReadNowAsync(node, offset, destination, caller, access, cancellation);
+        await _volume.Opens.YieldAsync(inode, CachingUse.Read, cancellation);
+        return await ReadNowAsync(inode, offset, destination, caller, access, cancellation);
     }
 
     private async ValueTask<ReadResult> ReadNowAsync(
-        NodeId node, long offset, Memory<byte> destination, Caller caller, DataAccess access,
+        InodeId inode, long offset, Memory<byte> destination, Caller caller, DataAccess access,
         CancellationToken cancellation)
     {
-        if (offset < 0) return new ReadResult(FileStatus.InvalidArgument, 0, false, _volume.View.Unchanged(node).After);
+        if (offset < 0) return new ReadResult(FileStatus.InvalidArgument, 0, false, _volume.View.Unchanged(inode).After);
         if (destination.Length > FileSystemLimits.TransferBytesMax)
             destination = destination[..FileSystemLimits.TransferBytesMax];
         if (destination.Length > FileSystemLimits.FileBytesMax - offset)
@@ -60,8 +60,8 @@ public sealed class FileReader
         {
             for (var attempt = 1; ; attempt++)
             {
-                var (result, again) = await TryReadAsync(plan, node, offset, destination, caller, access, cancellation);
-                if (!again) _volume.Acts.TellUse(ActKind.Read, node, caller, result.Status);
+                var (result, again) = await TryReadAsync(plan, inode, offset, destination, caller, access, cancellation);
+                if (!again) _volume.Audit.TellUse(AuditAction.Read, inode, caller, result.Status);
                 if (again && attempt < AttemptsMax) continue;
                 if (again) return result with { Status = FileStatus.InputOutput, Bytes = 0, EndOfFile = false };
 
@@ -80,35 +80,35 @@ public sealed class FileReader
     /// freed before it could be read.
     /// </summary>
     private async ValueTask<(ReadResult Result, bool Again)> TryReadAsync(
-        ReadPlan plan, NodeId node, long offset, Memory<byte> destination, Caller caller, DataAccess access,
+        ReadPlan plan, InodeId id, long offset, Memory<byte> destination, Caller caller, DataAccess access,
         CancellationToken cancellation)
     {
         _writeBack.Unpin(plan.Buffered);
-        var view = _writeBack.View(node.Inode, offset, destination.Length, plan.Buffered);
+        var view = _writeBack.View(id.Number, offset, destination.Length, plan.Buffered);
         Inode inode;
         var bytes = 0;
         using (var rows = _store.OpenSnapshot())
         {
-            if (!NodeRows.TryGet(rows, node, out inode))
+            if (!InodeRows.TryGet(rows, id, out inode))
                 return (new ReadResult(FileStatus.Stale, 0, false, null), false);
 
-            var status = Check(rows, node.Inode, inode, caller, access);
+            var status = Check(rows, id.Number, inode, caller, access);
             if (status != FileStatus.Ok)
-                return (new ReadResult(status, 0, false, _volume.View.Describe(node.Inode, inode)), false);
+                return (new ReadResult(status, 0, false, _volume.View.Describe(id.Number, inode)), false);
 
             inode.Size = Math.Max(inode.Size, view.End);
             if (offset < inode.Size && !destination.IsEmpty)
             {
                 destination = destination[..(int)Math.Min(destination.Length, inode.Size - offset)];
-                bytes = plan.Resolve(rows, node.Inode, offset, destination);
+                bytes = plan.Resolve(rows, id.Number, offset, destination);
             }
         }
 
         var outcome = bytes > 0
             ? await plan.FillAsync(_store, offset, destination[..bytes], cancellation)
             : StoreOutcome.Ok;
-        if (caller.Through is not { KeepsAccessTime: true }) _accessTimes.Note(node, inode);
-        var attributes = _volume.View.Describe(node.Inode, inode);
+        if (caller.Through is not { KeepsAccessTime: true }) _accessTimes.Note(id, inode);
+        var attributes = _volume.View.Describe(id.Number, inode);
         var result = new ReadResult(
             StoreStatus.Of(outcome), outcome == StoreOutcome.Ok ? bytes : 0, offset + bytes >= inode.Size, attributes);
         return (result, outcome == StoreOutcome.Damaged || !WriteBack.IsCurrent(view));

@@ -18,19 +18,19 @@ public sealed class FileSlices
 
     /// <summary>The slices and rows of a file, or of everything below a directory.</summary>
     /// <remarks>Holds one snapshot while it walks, and memory for the ids only.</remarks>
-    public CollectedNodes Collect(IReadOnlyList<byte[]> path, CancellationToken cancellation = default)
+    public CollectedInodes Collect(IReadOnlyList<byte[]> path, CancellationToken cancellation = default)
     {
         var slices = new HashSet<SliceRef>();
-        var nodes = new HashSet<ulong>();
+        var inodes = new HashSet<ulong>();
         using var rows = _store.OpenSnapshot();
-        if (Find(rows, path) is not { } top) return new CollectedNodes(FileStatus.NoEntry, slices, nodes);
+        if (Find(rows, path) is not { } top) return new CollectedInodes(FileStatus.NoEntry, slices, inodes);
 
         foreach (var (inode, _) in Walk(rows, top, null, cancellation))
         {
-            if (nodes.Add(inode)) CollectExtents(rows, inode, slices);
+            if (inodes.Add(inode)) CollectExtents(rows, inode, slices);
         }
 
-        return new CollectedNodes(FileStatus.Ok, slices, nodes) { Content = CommittedContent.Read(rows, top) };
+        return new CollectedInodes(FileStatus.Ok, slices, inodes) { Content = CommittedContent.Read(rows, top) };
     }
 
     /// <summary>
@@ -70,19 +70,19 @@ public sealed class FileSlices
 
     private static ulong? Find(IRowView rows, IReadOnlyList<byte[]> path)
     {
-        var node = NodeId.RootInode;
+        var inode = InodeId.RootInode;
         foreach (var name in path)
         {
-            if (!NodeRows.TryGetLink(rows, node, name, out var link)) return null;
-            node = link.Inode;
+            if (!InodeRows.TryGetLink(rows, inode, name, out var link)) return null;
+            inode = link.Inode;
         }
 
-        return node;
+        return inode;
     }
 
     /// <summary>
-    /// Returns the node, everything below it, and all streams. A node with several names is returned several times. Also returns the paths,
-    /// unless <paramref name="path"/>, the path of the first node, is null.
+    /// Returns the inode, everything below it, and all streams. An inode with several names is returned several times. Also returns the
+    /// paths, unless <paramref name="path"/>, the path of the first inode, is null.
     /// </summary>
     private static IEnumerable<(ulong Inode, string? Path)> Walk(
         IRowView rows, ulong top, string? path, CancellationToken cancellation)
@@ -106,7 +106,7 @@ public sealed class FileSlices
         var more = cursor.Seek(RowKeys.Two(key, RowKeys.EntryPrefix, directory.Inode, 0));
         for (; more && RowKeys.HasPrefix(cursor.Key, RowKeys.EntryPrefix, directory.Inode); more = cursor.MoveNext())
         {
-            var inode = NodeRows.ReadEntry(cursor.Value, out var name).Inode;
+            var inode = InodeRows.ReadEntry(cursor.Value, out var name).Inode;
             pending.Push((inode, Below(directory.Path, '/', name)));
         }
     }

@@ -1,6 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Opens;
@@ -36,30 +36,30 @@ public sealed class FileWriter
     /// what they cache of the file.
     /// </summary>
     public ValueTask<WriteResult> WriteAsync(
-        NodeId node, long offset, ReadOnlySequence<byte> bytes, WriteStability stability, Caller caller,
+        InodeId inode, long offset, ReadOnlySequence<byte> bytes, WriteStability stability, Caller caller,
         DataAccess access, IPayloadSource? source = null, CancellationToken cancellation = default) =>
         _volume.Opens.Count == 0 || caller.IsTrusted
-            ? WriteNowAsync(node, offset, bytes, stability, caller, access, source, cancellation)
-            : WriteYieldedAsync(node, offset, bytes, stability, caller, access, source, cancellation);
+            ? WriteNowAsync(inode, offset, bytes, stability, caller, access, source, cancellation)
+            : WriteYieldedAsync(inode, offset, bytes, stability, caller, access, source, cancellation);
 
     /// <summary>Makes all unstable writes of the file durable.</summary>
     public async ValueTask<CommitResult> CommitAsync(
-        NodeId node, Caller caller, CancellationToken cancellation = default)
+        InodeId inode, Caller caller, CancellationToken cancellation = default)
     {
         cancellation.ThrowIfCancellationRequested();
-        var status = Check(node, 0, 0, caller, DataAccess.OwnerOverride, out _, out var before);
-        if (status == FileStatus.Ok) status = await _content.WriteBack.FlushAsync(node.Inode);
+        var status = Check(inode, 0, 0, caller, DataAccess.OwnerOverride, out _, out var before);
+        if (status == FileStatus.Ok) status = await _content.WriteBack.FlushAsync(inode.Number);
 
         // Read after the flush: when the epoch ended meanwhile, the client must see it.
         var verifier = _store.WriteVerifier;
         if (status is FileStatus.Ok or FileStatus.Stale)
             status = await _store.ConfirmAsync(status, FileStatus.Unavailable, cancellation);
-        return new CommitResult(status, verifier, _volume.View.Since(before, node));
+        return new CommitResult(status, verifier, _volume.View.Since(before, inode));
     }
 
     /// <summary>Ok when the caller may write the range. The inode has the size and times of buffered writes.</summary>
     internal FileStatus Check(
-        NodeId node, long offset, long length, in Caller caller, DataAccess access, out Inode inode,
+        InodeId id, long offset, long length, in Caller caller, DataAccess access, out Inode inode,
         out AttributesBefore? before)
     {
         before = null;
@@ -69,11 +69,11 @@ public sealed class FileWriter
         bool mayWrite;
         using (var rows = _store.OpenSnapshot())
         {
-            if (!NodeRows.TryGet(rows, node, out inode)) return FileStatus.Stale;
-            mayWrite = _volume.Access.AllowsData(rows, node.Inode, inode, caller, Permissions.Write, access);
+            if (!InodeRows.TryGet(rows, id, out inode)) return FileStatus.Stale;
+            mayWrite = _volume.Access.AllowsData(rows, id.Number, inode, caller, Permissions.Write, access);
         }
 
-        _content.Dirty.Overlay(node.Inode, ref inode);
+        _content.Dirty.Overlay(id.Number, ref inode);
         before = inode.Before();
         if (inode.IsDirectory) return FileStatus.IsDirectory;
         if (!inode.IsFile || offset < 0 || length > FileSystemLimits.TransferBytesMax)
@@ -83,70 +83,70 @@ public sealed class FileWriter
     }
 
     /// <summary>Notifies listeners of a write that clients see, though it may not be durable yet.</summary>
-    internal void TellWritten(NodeId node, in Caller caller)
+    internal void TellWritten(InodeId id, in Caller caller)
     {
-        _volume.Acts.TellUse(ActKind.Write, node, caller, FileStatus.Ok);
+        _volume.Audit.TellUse(AuditAction.Write, id, caller, FileStatus.Ok);
         if (!_volume.Notices.IsWanted) return;
 
         TreeChange? change = null;
         using (var rows = _store.OpenSnapshot())
         {
-            if (NodeRows.TryGet(rows, node, out var inode))
-                change = ChangeNames.Describe(rows, node.Inode, inode, ChangedParts.Size | ChangedParts.LastWrite);
+            if (InodeRows.TryGet(rows, id, out var inode))
+                change = ChangeNames.Describe(rows, id.Number, inode, ChangedParts.Size | ChangedParts.LastWrite);
         }
 
         if (change is not null) _volume.Notices.Tell(change);
     }
 
     private async ValueTask<WriteResult> WriteYieldedAsync(
-        NodeId node, long offset, ReadOnlySequence<byte> bytes, WriteStability stability, Caller caller,
+        InodeId inode, long offset, ReadOnlySequence<byte> bytes, WriteStability stability, Caller caller,
         DataAccess access, IPayloadSource? source, CancellationToken cancellation)
     {
-        await _volume.Opens.YieldAsync(node, CachingUse.Write, cancellation);
-        var result = await WriteNowAsync(node, offset, bytes, stability, caller, access, source, cancellation);
+        await _volume.Opens.YieldAsync(inode, CachingUse.Write, cancellation);
+        var result = await WriteNowAsync(inode, offset, bytes, stability, caller, access, source, cancellation);
 
         // Again, for clients that read and cached during the write.
-        await _volume.Opens.YieldAsync(node, CachingUse.Write, cancellation);
+        await _volume.Opens.YieldAsync(inode, CachingUse.Write, cancellation);
         return result;
     }
 
     private async ValueTask<WriteResult> WriteNowAsync(
-        NodeId node, long offset, ReadOnlySequence<byte> bytes, WriteStability stability, Caller caller,
+        InodeId id, long offset, ReadOnlySequence<byte> bytes, WriteStability stability, Caller caller,
         DataAccess access, IPayloadSource? source, CancellationToken cancellation)
     {
         var verifier = _store.WriteVerifier;
         var epoch = _store.Epoch;
-        var status = Check(node, offset, bytes.Length, caller, access, out var inode, out var before);
-        if (status == FileStatus.AccessDenied) _volume.Acts.TellUse(ActKind.Write, node, caller, status);
+        var status = Check(id, offset, bytes.Length, caller, access, out var inode, out var before);
+        if (status == FileStatus.AccessDenied) _volume.Audit.TellUse(AuditAction.Write, id, caller, status);
         if (status != FileStatus.Ok || bytes.IsEmpty)
-            return new WriteResult(status, 0, WriteStability.FileSync, verifier, Around(node, before, inode));
+            return new WriteResult(status, 0, WriteStability.FileSync, verifier, Around(id, before, inode));
 
-        using var reservation = _volume.Quotas.Reserve(node.Inode, inode, offset + bytes.Length);
+        using var reservation = _volume.Quotas.Reserve(id.Number, inode, offset + bytes.Length);
         if (reservation.IsRefused) return Refused(FileStatus.QuotaExceeded);
 
         var clears = !caller.IsRoot && Permissions.WithoutPrivileges(inode.Mode) != inode.Mode;
 
         // Refused here and not at the commit, when the client no longer knows which program wrote it.
-        var room = await _store.FindRoomAsync(bytes.Length + _content.WriteBack.BufferedBytes, cancellation);
-        if (room != StoreOutcome.Ok) return Refused(StoreStatus.Of(room));
+        var space = await _store.FindSpaceAsync(bytes.Length + _content.WriteBack.BufferedBytes, cancellation);
+        if (space != StoreOutcome.Ok) return Refused(StoreStatus.Of(space));
 
         var isUnstable = stability == WriteStability.Unstable;
         var mustBuffer = isUnstable;
         if (!isUnstable)
         {
-            (status, mustBuffer) = await _content.WriteBack.PrecedeAsync(node.Inode, cancellation);
+            (status, mustBuffer) = await _content.WriteBack.PrecedeAsync(id.Number, cancellation);
             if (status != FileStatus.Ok) return Refused(status);
         }
 
         if (mustBuffer)
         {
-            status = await BufferAsync(node, offset, bytes, isUnstable, inode.ChangeTime, clears, caller.KeepsDeclared, cancellation);
+            status = await BufferAsync(id, offset, bytes, isUnstable, inode.ChangeTime, clears, caller.KeepsDeclared, cancellation);
             var reached = isUnstable ? WriteStability.Unstable : WriteStability.FileSync;
-            return Written(node, caller, status, bytes.Length, reached, verifier, _volume.View.Since(before, node));
+            return Written(id, caller, status, bytes.Length, reached, verifier, _volume.View.Since(before, id));
         }
 
         var placed = await _placement.PlaceAsync(
-            node, offset, bytes, source, _placement.IsInline(bytes.Length, inode), epoch, clears, caller.KeepsDeclared,
+            id, offset, bytes, source, _placement.IsInline(bytes.Length, inode), epoch, clears, caller.KeepsDeclared,
             cancellation);
         if (placed.Mutation is not { } attach)
             return Refused(placed.Status);
@@ -154,29 +154,29 @@ public sealed class FileWriter
         status = await _content.Changes.AttachAsync(attach);
         if (status == FileStatus.NoSpace && attach.Slice is { } unused)
             await _store.ExecuteAsync(new AbandonMutation(unused), CancellationToken.None);
-        var change = status == FileStatus.Ok ? attach.File : _volume.View.Since(before, node);
-        return Written(node, caller, status, bytes.Length, WriteStability.FileSync, verifier, change);
+        var change = status == FileStatus.Ok ? attach.File : _volume.View.Since(before, id);
+        return Written(id, caller, status, bytes.Length, WriteStability.FileSync, verifier, change);
 
-        WriteResult Refused(FileStatus cause) => Written(node, caller, cause, 0, default, verifier, _volume.View.Since(before, node));
+        WriteResult Refused(FileStatus cause) => Written(id, caller, cause, 0, default, verifier, _volume.View.Since(before, id));
     }
 
     private async ValueTask<FileStatus> BufferAsync(
-        NodeId node, long offset, ReadOnlySequence<byte> bytes, bool isUnstable, long changeTime, bool clearsPrivileges,
+        InodeId inode, long offset, ReadOnlySequence<byte> bytes, bool isUnstable, long changeTime, bool clearsPrivileges,
         bool keepsDeclared, CancellationToken cancellation)
     {
         var status = await _content.WriteBack.AppendAsync(
-            node, offset, bytes, isUnstable, changeTime, clearsPrivileges, keepsDeclared, cancellation);
-        return status == FileStatus.Ok && !isUnstable ? await _content.WriteBack.FlushAsync(node.Inode) : status;
+            inode, offset, bytes, isUnstable, changeTime, clearsPrivileges, keepsDeclared, cancellation);
+        return status == FileStatus.Ok && !isUnstable ? await _content.WriteBack.FlushAsync(inode.Number) : status;
     }
 
     private WriteResult Written(
-        NodeId node, in Caller caller, FileStatus status, long bytes, WriteStability stability, ulong verifier, NodeChange change)
+        InodeId inode, in Caller caller, FileStatus status, long bytes, WriteStability stability, ulong verifier, InodeChange change)
     {
-        if (status == FileStatus.Ok) TellWritten(node, caller);
-        else _volume.Acts.TellUse(ActKind.Write, node, caller, status);
+        if (status == FileStatus.Ok) TellWritten(inode, caller);
+        else _volume.Audit.TellUse(AuditAction.Write, inode, caller, status);
         return new WriteResult(status, status == FileStatus.Ok ? (int)bytes : 0, stability, verifier, change);
     }
 
-    private NodeChange Around(NodeId node, AttributesBefore? before, in Inode inode) =>
-        new(before, inode.Type == 0 ? null : inode.Describe(node.Inode, _volume.View.FileSystemId));
+    private InodeChange Around(InodeId id, AttributesBefore? before, in Inode inode) =>
+        new(before, inode.Type == 0 ? null : inode.Describe(id.Number, _volume.View.FileSystemId));
 }

@@ -22,7 +22,7 @@ internal sealed class InlineSweep(
 
     /// <summary>The files to settle in this round.</summary>
     /// <param name="movedWhileBusy">Bytes that were moved out of the rows of each file since its last merge.</param>
-    public List<DueFile> FindDue(IReadOnlyDictionary<NodeId, long> movedWhileBusy)
+    public List<DueFile> FindDue(IReadOnlyDictionary<InodeId, long> movedWhileBusy)
     {
         var due = new List<DueFile>();
         var now = Timestamp.NanosecondsNow(clock);
@@ -40,11 +40,11 @@ internal sealed class InlineSweep(
 
             var number = RowKeys.FirstNumber(cursor.Key);
             _next = number + 1;
-            if (!NodeRows.TryGet(rows, number, out var inode)) continue;
+            if (!InodeRows.TryGet(rows, number, out var inode)) continue;
             _sweptBytes += (long)inode.InlineBytes;
-            var node = new NodeId(number, inode.Generation);
-            if (IsQuiet(number, inode, now)) due.Add(new DueFile(node, Merges: true));
-            else if (HasMuch(inode)) due.Add(new DueFile(node, movedWhileBusy.GetValueOrDefault(node) >= inode.Used));
+            var id = new InodeId(number, inode.Generation);
+            if (IsQuiet(number, inode, now)) due.Add(new DueFile(id, Merges: true));
+            else if (HasMuch(inode)) due.Add(new DueFile(id, movedWhileBusy.GetValueOrDefault(id) >= inode.Used));
         }
 
         Volatile.Write(ref _inlineBytes, Math.Max(_inlineBytes, _sweptBytes));
@@ -66,6 +66,6 @@ internal sealed class InlineSweep(
         inode.InlineBytes >= (ulong)options.SettleBytes || _inlineBytes >= options.InlineBytesPerVolumeMax / 2;
 }
 
-/// <param name="Node">The file to settle.</param>
+/// <param name="Inode">The file to settle.</param>
 /// <param name="Merges">True to merge small extents too. Otherwise only inline data moves.</param>
-internal readonly record struct DueFile(NodeId Node, bool Merges);
+internal readonly record struct DueFile(InodeId Inode, bool Merges);

@@ -28,21 +28,21 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
 
     /// <summary>Chooses runs from an offset on, copying inline bytes while the snapshot is open.</summary>
     /// <param name="merges">Also merges small extents of slices; else inline data moves, and nothing else.</param>
-    public static SettlePass Plan(IVolumeStore store, NodeId node, long from, bool merges, byte[] bytes)
+    public static SettlePass Plan(IVolumeStore store, InodeId inode, long from, bool merges, byte[] bytes)
     {
         using var rows = store.OpenSnapshot();
-        if (!NodeRows.TryGet(rows, node, out _)) return new SettlePass([], 0, 0);
+        if (!InodeRows.TryGet(rows, inode, out _)) return new SettlePass([], 0, 0);
 
         var extents = new List<Extent>();
-        ExtentRows.Collect(rows, node.Inode, from, long.MaxValue, ExtentsMax, extents);
+        ExtentRows.Collect(rows, inode.Number, from, long.MaxValue, ExtentsMax, extents);
         var next = extents.Count == ExtentsMax ? extents[^1].End : 0;
         var runs = new List<RelocatedRun>();
         var filled = 0;
         for (var i = 0; i < extents.Count;)
         {
-            var room = SliceLimits.BytesMax - filled;
-            var count = merges ? MergedAt(extents, i, room) : 0;
-            if (count == 0) count = InlineAt(extents, i, room);
+            var space = SliceLimits.BytesMax - filled;
+            var count = merges ? MergedAt(extents, i, space) : 0;
+            if (count == 0) count = InlineAt(extents, i, space);
             if (count == 0)
             {
                 // No room left: the next pass begins here.
@@ -56,7 +56,7 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
             runs.Add(new RelocatedRun(run, filled));
             foreach (var extent in run)
             {
-                if (extent.IsInline) CopyInline(rows, node.Inode, extent, bytes.AsSpan(filled));
+                if (extent.IsInline) CopyInline(rows, inode.Number, extent, bytes.AsSpan(filled));
                 filled += extent.Length;
             }
         }
@@ -65,13 +65,13 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
     }
 
     /// <summary>Number of neighbouring small extents from an index on that are worth merging, or 0.</summary>
-    private static int MergedAt(List<Extent> extents, int first, int room)
+    private static int MergedAt(List<Extent> extents, int first, int space)
     {
         var bytes = 0;
         var count = 0;
         for (var i = first; i < extents.Count && extents[i].Length < SmallExtentBytes; i++)
         {
-            if ((i > first && extents[i].Start != extents[i - 1].End) || bytes + extents[i].Length > room) break;
+            if ((i > first && extents[i].Start != extents[i - 1].End) || bytes + extents[i].Length > space) break;
             bytes += extents[i].Length;
             count++;
         }
@@ -80,13 +80,13 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
     }
 
     /// <summary>Number of neighbouring inline extents from an index on that fit.</summary>
-    private static int InlineAt(List<Extent> extents, int first, int room)
+    private static int InlineAt(List<Extent> extents, int first, int space)
     {
         var count = 0;
-        for (var i = first; i < extents.Count && extents[i].IsInline && extents[i].Length <= room; i++)
+        for (var i = first; i < extents.Count && extents[i].IsInline && extents[i].Length <= space; i++)
         {
             if (i > first && extents[i].Start != extents[i - 1].End) break;
-            room -= extents[i].Length;
+            space -= extents[i].Length;
             count++;
         }
 

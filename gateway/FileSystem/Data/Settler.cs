@@ -21,8 +21,8 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
 
     private const int BusyFilesMax = 1024;
 
-    private readonly ConcurrentDictionary<NodeId, long> _suggested = new();
-    private readonly ConcurrentDictionary<NodeId, long> _movedWhileBusy = new();
+    private readonly ConcurrentDictionary<InodeId, long> _suggested = new();
+    private readonly ConcurrentDictionary<InodeId, long> _movedWhileBusy = new();
     private readonly InlineSweep _sweep = new(store, options, clock, dirty);
 
     // One buffer is kept for the next round. The others of a busy round are dropped.
@@ -36,10 +36,10 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
     public async Task RunRoundAsync(CancellationToken cancellation)
     {
         var due = _sweep.FindDue(_movedWhileBusy);
-        foreach (var (node, since) in _suggested)
+        foreach (var (inode, since) in _suggested)
         {
-            if (clock.GetElapsedTime(since) < options.SettleIdle || dirty.IsBuffered(node.Inode)) continue;
-            if (_suggested.TryRemove(node, out _)) due.Add(new DueFile(node, Merges: true));
+            if (clock.GetElapsedTime(since) < options.SettleIdle || dirty.IsBuffered(inode.Number)) continue;
+            if (_suggested.TryRemove(inode, out _)) due.Add(new DueFile(inode, Merges: true));
         }
 
         for (var i = 0; i < due.Count && !cancellation.IsCancellationRequested; i += FilesAtOnceMax)
@@ -52,20 +52,20 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
     /// <summary>
     /// Notes a file that has got many small extents, which are merged once it is quiet. A restart forgets this, which only costs speed.
     /// </summary>
-    public void Suggest(NodeId node)
+    public void Suggest(InodeId inode)
     {
-        if (_suggested.Count < SuggestedMax) _suggested[node] = clock.GetTimestamp();
+        if (_suggested.Count < SuggestedMax) _suggested[inode] = clock.GetTimestamp();
     }
 
     private async Task SettleAsync(DueFile file, CancellationToken cancellation)
     {
-        if (file.Merges) _movedWhileBusy.TryRemove(file.Node, out _);
+        if (file.Merges) _movedWhileBusy.TryRemove(file.Inode, out _);
         for (long from = 0; !cancellation.IsCancellationRequested;)
         {
             var bytes = _buffers.Rent(SliceLimits.BytesMax);
             try
             {
-                var pass = SettlePass.Plan(store, file.Node, from, file.Merges, bytes);
+                var pass = SettlePass.Plan(store, file.Inode, from, file.Merges, bytes);
                 if (pass.Runs.Count == 0)
                 {
                     if (pass.Next == 0) return;
@@ -73,9 +73,9 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
                     continue;
                 }
 
-                if (!await MoveAsync(file.Node, pass, bytes, cancellation)) return;
+                if (!await MoveAsync(file.Inode, pass, bytes, cancellation)) return;
                 Settled++;
-                if (!file.Merges) NoteMoved(file.Node, pass.Bytes);
+                if (!file.Merges) NoteMoved(file.Inode, pass.Bytes);
                 if (pass.Next == 0) return;
                 from = pass.Next;
             }
@@ -87,13 +87,13 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
     }
 
     /// <summary>When too many files are noted, a further file is merged only when it is quiet. The same happens after a restart.</summary>
-    private void NoteMoved(NodeId node, long bytes)
+    private void NoteMoved(InodeId inode, long bytes)
     {
-        if (_movedWhileBusy.Count < BusyFilesMax || _movedWhileBusy.ContainsKey(node))
-            _movedWhileBusy.AddOrUpdate(node, bytes, (_, moved) => moved + bytes);
+        if (_movedWhileBusy.Count < BusyFilesMax || _movedWhileBusy.ContainsKey(inode))
+            _movedWhileBusy.AddOrUpdate(inode, bytes, (_, moved) => moved + bytes);
     }
 
-    private async ValueTask<bool> MoveAsync(NodeId node, SettlePass pass, byte[] bytes, CancellationToken cancellation)
+    private async ValueTask<bool> MoveAsync(InodeId inode, SettlePass pass, byte[] bytes, CancellationToken cancellation)
     {
         foreach (var run in pass.Runs)
         {
@@ -114,7 +114,7 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
         var written = await store.WriteSliceAsync(bytes.AsMemory(0, pass.Bytes), null, cancellation);
         if (written.Outcome != StoreOutcome.Ok) return false;
 
-        var move = new RelocateMutation(node, pass.Runs, written.Slice);
+        var move = new RelocateMutation(inode, pass.Runs, written.Slice);
         return await store.ExecuteAsync(move, CancellationToken.None) == StoreOutcome.Ok && move.Replaced > 0;
     }
 }

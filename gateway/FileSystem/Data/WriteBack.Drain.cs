@@ -173,7 +173,7 @@ internal sealed partial class WriteBack
         catch (Exception e)
         {
             // The volume stops by itself after such a failure, but nobody may wait for ever.
-            LogDrainFailed(logger, file.Node.Inode, e);
+            LogDrainFailed(logger, file.Inode.Number, e);
             Finish(file, null, FileStatus.Unavailable);
         }
     }
@@ -233,7 +233,7 @@ internal sealed partial class WriteBack
             return FileStatus.Stale;
         }
 
-        var attach = new AttachMutation(volume, file.Node, buffer.Fragments)
+        var attach = new AttachMutation(volume, file.Inode, buffer.Fragments)
         {
             Slice = slice,
             Inline = buffer.Written,

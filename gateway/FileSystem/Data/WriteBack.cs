@@ -32,7 +32,7 @@ internal sealed partial class WriteBack(
     /// Takes all bytes of a write, or none. They become durable with <see cref="FlushAsync(ulong)"/>, or later in the background.
     /// </summary>
     public async ValueTask<FileStatus> AppendAsync(
-        NodeId node, long offset, ReadOnlySequence<byte> data, bool isUnstable, long changeTime, bool clearsPrivileges,
+        InodeId inode, long offset, ReadOnlySequence<byte> data, bool isUnstable, long changeTime, bool clearsPrivileges,
         bool keepsDeclared, CancellationToken cancellation)
     {
         DirtyFile file;
@@ -41,7 +41,7 @@ internal sealed partial class WriteBack(
         {
             for (; ; )
             {
-                file = dirty.GetOrAdd(node);
+                file = dirty.GetOrAdd(inode);
                 Task? wait = null;
                 lock (file.Sync)
                 {
@@ -118,7 +118,7 @@ internal sealed partial class WriteBack(
         open.ClearsPrivileges |= clearsPrivileges;
         open.KeepsDeclared &= keepsDeclared;
         file.KeepsDeclared = keepsDeclared;
-        file.KeepsWriteTime = volume.Opens.KeepsWriteTime(file.Node.Inode);
+        file.KeepsWriteTime = volume.Opens.KeepsWriteTime(file.Inode.Number);
         file.Note(offset + length, Timestamp.NanosecondsNow(clock), changeTime);
         open.Time = file.Time;
         file.TouchedAt = clock.GetTimestamp();

@@ -20,7 +20,7 @@ internal sealed class WritePlacement(IVolumeStore store, VolumeContext volume, F
 
     /// <summary>Stores the bytes. Returns the mutation that makes them part of the file; null when they could not be stored.</summary>
     public async ValueTask<(FileStatus Status, AttachMutation? Mutation)> PlaceAsync(
-        NodeId node, long offset, ReadOnlySequence<byte> bytes, IPayloadSource? source, bool inline, ulong epoch,
+        InodeId inode, long offset, ReadOnlySequence<byte> bytes, IPayloadSource? source, bool inline, ulong epoch,
         bool clearsPrivileges, bool keepsDeclared, CancellationToken cancellation)
     {
         var fragments = new FragmentList();
@@ -33,7 +33,7 @@ internal sealed class WritePlacement(IVolumeStore store, VolumeContext volume, F
             slice = written.Slice;
         }
 
-        var attach = new AttachMutation(volume, node, fragments)
+        var attach = new AttachMutation(volume, inode, fragments)
         {
             Slice = slice,
             Inline = inline ? Contiguous(bytes) : default,

@@ -5,7 +5,7 @@ public sealed partial class ByteRangeLocks
     /// <summary>How the holder of a lock of an open is called to other protocols, which cannot know it.</summary>
     private static readonly LockOwner OpenOwner = new("open"u8, []);
 
-    internal LockedNodes Nodes { get; }
+    internal LockedInodes Inodes { get; }
 
     /// <summary>An open gave up a lock, or ended: those who wait for it try again.</summary>
     internal void Wake(ulong inode)
@@ -15,11 +15,11 @@ public sealed partial class ByteRangeLocks
 
     /// <summary>The lock of an open that stands against one that is to be a row, in words of rows.</summary>
     internal LockRequest? ConflictWithOpens(LockRequest request) =>
-        _opens.FindLock(request.Node, request.Range, request.Exclusive) is { } held
-            ? new LockRequest(request.Node, OpenOwner, held.Range, held.Exclusive)
+        _opens.FindLock(request.Inode, request.Range, request.Exclusive) is { } held
+            ? new LockRequest(request.Inode, OpenOwner, held.Range, held.Exclusive)
             : null;
 
     /// <summary>An open stands against a reservation.</summary>
-    internal bool IsDeniedByOpens(NodeId node, ShareAccess access, ShareAccess deny) =>
-        _opens.DeniesReservation(node, access, deny);
+    internal bool IsDeniedByOpens(InodeId inode, ShareAccess access, ShareAccess deny) =>
+        _opens.DeniesReservation(inode, access, deny);
 }

@@ -23,7 +23,7 @@ public sealed partial class ByteRangeLocks
     {
         _store = store;
         _opens = opens;
-        Nodes = new LockedNodes(store);
+        Inodes = new LockedInodes(store);
     }
 
     public int Waiting => _waiters.Count;
@@ -31,7 +31,7 @@ public sealed partial class ByteRangeLocks
     /// <summary>Ok when the lock is free; otherwise LockConflict with one of the locks that conflict.</summary>
     public async ValueTask<LockResult> TestAsync(LockRequest request, CancellationToken cancellation = default)
     {
-        await _opens.YieldAsync(request.Node, CachingUse.Read, cancellation);
+        await _opens.YieldAsync(request.Inode, CachingUse.Read, cancellation);
         var result = Test(request);
         var confirmed = await _store.ConfirmReadAsync(cancellation);
         return confirmed == StoreOutcome.Ok ? result : new LockResult(StoreStatus.Of(confirmed), null);
@@ -41,11 +41,11 @@ public sealed partial class ByteRangeLocks
     public async ValueTask<LockResult> LockAsync(LockRequest request, CancellationToken cancellation = default)
     {
         var mutation = new LockMutation(request, unlocks: false, this);
-        var outcome = await ExecuteAsync(mutation, request.Node, cancellation);
+        var outcome = await ExecuteAsync(mutation, request.Inode, cancellation);
         if (outcome != StoreOutcome.Ok) return new LockResult(StoreStatus.Of(outcome), null);
 
         // A lock that changes from exclusive to shared may let others in.
-        if (mutation.Result.Status == FileStatus.Ok && !request.Exclusive) await WakeAsync(request.Node.Inode);
+        if (mutation.Result.Status == FileStatus.Ok && !request.Exclusive) await WakeAsync(request.Inode.Number);
         return mutation.Result;
     }
 
@@ -69,7 +69,7 @@ public sealed partial class ByteRangeLocks
             return new LockResult(refusal, tried.Conflict);
 
         // A lock that was released between the attempt and the queueing has woken nobody.
-        await WakeAsync(request.Node.Inode);
+        await WakeAsync(request.Inode.Number);
         return _waiters.Announce(waiter)
             ? new LockResult(FileStatus.LockWaiting, tried.Conflict)
             : new LockResult(FileStatus.Ok, null);
@@ -81,19 +81,19 @@ public sealed partial class ByteRangeLocks
         if (!_waiters.Remove(request)) return FileStatus.NoEntry;
 
         // Later requests may have waited only for this one.
-        _ = WakeAsync(request.Node.Inode);
+        _ = WakeAsync(request.Inode.Number);
         return FileStatus.Ok;
     }
 
     /// <summary>Releases all locks of the owner in the range. The status is Ok even when there are none.</summary>
     public async ValueTask<FileStatus> UnlockAsync(
-        NodeId node, LockOwner owner, LockRange range, CancellationToken cancellation = default)
+        InodeId inode, LockOwner owner, LockRange range, CancellationToken cancellation = default)
     {
-        var mutation = new LockMutation(new LockRequest(node, owner, range, false), unlocks: true, this);
+        var mutation = new LockMutation(new LockRequest(inode, owner, range, false), unlocks: true, this);
         var outcome = await _store.ExecuteAsync(mutation, cancellation);
         if (outcome != StoreOutcome.Ok) return StoreStatus.Of(outcome);
 
-        await WakeAsync(node.Inode);
+        await WakeAsync(inode.Number);
         return mutation.Result.Status;
     }
 
@@ -129,11 +129,11 @@ public sealed partial class ByteRangeLocks
 
     /// <summary>Makes or replaces the owner's reservation. LockConflict when the reservation of another owner denies it.</summary>
     public ValueTask<FileStatus> ShareAsync(
-        NodeId node, LockOwner owner, ShareAccess access, ShareAccess deny, CancellationToken cancellation = default) =>
-        RunAsync(new ShareMutation(node, owner, access, deny, ends: false, this), cancellation);
+        InodeId inode, LockOwner owner, ShareAccess access, ShareAccess deny, CancellationToken cancellation = default) =>
+        RunAsync(new ShareMutation(inode, owner, access, deny, ends: false, this), cancellation);
 
-    public ValueTask<FileStatus> UnshareAsync(NodeId node, LockOwner owner, CancellationToken cancellation = default) =>
-        RunAsync(new ShareMutation(node, owner, ShareAccess.None, ShareAccess.None, ends: true, this), cancellation);
+    public ValueTask<FileStatus> UnshareAsync(InodeId inode, LockOwner owner, CancellationToken cancellation = default) =>
+        RunAsync(new ShareMutation(inode, owner, ShareAccess.None, ShareAccess.None, ends: true, this), cancellation);
 
     private async ValueTask<FileStatus> RunAsync(ShareMutation mutation, CancellationToken cancellation)
     {
@@ -146,26 +146,26 @@ public sealed partial class ByteRangeLocks
     /// 3.2.5.19), which happens before the lock is checked.
     /// </summary>
     private async ValueTask<StoreOutcome> ExecuteAsync(
-        LockMutation mutation, NodeId node, CancellationToken cancellation = default)
+        LockMutation mutation, InodeId inode, CancellationToken cancellation = default)
     {
-        Nodes.BeginAsking(node.Inode);
+        Inodes.BeginAsking(inode.Number);
         try
         {
-            await _opens.YieldAsync(node, CachingUse.Write, cancellation);
+            await _opens.YieldAsync(inode, CachingUse.Write, cancellation);
             return await _store.ExecuteAsync(mutation, cancellation);
         }
         finally
         {
-            Nodes.EndAsking(node.Inode);
+            Inodes.EndAsking(inode.Number);
         }
     }
 
     private LockResult Test(LockRequest request)
     {
         using var rows = _store.OpenSnapshot();
-        if (!NodeRows.TryGet(rows, request.Node, out _)) return new LockResult(FileStatus.Stale, null);
+        if (!InodeRows.TryGet(rows, request.Inode, out _)) return new LockResult(FileStatus.Stale, null);
 
-        var conflict = LockMutation.Conflict(LockRows.ReadLocks(rows, request.Node), request)
+        var conflict = LockMutation.Conflict(LockRows.ReadLocks(rows, request.Inode), request)
             ?? ConflictWithOpens(request);
         return new LockResult(conflict is null ? FileStatus.Ok : FileStatus.LockConflict, conflict);
     }
@@ -186,7 +186,7 @@ public sealed partial class ByteRangeLocks
     private async ValueTask TryGrantAsync(LockWaiter waiter)
     {
         var mutation = new LockMutation(waiter.Request, unlocks: false, this);
-        var outcome = await ExecuteAsync(mutation, waiter.Request.Node);
+        var outcome = await ExecuteAsync(mutation, waiter.Request.Inode);
         if (outcome != StoreOutcome.Ok || mutation.Result.Status == FileStatus.LockConflict) return;
         if (mutation.Result.Status != FileStatus.Ok)
         {

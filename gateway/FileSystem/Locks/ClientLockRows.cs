@@ -55,12 +55,12 @@ internal static class ClientLockRows
     }
 
     /// <summary>
-    /// Removes what a client holds, up to a bound; true when nothing is left to remove. Lists the nodes.
+    /// Removes what a client holds, up to a bound; true when nothing is left to remove. Lists the inodes.
     /// </summary>
     /// <param name="rows">Of the volume.</param>
     /// <param name="client">Whose.</param>
     /// <param name="present">What was taken with this number stays; 0 for nothing.</param>
-    /// <param name="inodes">Gets the nodes that had locks of the client.</param>
+    /// <param name="inodes">Gets the inodes that had locks of the client.</param>
     public static bool RemoveSome(MutationContext rows, ReadOnlySpan<byte> client, int present, HashSet<ulong> inodes)
     {
         var found = new List<(byte Kind, ulong Inode, ulong Id)>();

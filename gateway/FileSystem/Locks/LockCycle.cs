@@ -39,7 +39,7 @@ internal sealed class LockCycle(IRowReader rows, LockWaiters waiters)
 
     private IEnumerable<LockOwner> InTheWay(LockRequest request, IEnumerable<LockWaiter> ahead)
     {
-        var held = LockRows.ReadLocks(rows, request.Node).Select(stored => stored.Lock);
+        var held = LockRows.ReadLocks(rows, request.Inode).Select(stored => stored.Lock);
         var wanted = ahead.Select(waiter => waiter.Request);
         return held.Concat(wanted).Where(other => other.ConflictsWith(request)).Select(other => other.Owner).Distinct();
     }

@@ -15,7 +15,7 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
 
     public override void Execute(MutationContext context)
     {
-        if (!NodeRows.TryGet(context, request.Node, out var inode))
+        if (!InodeRows.TryGet(context, request.Inode, out var inode))
         {
             Result = new LockResult(FileStatus.Stale, null);
             return;
@@ -27,7 +27,7 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
             return;
         }
 
-        var held = LockRows.ReadLocks(context, request.Node);
+        var held = LockRows.ReadLocks(context, request.Inode);
         if (!unlocks && (Conflict(held, request) ?? locks.ConflictWithOpens(request)) is { } conflict)
         {
             Result = new LockResult(FileStatus.LockConflict, conflict);
@@ -36,8 +36,8 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
 
         Result = new LockResult(Change(context, held), null);
         if (Result.Status != FileStatus.Ok || unlocks) return;
-        LockRows.Mark(context, request.Node.Inode, ref inode);
-        locks.Nodes.NoteLocked(request.Node.Inode);
+        LockRows.Mark(context, request.Inode.Number, ref inode);
+        locks.Inodes.NoteLocked(request.Inode.Number);
     }
 
     public static LockRequest? Conflict(List<StoredLock> held, LockRequest request)
@@ -79,7 +79,7 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
 
         var id = held.Count == 0 ? 1 : held[^1].Id + 1;
         foreach (var own in removed)
-            LockRows.Delete(context, RowKeys.LockPrefix, request.Node.Inode, own.Id, own.Lock.Owner.Client);
+            LockRows.Delete(context, RowKeys.LockPrefix, request.Inode.Number, own.Id, own.Lock.Owner.Client);
         foreach (var part in added) LockRows.PutLock(context, id++, part);
         return FileStatus.Ok;
     }
@@ -92,7 +92,7 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
             var owner = own.Lock.Owner;
             if (!owner.Equals(request.Owner) || !Touches(own.Lock.Range, request.Range)) continue;
 
-            var state = ClientLockRows.StateOf(context, RowKeys.LockPrefix, request.Node.Inode, own.Id, owner.Client);
+            var state = ClientLockRows.StateOf(context, RowKeys.LockPrefix, request.Inode.Number, own.Id, owner.Client);
             yield return own with { Lock = own.Lock with { Owner = owner.In(state) } };
         }
     }

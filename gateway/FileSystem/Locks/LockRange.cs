@@ -14,7 +14,7 @@ public readonly record struct LockRange(ulong Start, ulong Last)
 }
 
 /// <summary>A byte-range lock held or asked for.</summary>
-public sealed record LockRequest(NodeId Node, LockOwner Owner, LockRange Range, bool Exclusive)
+public sealed record LockRequest(InodeId Inode, LockOwner Owner, LockRange Range, bool Exclusive)
 {
     /// <summary>True when both cannot be held at once.</summary>
     public bool ConflictsWith(LockRequest other) =>

@@ -22,24 +22,24 @@ internal static class LockRows
     private const int LockHeadBytes = 1 + 1 + 8 + 8 + 1;
     private const int ShareHeadBytes = 1 + 1 + 1 + 1;
 
-    /// <summary>Marks the node, so that only the removal of locked files looks for their locks.</summary>
+    /// <summary>Marks the inode, so that only the removal of locked files looks for their locks.</summary>
     public static void Mark(MutationContext rows, ulong number, ref Inode inode)
     {
         if ((inode.Flags & InodeFlags.WasLocked) != 0) return;
 
         inode.Flags |= InodeFlags.WasLocked;
-        NodeRows.Put(rows, number, inode);
+        InodeRows.Put(rows, number, inode);
     }
 
     /// <summary>The locks of a file in the order of their ids; their owners without <see cref="LockOwner.ClientState"/>.</summary>
-    public static List<StoredLock> ReadLocks(IRowReader rows, NodeId node)
+    public static List<StoredLock> ReadLocks(IRowReader rows, InodeId inode)
     {
         var found = new List<StoredLock>();
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         using var cursor = rows.OpenCursor();
-        for (var more = cursor.Seek(RowKeys.One(key, RowKeys.LockPrefix, node.Inode)); more; more = cursor.MoveNext())
+        for (var more = cursor.Seek(RowKeys.One(key, RowKeys.LockPrefix, inode.Number)); more; more = cursor.MoveNext())
         {
-            if (!RowKeys.HasPrefix(cursor.Key, RowKeys.LockPrefix, node.Inode)) break;
+            if (!RowKeys.HasPrefix(cursor.Key, RowKeys.LockPrefix, inode.Number)) break;
 
             var row = cursor.Value;
             if (row.Length < LockHeadBytes || row[0] != Version)
@@ -48,13 +48,13 @@ internal static class LockRows
                 BinaryPrimitives.ReadUInt64LittleEndian(row[2..]), BinaryPrimitives.ReadUInt64LittleEndian(row[10..]));
             var owner = ReadOwner(row[(LockHeadBytes - 1)..]);
             found.Add(
-                new StoredLock(RowKeys.SecondNumber(cursor.Key), new LockRequest(node, owner, range, row[1] != 0)));
+                new StoredLock(RowKeys.SecondNumber(cursor.Key), new LockRequest(inode, owner, range, row[1] != 0)));
         }
 
         return found;
     }
 
-    /// <summary>The locks of all files. The generations of their nodes are not filled in.</summary>
+    /// <summary>The locks of all files. The generations of their inodes are not filled in.</summary>
     public static IEnumerable<LockRequest> ListAll(IRowReader rows)
     {
         var key = new byte[RowKeys.OneNumberBytes];
@@ -62,7 +62,7 @@ internal static class LockRows
         for (ulong number = 0; cursor.Seek(RowKeys.One(key, RowKeys.LockPrefix, number + 1)) && cursor.Key[0] == RowKeys.LockPrefix;)
         {
             number = RowKeys.FirstNumber(cursor.Key);
-            foreach (var stored in ReadLocks(rows, new NodeId(number, 0))) yield return stored.Lock;
+            foreach (var stored in ReadLocks(rows, new InodeId(number, 0))) yield return stored.Lock;
         }
     }
 
@@ -95,7 +95,7 @@ internal static class LockRows
         BinaryPrimitives.WriteUInt64LittleEndian(row[2..], held.Range.Start);
         BinaryPrimitives.WriteUInt64LittleEndian(row[10..], held.Range.Last);
         var length = LockHeadBytes - 1 + WriteOwner(row[(LockHeadBytes - 1)..], held.Owner);
-        Put(rows, RowKeys.LockPrefix, held.Node.Inode, id, held.Owner, row[..length]);
+        Put(rows, RowKeys.LockPrefix, held.Inode.Number, id, held.Owner, row[..length]);
     }
 
     public static void PutShare(MutationContext rows, ulong inode, in StoredShare share)
@@ -115,11 +115,11 @@ internal static class LockRows
         ClientLockRows.Delete(rows, prefix, inode, id, client);
     }
 
-    /// <summary>Removes locks and shares of a node that is gone, up to a bound; true when none is left.</summary>
+    /// <summary>Removes locks and shares of an inode that is gone, up to a bound; true when none is left.</summary>
     public static bool RemoveSome(MutationContext rows, ulong inode)
     {
         var left = ClientLockRows.ChangesMax;
-        foreach (var held in ReadLocks(rows, new NodeId(inode, 0)))
+        foreach (var held in ReadLocks(rows, new InodeId(inode, 0)))
         {
             if (left-- == 0) return false;
             Delete(rows, RowKeys.LockPrefix, inode, held.Id, held.Lock.Owner.Client);

@@ -41,7 +41,7 @@ internal sealed class LockWaiters
         lock (_sync)
         {
             status = FileStatus.LockWaiting;
-            var waiters = _byInode.GetValueOrDefault(request.Node.Inode, []);
+            var waiters = _byInode.GetValueOrDefault(request.Inode.Number, []);
             foreach (var present in waiters)
             {
                 if (present.Request != request) continue;
@@ -70,7 +70,7 @@ internal sealed class LockWaiters
     {
         lock (_sync)
         {
-            return _byInode.TryGetValue(request.Node.Inode, out var waiters)
+            return _byInode.TryGetValue(request.Inode.Number, out var waiters)
                 && waiters.Exists(waiter => waiter.Request.ConflictsWith(request))
                 && StanceOf(request, waiters, openSnapshot) == Stance.InLine;
         }
@@ -81,16 +81,16 @@ internal sealed class LockWaiters
 
     /// <summary>Those of its file that a waiter does not pass. For use while the queues stand still.</summary>
     internal IEnumerable<LockWaiter> AheadOf(LockWaiter waiter) =>
-        waiter.Overtakes ? [] : _byInode[waiter.Request.Node.Inode].TakeWhile(other => other != waiter);
+        waiter.Overtakes ? [] : _byInode[waiter.Request.Inode.Number].TakeWhile(other => other != waiter);
 
     public bool Remove(LockRequest request)
     {
         lock (_sync)
         {
-            if (!_byInode.TryGetValue(request.Node.Inode, out var waiters)) return false;
+            if (!_byInode.TryGetValue(request.Inode.Number, out var waiters)) return false;
             var index = waiters.FindIndex(waiter => waiter.Request == request);
             if (index < 0) return false;
-            RemoveAt(request.Node.Inode, waiters, index);
+            RemoveAt(request.Inode.Number, waiters, index);
             return true;
         }
     }
@@ -140,7 +140,7 @@ internal sealed class LockWaiters
     {
         lock (_sync)
         {
-            var inode = waiter.Request.Node.Inode;
+            var inode = waiter.Request.Inode.Number;
             if (!_byInode.TryGetValue(inode, out var waiters)) return GrantOutcome.Cancelled;
             var index = waiters.IndexOf(waiter);
             if (index < 0) return GrantOutcome.Cancelled;
@@ -194,7 +194,7 @@ internal sealed class LockWaiters
     private void Enqueue(List<LockWaiter> waiters, LockWaiter added)
     {
         waiters.Add(added);
-        _byInode[added.Request.Node.Inode] = waiters;
+        _byInode[added.Request.Inode.Number] = waiters;
         if (!_byOwner.TryGetValue(added.Request.Owner, out var ofOwner))
             _byOwner[added.Request.Owner] = ofOwner = [];
         ofOwner.Add(added);

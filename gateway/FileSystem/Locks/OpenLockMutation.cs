@@ -18,7 +18,7 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
 
     public override void Execute(MutationContext context)
     {
-        if (!NodeRows.TryGet(context, Content.Node, out var inode))
+        if (!InodeRows.TryGet(context, Content.Inode, out var inode))
         {
             Status = FileStatus.Stale;
             return;
@@ -38,14 +38,14 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
     }
 
     /// <summary>Grants the locks without the sequencer. Only opens lock files of the past.</summary>
-    public FileStatus GrantInPast()
+    public FileStatus GrantInHistory()
     {
         lock (Content.Sync) return GrantAll();
     }
 
     private bool StandsAgainst(MutationContext context)
     {
-        foreach (var stored in LockRows.ReadLocks(context, Content.Node))
+        foreach (var stored in LockRows.ReadLocks(context, Content.Inode))
         {
             foreach (var one in wanted)
             {

@@ -5,7 +5,7 @@ namespace Gateway.FileSystem.Locks;
 
 /// <summary>Makes, replaces or ends an owner's share reservation.</summary>
 internal sealed class ShareMutation(
-    NodeId node, LockOwner owner, ShareAccess access, ShareAccess deny, bool ends, ByteRangeLocks locks) : Mutation
+    InodeId inodeId, LockOwner owner, ShareAccess access, ShareAccess deny, bool ends, ByteRangeLocks locks) : Mutation
 {
     public override bool FreesSpace => ends;
 
@@ -13,7 +13,7 @@ internal sealed class ShareMutation(
 
     public override void Execute(MutationContext context)
     {
-        if (!NodeRows.TryGet(context, node, out var inode))
+        if (!InodeRows.TryGet(context, inodeId, out var inode))
         {
             Status = FileStatus.Stale;
             return;
@@ -25,23 +25,23 @@ internal sealed class ShareMutation(
             return;
         }
 
-        var shares = LockRows.ReadShares(context, node.Inode);
+        var shares = LockRows.ReadShares(context, inodeId.Number);
         Status = ends ? FileStatus.Ok : Check(shares);
-        if (Status == FileStatus.Ok && !ends && locks.IsDeniedByOpens(node, access, deny)) Status = FileStatus.LockConflict;
+        if (Status == FileStatus.Ok && !ends && locks.IsDeniedByOpens(inodeId, access, deny)) Status = FileStatus.LockConflict;
         if (Status != FileStatus.Ok) return;
 
         foreach (var share in shares)
         {
             if (share.Owner.Equals(owner))
-                LockRows.Delete(context, RowKeys.SharePrefix, node.Inode, share.Id, owner.Client);
+                LockRows.Delete(context, RowKeys.SharePrefix, inodeId.Number, share.Id, owner.Client);
         }
 
         if (ends) return;
 
-        LockRows.Mark(context, node.Inode, ref inode);
-        locks.Nodes.NoteReserved(node.Inode);
+        LockRows.Mark(context, inodeId.Number, ref inode);
+        locks.Inodes.NoteReserved(inodeId.Number);
         var id = shares.Count == 0 ? 1 : shares[^1].Id + 1;
-        LockRows.PutShare(context, node.Inode, new StoredShare(id, owner, access, deny));
+        LockRows.PutShare(context, inodeId.Number, new StoredShare(id, owner, access, deny));
     }
 
     private FileStatus Check(List<StoredShare> shares)

@@ -9,44 +9,44 @@ namespace Gateway.FileSystem.Names;
 /// </summary>
 internal sealed class CommittedNames(IVolumeStore store)
 {
-    public bool Exists(NodeId node)
+    public bool Exists(InodeId inode)
     {
         using var rows = store.OpenSnapshot();
-        return NodeRows.TryGet(rows, node, out _);
+        return InodeRows.TryGet(rows, inode, out _);
     }
 
-    /// <summary>True when the name leads to the node.</summary>
-    public bool IsNamed(NodeId directory, ReadOnlySpan<byte> name, NodeId node)
+    /// <summary>True when the name leads to the inode.</summary>
+    public bool IsNamed(InodeId directory, ReadOnlySpan<byte> name, InodeId inode)
     {
         using var rows = store.OpenSnapshot();
-        return NodeRows.TryGet(rows, directory, out _)
-            && NodeRows.TryGetLink(rows, directory.Inode, name, out var link)
-            && link.Inode == node.Inode
-            && NodeRows.TryGet(rows, node, out _);
+        return InodeRows.TryGet(rows, directory, out _)
+            && InodeRows.TryGetLink(rows, directory.Number, name, out var link)
+            && link.Inode == inode.Number
+            && InodeRows.TryGet(rows, inode, out _);
     }
 
-    public bool IsEmptyDirectory(NodeId directory)
+    public bool IsEmptyDirectory(InodeId directory)
     {
         using var rows = store.OpenSnapshot();
-        return NodeRows.TryGet(rows, directory, out var inode) && inode.IsDirectory && inode.Entries == 0;
+        return InodeRows.TryGet(rows, directory, out var inode) && inode.IsDirectory && inode.Entries == 0;
     }
 
-    /// <summary>The node that a name leads to; null when there is none.</summary>
-    public NodeId? Find(NodeId directory, ReadOnlySpan<byte> name)
+    /// <summary>The inode that a name leads to; null when there is none.</summary>
+    public InodeId? Find(InodeId directory, ReadOnlySpan<byte> name)
     {
         using var rows = store.OpenSnapshot();
-        return NodeRows.TryGetLink(rows, directory.Inode, name, out var link)
-            && NodeRows.TryGet(rows, link.Inode, out var inode)
-            ? new NodeId(link.Inode, inode.Generation)
+        return InodeRows.TryGetLink(rows, directory.Number, name, out var link)
+            && InodeRows.TryGet(rows, link.Inode, out var inode)
+            ? new InodeId(link.Inode, inode.Generation)
             : null;
     }
 
     /// <summary>True when a directory is another one, or below it.</summary>
-    public bool IsWithin(NodeId directory, NodeId above)
+    public bool IsWithin(InodeId directory, InodeId above)
     {
         if (directory == above) return true;
 
         using var rows = store.OpenSnapshot();
-        return Ancestors.Of(rows, directory.Inode).Skip(1).Any(one => one.Number == above.Inode);
+        return Ancestors.Of(rows, directory.Number).Skip(1).Any(one => one.Number == above.Number);
     }
 }

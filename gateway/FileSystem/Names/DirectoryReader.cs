@@ -22,7 +22,7 @@ public sealed class DirectoryReader
 
     /// <summary>Finds a name, also "." and "..". The parent of the root is the root.</summary>
     public ValueTask<LookupResult> LookupAsync(
-        NodeId directory, ReadOnlySpan<byte> name, Caller caller, CancellationToken cancellation = default)
+        InodeId directory, ReadOnlySpan<byte> name, Caller caller, CancellationToken cancellation = default)
     {
         LookupResult result;
         using (var rows = _store.OpenSnapshot()) result = Lookup(rows, directory, name, caller);
@@ -38,7 +38,7 @@ public sealed class DirectoryReader
     /// EndOfDirectory is false when the visitor refused an entry. The status is BadCookie for a cookie that was never given.
     /// </remarks>
     public ValueTask<ReadDirectoryResult> ListAsync(
-        NodeId directory, ulong cookie, DirectoryVisitor visitor, Caller caller,
+        InodeId directory, ulong cookie, DirectoryVisitor visitor, Caller caller,
         CancellationToken cancellation = default)
     {
         ReadDirectoryResult result;
@@ -47,13 +47,13 @@ public sealed class DirectoryReader
         return _store.ConfirmAsync(result, new ReadDirectoryResult(FileStatus.Unavailable, false, null), cancellation);
     }
 
-    private LookupResult Lookup(IRowView rows, NodeId directory, ReadOnlySpan<byte> name, in Caller caller)
+    private LookupResult Lookup(IRowView rows, InodeId directory, ReadOnlySpan<byte> name, in Caller caller)
     {
-        if (!NodeRows.TryGet(rows, directory, out var parent)) return new LookupResult(FileStatus.Stale, default, null);
+        if (!InodeRows.TryGet(rows, directory, out var parent)) return new LookupResult(FileStatus.Stale, default, null);
 
-        var around = _volume.View.Describe(directory.Inode, parent);
+        var around = _volume.View.Describe(directory.Number, parent);
         if (!parent.IsDirectory) return new LookupResult(FileStatus.NotDirectory, default, around);
-        if (!_volume.Access.Allows(rows, directory.Inode, parent, caller, Permissions.Execute))
+        if (!_volume.Access.Allows(rows, directory.Number, parent, caller, Permissions.Execute))
             return new LookupResult(FileStatus.AccessDenied, default, around);
         if (FileName.IsDot(name)) return new LookupResult(FileStatus.Ok, around, around);
 
@@ -62,29 +62,29 @@ public sealed class DirectoryReader
         {
             var status = FileName.Check(name);
             if (status != FileStatus.Ok) return new LookupResult(status, default, around);
-            if (!NodeRows.TryGetLink(rows, directory.Inode, name, out var link))
+            if (!InodeRows.TryGetLink(rows, directory.Number, name, out var link))
             {
-                NodeAttributes past = default;
-                var isPast = _volume.History?.TryFind(directory, name, out past) == true;
-                return new LookupResult(isPast ? FileStatus.Ok : FileStatus.NoEntry, past, around);
+                InodeAttributes past = default;
+                var isHistorical = _volume.History?.TryFind(directory, name, out past) == true;
+                return new LookupResult(isHistorical ? FileStatus.Ok : FileStatus.NoEntry, past, around);
             }
 
             number = link.Inode;
-            _volume.Access.NoteName(rows, directory.Inode, name, number);
+            _volume.Access.NoteName(rows, directory.Number, name, number);
         }
 
         return new LookupResult(FileStatus.Ok, _volume.View.Describe(number, ReadEntry(rows, number)), around);
     }
 
     private ReadDirectoryResult List(
-        IRowView rows, NodeId directory, ulong cookie, DirectoryVisitor visitor, in Caller caller)
+        IRowView rows, InodeId directory, ulong cookie, DirectoryVisitor visitor, in Caller caller)
     {
-        if (!NodeRows.TryGet(rows, directory, out var inode))
+        if (!InodeRows.TryGet(rows, directory, out var inode))
             return new ReadDirectoryResult(FileStatus.Stale, false, null);
 
-        var attributes = _volume.View.Describe(directory.Inode, inode);
+        var attributes = _volume.View.Describe(directory.Number, inode);
         if (!inode.IsDirectory) return new ReadDirectoryResult(FileStatus.NotDirectory, false, attributes);
-        if (!_volume.Access.Allows(rows, directory.Inode, inode, caller, Permissions.Read))
+        if (!_volume.Access.Allows(rows, directory.Number, inode, caller, Permissions.Read))
             return new ReadDirectoryResult(FileStatus.AccessDenied, false, attributes);
         if (cookie >= inode.NextCookie) return new ReadDirectoryResult(FileStatus.BadCookie, false, attributes);
 
@@ -95,7 +95,7 @@ public sealed class DirectoryReader
     }
 
     private bool VisitSelf(
-        IRowView rows, NodeId directory, in Inode inode, in NodeAttributes attributes, ulong cookie,
+        IRowView rows, InodeId directory, in Inode inode, in InodeAttributes attributes, ulong cookie,
         DirectoryVisitor visitor)
     {
         if (cookie < FileSystemLimits.CookieOfSelf)
@@ -103,8 +103,8 @@ public sealed class DirectoryReader
             var self = new DirectoryEntry
             {
                 Name = "."u8,
-                FileId = _volume.View.FileIdOf(directory.Inode),
-                Type = NodeType.Directory,
+                FileId = _volume.View.FileIdOf(directory.Number),
+                Type = InodeType.Directory,
                 Cookie = FileSystemLimits.CookieOfSelf,
                 Attributes = visitor.WantsAttributes ? attributes : null,
             };
@@ -117,25 +117,25 @@ public sealed class DirectoryReader
         {
             Name = ".."u8,
             FileId = _volume.View.FileIdOf(inode.Parent),
-            Type = NodeType.Directory,
+            Type = InodeType.Directory,
             Cookie = FileSystemLimits.CookieOfParent,
             Attributes = visitor.WantsAttributes ? DescribeEntry(rows, inode.Parent) : null,
         };
         return visitor.Visit(parent);
     }
 
-    private bool VisitEntries(IRowView rows, NodeId directory, ulong cookie, DirectoryVisitor visitor)
+    private bool VisitEntries(IRowView rows, InodeId directory, ulong cookie, DirectoryVisitor visitor)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         using var cursor = rows.OpenCursor();
         var from = Math.Max(cookie + 1, FileSystemLimits.FirstEntryCookie);
-        var first = RowKeys.Two(key, RowKeys.EntryPrefix, directory.Inode, from);
+        var first = RowKeys.Two(key, RowKeys.EntryPrefix, directory.Number, from);
         for (var more = cursor.Seek(first); more; more = cursor.MoveNext())
         {
-            if (!RowKeys.HasPrefix(cursor.Key, RowKeys.EntryPrefix, directory.Inode)) return true;
+            if (!RowKeys.HasPrefix(cursor.Key, RowKeys.EntryPrefix, directory.Number)) return true;
 
-            var (number, type) = NodeRows.ReadEntry(cursor.Value, out var name);
-            _volume.Access.NoteName(rows, directory.Inode, name, number);
+            var (number, type) = InodeRows.ReadEntry(cursor.Value, out var name);
+            _volume.Access.NoteName(rows, directory.Number, name, number);
             var entry = new DirectoryEntry
             {
                 Name = name,
@@ -152,10 +152,10 @@ public sealed class DirectoryReader
         return true;
     }
 
-    private NodeAttributes DescribeEntry(IRowView rows, ulong number) =>
+    private InodeAttributes DescribeEntry(IRowView rows, ulong number) =>
         _volume.View.Describe(number, ReadEntry(rows, number));
 
-    private static Inode ReadEntry(IRowView rows, ulong number) => NodeRows.TryGet(rows, number, out var inode)
+    private static Inode ReadEntry(IRowView rows, ulong number) => InodeRows.TryGet(rows, number, out var inode)
         ? inode
         : throw new InvalidDataException("A name leads nowhere.");
 }

@@ -10,7 +10,7 @@ internal readonly struct FileSuccession(FileTree tree, Caller caller)
     /// <summary>
     /// Ok if the caller may write the file and replace its name. SharingViolation while an SMB client has it open and forbids that.
     /// </summary>
-    public async ValueTask<FileStatus> CheckAsync(NodeId directory, NodeId old, CancellationToken cancellation)
+    public async ValueTask<FileStatus> CheckAsync(InodeId directory, InodeId old, CancellationToken cancellation)
     {
         var status = CheckRights(directory, old);
         if (status != FileStatus.Ok) return status;
@@ -21,7 +21,7 @@ internal readonly struct FileSuccession(FileTree tree, Caller caller)
     }
 
     /// <summary>Copies owner, permissions, attributes and streams. May be repeated after Unavailable.</summary>
-    public async ValueTask<FileStatus> InheritAsync(NodeId old, NodeId successor, CancellationToken cancellation)
+    public async ValueTask<FileStatus> InheritAsync(InodeId old, InodeId successor, CancellationToken cancellation)
     {
         // The permissions come first: they protect the streams.
         var inherited = await tree.Mutations.RunAsync(new InheritMutation(tree.Mutations.Volume, caller, old, successor), cancellation);
@@ -32,26 +32,26 @@ internal readonly struct FileSuccession(FileTree tree, Caller caller)
         return status;
     }
 
-    private async ValueTask<FileStatus> CopyAsync(StreamEntry stream, NodeId successor, CancellationToken cancellation)
+    private async ValueTask<FileStatus> CopyAsync(StreamEntry stream, InodeId successor, CancellationToken cancellation)
     {
         var made = await tree.Streams.MakeAsync(successor, stream.Name, Caller.Root, cancellation);
         return made.Status is FileStatus.Ok or FileStatus.Exists
             ? await tree.Ranges.CloneAsync(
-                stream.Node, 0, made.Attributes.Node, 0, stream.Size, Caller.Root, DataAccess.CheckedAtOpen, cancellation)
+                stream.Inode, 0, made.Attributes.Inode, 0, stream.Size, Caller.Root, DataAccess.CheckedAtOpen, cancellation)
             : made.Status;
     }
 
-    private FileStatus CheckRights(NodeId directory, NodeId old)
+    private FileStatus CheckRights(InodeId directory, InodeId old)
     {
         var access = tree.Mutations.Volume.Access;
         using var rows = tree.Paths.Store.OpenSnapshot();
-        if (!NodeRows.TryGet(rows, directory, out var above) || !NodeRows.TryGet(rows, old, out var file)) return FileStatus.Stale;
-        if (!access.Allows(rows, directory.Inode, above, caller, Permissions.Write | Permissions.Execute)
-            || !access.AllowsData(rows, old.Inode, file, caller, Permissions.Write, DataAccess.OwnerOverride))
+        if (!InodeRows.TryGet(rows, directory, out var above) || !InodeRows.TryGet(rows, old, out var file)) return FileStatus.Stale;
+        if (!access.Allows(rows, directory.Number, above, caller, Permissions.Write | Permissions.Execute)
+            || !access.AllowsData(rows, old.Number, file, caller, Permissions.Write, DataAccess.OwnerOverride))
         {
             return FileStatus.AccessDenied;
         }
 
-        return access.AllowsRemoval(rows, directory.Inode, above, old.Inode, file, caller) ? FileStatus.Ok : FileStatus.NotPermitted;
+        return access.AllowsRemoval(rows, directory.Number, above, old.Number, file, caller) ? FileStatus.Ok : FileStatus.NotPermitted;
     }
 }

@@ -17,7 +17,7 @@ internal sealed class LinkWalk
 
     private readonly PathWalker _paths;
     private readonly IRowView _rows;
-    private readonly NodeId _root;
+    private readonly InodeId _root;
     private readonly LinkRules _rules;
     private readonly List<ReadOnlyMemory<byte>> _found = [];
     private IReadOnlyList<ReadOnlyMemory<byte>> _names = [];
@@ -25,11 +25,11 @@ internal sealed class LinkWalk
     private int _walked;
     private int _followed;
     private Inode _inode;
-    private NodeAttributes _at;
-    private NodeAttributes _directory;
+    private InodeAttributes _at;
+    private InodeAttributes _directory;
     private FollowedLink? _link;
 
-    private LinkWalk(PathWalker paths, IRowView rows, NodeId root, LinkRules rules) =>
+    private LinkWalk(PathWalker paths, IRowView rows, InodeId root, LinkRules rules) =>
         (_paths, _rows, _root, _rules) = (paths, rows, root, rules);
 
     /// <summary>Follows names from a directory. AccessDenied for a link that leads out of it.</summary>
@@ -40,7 +40,7 @@ internal sealed class LinkWalk
     /// <param name="rules">How names and links are treated.</param>
     /// <param name="cancellation">Ends the wait for a volume that is not available.</param>
     public static async ValueTask<LinkWalkResult> RunAsync(
-        PathWalker paths, NodeId root, IReadOnlyList<ReadOnlyMemory<byte>> names, bool last, LinkRules rules,
+        PathWalker paths, InodeId root, IReadOnlyList<ReadOnlyMemory<byte>> names, bool last, LinkRules rules,
         CancellationToken cancellation)
     {
         LinkWalkResult result;
@@ -51,11 +51,11 @@ internal sealed class LinkWalk
     }
 
     /// <summary>
-    /// The node that a link in a directory leads to, as a listing shows it to this user. Null when there is none, or when it is not below
+    /// The inode that a link in a directory leads to, as a listing shows it to this user. Null when there is none, or when it is not below
     /// the root. Also null when the link is inside the directory that it leads to, because programs that copy whole trees would never end.
     /// </summary>
     public static LinkTarget? Find(
-        PathWalker paths, NodeId root, NodeId directory, ReadOnlyMemory<byte> name, SecurityToken token)
+        PathWalker paths, InodeId root, InodeId directory, ReadOnlyMemory<byte> name, SecurityToken token)
     {
         using var rows = paths.Store.OpenSnapshot();
         var walk = new LinkWalk(paths, rows, root, LinkRules.OfOpens(token));
@@ -67,17 +67,17 @@ internal sealed class LinkWalk
         if (target.Status != FileStatus.Ok) return null;
 
         var attributes = target.Attributes;
-        if (attributes.Type == NodeType.Directory && walk.IsWithin(directory, attributes.Node)) return null;
+        if (attributes.Type == InodeType.Directory && walk.IsWithin(directory, attributes.Inode)) return null;
         return new LinkTarget(
-            attributes, paths.Volume.Access.AllowsReading(rows, attributes.Node.Inode, walk._inode, token));
+            attributes, paths.Volume.Access.AllowsReading(rows, attributes.Inode.Number, walk._inode, token));
     }
 
-    private LinkWalkResult Run(NodeId start, IReadOnlyList<ReadOnlyMemory<byte>> names, bool last)
+    private LinkWalkResult Run(InodeId start, IReadOnlyList<ReadOnlyMemory<byte>> names, bool last)
     {
-        if (!NodeRows.TryGet(_rows, start, out _))
+        if (!InodeRows.TryGet(_rows, start, out _))
             return new LinkWalkResult(new WalkResult(FileStatus.Stale, default, default, [], 0), default, null);
 
-        MoveTo(start.Inode);
+        MoveTo(start.Number);
         _names = names;
         var status = FileStatus.Ok;
         while (status == FileStatus.Ok && _next < _names.Count)
@@ -90,7 +90,7 @@ internal sealed class LinkWalk
 
     private FileStatus Step(bool last)
     {
-        var status = _paths.Enter(_rows, _at.Node.Inode, _inode, _rules.Token);
+        var status = _paths.Enter(_rows, _at.Inode.Number, _inode, _rules.Token);
         if (status != FileStatus.Ok) return status;
 
         // Only the target of a link can contain this name.
@@ -98,19 +98,19 @@ internal sealed class LinkWalk
         if (FileName.IsDotDot(name.Span)) return GoUp();
 
         _directory = _at;
-        status = _paths.Find(_rows, _at.Node.Inode, name, _rules.Match, out var number, out var stored);
+        status = _paths.Find(_rows, _at.Inode.Number, name, _rules.Match, out var number, out var stored);
         if (status != FileStatus.Ok)
             return status == FileStatus.NoEntry && _next < _names.Count - 1 ? _rules.MissingDirectory : status;
 
         _next++;
         _found.Add(stored);
         Take(number);
-        return _at.Type == NodeType.SymbolicLink && (last || _next < _names.Count) ? Follow(stored) : FileStatus.Ok;
+        return _at.Type == InodeType.SymbolicLink && (last || _next < _names.Count) ? Follow(stored) : FileStatus.Ok;
     }
 
     private FileStatus GoUp()
     {
-        if (_at.Node == _root || _at.Node.Inode == NodeId.RootInode) return FileStatus.AccessDenied;
+        if (_at.Inode == _root || _at.Inode.Number == InodeId.RootInode) return FileStatus.AccessDenied;
 
         _next++;
         if (_found.Count > 0) _found.RemoveAt(_found.Count - 1);
@@ -123,17 +123,17 @@ internal sealed class LinkWalk
     {
         if (++_followed > LinksMax) return _rules.TooLong;
 
-        var target = SymbolicLinks.ReadTarget(_rows, _at.Node.Inode);
+        var target = SymbolicLinks.ReadTarget(_rows, _at.Inode.Number);
         var names = Split(target);
         var isAbsolute = target is [Slash, ..];
         if (isAbsolute && !TryEnterRoot(names)) return FileStatus.AccessDenied;
-        if (_next == _names.Count) _link ??= new FollowedLink(_at.Node, _directory.Node, name);
+        if (_next == _names.Count) _link ??= new FollowedLink(_at.Inode, _directory.Inode, name);
 
         for (; _next < _names.Count; _next++) names.Add(_names[_next]);
         (_names, _next) = (names, 0);
         if (isAbsolute) _found.Clear();
         else _found.RemoveAt(_found.Count - 1);
-        MoveTo(isAbsolute ? _root.Inode : _directory.Node.Inode);
+        MoveTo(isAbsolute ? _root.Number : _directory.Inode.Number);
         return FileStatus.Ok;
     }
 
@@ -168,21 +168,21 @@ internal sealed class LinkWalk
     {
         Take(directory);
         _directory = _at;
-        if (_at.Node != _root && NodeRows.TryGet(_rows, _inode.Parent, out var parent))
+        if (_at.Inode != _root && InodeRows.TryGet(_rows, _inode.Parent, out var parent))
             _directory = _paths.Volume.View.Describe(_inode.Parent, parent);
     }
 
     private void Take(ulong number)
     {
-        if (!NodeRows.TryGet(_rows, number, out _inode)) throw new InvalidDataException("A name leads nowhere.");
+        if (!InodeRows.TryGet(_rows, number, out _inode)) throw new InvalidDataException("A name leads nowhere.");
         _at = _paths.Volume.View.Describe(number, _inode);
     }
 
-    private bool IsWithin(NodeId directory, NodeId above)
+    private bool IsWithin(InodeId directory, InodeId above)
     {
-        var number = directory.Inode;
-        while (number != above.Inode && number != NodeId.RootInode && NodeRows.TryGet(_rows, number, out var inode))
+        var number = directory.Number;
+        while (number != above.Number && number != InodeId.RootInode && InodeRows.TryGet(_rows, number, out var inode))
             number = inode.Parent;
-        return number == above.Inode;
+        return number == above.Number;
     }
 }

@@ -21,7 +21,7 @@ internal sealed class NameTunnel(TimeProvider clock)
     private readonly Dictionary<Key, Entry> _byName = [];
 
     /// <summary>A file loses its name.</summary>
-    public void Keep(NodeId directory, byte[] name, Timestamp birthTime)
+    public void Keep(InodeId directory, byte[] name, Timestamp birthTime)
     {
         var shortName = ShortName.Of(name) is { } text ? Key.Of(directory, Encoding.ASCII.GetBytes(text)) : (Key?)null;
         var entry = new Entry(Key.Of(directory, name), shortName, name, birthTime, clock.GetTimestamp());
@@ -39,7 +39,7 @@ internal sealed class NameTunnel(TimeProvider clock)
     /// The name and the creation time for a file that asks for this name. They are given once. The name differs from the requested one
     /// only if that is a short name.
     /// </summary>
-    public bool TryTake(NodeId directory, ReadOnlyMemory<byte> name, out (ReadOnlyMemory<byte> Name, Timestamp BirthTime) former)
+    public bool TryTake(InodeId directory, ReadOnlyMemory<byte> name, out (ReadOnlyMemory<byte> Name, Timestamp BirthTime) former)
     {
         former = default;
         lock (_sync)
@@ -73,9 +73,9 @@ internal sealed class NameTunnel(TimeProvider clock)
         if (ReferenceEquals(_byName.GetValueOrDefault(key), entry)) _byName.Remove(key);
     }
 
-    private readonly record struct Key(NodeId Directory, string Folded)
+    private readonly record struct Key(InodeId Directory, string Folded)
     {
-        public static Key Of(NodeId directory, ReadOnlySpan<byte> name) =>
+        public static Key Of(InodeId directory, ReadOnlySpan<byte> name) =>
             new(directory, Encoding.Latin1.GetString(CaseFolding.Fold(name, stackalloc byte[CaseFolding.FoldedBytesMax])));
     }
 

@@ -7,12 +7,12 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Names;
 
 /// <summary>
-/// Follows paths over several directories, and finds the path of a node. Symbolic links are not followed: see
+/// Follows paths over several directories, and finds the path of an inode. Symbolic links are not followed: see
 /// <see cref="LinkWalk"/>. Thread-safe.
 /// </summary>
 public sealed class PathWalker
 {
-    /// <summary>How many levels of directories are walked upwards. Nodes that are deeper have no path.</summary>
+    /// <summary>How many levels of directories are walked upwards. Inodes that are deeper have no path.</summary>
     private const int LevelsMax = 4096;
 
     private readonly ShortNameIndex _shortNames = new();
@@ -32,7 +32,7 @@ public sealed class PathWalker
     /// traversal).
     /// </summary>
     public ValueTask<WalkResult> WalkAsync(
-        NodeId start, IReadOnlyList<ReadOnlyMemory<byte>> names, NameMatch match, SecurityToken? token,
+        InodeId start, IReadOnlyList<ReadOnlyMemory<byte>> names, NameMatch match, SecurityToken? token,
         CancellationToken cancellation = default)
     {
         WalkResult result;
@@ -42,53 +42,53 @@ public sealed class PathWalker
     }
 
     /// <summary>
-    /// The names from a directory to a node below it, by the youngest name of the node. Null when it is not there, or has no known
+    /// The names from a directory to an inode below it, by the youngest name of the inode. Null when it is not there, or has no known
     /// name.
     /// </summary>
     public ValueTask<IReadOnlyList<ReadOnlyMemory<byte>>?> PathBelowAsync(
-        NodeId above, NodeId node, CancellationToken cancellation = default)
+        InodeId above, InodeId inode, CancellationToken cancellation = default)
     {
         IReadOnlyList<ReadOnlyMemory<byte>>? path;
-        using (var rows = Store.OpenSnapshot()) path = PathBelow(rows, above, node);
+        using (var rows = Store.OpenSnapshot()) path = PathBelow(rows, above, inode);
 
         return Store.ConfirmAsync(path, null, cancellation);
     }
 
-    /// <inheritdoc cref="NodePath.Of"/>
+    /// <inheritdoc cref="InodePath.Of"/>
     internal string TextOf(ulong number)
     {
         using var rows = Store.OpenSnapshot();
-        return NodePath.Of(rows, number);
+        return InodePath.Of(rows, number);
     }
 
-    /// <summary>The id of the node with a number. It is stale if there is none.</summary>
-    internal NodeId IdOf(ulong number)
+    /// <summary>The id of the inode with a number. It is stale if there is none.</summary>
+    internal InodeId IdOf(ulong number)
     {
         using var rows = Store.OpenSnapshot();
-        return new NodeId(number, NodeRows.TryGet(rows, number, out var inode) ? inode.Generation : 0);
+        return new InodeId(number, InodeRows.TryGet(rows, number, out var inode) ? inode.Generation : 0);
     }
 
-    /// <summary>The directories above a node, nearest first, each with the name in it that leads to the node.</summary>
-    internal IReadOnlyList<(NodeId Directory, ReadOnlyMemory<byte> Name)> Ascend(NodeId node)
+    /// <summary>The directories above an inode, nearest first, each with the name in it that leads to the inode.</summary>
+    internal IReadOnlyList<(InodeId Directory, ReadOnlyMemory<byte> Name)> Ascend(InodeId id)
     {
-        var found = new List<(NodeId, ReadOnlyMemory<byte>)>();
+        var found = new List<(InodeId, ReadOnlyMemory<byte>)>();
         using var rows = Store.OpenSnapshot();
-        for (var number = node.Inode; number != NodeId.RootInode && found.Count < LevelsMax;)
+        for (var number = id.Number; number != InodeId.RootInode && found.Count < LevelsMax;)
         {
             if (!NameRows.TryGetOwn(rows, number, out var above, out var name)
-                || !NodeRows.TryGet(rows, above, out var inode))
+                || !InodeRows.TryGet(rows, above, out var inode))
             {
                 break;
             }
 
-            found.Add((new NodeId(above, inode.Generation), name));
+            found.Add((new InodeId(above, inode.Generation), name));
             number = above;
         }
 
         return found;
     }
 
-    /// <summary>The node that a name leads to, and the name as it is stored. Short names lead to nodes too if case is ignored.</summary>
+    /// <summary>The inode that a name leads to, and the name as it is stored. Short names lead to inodes too if case is ignored.</summary>
     internal FileStatus Find(
         IRowView rows, ulong directory, ReadOnlyMemory<byte> name, NameMatch match, out ulong number,
         out ReadOnlyMemory<byte> stored)
@@ -108,22 +108,22 @@ public sealed class PathWalker
         return FileStatus.Ok;
     }
 
-    /// <summary>Ok when names may be looked up in the node.</summary>
+    /// <summary>Ok when names may be looked up in the inode.</summary>
     internal FileStatus Enter(IRowView rows, ulong number, in Inode inode, SecurityToken? token)
     {
-        if (inode.Type == NodeType.SymbolicLink) return FileStatus.StoppedOnSymbolicLink;
+        if (inode.Type == InodeType.SymbolicLink) return FileStatus.StoppedOnSymbolicLink;
         if (!inode.IsDirectory) return FileStatus.NotDirectory;
         return token is null || Volume.Access.AllowsTraversal(rows, number, inode, token)
             ? FileStatus.Ok
             : FileStatus.AccessDenied;
     }
 
-    private static List<ReadOnlyMemory<byte>>? PathBelow(IRowView rows, NodeId above, NodeId node)
+    private static List<ReadOnlyMemory<byte>>? PathBelow(IRowView rows, InodeId above, InodeId inode)
     {
-        if (!NodeRows.TryGet(rows, above, out _) || !NodeRows.TryGet(rows, node, out _)) return null;
+        if (!InodeRows.TryGet(rows, above, out _) || !InodeRows.TryGet(rows, inode, out _)) return null;
 
         var names = new List<ReadOnlyMemory<byte>>();
-        for (var number = node.Inode; number != above.Inode;)
+        for (var number = inode.Number; number != above.Number;)
         {
             if (names.Count == LevelsMax || !NameRows.TryGetOwn(rows, number, out var directory, out var name))
                 return null;
@@ -136,24 +136,24 @@ public sealed class PathWalker
     }
 
     private WalkResult Walk(
-        IRowView rows, NodeId start, IReadOnlyList<ReadOnlyMemory<byte>> names, NameMatch match,
+        IRowView rows, InodeId start, IReadOnlyList<ReadOnlyMemory<byte>> names, NameMatch match,
         SecurityToken? token)
     {
-        if (!NodeRows.TryGet(rows, start, out var inode)) return new WalkResult(FileStatus.Stale, default, default, [], 0);
+        if (!InodeRows.TryGet(rows, start, out var inode)) return new WalkResult(FileStatus.Stale, default, default, [], 0);
 
         var found = new List<ReadOnlyMemory<byte>>(names.Count);
-        var at = Volume.View.Describe(start.Inode, inode);
+        var at = Volume.View.Describe(start.Number, inode);
         var directory = at;
         for (var i = 0; i < names.Count; i++)
         {
-            var status = Enter(rows, at.Node.Inode, inode, token);
+            var status = Enter(rows, at.Inode.Number, inode, token);
             if (status != FileStatus.Ok) return new WalkResult(status, at, directory, found, i);
 
             directory = at;
-            status = Find(rows, at.Node.Inode, names[i], match, out var number, out var stored);
+            status = Find(rows, at.Inode.Number, names[i], match, out var number, out var stored);
             if (status == FileStatus.NoEntry && i < names.Count - 1) status = FileStatus.PathNotFound;
             if (status != FileStatus.Ok) return new WalkResult(status, at, directory, found, i);
-            if (!NodeRows.TryGet(rows, number, out inode)) throw new InvalidDataException("A name leads nowhere.");
+            if (!InodeRows.TryGet(rows, number, out inode)) throw new InvalidDataException("A name leads nowhere.");
 
             at = Volume.View.Describe(number, inode);
             found.Add(stored);

@@ -23,12 +23,12 @@ internal static class RootWalk
         var root = new ServedRoot(FileStatus.Ok, present, present.Root, present.Root);
         for (var index = 0; index < names.Count; index++)
         {
-            var found = await root.Tree.Directories.LookupAsync(root.Node, names[index], Caller.Root, cancellation);
+            var found = await root.Tree.Directories.LookupAsync(root.Inode, names[index], Caller.Root, cancellation);
             if (found.Status != FileStatus.Ok) return root with { Status = found.Status };
-            if (found.Attributes.Type != NodeType.Directory) return root with { Status = FileStatus.NotDirectory };
+            if (found.Attributes.Type != InodeType.Directory) return root with { Status = FileStatus.NotDirectory };
 
-            var (tree, node) = (found.Attributes.Into?.StandAlone() ?? root.Tree, found.Attributes.Node);
-            root = new ServedRoot(FileStatus.Ok, tree, node, IsMadeUp(tree) ? root.Stored : node);
+            var (tree, inode) = (found.Attributes.Into?.StandAlone() ?? root.Tree, found.Attributes.Inode);
+            root = new ServedRoot(FileStatus.Ok, tree, inode, IsMadeUp(tree) ? root.Stored : inode);
         }
 
         return root;
@@ -37,5 +37,5 @@ internal static class RootWalk
 
 /// <summary>Where the path of a served directory leads. The rest counts only with the status Ok.</summary>
 /// <param name="Tree">The present file system, or one of the past.</param>
-/// <param name="Stored">The node itself; for a directory that is made up, the stored directory that it is about.</param>
-internal readonly record struct ServedRoot(FileStatus Status, FileTree Tree, NodeId Node, NodeId Stored);
+/// <param name="Stored">The inode itself; for a directory that is made up, the stored directory that it is about.</param>
+internal readonly record struct ServedRoot(FileStatus Status, FileTree Tree, InodeId Inode, InodeId Stored);

@@ -23,7 +23,7 @@ internal sealed class ServedRoots(IVolumeStore store)
             foreach (var name in RootWalk.Split(directory))
             {
                 names.Add(HashOf(name));
-                paths.Add(path = NodePath.Join(path, name));
+                paths.Add(path = InodePath.Join(path, name));
             }
         }
 
@@ -31,24 +31,25 @@ internal sealed class ServedRoots(IVolumeStore store)
     }
 
     /// <summary>True when the caller may not make, move or remove this name, whatever the permissions are.</summary>
-    public bool Forbids(IRowReader rows, NodeId directory, ReadOnlySpan<byte> name, in Caller caller)
+    public bool Forbids(IRowReader rows, InodeId directory, ReadOnlySpan<byte> name, in Caller caller)
     {
         var reserved = _reserved;
         return !caller.IsRoot
             && reserved.NameHashes.Contains(HashOf(name))
-            && reserved.Paths.Contains(NodePath.Join(NodePath.Of(rows, directory.Inode), name));
+            && reserved.Paths.Contains(InodePath.Join(InodePath.Of(rows, directory.Number), name));
     }
 
     /// <summary>
     /// The same for a directory that exists, by the committed rows. It lets a request fail before it has changed anything else.
     /// </summary>
-    public bool Forbids(NodeId directory, in Caller caller)
+    public bool Forbids(InodeId directory, in Caller caller)
     {
         var paths = _reserved.Paths;
         if (caller.IsRoot || paths.Count == 0) return false;
 
         using var rows = store.OpenSnapshot();
-        return NodeRows.TryGet(rows, directory, out var inode) && inode.IsDirectory && paths.Contains(NodePath.Of(rows, directory.Inode));
+        return InodeRows.TryGet(rows, directory, out var inode) && inode.IsDirectory
+            && paths.Contains(InodePath.Of(rows, directory.Number));
     }
 
     /// <summary>True for a name on the path of a served directory.</summary>

@@ -36,7 +36,7 @@ internal sealed class ShortNameIndex(int namesMax = ShortNameIndex.NamesMax)
             Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
             if (!rows.TryGet(RowKeys.Two(key, RowKeys.EntryPrefix, directory, cookie), out var entry)) continue;
 
-            var (inode, type) = NodeRows.ReadEntry(entry, out var stored);
+            var (inode, type) = InodeRows.ReadEntry(entry, out var stored);
             if (!ShortName.IsOf(shortName, stored)) continue;
 
             link = new NameLink(inode, cookie, type);
@@ -52,15 +52,15 @@ internal sealed class ShortNameIndex(int namesMax = ShortNameIndex.NamesMax)
         while (true)
         {
             ulong from;
-            int room;
+            int space;
             lock (_sync)
             {
                 var known = _directories.GetValueOrDefault(directory);
                 from = known?.End ?? FileSystemLimits.FirstEntryCookie;
-                room = namesMax - (known?.Count ?? 0);
+                space = namesMax - (known?.Count ?? 0);
             }
 
-            var added = Walk(rows, directory, from, room, out var end);
+            var added = Walk(rows, directory, from, space, out var end);
             lock (_sync)
             {
                 if (_weight + added.Count > namesMax) Forget();
@@ -78,17 +78,17 @@ internal sealed class ShortNameIndex(int namesMax = ShortNameIndex.NamesMax)
         }
     }
 
-    private static List<(uint Number, ulong Cookie)> Walk(IRowReader rows, ulong directory, ulong from, int room, out ulong end)
+    private static List<(uint Number, ulong Cookie)> Walk(IRowReader rows, ulong directory, ulong from, int space, out ulong end)
     {
         var found = new List<(uint, ulong)>();
         end = from;
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         using var cursor = rows.OpenCursor();
         for (var more = cursor.Seek(RowKeys.Two(key, RowKeys.EntryPrefix, directory, from));
-            more && RowKeys.HasPrefix(cursor.Key, RowKeys.EntryPrefix, directory) && found.Count < room;
+            more && RowKeys.HasPrefix(cursor.Key, RowKeys.EntryPrefix, directory) && found.Count < space;
             more = cursor.MoveNext())
         {
-            NodeRows.ReadEntry(cursor.Value, out var name);
+            InodeRows.ReadEntry(cursor.Value, out var name);
             var cookie = RowKeys.SecondNumber(cursor.Key);
             if (!ShortName.IsShort(name)) found.Add((ShortName.NumberOf(name), cookie));
             end = cookie + 1;

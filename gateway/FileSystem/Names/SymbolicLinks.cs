@@ -20,11 +20,11 @@ public sealed class SymbolicLinks
         _mutations = mutations;
     }
 
-    /// <summary>The target of a symbolic link; InvalidArgument for any other node.</summary>
-    public ValueTask<ReadLinkResult> ReadAsync(NodeId node, Caller caller, CancellationToken cancellation = default)
+    /// <summary>The target of a symbolic link; InvalidArgument for any other inode.</summary>
+    public ValueTask<ReadLinkResult> ReadAsync(InodeId inode, Caller caller, CancellationToken cancellation = default)
     {
         ReadLinkResult result;
-        using (var rows = _store.OpenSnapshot()) result = Read(rows, node, caller);
+        using (var rows = _store.OpenSnapshot()) result = Read(rows, inode, caller);
 
         return _store.ConfirmAsync(result, new ReadLinkResult(FileStatus.Unavailable, default, null), cancellation);
     }
@@ -33,17 +33,17 @@ public sealed class SymbolicLinks
     /// Turns an empty file or directory with one name into a symbolic link, or gives a link another target.
     /// </summary>
     public ValueTask<ChangeResult> SetAsync(
-        NodeId node, ReadOnlyMemory<byte> target, Caller caller, CancellationToken cancellation = default)
+        InodeId inode, ReadOnlyMemory<byte> target, Caller caller, CancellationToken cancellation = default)
     {
         var status = Check(target.Span);
         return status == FileStatus.Ok
-            ? _mutations.RunAsync(new ConvertMutation(_mutations.Volume, caller, node, target.ToArray()), cancellation)
+            ? _mutations.RunAsync(new ConvertMutation(_mutations.Volume, caller, inode, target.ToArray()), cancellation)
             : ValueTask.FromResult(new ChangeResult { Status = status });
     }
 
-    /// <summary>Turns a symbolic link into an empty file; NotAReparsePoint for any other node.</summary>
-    public ValueTask<ChangeResult> ClearAsync(NodeId node, Caller caller, CancellationToken cancellation = default) =>
-        _mutations.RunAsync(new ConvertMutation(_mutations.Volume, caller, node, null), cancellation);
+    /// <summary>Turns a symbolic link into an empty file; NotAReparsePoint for any other inode.</summary>
+    public ValueTask<ChangeResult> ClearAsync(InodeId inode, Caller caller, CancellationToken cancellation = default) =>
+        _mutations.RunAsync(new ConvertMutation(_mutations.Volume, caller, inode, null), cancellation);
 
     /// <summary>Ok when the bytes can be a target.</summary>
     internal static FileStatus Check(ReadOnlySpan<byte> target)
@@ -52,7 +52,7 @@ public sealed class SymbolicLinks
         return target.IsEmpty || target.Contains((byte)0) ? FileStatus.InvalidArgument : FileStatus.Ok;
     }
 
-    /// <summary>The target of a node that is a symbolic link.</summary>
+    /// <summary>The target of an inode that is a symbolic link.</summary>
     internal static byte[] ReadTarget(IRowReader rows, ulong number)
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
@@ -61,15 +61,15 @@ public sealed class SymbolicLinks
             : throw new InvalidDataException("A symbolic link has no target.");
     }
 
-    private ReadLinkResult Read(IRowView rows, NodeId node, in Caller caller)
+    private ReadLinkResult Read(IRowView rows, InodeId id, in Caller caller)
     {
         var volume = _mutations.Volume;
-        if (!NodeRows.TryGet(rows, node, out var inode)) return new ReadLinkResult(FileStatus.Stale, default, null);
+        if (!InodeRows.TryGet(rows, id, out var inode)) return new ReadLinkResult(FileStatus.Stale, default, null);
 
-        var attributes = volume.View.Describe(node.Inode, inode);
-        if (inode.Type != NodeType.SymbolicLink) return new ReadLinkResult(FileStatus.InvalidArgument, default, attributes);
-        return volume.Access.Allows(rows, node.Inode, inode, caller, Permissions.Read)
-            ? new ReadLinkResult(FileStatus.Ok, ReadTarget(rows, node.Inode), attributes)
+        var attributes = volume.View.Describe(id.Number, inode);
+        if (inode.Type != InodeType.SymbolicLink) return new ReadLinkResult(FileStatus.InvalidArgument, default, attributes);
+        return volume.Access.Allows(rows, id.Number, inode, caller, Permissions.Read)
+            ? new ReadLinkResult(FileStatus.Ok, ReadTarget(rows, id.Number), attributes)
             : new ReadLinkResult(FileStatus.AccessDenied, default, attributes);
     }
 }

@@ -14,8 +14,8 @@ internal static class VisibleNames
     {
         var (paths, token) = (tree.Paths, new SecurityToken(caller, tree.Sids, caller.Uid == Caller.Nobody));
         using var rows = paths.Store.OpenSnapshot();
-        var directory = tree.Root.Inode;
-        if (!NodeRows.TryGet(rows, directory, out var inode)) return 0;
+        var directory = tree.Root.Number;
+        if (!InodeRows.TryGet(rows, directory, out var inode)) return 0;
 
         for (var i = 0; i < names.Count; i++)
         {
@@ -24,7 +24,7 @@ internal static class VisibleNames
             var mayList = paths.Volume.Access.Allows(rows, directory, inode, caller, Permissions.Read);
             if (paths.Enter(rows, directory, inode, token) != FileStatus.Ok
                 || paths.Find(rows, directory, names[i], NameMatch.Exact, out directory, out _) != FileStatus.Ok
-                || !NodeRows.TryGet(rows, directory, out inode))
+                || !InodeRows.TryGet(rows, directory, out inode))
             {
                 return mayList ? i + 1 : i;
             }

@@ -3,12 +3,12 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Notices;
 
-/// <summary>Finds the names by which a change of a node is told.</summary>
+/// <summary>Finds the names by which a change of an inode is told.</summary>
 internal static class ChangeNames
 {
     private const ChangedParts OfContent = ChangedParts.Size | ChangedParts.LastWrite;
 
-    /// <summary>Null when the node has no name, or only ones that are not known.</summary>
+    /// <summary>Null when the inode has no name, or only ones that are not known.</summary>
     public static TreeChange? Describe(IRowReader rows, ulong number, in Inode inode, ChangedParts parts)
     {
         if (inode.IsStream) return DescribeStream(rows, number, inode.StreamOf, parts);
@@ -18,7 +18,7 @@ internal static class ChangeNames
             {
                 Kind = TreeChangeKind.Modified,
                 Parts = parts,
-                Node = new NodeId(number, inode.Generation),
+                Inode = new InodeId(number, inode.Generation),
                 Type = inode.Type,
                 Directory = directory,
                 Name = name,
@@ -35,7 +35,7 @@ internal static class ChangeNames
             {
                 Kind = kind,
                 Parts = parts,
-                Node = new NodeId(file, inode.Generation),
+                Inode = new InodeId(file, inode.Generation),
                 Type = inode.Type,
                 Directory = directory,
                 Name = name,
@@ -45,7 +45,7 @@ internal static class ChangeNames
 
     private static TreeChange? DescribeStream(IRowReader rows, ulong number, ulong file, ChangedParts parts)
     {
-        if (!NodeRows.TryGet(rows, file, out var inode)) return null;
+        if (!InodeRows.TryGet(rows, file, out var inode)) return null;
 
         var stream = StreamRows.List(rows, file).Find(link => link.Inode == number);
         if (stream.Name is null) return null;
@@ -53,11 +53,11 @@ internal static class ChangeNames
         return DescribeStream(rows, file, inode, TreeChangeKind.StreamModified, stream.Name, parts & ~OfContent);
     }
 
-    private static bool TryGetPlace(IRowReader rows, ulong number, out NodeId directory, out byte[] name)
+    private static bool TryGetPlace(IRowReader rows, ulong number, out InodeId directory, out byte[] name)
     {
         var found = NameRows.TryGetOwn(rows, number, out var above, out name)
-            && NodeRows.TryGet(rows, above, out var inode)
-            ? new NodeId(above, inode.Generation)
+            && InodeRows.TryGet(rows, above, out var inode)
+            ? new InodeId(above, inode.Generation)
             : default;
         directory = found;
         return found != default;

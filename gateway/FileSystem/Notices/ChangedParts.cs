@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Notices;
 
-/// <summary>What of a node changed. The bits are those of the completion filter of MS-SMB2 2.2.35.</summary>
+/// <summary>What of an inode changed. The bits are those of the completion filter of MS-SMB2 2.2.35.</summary>
 [Flags]
 public enum ChangedParts : uint
 {

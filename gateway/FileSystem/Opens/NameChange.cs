@@ -4,7 +4,7 @@ using Gateway.FileSystem.Security;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>A rename of an open file, or a further name for it (MS-FSA 2.1.5.14.11 and 2.1.5.14.6).</summary>
-internal sealed class NameChange(Open open, NodeId to, ReadOnlyMemory<byte> name, bool replace)
+internal sealed class NameChange(Open open, InodeId to, ReadOnlyMemory<byte> name, bool replace)
 {
     private readonly Place _from = open.Link.Place;
 
@@ -50,7 +50,7 @@ internal sealed class NameChange(Open open, NodeId to, ReadOnlyMemory<byte> name
         if (renamed.Status != FileStatus.Ok) return renamed.Status;
 
         open.MoveTo(to, Name.ToArray());
-        if (open.Type == NodeType.File) await TunnelAsync();
+        if (open.Type == InodeType.File) await TunnelAsync();
         Table.BreakDirectory(_from.Directory, open);
         if (to != _from.Directory) Table.BreakDirectory(to, open);
         return FileStatus.Ok;
@@ -58,7 +58,7 @@ internal sealed class NameChange(Open open, NodeId to, ReadOnlyMemory<byte> name
 
     public async ValueTask<FileStatus> LinkAsync(CancellationToken cancellation)
     {
-        if (open.Type == NodeType.Directory) return FileStatus.IsDirectory;
+        if (open.Type == InodeType.Directory) return FileStatus.IsDirectory;
 
         var status = await CheckTargetAsync(cancellation);
         if (status != FileStatus.Ok) return status;
@@ -107,7 +107,7 @@ internal sealed class NameChange(Open open, NodeId to, ReadOnlyMemory<byte> name
 
         // Another spelling of its own name.
         var target = walk.Attributes;
-        if (target.Node == open.File && to == _from.Directory) return FileStatus.Ok;
+        if (target.Inode == open.File && to == _from.Directory) return FileStatus.Ok;
         if (!replace) return FileStatus.Exists;
 
         if (!CaseFolding.AreEqual(name.Span, walk.Names[0].Span)) _longName = walk.Names[0];
@@ -117,21 +117,21 @@ internal sealed class NameChange(Open open, NodeId to, ReadOnlyMemory<byte> name
 
     private FileStatus TakeFree()
     {
-        if (open.Type == NodeType.File && Table.Tunnel.TryTake(to, name, out var former)) (_longName, _birthTime) = former;
+        if (open.Type == InodeType.File && Table.Tunnel.TryTake(to, name, out var former)) (_longName, _birthTime) = former;
         return FileStatus.Ok;
     }
 
     private async ValueTask<FileStatus> CheckReplacedAsync(
-        NodeAttributes target, CancellationToken cancellation)
+        InodeAttributes target, CancellationToken cancellation)
     {
-        if (target.Type == NodeType.Directory || (target.Dos & DosAttributes.ReadOnly) != 0)
+        if (target.Type == InodeType.Directory || (target.Dos & DosAttributes.ReadOnly) != 0)
             return FileStatus.AccessDenied;
 
-        var yielded = await Table.YieldHandlesAsync(target.Node, open, Pending, cancellation);
+        var yielded = await Table.YieldHandlesAsync(target.Inode, open, Pending, cancellation);
         if (yielded != FileStatus.Ok) return yielded;
-        if (target.Node != open.File && !Table.MayBeReplaced(target.Node)) return FileStatus.AccessDenied;
+        if (target.Inode != open.File && !Table.MayBeReplaced(target.Inode)) return FileStatus.AccessDenied;
 
-        var (status, rights) = await OpenRights.GrantedAsync(open.Tree, target.Node, to, open.Token, cancellation);
+        var (status, rights) = await OpenRights.GrantedAsync(open.Tree, target.Inode, to, open.Token, cancellation);
         if (status != FileStatus.Ok) return status;
         return (rights & AccessMask.Delete) != 0 ? FileStatus.Ok : FileStatus.AccessDenied;
     }

@@ -10,6 +10,6 @@ internal sealed class NameFollower(OpenTable table) : TreeListener
     public override void OnChange(TreeChange change)
     {
         if (change.Kind != TreeChangeKind.Renamed) return;
-        table.Follow(change.Node, change.FromDirectory, change.FromName.Span, change.Directory, change.Name.Span);
+        table.Follow(change.Inode, change.FromDirectory, change.FromName.Span, change.Directory, change.Name.Span);
     }
 }

@@ -14,7 +14,7 @@ public sealed partial class Open
     public ValueTask<ReadResult> ReadAsync(
         long offset, Memory<byte> destination, CancellationToken cancellation = default) =>
         MayAccess(offset, destination.Length, writes: false)
-            ? Tree.Reader.ReadAsync(Node, offset, destination, Caller, DataAccess.CheckedAtOpen, cancellation)
+            ? Tree.Reader.ReadAsync(Inode, offset, destination, Caller, DataAccess.CheckedAtOpen, cancellation)
             : ValueTask.FromResult(new ReadResult(FileStatus.LockConflict, 0, false, null));
 
     /// <summary>
@@ -33,7 +33,7 @@ public sealed partial class Open
         _modified = true;
         HoldWriteTime();
         return IsExclusive
-            ? Tree.Writer.WriteAsync(Node, offset, bytes, stability, Caller, DataAccess.CheckedAtOpen, source, cancellation)
+            ? Tree.Writer.WriteAsync(Inode, offset, bytes, stability, Caller, DataAccess.CheckedAtOpen, source, cancellation)
             : WriteSharedAsync(offset, bytes, stability, source, cancellation);
     }
 
@@ -41,7 +41,7 @@ public sealed partial class Open
     public async ValueTask<FileStatus> FlushAsync(CancellationToken cancellation = default)
     {
         if (IsDirectory) return FileStatus.Ok;
-        var committed = await Tree.Writer.CommitAsync(Node, Caller, cancellation);
+        var committed = await Tree.Writer.CommitAsync(Inode, Caller, cancellation);
         ShowWriteTime();
         return committed.Status;
     }
@@ -52,7 +52,7 @@ public sealed partial class Open
         var file = await Tree.Attributes.GetAsync(File, cancellation);
         if (file.Status != FileStatus.Ok || (!IsStream && Content.ReservedBytes == 0)) return file;
 
-        var content = IsStream ? await Tree.Attributes.GetAsync(Node, cancellation) : file;
+        var content = IsStream ? await Tree.Attributes.GetAsync(Inode, cancellation) : file;
         if (content.Status != FileStatus.Ok) return content;
 
         var (size, used) = (content.Attributes.Size, content.Attributes.Used);
@@ -126,7 +126,7 @@ public sealed partial class Open
         _modified = true;
         Content.ReservedBytes = 0;
         var result = await Tree.Attributes.SetAsync(
-            Node, new AttributeChanges { Size = size }, null, Caller, null, DataAccess.CheckedAtOpen, cancellation);
+            Inode, new AttributeChanges { Size = size }, null, Caller, null, DataAccess.CheckedAtOpen, cancellation);
         await BreakReadersAsync();
         return result.Status;
     }
@@ -140,7 +140,7 @@ public sealed partial class Open
     {
         await BreakReadersAsync();
         var result = await Tree.Writer.WriteAsync(
-            Node, offset, bytes, stability, Caller, DataAccess.CheckedAtOpen, source, cancellation);
+            Inode, offset, bytes, stability, Caller, DataAccess.CheckedAtOpen, source, cancellation);
         await BreakReadersAsync();
         return result;
     }
@@ -156,6 +156,6 @@ public sealed partial class Open
             }
         }
 
-        return !Tree.Locks.Nodes.Blocks(Node, offset, length, writes);
+        return !Tree.Locks.Inodes.Blocks(Inode, offset, length, writes);
     }
 }

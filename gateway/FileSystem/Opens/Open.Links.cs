@@ -34,7 +34,7 @@ public sealed partial class Open
     }
 
     private async ValueTask<FileStatus> RenameLinkAsync(
-        FollowedLink link, NodeId toDirectory, ReadOnlyMemory<byte> name, bool replace, Action? pending,
+        FollowedLink link, InodeId toDirectory, ReadOnlyMemory<byte> name, bool replace, Action? pending,
         CancellationToken cancellation)
     {
         var (status, opened) = await OpenLinkAsync(link, pending, cancellation);
@@ -63,7 +63,7 @@ public sealed partial class Open
             Pending = pending,
         };
         var result = await Content.Table.OpenAsync(request, cancellation);
-        if (result.Open is not { } opened || opened.File == link.Node) return (result.Status, result.Open);
+        if (result.Open is not { } opened || opened.File == link.Inode) return (result.Status, result.Open);
 
         // Another one has its name now.
         await opened.CloseAsync();

@@ -70,7 +70,7 @@ public sealed partial class Open
                 status = Release(ranges[index].Offset, ranges[index].Length);
         }
 
-        Tree.Locks.Wake(Node.Inode);
+        Tree.Locks.Wake(Inode.Number);
         return status;
     }
 
@@ -85,7 +85,7 @@ public sealed partial class Open
             if (Content.Locks.Conflicts(new OpenLock(this, offset, length, exclusive), counts)) return true;
         }
 
-        return Tree.Locks.Nodes.Blocks(Node, (long)offset, (long)Math.Max(1, length), exclusive);
+        return Tree.Locks.Inodes.Blocks(Inode, (long)offset, (long)Math.Max(1, length), exclusive);
     }
 
     private static bool IsLockable(ulong offset, ulong length) => length == 0 || offset <= ulong.MaxValue - (length - 1);
@@ -124,7 +124,7 @@ public sealed partial class Open
     private async ValueTask<FileStatus> TryLockAsync(OpenLock[] wanted, LockNumber number)
     {
         var mutation = new OpenLockMutation(this, wanted, number);
-        if (Tree.IsPast) return mutation.GrantInPast();
+        if (Tree.IsHistorical) return mutation.GrantInHistory();
 
         var outcome = await Content.Table.Store.ExecuteAsync(mutation);
         if (outcome == StoreOutcome.Ok) return mutation.Status;
@@ -133,7 +133,7 @@ public sealed partial class Open
         if (mutation.Status == FileStatus.Ok)
         {
             foreach (var one in wanted) Release(one.Offset, one.Length);
-            Tree.Locks.Wake(Node.Inode);
+            Tree.Locks.Wake(Inode.Number);
         }
 
         return StoreStatus.Of(outcome);

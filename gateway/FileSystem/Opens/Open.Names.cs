@@ -35,7 +35,7 @@ public sealed partial class Open
     /// Waits for other clients as <see cref="SetDeletePendingAsync"/> does, at the file, below it and at a replaced target.
     /// </summary>
     public ValueTask<FileStatus> RenameAsync(
-        NodeId toDirectory, ReadOnlyMemory<byte> name, bool replace, bool posix = false, Action? pending = null,
+        InodeId toDirectory, ReadOnlyMemory<byte> name, bool replace, bool posix = false, Action? pending = null,
         CancellationToken cancellation = default) =>
         CameBy is { } link
             ? RenameLinkAsync(link, toDirectory, name, replace, pending, cancellation)
@@ -43,7 +43,7 @@ public sealed partial class Open
 
     /// <summary>Adds a name to the file (MS-FSA 2.1.5.14.6), by the rules of <see cref="RenameAsync"/>.</summary>
     public ValueTask<FileStatus> LinkAsync(
-        NodeId toDirectory, ReadOnlyMemory<byte> name, bool replace, Action? pending = null,
+        InodeId toDirectory, ReadOnlyMemory<byte> name, bool replace, Action? pending = null,
         CancellationToken cancellation = default) =>
         new NameChange(this, toDirectory, name, replace) { Pending = pending }.LinkAsync(cancellation);
 
@@ -91,7 +91,7 @@ public sealed partial class Open
     /// <summary>True for a directory on the path of a share or export, which this user may neither move nor remove.</summary>
     internal bool IsServedRoot => IsDirectory && Tree.Names.Roots.Forbids(File, Caller);
 
-    internal void MoveTo(NodeId directory, byte[] name)
+    internal void MoveTo(InodeId directory, byte[] name)
     {
         lock (Content.Sync) _name.Place = new Place(directory, name);
     }
@@ -162,7 +162,7 @@ public sealed partial class Open
     private async ValueTask<FileStatus> RemoveStreamAsync(Func<Open, ValueTask<bool>>? isKept)
     {
         if (isKept is null || !await isKept(this))
-            return (await Tree.Streams.RemoveAsync(File, StreamName, Node, Caller, IsPersistent ? this : null)).Status;
+            return (await Tree.Streams.RemoveAsync(File, StreamName, Inode, Caller, IsPersistent ? this : null)).Status;
         return IsPersistent ? StoreStatus.Of(await Content.Table.RecordAsync(Content.File, Erase)) : FileStatus.Ok;
     }
 
@@ -170,7 +170,7 @@ public sealed partial class Open
     {
         var place = _name.Place;
         var caller = Caller with { Origin = _name.DeletedBy ?? Caller.Origin };
-        var birthTime = Type == NodeType.File ? ReadBirthTime() : null;
+        var birthTime = Type == InodeType.File ? ReadBirthTime() : null;
         var removed = await Tree.Names.RemoveAsync(place.Directory, place.Name, File, caller, IsPersistent ? this : null);
         if (removed.Status == FileStatus.Ok && birthTime is { } time) Content.Table.Tunnel.Keep(place.Directory, place.Name, time);
         Content.Table.BreakDirectory(place.Directory, this);

@@ -170,7 +170,7 @@ public sealed partial class Open
         Uid = Token.Caller.Uid,
         Gid = Token.Caller.Gid,
         File = File,
-        Content = Node,
+        Content = Inode,
         Root = Root,
         Directory = Directory,
         Name = _name.Place.Name,

@@ -15,7 +15,7 @@ public sealed partial class Open
 
         _modified = true;
         await BreakReadersAsync();
-        var status = await Tree.Ranges.ZeroAsync(Node, start, end, Caller, DataAccess.CheckedAtOpen, cancellation);
+        var status = await Tree.Ranges.ZeroAsync(Inode, start, end, Caller, DataAccess.CheckedAtOpen, cancellation);
         await BreakReadersAsync();
         return status;
     }
@@ -26,13 +26,13 @@ public sealed partial class Open
     /// </summary>
     public async ValueTask<FileStatus> AllocateAsync(long bytes, CancellationToken cancellation = default)
     {
-        var described = await Tree.Attributes.GetAsync(Node, cancellation);
+        var described = await Tree.Attributes.GetAsync(Inode, cancellation);
         if (described.Status != FileStatus.Ok) return described.Status;
         if (bytes < described.Attributes.Size)
             return await SetAttributesAsync(new AttributeChanges { Size = bytes }, cancellation);
 
         await BreakReadersAsync();
-        var status = await Tree.Ranges.PreallocateAsync(Node, bytes, Caller, DataAccess.CheckedAtOpen, cancellation);
+        var status = await Tree.Ranges.PreallocateAsync(Inode, bytes, Caller, DataAccess.CheckedAtOpen, cancellation);
         if (status == FileStatus.Ok) Content.ReservedBytes = bytes;
         return status;
     }
@@ -40,7 +40,7 @@ public sealed partial class Open
     /// <summary>The parts of a range that have data and are not holes.</summary>
     public ValueTask<AllocatedRangesResult> AllocatedRangesAsync(
         long start, long end, int rangesMax, CancellationToken cancellation = default) =>
-        Tree.Ranges.ListAllocatedAsync(Node, start, end, rangesMax, cancellation);
+        Tree.Ranges.ListAllocatedAsync(Inode, start, end, rangesMax, cancellation);
 
     /// <summary>
     /// Gives a range the content of a range of another file of the volume, which then share the stored data. Locks are not checked.
@@ -51,7 +51,7 @@ public sealed partial class Open
         _modified = true;
         await BreakReadersAsync();
         var status = await Tree.Ranges.CloneAsync(
-            source.Node, sourceOffset, Node, offset, length, Caller, DataAccess.CheckedAtOpen, cancellation);
+            source.Inode, sourceOffset, Inode, offset, length, Caller, DataAccess.CheckedAtOpen, cancellation);
         await BreakReadersAsync();
         return status;
     }

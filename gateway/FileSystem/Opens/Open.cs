@@ -18,17 +18,17 @@ namespace Gateway.FileSystem.Opens;
 public sealed partial class Open
 {
     private readonly OpenedName _name;
-    private readonly IReadOnlyList<ReadOnlyMemory<byte>>? _pastPath;
+    private readonly IReadOnlyList<ReadOnlyMemory<byte>>? _historyPath;
     private OplockLevel? _breakingTo;
     private ITimer? _timer;
     private int _closed;
     private bool _lostLevelTwo;
 
-    internal Open(OpenedContent content, OpenedName name, OpenRequest request, NodeType type, AccessMask granted)
+    internal Open(OpenedContent content, OpenedName name, OpenRequest request, InodeType type, AccessMask granted)
     {
         Content = content;
         _name = name;
-        _pastPath = request.PastPath;
+        _historyPath = request.HistoryPath;
         Type = type;
         Access = granted;
         Share = request.Share;
@@ -45,17 +45,17 @@ public sealed partial class Open
     public FileTree Tree => Content.Table.Tree;
 
     /// <summary>The content that is open: the file itself, or one of its streams.</summary>
-    public NodeId Node => Content.Node;
+    public InodeId Inode => Content.Inode;
 
     /// <summary>The file or directory, also for an open of a stream.</summary>
-    public NodeId File => Content.File.Node;
+    public InodeId File => Content.File.Inode;
 
     public bool IsStream => Content.IsStream;
 
     /// <summary>The type of <see cref="File"/>.</summary>
-    public NodeType Type { get; }
+    public InodeType Type { get; }
 
-    public bool IsDirectory => Type == NodeType.Directory && !IsStream;
+    public bool IsDirectory => Type == InodeType.Directory && !IsStream;
 
     /// <summary>The granted rights, without generic ones.</summary>
     public AccessMask Access { get; }
@@ -65,10 +65,10 @@ public sealed partial class Open
     public OpenOptions Options { get; }
 
     /// <summary>The directory where <see cref="PathAsync"/> begins.</summary>
-    public NodeId Root { get; }
+    public InodeId Root { get; }
 
     /// <summary>The present directory of the name that was opened; for the root the root itself.</summary>
-    public NodeId Directory => _name.Place.Directory;
+    public InodeId Directory => _name.Place.Directory;
 
     /// <summary>The present name; empty for the root.</summary>
     public ReadOnlyMemory<byte> Name => _name.Place.Name;
@@ -135,7 +135,7 @@ public sealed partial class Open
     /// <summary>The names from <see cref="Root"/>. Null when the file is not below it, or is gone.</summary>
     public async ValueTask<IReadOnlyList<ReadOnlyMemory<byte>>?> PathAsync(CancellationToken cancellation = default)
     {
-        if (_pastPath is not null) return _pastPath;
+        if (_historyPath is not null) return _historyPath;
 
         var place = _name.Place;
         if (place.Name.Length == 0) return [];

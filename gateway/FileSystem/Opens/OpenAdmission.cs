@@ -10,10 +10,10 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
 {
     /// <summary>Puts the open into the table, if nothing is in its way.</summary>
     public async ValueTask<Admission> EnterAsync(
-        NodeAttributes file, NodeId content, Place place, AccessMask granted)
+        InodeAttributes file, InodeId content, Place place, AccessMask granted)
     {
         var breaks = new BreakList();
-        var admission = Enter(file.Node, file.Type, content, place, granted, breaks);
+        var admission = Enter(file.Inode, file.Type, content, place, granted, breaks);
         await breaks.SendAsync();
         return admission;
     }
@@ -21,7 +21,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
     /// <summary>
     /// The same for a content that is being made: nobody has it yet, so there is nothing to break or to wait for.
     /// </summary>
-    public Admission EnterNew(NodeId file, NodeType type, NodeId content, Place place, AccessMask granted)
+    public Admission EnterNew(InodeId file, InodeType type, InodeId content, Place place, AccessMask granted)
     {
         for (; ; )
         {
@@ -32,7 +32,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
 
     /// <summary>Nothing when the table's entry has just been given up: then there is another one.</summary>
     private Admission Enter(
-        NodeId file, NodeType type, NodeId content, Place place, AccessMask granted, BreakList breaks)
+        InodeId file, InodeType type, InodeId content, Place place, AccessMask granted, BreakList breaks)
     {
         var entry = table.Take(file);
         Admission admission = default;
@@ -46,9 +46,9 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
     }
 
     private Admission Enter(
-        OpenedFile entry, NodeType type, NodeId node, Place place, AccessMask granted, BreakList breaks)
+        OpenedFile entry, InodeType type, InodeId inode, Place place, AccessMask granted, BreakList breaks)
     {
-        var present = entry.Find(node);
+        var present = entry.Find(inode);
         var name = entry.FindName(place.Directory, place.Name);
         if (name is { DeletePending: true } || present is { DeletePending: true })
         {
@@ -59,14 +59,14 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         }
 
         // Before any open is disturbed for what will be refused.
-        if (!MayUseKey(node)) return Admission.Refused(FileStatus.InvalidArgument);
+        if (!MayUseKey(inode)) return Admission.Refused(FileStatus.InvalidArgument);
 
         var contender = new Contender
         {
             Client = request.Client,
             Caching = request.Caching,
             Access = granted,
-            Violates = SharingRules.Violates(entry, node, granted, request.Share),
+            Violates = SharingRules.Violates(entry, inode, granted, request.Share),
             Overwrites = OpenRights.Overwrites(request.Disposition),
             IsFirst = !waited,
         };
@@ -78,10 +78,10 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
             if (waits) return new Admission(null, null, present.WhenChanged());
         }
 
-        if (contender.Violates || IsReserved(node, granted)) return Admission.Refused(FileStatus.SharingViolation);
+        if (contender.Violates || IsReserved(inode, granted)) return Admission.Refused(FileStatus.SharingViolation);
         if (!table.TryEnter()) return Admission.Refused(FileStatus.TooManyOpens);
 
-        var content = entry.Take(node);
+        var content = entry.Take(inode);
         var open = new Open(content, entry.TakeName(place.Directory, place.Name), request, type, granted);
         content.Opens.Add(open);
         open.Link.Opens++;
@@ -92,17 +92,17 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
     }
 
     /// <summary>Reservations of NLM stand against opens that are for data.</summary>
-    private bool IsReserved(NodeId node, AccessMask granted)
+    private bool IsReserved(InodeId inode, AccessMask granted)
     {
         var accessed = SharingRules.Accessed(granted);
         return accessed != ShareAccess.None
-            && table.Tree.Locks.Nodes.DeniesOpen(node, accessed, SharingRules.Shared(request.Share));
+            && table.Tree.Locks.Inodes.DeniesOpen(inode, accessed, SharingRules.Shared(request.Share));
     }
 
-    private bool MayUseKey(NodeId node) =>
+    private bool MayUseKey(InodeId inode) =>
         request.Caching.Level != OplockLevel.Lease
         || table.FindLease(request.Client, request.Caching.Key) is not { } known
-        || known.Content.Node == node;
+        || known.Content.Inode == inode;
 
     private void Grant(Open open, in Others others)
     {
@@ -113,7 +113,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         // Directories have leases of the second kind only (MS-SMB2 3.3.5.9.11); an oplock on one makes Windows hang.
         if (open.IsDirectory && asked.Version < 2) return;
 
-        var granted = table.Tree.Locks.Nodes.ForbidsCaching(content.Node)
+        var granted = table.Tree.Locks.Inodes.ForbidsCaching(content.Inode)
             ? LeaseState.None
             : CachingRules.Granted(content, asked, others, open.IsDirectory);
         if (asked.Level != OplockLevel.Lease)

@@ -34,20 +34,20 @@ internal sealed partial class OpenAttempt
     private bool MeetsLink(in WalkResult walk) =>
         request.Links != LinkUse.None
         && (walk.Status == FileStatus.StoppedOnSymbolicLink
-            || (walk is { Status: FileStatus.Ok, Attributes.Type: NodeType.SymbolicLink } && FollowsLast));
+            || (walk is { Status: FileStatus.Ok, Attributes.Type: InodeType.SymbolicLink } && FollowsLast));
 
     /// <summary>
     /// All rights that the caller may have. If a link was followed, the right to delete is that for the link, because deletion removes
     /// the link.
     /// </summary>
     private async ValueTask<(FileStatus Status, AccessMask Rights)> MaximalAsync(
-        NodeAttributes file, Place place, CancellationToken cancellation)
+        InodeAttributes file, Place place, CancellationToken cancellation)
     {
         var (status, rights) = await OpenRights.MaximalAsync(
             table.Tree, request, file, place.Name.Length == 0 ? null : place.Directory, cancellation);
         if (status != FileStatus.Ok || _link is not { } link) return (status, rights);
 
-        (status, var own) = await OpenRights.GrantedAsync(table.Tree, link.Node, link.Directory, request.Token, cancellation);
+        (status, var own) = await OpenRights.GrantedAsync(table.Tree, link.Inode, link.Directory, request.Token, cancellation);
         if (request.ReadOnlyShare) own = AccessMask.None;
         return (status, (rights & ~AccessMask.Delete) | (own & AccessMask.Delete));
     }

@@ -6,11 +6,11 @@ internal sealed partial class OpenAttempt
 {
     private bool MakesDirectory => (request.Options & OpenOptions.Directory) != 0;
 
-    /// <summary>Makes the node when only the last name is missing, with its stream if one is requested.</summary>
+    /// <summary>Makes the inode when only the last name is missing, with its stream if one is requested.</summary>
     private async ValueTask<Step> MakeAsync(
-        NodeAttributes directory, ReadOnlyMemory<byte> name, CancellationToken cancellation)
+        InodeAttributes directory, ReadOnlyMemory<byte> name, CancellationToken cancellation)
     {
-        var read = await table.Tree.Security.ReadDescriptorAsync(directory.Node, cancellation);
+        var read = await table.Tree.Security.ReadDescriptorAsync(directory.Inode, cancellation);
         if (read.Status == FileStatus.Stale) return Step.Again;
         if (read.Descriptor is not { } parent) return new OpenResult(read.Status);
 
@@ -19,13 +19,13 @@ internal sealed partial class OpenAttempt
         if (status != FileStatus.Ok) return new OpenResult(status);
 
         Timestamp? birthTime = null;
-        if (!MakesDirectory && table.Tunnel.TryTake(directory.Node, name, out var former)) (name, birthTime) = former;
-        var place = new Place(directory.Node, name.ToArray());
-        var entrance = new Entrance(table, request, place, MakesDirectory ? NodeType.Directory : NodeType.File, GrantNew());
+        if (!MakesDirectory && table.Tunnel.TryTake(directory.Inode, name, out var former)) (name, birthTime) = former;
+        var place = new Place(directory.Inode, name.ToArray());
+        var entrance = new Entrance(table, request, place, MakesDirectory ? InodeType.Directory : InodeType.File, GrantNew());
         var draft = Describe(directory, parent, name) with { Stream = request.Stream, Claim = entrance.Enter, BirthTime = birthTime };
-        var made = await table.Tree.Nodes.MakeAsync(draft, request.Token.Caller.Trusted(), cancellation);
+        var made = await table.Tree.Inodes.MakeAsync(draft, request.Token.Caller.Trusted(), cancellation);
         return made.Status == FileStatus.Ok
-            ? await FinishAsync(entrance.Open!, made.Node.After!.Value, cancellation)
+            ? await FinishAsync(entrance.Open!, made.Inode.After!.Value, cancellation)
             : Undo(entrance, made.Status);
     }
 
@@ -45,7 +45,7 @@ internal sealed partial class OpenAttempt
 
         var entrance = new Entrance(table, request, place, walk.Attributes.Type, granted);
         var made = await table.Tree.Streams.MakeAsync(
-            walk.Attributes.Node, request.Stream, request.Token.Caller.Trusted(), entrance.Enter, cancellation);
+            walk.Attributes.Inode, request.Stream, request.Token.Caller.Trusted(), entrance.Enter, cancellation);
         if (made.Status != FileStatus.Ok) return Undo(entrance, made.Status);
 
         // If the file has lost its name meanwhile, the stream goes with it.
@@ -54,7 +54,7 @@ internal sealed partial class OpenAttempt
             : Undo(entrance, FileStatus.Stale);
     }
 
-    private ValueTask<Step> FinishAsync(Open open, NodeAttributes file, CancellationToken cancellation)
+    private ValueTask<Step> FinishAsync(Open open, InodeAttributes file, CancellationToken cancellation)
     {
         table.BreakDirectory(open.Directory, open);
         var maximal = OpenRights.Limit(AccessMask.FileAll, file, request.ReadOnlyShare);
@@ -90,15 +90,15 @@ internal sealed partial class OpenAttempt
             : (wanted & ~AccessMask.MaximumAllowed) | AccessMask.FileAll;
     }
 
-    private NewNode Describe(in NodeAttributes directory, SecurityDescriptor parent, ReadOnlyMemory<byte> name)
+    private NewInode Describe(in InodeAttributes directory, SecurityDescriptor parent, ReadOnlyMemory<byte> name)
     {
         var group = (directory.Mode & Permissions.SetGid) != 0 ? table.Tree.Sids.OfGroup(directory.Gid) : null;
         var attributes = request.Attributes & ~DosAttributes.Sparse;
-        return new NewNode
+        return new NewInode
         {
-            Directory = directory.Node,
+            Directory = directory.Inode,
             Name = name,
-            Type = MakesDirectory ? NodeType.Directory : NodeType.File,
+            Type = MakesDirectory ? InodeType.Directory : InodeType.File,
             Dos = MakesDirectory ? attributes : attributes | DosAttributes.Archive,
             Descriptor = Inheritance.ForChild(parent, request.Descriptor, request.Token, MakesDirectory, group),
             ExtendedAttributes = request.ExtendedAttributes,

@@ -8,7 +8,7 @@ internal sealed partial class OpenAttempt
     /// Opens existing content. The open enters the table before the name is checked again, so that a later removal sees the open.
     /// </summary>
     private async ValueTask<Step> TakeAsync(
-        NodeAttributes file, NodeAttributes content, Place place, CancellationToken cancellation)
+        InodeAttributes file, InodeAttributes content, Place place, CancellationToken cancellation)
     {
         var (status, maximal) = await MaximalAsync(file, place, cancellation);
         if (status == FileStatus.Stale) return Step.Again;
@@ -19,7 +19,7 @@ internal sealed partial class OpenAttempt
         if (status == FileStatus.Ok && overwrites && !HasRoom(content.Used)) status = FileStatus.NoSpace;
         if (status != FileStatus.Ok) return new OpenResult(status);
 
-        var entered = await EnterAsync(file, content.Node, place, granted);
+        var entered = await EnterAsync(file, content.Inode, place, granted);
         if (entered.Open is not { } open) return StepOf(entered);
 
         if (!IsThere(open, place))
@@ -44,7 +44,7 @@ internal sealed partial class OpenAttempt
     }
 
     private ValueTask<Admission> EnterAsync(
-        NodeAttributes file, NodeId content, Place place, AccessMask granted) =>
+        InodeAttributes file, InodeId content, Place place, AccessMask granted) =>
         new OpenAdmission(table, request, _waited).EnterAsync(file, content, place, granted);
 
     private static Step StepOf(Admission admission) =>
@@ -55,7 +55,7 @@ internal sealed partial class OpenAttempt
     private bool IsThere(Open open, Place place) =>
         place.Name.Length == 0
             ? table.Names.Exists(open.File)
-            : table.Names.IsNamed(place.Directory, place.Name, open.File) && (!open.IsStream || table.Names.Exists(open.Node));
+            : table.Names.IsNamed(place.Directory, place.Name, open.File) && (!open.IsStream || table.Names.Exists(open.Inode));
 
     /// <summary>
     /// Replaces content, extended attributes and streams, except streams that are open. Caches of the content were broken when the open
@@ -65,16 +65,16 @@ internal sealed partial class OpenAttempt
     {
         if (open.IsStream) return await open.SetAttributesAsync(new AttributeChanges { Size = 0 }, cancellation);
 
-        NodeId[] kept;
+        InodeId[] kept;
         lock (open.Content.Sync)
         {
-            kept = [.. open.Content.File.Contents.Where(content => content.IsStream).Select(content => content.Node)];
+            kept = [.. open.Content.File.Contents.Where(content => content.IsStream).Select(content => content.Inode)];
         }
 
-        var replaced = await table.Tree.Nodes.ReplaceAsync(
+        var replaced = await table.Tree.Inodes.ReplaceAsync(
             new ReplaceRequest
             {
-                Node = open.File,
+                Inode = open.File,
                 Dos = request.Attributes | DosAttributes.Archive,
                 ExtendedAttributes = request.ExtendedAttributes,
                 KeptStreams = kept,

@@ -104,25 +104,25 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
         }
     }
 
-    /// <summary>Continues when the path leads to a node.</summary>
+    /// <summary>Continues when the path leads to an inode.</summary>
     private async ValueTask<Step> MeetAsync(WalkResult walk, CancellationToken cancellation)
     {
-        var node = walk.Attributes;
-        if (node.Type == NodeType.SymbolicLink && !OpensLink)
-            return new OpenResult(FileStatus.StoppedOnSymbolicLink) { Attributes = node };
+        var inode = walk.Attributes;
+        if (inode.Type == InodeType.SymbolicLink && !OpensLink)
+            return new OpenResult(FileStatus.StoppedOnSymbolicLink) { Attributes = inode };
 
-        var status = RemovesServedRoot(node) ? FileStatus.AccessDenied : Suits(node);
+        var status = RemovesServedRoot(inode) ? FileStatus.AccessDenied : Suits(inode);
         if (status != FileStatus.Ok) return new OpenResult(status);
 
         var place = PlaceOf(walk);
         return WantsStream
             ? await MeetStreamAsync(walk, place, cancellation)
-            : await TakeAsync(node, node, place, cancellation);
+            : await TakeAsync(inode, inode, place, cancellation);
     }
 
     private async ValueTask<Step> MeetStreamAsync(WalkResult walk, Place place, CancellationToken cancellation)
     {
-        var found = await table.Tree.Streams.FindAsync(walk.Attributes.Node, request.Stream, cancellation);
+        var found = await table.Tree.Streams.FindAsync(walk.Attributes.Inode, request.Stream, cancellation);
         if (found.Status == FileStatus.Ok)
         {
             return request.Disposition == OpenDisposition.Create
@@ -135,36 +135,36 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
     }
 
     /// <summary>The removal would be refused at the close, which cannot report that.</summary>
-    private bool RemovesServedRoot(in NodeAttributes node) =>
-        (request.Options & OpenOptions.DeleteOnClose) != 0 && !WantsStream && node.Type == NodeType.Directory
-        && table.Tree.Names.Roots.Forbids(node.Node, request.Token.Caller);
+    private bool RemovesServedRoot(in InodeAttributes inode) =>
+        (request.Options & OpenOptions.DeleteOnClose) != 0 && !WantsStream && inode.Type == InodeType.Directory
+        && table.Tree.Names.Roots.Forbids(inode.Inode, request.Token.Caller);
 
-    /// <summary>Ok when the node has the requested type, and the disposition allows an existing node.</summary>
-    private FileStatus Suits(in NodeAttributes node)
+    /// <summary>Ok when the inode has the requested type, and the disposition allows an existing inode.</summary>
+    private FileStatus Suits(in InodeAttributes inode)
     {
         if (!WantsStream)
         {
             if (request.Disposition == OpenDisposition.Create) return FileStatus.Exists;
-            var status = SuitsKind(node.Type);
+            var status = SuitsKind(inode.Type);
             if (status != FileStatus.Ok) return status;
         }
 
-        var readOnly = (node.Dos & DosAttributes.ReadOnly) != 0;
+        var readOnly = (inode.Dos & DosAttributes.ReadOnly) != 0;
         if (readOnly && (request.Options & OpenOptions.DeleteOnClose) != 0) return FileStatus.CannotDelete;
         if (!OpenRights.Overwrites(request.Disposition)) return FileStatus.Ok;
 
         // MS-FSA 2.1.5.1.2.1: a request overwrites hidden and system files only if it has the same attributes.
-        var kept = node.Dos & (DosAttributes.Hidden | DosAttributes.System);
+        var kept = inode.Dos & (DosAttributes.Hidden | DosAttributes.System);
         return readOnly || (!WantsStream && (kept & ~request.Attributes) != 0) ? FileStatus.AccessDenied : FileStatus.Ok;
     }
 
-    private FileStatus SuitsKind(NodeType type) => type switch
+    private FileStatus SuitsKind(InodeType type) => type switch
     {
-        NodeType.Directory when (request.Options & OpenOptions.NonDirectory) != 0 => FileStatus.IsDirectory,
-        NodeType.Directory when OpenRights.Overwrites(request.Disposition) => FileStatus.InvalidArgument,
+        InodeType.Directory when (request.Options & OpenOptions.NonDirectory) != 0 => FileStatus.IsDirectory,
+        InodeType.Directory when OpenRights.Overwrites(request.Disposition) => FileStatus.InvalidArgument,
 
         // Windows removes a link to a directory as a directory.
-        NodeType.Directory or NodeType.SymbolicLink => FileStatus.Ok,
+        InodeType.Directory or InodeType.SymbolicLink => FileStatus.Ok,
         _ => MakesDirectory || request.NamesDirectory ? FileStatus.NotDirectory : FileStatus.Ok,
     };
 
@@ -174,7 +174,7 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
     private Place PlaceOf(WalkResult walk) =>
         walk.Names.Count == 0
             ? new Place(request.Root, [])
-            : new Place(walk.Directory.Node, walk.Names[^1].ToArray());
+            : new Place(walk.Directory.Inode, walk.Names[^1].ToArray());
 
     /// <summary>The end of an attempt: a result, something to wait for, or nothing when names have changed.</summary>
     private readonly record struct Step(OpenResult? Result, Task? Wait)

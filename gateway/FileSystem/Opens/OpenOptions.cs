@@ -6,7 +6,7 @@ public enum OpenOptions : uint
 {
     None = 0,
 
-    /// <summary>The node must be, or becomes, a directory.</summary>
+    /// <summary>The inode must be, or becomes, a directory.</summary>
     Directory = 0x1,
 
     WriteThrough = 0x2,
@@ -19,7 +19,7 @@ public enum OpenOptions : uint
 
     SynchronousNonAlert = 0x20,
 
-    /// <summary>The node must not be a directory.</summary>
+    /// <summary>The inode must not be a directory.</summary>
     NonDirectory = 0x40,
 
     /// <summary>Does not wait for a break that the open causes.</summary>
@@ -30,7 +30,7 @@ public enum OpenOptions : uint
 
     RandomAccess = 0x800,
 
-    /// <summary>The node is removed when its last open ends.</summary>
+    /// <summary>The inode is removed when its last open ends.</summary>
     DeleteOnClose = 0x1000,
 
     OpenById = 0x2000,

@@ -6,7 +6,7 @@ namespace Gateway.FileSystem.Opens;
 public sealed record OpenRequest
 {
     /// <summary>The directory the path starts from.</summary>
-    public required NodeId Root { get; init; }
+    public required InodeId Root { get; init; }
 
     /// <summary>Names from the root, in UTF-8; none for the root itself.</summary>
     public required IReadOnlyList<ReadOnlyMemory<byte>> Path { get; init; }
@@ -15,7 +15,7 @@ public sealed record OpenRequest
     /// What clients call a file of the past, whose names do not change. Null for the present, where <see cref="Open.PathAsync"/> finds
     /// them.
     /// </summary>
-    public IReadOnlyList<ReadOnlyMemory<byte>>? PastPath { get; init; }
+    public IReadOnlyList<ReadOnlyMemory<byte>>? HistoryPath { get; init; }
 
     /// <summary>Name of a stream of the file; empty for its main content.</summary>
     public ReadOnlyMemory<byte> Stream { get; init; }

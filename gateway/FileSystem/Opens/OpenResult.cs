@@ -11,9 +11,9 @@ public readonly record struct OpenResult(FileStatus Status)
     public OpenAction Action { get; init; }
 
     /// <summary>
-    /// The node that was opened, with the size of the opened stream; for StoppedOnSymbolicLink the symbolic link.
+    /// The inode that was opened, with the size of the opened stream; for StoppedOnSymbolicLink the symbolic link.
     /// </summary>
-    public NodeAttributes Attributes { get; init; }
+    public InodeAttributes Attributes { get; init; }
 
     /// <summary>All rights the caller could have had (MS-SMB2 2.2.14.2.5).</summary>
     public AccessMask MaximalAccess { get; init; }

@@ -28,26 +28,26 @@ internal static class OpenRights
     /// <summary>All rights that the caller may have on an existing file.</summary>
     /// <param name="directory">The directory where the file was found; null for the root.</param>
     public static async ValueTask<(FileStatus Status, AccessMask Rights)> MaximalAsync(
-        FileTree tree, OpenRequest request, NodeAttributes node, NodeId? directory, CancellationToken cancellation)
+        FileTree tree, OpenRequest request, InodeAttributes inode, InodeId? directory, CancellationToken cancellation)
     {
         if (request.Maximal is { } known) return (FileStatus.Ok, known);
 
-        var (status, rights) = await GrantedAsync(tree, node.Node, directory, request.Token, cancellation);
-        return (status, Maximal(rights, node, request.ReadOnlyShare));
+        var (status, rights) = await GrantedAsync(tree, inode.Inode, directory, request.Token, cancellation);
+        return (status, Maximal(rights, inode, request.ReadOnlyShare));
     }
 
     /// <summary>The same when it is known what the descriptors grant.</summary>
-    public static AccessMask Maximal(AccessMask rights, in NodeAttributes node, bool readOnlyShare)
+    public static AccessMask Maximal(AccessMask rights, in InodeAttributes inode, bool readOnlyShare)
     {
         // This right has no meaning for a file and no mode bit. But it is part of "all rights", which clients often request.
-        if (!node.HasDescriptor && node.Type != NodeType.Directory && (rights & AccessMask.WriteData) != 0)
+        if (!inode.HasDescriptor && inode.Type != InodeType.Directory && (rights & AccessMask.WriteData) != 0)
             rights |= AccessMask.DeleteChild;
-        return Limit(rights, node, readOnlyShare);
+        return Limit(rights, inode, readOnlyShare);
     }
 
-    /// <summary>The rights that the descriptors of a node and of its directory grant to the caller.</summary>
+    /// <summary>The rights that the descriptors of an inode and of its directory grant to the caller.</summary>
     public static async ValueTask<(FileStatus Status, AccessMask Rights)> GrantedAsync(
-        FileTree tree, NodeId node, NodeId? directory, SecurityToken token, CancellationToken cancellation)
+        FileTree tree, InodeId inode, InodeId? directory, SecurityToken token, CancellationToken cancellation)
     {
         DescriptorResult around = default;
         if (directory is { } above)
@@ -56,24 +56,24 @@ internal static class OpenRights
             if (around.Descriptor is null) return (around.Status, AccessMask.None);
         }
 
-        return await GrantedBelowAsync(tree, node, around.Descriptor, token, cancellation);
+        return await GrantedBelowAsync(tree, inode, around.Descriptor, token, cancellation);
     }
 
     /// <summary>The same when the descriptor of the directory has been read.</summary>
     public static async ValueTask<(FileStatus Status, AccessMask Rights)> GrantedBelowAsync(
-        FileTree tree, NodeId node, SecurityDescriptor? directory, SecurityToken token, CancellationToken cancellation)
+        FileTree tree, InodeId inode, SecurityDescriptor? directory, SecurityToken token, CancellationToken cancellation)
     {
-        var own = await tree.Security.ReadDescriptorAsync(node, cancellation);
+        var own = await tree.Security.ReadDescriptorAsync(inode, cancellation);
         if (own.Descriptor is not { } descriptor) return (own.Status, AccessMask.None);
 
         var rights = AccessCheck.Granted(descriptor, directory, token) & AccessMask.FileAll;
-        return (FileStatus.Ok, tree.IsPast ? tree.Security.Limit(node, token, rights) : rights);
+        return (FileStatus.Ok, tree.IsHistorical ? tree.Security.Limit(inode, token, rights) : rights);
     }
 
     /// <summary>Removes the rights that the read-only attribute or a read-only share takes away.</summary>
-    public static AccessMask Limit(AccessMask rights, in NodeAttributes node, bool readOnlyShare)
+    public static AccessMask Limit(AccessMask rights, in InodeAttributes inode, bool readOnlyShare)
     {
-        if (node.Type != NodeType.Directory && (node.Dos & DosAttributes.ReadOnly) != 0) rights &= ~DataWrites;
+        if (inode.Type != InodeType.Directory && (inode.Dos & DosAttributes.ReadOnly) != 0) rights &= ~DataWrites;
         return readOnlyShare ? rights & ~Writes : rights;
     }
 

@@ -13,7 +13,7 @@ public sealed partial class OpenTable
 
     /// <summary>The same for a file that a rename through an open will replace.</summary>
     internal ValueTask<FileStatus> YieldHandlesAsync(
-        NodeId file, Open by, Action? pending, CancellationToken cancellation) =>
+        InodeId file, Open by, Action? pending, CancellationToken cancellation) =>
         YieldHandlesAsync(file, by, null, pending, cancellation);
 
     /// <summary>The same for everything below a directory that is renamed through an open.</summary>
@@ -36,7 +36,7 @@ public sealed partial class OpenTable
 
         foreach (var file in files)
         {
-            var status = await YieldHandlesAsync(file.Node, by, pending, cancellation);
+            var status = await YieldHandlesAsync(file.Inode, by, pending, cancellation);
             if (status != FileStatus.Ok) return status;
         }
 
@@ -47,10 +47,10 @@ public sealed partial class OpenTable
     /// To be called before an operation without an open. Before a read, clients write back what they have cached. Before a change, they
     /// also give up caches that it makes outdated.
     /// </summary>
-    internal ValueTask YieldAsync(NodeId node, CachingUse use, CancellationToken cancellation)
+    internal ValueTask YieldAsync(InodeId inode, CachingUse use, CancellationToken cancellation)
     {
-        // NFS cannot name streams, so the node is a file.
-        if (Find(node) is not { } entry) return ValueTask.CompletedTask;
+        // NFS cannot name streams, so the inode is a file.
+        if (Find(inode) is not { } entry) return ValueTask.CompletedTask;
 
         if (use == CachingUse.Write) ShowWriteTime(entry);
         var (broken, awaited) = use switch
@@ -63,16 +63,16 @@ public sealed partial class OpenTable
     }
 
     /// <summary>The same before an operation without an open removes or replaces a name.</summary>
-    internal ValueTask YieldNameAsync(NodeId directory, byte[] name, CancellationToken cancellation) =>
-        Names.Find(directory, name) is { } node
-            ? YieldAsync(node, CachingUse.Unname, cancellation)
+    internal ValueTask YieldNameAsync(InodeId directory, byte[] name, CancellationToken cancellation) =>
+        Names.Find(directory, name) is { } inode
+            ? YieldAsync(inode, CachingUse.Unname, cancellation)
             : ValueTask.CompletedTask;
 
     /// <summary>
     /// To be called when the entries of a directory, or the attributes of one, have changed. Clients that cache the directory read it
     /// again, except the client whose directory lease covers the change (MS-SMB2 3.3.4.7, ParentLeaseKey).
     /// </summary>
-    internal void BreakDirectory(NodeId directory, Open? by)
+    internal void BreakDirectory(InodeId directory, Open? by)
     {
         if (Find(directory) is not { } entry) return;
 
@@ -91,7 +91,7 @@ public sealed partial class OpenTable
     }
 
     private async ValueTask<FileStatus> YieldHandlesAsync(
-        NodeId file, Open by, Open? spared, Action? pending, CancellationToken cancellation)
+        InodeId file, Open by, Open? spared, Action? pending, CancellationToken cancellation)
     {
         if (Find(file) is not { } entry) return FileStatus.Ok;
         try

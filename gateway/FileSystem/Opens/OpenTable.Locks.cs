@@ -5,19 +5,19 @@ namespace Gateway.FileSystem.Opens;
 public sealed partial class OpenTable
 {
     /// <summary>The lock of an open that stands against one of another protocol.</summary>
-    internal OpenLock? FindLock(NodeId node, LockRange range, bool exclusive)
+    internal OpenLock? FindLock(InodeId inode, LockRange range, bool exclusive)
     {
-        if (Find(node) is not { } entry) return null;
-        lock (entry.Sync) return entry.Find(node)?.Locks.Conflict(range, exclusive);
+        if (Find(inode) is not { } entry) return null;
+        lock (entry.Sync) return entry.Find(inode)?.Locks.Conflict(range, exclusive);
     }
 
     /// <summary>Share modes against a reservation of another protocol.</summary>
-    internal bool DeniesReservation(NodeId node, ShareAccess access, ShareAccess deny)
+    internal bool DeniesReservation(InodeId inode, ShareAccess access, ShareAccess deny)
     {
-        if (Find(node) is not { } entry) return false;
+        if (Find(inode) is not { } entry) return false;
         lock (entry.Sync)
         {
-            return entry.Find(node) is { } content && content.Opens.Exists(open =>
+            return entry.Find(inode) is { } content && content.Opens.Exists(open =>
                 (access & ~SharingRules.Shared(open.Share)) != 0 || (deny & SharingRules.Accessed(open.Access)) != 0);
         }
     }

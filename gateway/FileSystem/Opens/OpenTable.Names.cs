@@ -6,14 +6,14 @@ namespace Gateway.FileSystem.Opens;
 public sealed partial class OpenTable
 {
     /// <summary>True for a directory that is removed with its last open: nothing may be made in it.</summary>
-    internal bool IsDoomed(NodeId directory)
+    internal bool IsDoomed(InodeId directory)
     {
         if (Find(directory) is not { } entry) return false;
         lock (entry.Sync) return entry.Names.Exists(name => name.DeletePending);
     }
 
     /// <summary>True while another open may delete the directory: names in it must not change then.</summary>
-    internal bool IsOpenToDelete(NodeId directory, Open by)
+    internal bool IsOpenToDelete(InodeId directory, Open by)
     {
         if (Find(directory) is not { } entry) return false;
         lock (entry.Sync)
@@ -24,7 +24,7 @@ public sealed partial class OpenTable
     }
 
     /// <summary>False while an open of the file does not share its deletion (ADR 13).</summary>
-    internal bool MayBeReplaced(NodeId file)
+    internal bool MayBeReplaced(InodeId file)
     {
         if (Find(file) is not { } entry) return true;
         lock (entry.Sync)
@@ -37,7 +37,7 @@ public sealed partial class OpenTable
     /// <summary>
     /// The opens below a directory. Checks all opens: renames of directories are rare, and an index would slow down every open.
     /// </summary>
-    internal IEnumerable<Open> OpensBelow(NodeId directory) =>
+    internal IEnumerable<Open> OpensBelow(InodeId directory) =>
         All().Where(open => open.File != directory && Names.IsWithin(open.Directory, directory));
 
     /// <summary>
@@ -45,9 +45,9 @@ public sealed partial class OpenTable
     /// memory at once too, because later records use it before listeners are told.
     /// </summary>
     internal void RecordMove(
-        MutationContext rows, NodeId node, (NodeId Directory, byte[] Name) from, (NodeId Directory, byte[] Name) to)
+        MutationContext rows, InodeId inode, (InodeId Directory, byte[] Name) from, (InodeId Directory, byte[] Name) to)
     {
-        if (Find(node) is not { PersistentOpens: > 0 } entry) return;
+        if (Find(inode) is not { PersistentOpens: > 0 } entry) return;
         lock (entry.Sync)
         {
             if (entry.FindName(from.Directory, from.Name) is not { } name) return;
@@ -59,14 +59,14 @@ public sealed partial class OpenTable
     }
 
     /// <summary>The same for the name of a stream.</summary>
-    internal void RecordStreamMove(MutationContext rows, NodeId file, ulong stream, byte[] toName)
+    internal void RecordStreamMove(MutationContext rows, InodeId file, ulong stream, byte[] toName)
     {
         if (Find(file) is not { PersistentOpens: > 0 } entry) return;
         lock (entry.Sync)
         {
             foreach (var content in entry.Contents)
             {
-                if (content.Node.Inode != stream) continue;
+                if (content.Inode.Number != stream) continue;
                 foreach (var open in content.Opens) open.RenameTo(toName);
             }
 
@@ -75,9 +75,9 @@ public sealed partial class OpenTable
     }
 
     /// <summary>Follows a rename without an open, as NFS makes it: the opens get the new name of their file.</summary>
-    internal void Follow(NodeId node, NodeId from, ReadOnlySpan<byte> fromName, NodeId to, ReadOnlySpan<byte> toName)
+    internal void Follow(InodeId inode, InodeId from, ReadOnlySpan<byte> fromName, InodeId to, ReadOnlySpan<byte> toName)
     {
-        if (Find(node) is not { } entry) return;
+        if (Find(inode) is not { } entry) return;
         lock (entry.Sync)
         {
             if (entry.FindName(from, fromName) is { } name) name.Place = new Place(to, toName.ToArray());

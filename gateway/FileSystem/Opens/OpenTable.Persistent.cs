@@ -103,7 +103,7 @@ public sealed partial class OpenTable
 
     private bool TryRestore(IRowReader rows, OpenRecord record)
     {
-        if (!NodeRows.TryGet(rows, record.File, out _) || !NodeRows.TryGet(rows, record.Content, out _)) return false;
+        if (!InodeRows.TryGet(rows, record.File, out _) || !InodeRows.TryGet(rows, record.Content, out _)) return false;
 
         var entry = Take(record.File);
         lock (entry.Sync)

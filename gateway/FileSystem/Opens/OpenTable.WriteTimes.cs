@@ -8,11 +8,11 @@ public sealed partial class OpenTable
     /// The write time to show while a newer one is held back. Null when the file's own is shown. Costs one comparison while nothing is
     /// held back.
     /// </summary>
-    internal Timestamp? HeldWriteTime(NodeId file) =>
+    internal Timestamp? HeldWriteTime(InodeId file) =>
         Volatile.Read(ref _holds) != 0 && Find(file)?.Hold is { } hold && IsHeld(hold) ? hold.Shown : null;
 
     /// <summary>Shows the file's own write time again.</summary>
-    internal void ShowWriteTime(NodeId file)
+    internal void ShowWriteTime(InodeId file)
     {
         if (Volatile.Read(ref _holds) != 0 && Find(file) is { } entry) ShowWriteTime(entry);
     }
@@ -39,7 +39,7 @@ public sealed partial class OpenTable
         if (file.KeepsWriteTime || (!isFirst && file.Hold is { } held && IsHeld(held))) return;
 
         // Nothing is held back, so this is the file's own time. Read outside the lock, because reading rows may take a while.
-        if (!Tree.Mutations.Volume.View.TryDescribe(file.Node, out var shown)) return;
+        if (!Tree.Mutations.Volume.View.TryDescribe(file.Inode, out var shown)) return;
         var until = now + TicksOf(isFirst ? _options.WriteTimeDelay : _options.WriteTimeDelayMax);
         lock (file.Sync)
         {

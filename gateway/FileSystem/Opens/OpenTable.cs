@@ -64,7 +64,7 @@ public sealed partial class OpenTable
         try
         {
             var result = await new OpenAttempt(this, request).RunAsync(cancellation);
-            if (result.Status == FileStatus.AccessDenied) Tree.Mutations.Volume.Acts.TellDenied(request);
+            if (result.Status == FileStatus.AccessDenied) Tree.Mutations.Volume.Audit.TellDenied(request);
             return result;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -77,7 +77,7 @@ public sealed partial class OpenTable
     public Lease? FindLease(Guid client, Guid key) => _leases.GetValueOrDefault((client, key));
 
     /// <summary>True while a file or one of its streams is open: it then outlives its last name. Called in mutations.</summary>
-    public bool IsOpen(NodeId file)
+    public bool IsOpen(InodeId file)
     {
         if (Find(file) is not { } entry) return false;
         lock (entry.Sync) return entry.Contents.Exists(content => content.Opens.Count > 0);
@@ -87,8 +87,8 @@ public sealed partial class OpenTable
     internal bool KeepsWriteTime(ulong inode) =>
         Count != 0 && _files.TryGetValue(inode, out var entry) && entry.KeepsWriteTime;
 
-    internal OpenedFile? Find(NodeId file) =>
-        Count != 0 && _files.TryGetValue(file.Inode, out var entry) && entry.Node == file ? entry : null;
+    internal OpenedFile? Find(InodeId file) =>
+        Count != 0 && _files.TryGetValue(file.Number, out var entry) && entry.Inode == file ? entry : null;
 
     /// <summary>All opens at this moment.</summary>
     internal IEnumerable<Open> All()
@@ -102,13 +102,13 @@ public sealed partial class OpenTable
     }
 
     /// <summary>The entry of a file; a new one if there is none. It may be retired before the caller locks it.</summary>
-    internal OpenedFile Take(NodeId file)
+    internal OpenedFile Take(InodeId file)
     {
         for (; ; )
         {
-            var entry = _files.GetOrAdd(file.Inode, static (_, made) => new OpenedFile(made.Table, made.File), (
+            var entry = _files.GetOrAdd(file.Number, static (_, made) => new OpenedFile(made.Table, made.File), (
                 Table: this, File: file));
-            if (entry.Node == file) return entry;
+            if (entry.Inode == file) return entry;
 
             // An older file with the same inode number cannot be open, but its entry may not be removed yet.
             Release(entry);
@@ -125,7 +125,7 @@ public sealed partial class OpenTable
             entry.IsRetired = true;
             if (entry.Hold is not null) Interlocked.Decrement(ref _holds);
             entry.Hold = null;
-            _files.TryRemove(KeyValuePair.Create(entry.Node.Inode, entry));
+            _files.TryRemove(KeyValuePair.Create(entry.Inode.Number, entry));
         }
     }
 
@@ -143,7 +143,7 @@ public sealed partial class OpenTable
         Release(open.Content.File);
         if (open.IsPersistent) DiscountPersistent(open);
         Interlocked.Decrement(ref _count);
-        Tree.Locks.Wake(open.Node.Inode);
+        Tree.Locks.Wake(open.Inode.Number);
     }
 
     /// <summary>False when the client already uses the key for another file.</summary>

@@ -6,7 +6,7 @@ namespace Gateway.FileSystem.Opens;
 /// The main content or a stream of an opened file: what share modes, caching and byte-range locks are about. Guarded by
 /// the lock of the file, except where said.
 /// </summary>
-internal sealed class OpenedContent(OpenedFile file, NodeId node)
+internal sealed class OpenedContent(OpenedFile file, InodeId inode)
 {
     private TaskCompletionSource? _changed;
     private volatile int _cached;
@@ -18,9 +18,9 @@ internal sealed class OpenedContent(OpenedFile file, NodeId node)
 
     public Lock Sync => file.Sync;
 
-    public NodeId Node => node;
+    public InodeId Inode => inode;
 
-    public bool IsStream => node != file.Node;
+    public bool IsStream => inode != file.Inode;
 
     public List<Open> Opens { get; } = [];
 

@@ -6,7 +6,7 @@ namespace Gateway.FileSystem.Opens;
 /// A file or directory with opens. All of its state, of its streams and of their opens and leases, is guarded by
 /// <see cref="Sync"/>, which is never held across an await or a call to a holder.
 /// </summary>
-internal sealed class OpenedFile(OpenTable table, NodeId node)
+internal sealed class OpenedFile(OpenTable table, InodeId inode)
 {
     private volatile bool _keepsWriteTime;
     private volatile WriteTimeHold? _hold;
@@ -18,7 +18,7 @@ internal sealed class OpenedFile(OpenTable table, NodeId node)
 
     public OpenTable Table => table;
 
-    public NodeId Node => node;
+    public InodeId Inode => inode;
 
     /// <summary>It left the table; whoever still has it looks it up again.</summary>
     public bool IsRetired { get; set; }
@@ -64,9 +64,9 @@ internal sealed class OpenedFile(OpenTable table, NodeId node)
 
     public List<OpenedName> Names { get; } = [];
 
-    public OpenedContent? Find(NodeId content) => Contents.Find(present => present.Node == content);
+    public OpenedContent? Find(InodeId content) => Contents.Find(present => present.Inode == content);
 
-    public OpenedContent Take(NodeId content)
+    public OpenedContent Take(InodeId content)
     {
         if (Find(content) is { } present) return present;
 
@@ -75,7 +75,7 @@ internal sealed class OpenedFile(OpenTable table, NodeId node)
         return added;
     }
 
-    public OpenedName? FindName(NodeId directory, ReadOnlySpan<byte> name)
+    public OpenedName? FindName(InodeId directory, ReadOnlySpan<byte> name)
     {
         foreach (var present in Names)
         {
@@ -85,7 +85,7 @@ internal sealed class OpenedFile(OpenTable table, NodeId node)
         return null;
     }
 
-    public OpenedName TakeName(NodeId directory, ReadOnlySpan<byte> name)
+    public OpenedName TakeName(InodeId directory, ReadOnlySpan<byte> name)
     {
         if (FindName(directory, name) is { } present) return present;
 

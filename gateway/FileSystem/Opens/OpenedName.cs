@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 
 namespace Gateway.FileSystem.Opens;
 
@@ -6,7 +6,7 @@ namespace Gateway.FileSystem.Opens;
 /// The name of a file that opens came by; they share it, so that a rename moves all of them. Deletion is of names, as
 /// the file may have others (MS-FSA 2.1.1.5, Link.IsDeleted).
 /// </summary>
-internal sealed class OpenedName(NodeId directory, byte[] name)
+internal sealed class OpenedName(InodeId directory, byte[] name)
 {
     /// <summary>Both parts change at once.</summary>
     public Place Place { get; set; } = new(directory, name);
@@ -24,8 +24,8 @@ internal sealed class OpenedName(NodeId directory, byte[] name)
     public Task? Removal { get; set; }
 }
 
-internal sealed record Place(NodeId Directory, byte[] Name)
+internal sealed record Place(InodeId Directory, byte[] Name)
 {
-    public bool Is(NodeId directory, ReadOnlySpan<byte> name) =>
+    public bool Is(InodeId directory, ReadOnlySpan<byte> name) =>
         Directory == directory && Name.AsSpan().SequenceEqual(name);
 }

@@ -11,7 +11,7 @@ internal static class SharingRules
     private const AccessMask Counts = Reads | Writes | AccessMask.Delete;
 
     /// <summary>True when an open of the file stands against the new one.</summary>
-    public static bool Violates(OpenedFile file, NodeId content, AccessMask access, ShareModes share)
+    public static bool Violates(OpenedFile file, InodeId content, AccessMask access, ShareModes share)
     {
         if ((access & Counts) == 0) return false;
 
@@ -19,7 +19,7 @@ internal static class SharingRules
         {
             foreach (var open in present.Opens)
             {
-                if (present.Node == content ? Violates(open, access, share) : ViolatesDeletion(open, content != file.Node, access, share))
+                if (present.Inode == content ? Violates(open, access, share) : ViolatesDeletion(open, content != file.Inode, access, share))
                     return true;
             }
         }

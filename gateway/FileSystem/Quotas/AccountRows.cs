@@ -42,14 +42,14 @@ internal static class AccountRows
     {
         if (Payers.Of(inode) is not { } payers) return;
 
-        var earlier = NodeRows.TryGet(rows, number, out var stored) ? Payers.Of(stored) : null;
+        var earlier = InodeRows.TryGet(rows, number, out var stored) ? Payers.Of(stored) : null;
         if (earlier == payers)
         {
             if (inode.Size != stored.Size) Charge(rows, payers, Payers.BytesOf(inode) - Payers.BytesOf(stored), 0, null);
             return;
         }
 
-        // Accounts that keep the node get only the difference. Otherwise their grace period would restart.
+        // Accounts that keep the inode get only the difference. Otherwise their grace period would restart.
         foreach (var (id, account) in payers.In(rows))
         {
             var stays = earlier?.Include(rows, id) == true;
@@ -63,7 +63,7 @@ internal static class AccountRows
     /// <summary>To be called before a counted inode is deleted. The account of a directory ends with it.</summary>
     public static void Release(MutationContext rows, ulong number)
     {
-        if (!NodeRows.TryGet(rows, number, out var stored) || Payers.Of(stored) is not { } payers) return;
+        if (!InodeRows.TryGet(rows, number, out var stored) || Payers.Of(stored) is not { } payers) return;
 
         var own = AccountId.OfDirectory(number);
         if (payers.Directory == number) Put(rows, own, Get(rows, own).Limit(default, rows.ClockNanoseconds));
@@ -105,9 +105,9 @@ internal static class AccountRows
     {
         foreach (var link in StreamRows.List(rows, number))
         {
-            if (!NodeRows.TryGet(rows, link.Inode, out var stream)) throw new InvalidDataException("A stream's name leads nowhere.");
+            if (!InodeRows.TryGet(rows, link.Inode, out var stream)) throw new InvalidDataException("A stream's name leads nowhere.");
             stream.CountWith(file);
-            NodeRows.Put(rows, link.Inode, stream);
+            InodeRows.Put(rows, link.Inode, stream);
         }
     }
 }

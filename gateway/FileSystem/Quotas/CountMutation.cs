@@ -51,15 +51,15 @@ internal sealed class CountMutation : Mutation
     /// <summary>Returns the cookie to go on with, or null at the end of the directory.</summary>
     private ulong? Count(MutationContext context, ulong directory, ulong cookie)
     {
-        if (!NodeRows.TryGet(context, directory, out var parent)) return null;
+        if (!InodeRows.TryGet(context, directory, out var parent)) return null;
 
-        foreach (var (_, link) in NodeRows.ListEntries(context, directory, _left + 1, cookie))
+        foreach (var (_, link) in InodeRows.ListEntries(context, directory, _left + 1, cookie))
         {
             if (_left-- <= 0) return link.Cookie;
-            if (!NodeRows.TryGet(context, link.Inode, out var inode)) throw new InvalidDataException("A name leads nowhere.");
+            if (!InodeRows.TryGet(context, link.Inode, out var inode)) throw new InvalidDataException("A name leads nowhere.");
             if (!QuotaDirectories.Adopt(context, directory, parent, link.Inode, ref inode)) continue;
 
-            NodeRows.Put(context, link.Inode, inode);
+            InodeRows.Put(context, link.Inode, inode);
             if ((inode.Flags & InodeFlags.HasStreams) != 0) _left -= StreamRows.List(context, link.Inode).Count;
         }
 

@@ -3,11 +3,11 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Quotas;
 
-/// <summary>The accounts that a node counts for: its owner, its group, and all quota directories above it.</summary>
+/// <summary>The accounts that an inode counts for: its owner, its group, and all quota directories above it.</summary>
 /// <param name="Directory">The nearest quota directory; 0 for none.</param>
 internal readonly record struct Payers(uint Uid, uint Gid, ulong Directory)
 {
-    /// <summary>Null if the node is not counted.</summary>
+    /// <summary>Null if the inode is not counted.</summary>
     public static Payers? Of(in Inode inode) => inode.QuotaDirectory is { } directory ? new Payers(inode.Uid, inode.Gid, directory) : null;
 
     /// <summary>A file counts with its size, holes included. A directory has no bytes.</summary>

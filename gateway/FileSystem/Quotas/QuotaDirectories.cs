@@ -4,7 +4,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Quotas;
 
-/// <summary>Decides which quota directory a node belongs to.</summary>
+/// <summary>Decides which quota directory an inode belongs to.</summary>
 internal static class QuotaDirectories
 {
     /// <summary>
@@ -20,7 +20,7 @@ internal static class QuotaDirectories
     /// <summary>0 if no quota directory is at or above a directory.</summary>
     public static ulong Nearest(IRowReader rows, ulong directory) => Above(rows, directory).FirstOrDefault();
 
-    /// <summary>Lets a node count where its directory does. What is below it follows in the background.</summary>
+    /// <summary>Lets an inode count where its directory does. What is below it follows in the background.</summary>
     /// <returns>True if the inode has changed. The caller puts it.</returns>
     public static bool Adopt(MutationContext rows, ulong directory, in Inode parent, ulong number, ref Inode inode)
     {

@@ -19,8 +19,8 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
     private readonly Dictionary<ulong, Reservation> _reservations = [];
     private Int128 _reserved;
 
-    /// <summary>True if a mutation may change an inode so. For a new node, <paramref name="before"/> is the default.</summary>
-    /// <param name="freed">A node that the same mutation removes.</param>
+    /// <summary>True if a mutation may change an inode so. For a new inode, <paramref name="before"/> is the default.</summary>
+    /// <param name="freed">An inode that the same mutation removes.</param>
     public bool Allows(MutationContext rows, in Inode before, in Inode after, in Inode freed = default)
     {
         if (Payers.Of(after) is not { } payers) return true;
@@ -33,7 +33,7 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
             if (1 - had.Files - gone.Files > account.Files.Room(rows.ClockNanoseconds)) return false;
 
             var bytes = Payers.BytesOf(after) - had.Bytes - gone.Bytes;
-            if (bytes > 0 && !HasRoom(rows, id, account.Bytes.Room(rows.ClockNanoseconds) - bytes)) return false;
+            if (bytes > 0 && !HasSpace(rows, id, account.Bytes.Room(rows.ClockNanoseconds) - bytes)) return false;
         }
 
         return true;
@@ -67,14 +67,14 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
     private static (Int128 Bytes, int Files) ShareOf(IRowReader rows, AccountId id, in Inode inode) =>
         Payers.Of(inode)?.Include(rows, id) == true ? (Payers.BytesOf(inode), 1) : (0, 0);
 
-    private bool HasRoom(MutationContext rows, AccountId id, Int128 room)
+    private bool HasSpace(MutationContext rows, AccountId id, Int128 space)
     {
         lock (_gate)
         {
-            if (_reserved <= room) return true;
+            if (_reserved <= space) return true;
 
             DropIdle();
-            return ReservedIn(rows, id) <= room;
+            return ReservedIn(rows, id) <= space;
         }
     }
 
@@ -82,7 +82,7 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
     {
         using var rows = store.OpenSnapshot();
         var own = _reservations.GetValueOrDefault(number);
-        var payers = NodeRows.TryGet(rows, number, out var inode) ? Payers.Of(inode) : null;
+        var payers = InodeRows.TryGet(rows, number, out var inode) ? Payers.Of(inode) : null;
         var more = end - Math.Max(own.End, inode.Size);
         if (more > 0 && payers is not null)
         {
@@ -105,7 +105,7 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
         Int128 sum = 0;
         foreach (var (number, reservation) in _reservations)
         {
-            if (NodeRows.TryGet(rows, number, out var inode) && Payers.Of(inode)?.Include(rows, id) == true)
+            if (InodeRows.TryGet(rows, number, out var inode) && Payers.Of(inode)?.Include(rows, id) == true)
                 sum += Math.Max(0, reservation.End - inode.Size);
         }
 

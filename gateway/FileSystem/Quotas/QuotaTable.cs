@@ -48,10 +48,10 @@ internal sealed class QuotaTable(IVolumeStore store, QuotaGuard guard, TimeProvi
 
     /// <summary>Makes the quotas of a directory the size of the drive.</summary>
     /// <param name="caller">If given, the quotas of this user and group limit the available space too.</param>
-    public FileSystemStatistics Narrow(FileSystemStatistics space, NodeId node, Caller? caller)
+    public FileSystemStatistics Narrow(FileSystemStatistics space, InodeId inodeId, Caller? caller)
     {
         using var rows = store.OpenSnapshot();
-        if (!NodeRows.TryGet(rows, node, out var inode) || inode.QuotaDirectory is not { } directory) return space;
+        if (!InodeRows.TryGet(rows, inodeId, out var inode) || inode.QuotaDirectory is not { } directory) return space;
 
         var now = Timestamp.NanosecondsNow(clock);
         foreach (var (id, (bytes, files, _)) in new Payers(caller?.Uid ?? 0, caller?.Gid ?? 0, directory).In(rows))
@@ -64,7 +64,7 @@ internal sealed class QuotaTable(IVolumeStore store, QuotaGuard guard, TimeProvi
 
             space = new FileSystemStatistics(
                 Total(space.TotalBytes, bytes), Free(space.FreeBytes, bytes), Free(space.AvailableBytes, bytes),
-                Total(space.TotalNodes, files), Free(space.FreeNodes, files));
+                Total(space.TotalInodes, files), Free(space.FreeInodes, files));
         }
 
         return space;

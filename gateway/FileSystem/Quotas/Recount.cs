@@ -14,7 +14,7 @@ internal static class Recount
         var problems = new List<string>();
         var rests = AccountRows.List(rows)
             .ToDictionary(one => one.Id, one => (Bytes: one.Account.Bytes.Used, Files: one.Account.Files.Used));
-        if (!NodeRows.TryGet(rows, NodeId.RootInode, out var root) || root.QuotaDirectory is null) return problems;
+        if (!InodeRows.TryGet(rows, InodeId.RootInode, out var root) || root.QuotaDirectory is null) return problems;
 
         var isComplete = !CountMutation.IsDue(rows);
         using var cursor = rows.OpenCursor();
@@ -23,7 +23,7 @@ internal static class Recount
             cancellation.ThrowIfCancellationRequested();
             var (number, inode) = (RowKeys.FirstNumber(cursor.Key), Inode.Read(cursor.Value));
             if (isComplete && problems.Count < ProblemsMax && IsMissed(rows, number, inode) && HasPath(rows, number))
-                problems.Add($"{NodePath.Of(rows, number)} is not counted with its directory");
+                problems.Add($"{InodePath.Of(rows, number)} is not counted with its directory");
             if (Payers.Of(inode) is not { } payers) continue;
 
             foreach (var (id, _) in payers.In(rows))
@@ -42,16 +42,16 @@ internal static class Recount
     {
         QuotaKind.User => $"user {id.Number}",
         QuotaKind.Group => $"group {id.Number}",
-        _ => NodePath.Of(rows, id.Number),
+        _ => InodePath.Of(rows, id.Number),
     };
 
     // A tree that a restore builds or has replaced is in no directory.
-    private static bool HasPath(IRowReader rows, ulong number) => NodePath.IsWhole(NodePath.Of(rows, number));
+    private static bool HasPath(IRowReader rows, ulong number) => InodePath.IsWhole(InodePath.Of(rows, number));
 
     // A file that had names in two directories before their quotas counts for one of them. So any place is right for a file.
     private static bool IsMissed(IRowReader rows, ulong number, in Inode inode)
     {
-        if (!NameRows.TryGetOwn(rows, number, out var directory, out _) || !NodeRows.TryGet(rows, directory, out var parent)) return false;
+        if (!NameRows.TryGetOwn(rows, number, out var directory, out _) || !InodeRows.TryGet(rows, directory, out var parent)) return false;
         if (parent.QuotaDirectory is null) return false;
         if (!inode.IsDirectory) return inode.QuotaDirectory is null;
 

@@ -30,8 +30,8 @@ internal sealed class SetQuotaMutation(AccountId id, QuotaLimits limits) : Mutat
 
         AccountRows.Put(context, id, account.Limit(limits, context.ClockNanoseconds));
         if (id.Kind == QuotaKind.Directory && (isNew || limits == default)) MoveDirectory(context, isNew);
-        if (NodeRows.TryGet(context, NodeId.RootInode, out var root) && root.QuotaDirectory is null)
-            CountIn(context, NodeId.RootInode, root, 0);
+        if (InodeRows.TryGet(context, InodeId.RootInode, out var root) && root.QuotaDirectory is null)
+            CountIn(context, InodeId.RootInode, root, 0);
     }
 
     private static IEnumerable<(AccountId Id, Account Account)> Directories(MutationContext context) =>
@@ -43,16 +43,16 @@ internal sealed class SetQuotaMutation(AccountId id, QuotaLimits limits) : Mutat
     private static void CountIn(MutationContext context, ulong number, Inode inode, ulong quotaDirectory)
     {
         inode.QuotaDirectory = quotaDirectory;
-        NodeRows.Put(context, number, inode);
+        InodeRows.Put(context, number, inode);
         if (inode.Entries > 0) CountMutation.Mark(context, number);
     }
 
     private bool IsUnused(MutationContext context, in Account account) =>
-        account.Files.Used == 0 && NodeRows.TryGet(context, id.Number, out var inode) && inode.Entries == 0;
+        account.Files.Used == 0 && InodeRows.TryGet(context, id.Number, out var inode) && inode.Entries == 0;
 
     private FileStatus CheckDirectory(MutationContext context)
     {
-        if (!NodeRows.TryGet(context, id.Number, out var inode)) return FileStatus.Stale;
+        if (!InodeRows.TryGet(context, id.Number, out var inode)) return FileStatus.Stale;
         if (!inode.IsDirectory) return FileStatus.NotDirectory;
 
         var others = Directories(context).Select(one => one.Id.Number).ToList();
@@ -69,7 +69,7 @@ internal sealed class SetQuotaMutation(AccountId id, QuotaLimits limits) : Mutat
 
     private void MoveDirectory(MutationContext context, bool isNew)
     {
-        if (!NodeRows.TryGet(context, id.Number, out var inode)) throw new InvalidDataException("A quota has no directory.");
+        if (!InodeRows.TryGet(context, id.Number, out var inode)) throw new InvalidDataException("A quota has no directory.");
 
         var outer = QuotaDirectories.Above(context, id.Number).Find(above => above != id.Number);
         AccountRows.Nest(context, id.Number, outer);

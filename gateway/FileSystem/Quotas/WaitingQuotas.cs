@@ -20,7 +20,7 @@ internal static class WaitingQuotas
     /// <summary>Applied below one directory that has moved. Each may add the rows of a few accounts to the mutation.</summary>
     private const int BelowMax = 100;
 
-    /// <summary>The row of a node's account, for its tombstone. Empty if it is no directory with a quota.</summary>
+    /// <summary>The row of an inode's account, for its tombstone. Empty if it is no directory with a quota.</summary>
     public static byte[] AccountOf(IRowReader rows, ulong number, in Inode inode)
     {
         if (inode.QuotaDirectory != number) return [];
@@ -33,7 +33,7 @@ internal static class WaitingQuotas
     /// <summary>To be called when a directory with a quota is removed.</summary>
     public static void Keep(MutationContext rows, byte[] account, string path)
     {
-        if (NodePath.IsWhole(path) && List(rows).Count() < QuotaTable.DirectoriesMax)
+        if (InodePath.IsWhole(path) && List(rows).Count() < QuotaTable.DirectoriesMax)
             rows.Put(KeyOf(path), [.. account, .. Encoding.UTF8.GetBytes(path)]);
     }
 
@@ -42,9 +42,9 @@ internal static class WaitingQuotas
     {
         if (!List(rows).Any()) return;
 
-        var path = NodePath.Join(NodePath.Of(rows, directory), name);
+        var path = InodePath.Join(InodePath.Of(rows, directory), name);
         if (Find(rows, path) is { } waiting) Apply(rows, number, path, waiting);
-        if (!NodeRows.TryGet(rows, number, out var inode) || inode.Entries == 0) return;
+        if (!InodeRows.TryGet(rows, number, out var inode) || inode.Entries == 0) return;
 
         var inside = List(rows).Where(one => one.Path.StartsWith(path + "/", StringComparison.Ordinal));
         foreach (var (below, limits) in inside.Take(BelowMax).ToList())
@@ -60,7 +60,7 @@ internal static class WaitingQuotas
     /// <param name="returns">It was removed. Unless a quota waits for the path, it gets the one that it had last.</param>
     public static void ApplyRestored(MutationContext rows, ulong number, ulong directory, ReadOnlySpan<byte> name, bool returns)
     {
-        var path = List(rows).Any() ? NodePath.Join(NodePath.Of(rows, directory), name) : null;
+        var path = List(rows).Any() ? InodePath.Join(InodePath.Of(rows, directory), name) : null;
         if (path is not null && Find(rows, path) is { } waiting) Apply(rows, number, path, waiting);
         else if (returns && Tombstone.TryGet(rows, number, out var tombstone) && !tombstone.AccountRow.IsEmpty)
             Apply(rows, number, null, Account.Read(tombstone.AccountRow).Limits);
@@ -70,7 +70,7 @@ internal static class WaitingQuotas
     public static List<string> ListDue(IRowReader rows, string top) =>
     [
         .. List(rows).Select(one => one.Path).Where(path => $"{path}/".StartsWith(top.TrimEnd('/') + "/", StringComparison.Ordinal)
-            && FindDirectory(rows, NodeId.RootInode, path) is not null),
+            && FindDirectory(rows, InodeId.RootInode, path) is not null),
     ];
 
     public static IEnumerable<(string Path, QuotaLimits Limits)> List(IRowReader rows)
@@ -91,7 +91,7 @@ internal static class WaitingQuotas
     {
         foreach (var name in path.Split('/', StringSplitOptions.RemoveEmptyEntries))
         {
-            if (!NodeRows.TryGetLink(rows, number, Encoding.UTF8.GetBytes(name), out var link) || link.Type != NodeType.Directory)
+            if (!InodeRows.TryGetLink(rows, number, Encoding.UTF8.GetBytes(name), out var link) || link.Type != InodeType.Directory)
                 return null;
             number = link.Inode;
         }
@@ -114,7 +114,7 @@ internal static class WaitingQuotas
 
         public override void Execute(MutationContext context)
         {
-            if (Find(context, path) is { } limits && FindDirectory(context, NodeId.RootInode, path) is { } number)
+            if (Find(context, path) is { } limits && FindDirectory(context, InodeId.RootInode, path) is { } number)
                 Apply(context, number, path, limits);
         }
     }

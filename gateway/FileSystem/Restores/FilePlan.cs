@@ -8,8 +8,8 @@ namespace Gateway.FileSystem.Restores;
 /// </summary>
 internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
 {
-    /// <summary>By their numbers in the past: the present node, and how many of their names have not been met.</summary>
-    private readonly Dictionary<ulong, (RestoredNode Node, long NamesLeft)> _linked = [];
+    /// <summary>By their numbers in the past: the present inode, and how many of their names have not been met.</summary>
+    private readonly Dictionary<ulong, (RestoredInode Inode, long NamesLeft)> _linked = [];
 
     /// <summary>Present files that have lost a name.</summary>
     private readonly Dictionary<ulong, (long NamesLeft, bool IsReplaced)> _unlinked = [];
@@ -20,17 +20,17 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     private readonly IntactLinks _intact = new(scope);
 
     /// <param name="present">What has the name now; no directory.</param>
-    public IEnumerable<RestoreStep> Restore(RestorePlace place, ulong source, PastNode past, PresentNode? present)
+    public IEnumerable<RestoreStep> Restore(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
     {
         if (_linked.TryGetValue(source, out var known))
         {
             _linked[source] = known with { NamesLeft = known.NamesLeft - 1 };
-            if (present is null || present.Number != known.Node.Number) yield return Replace(place, known.Node, source, past, present);
+            if (present is null || present.Number != known.Inode.Number) yield return Replace(place, known.Inode, source, past, present);
             yield break;
         }
 
         changes.Files++;
-        changes.ComparePermissions(place, past, present?.Node ?? scope.FindLatest(source));
+        changes.ComparePermissions(place, past, present?.Inode ?? scope.FindLatest(source));
         var kept = present is not null && CanStay(present, source, past) ? present : null;
         if (present?.Number != source && MayHaveOtherLink(source, past))
         {
@@ -42,25 +42,25 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
         yield return new Descend(Restore(place, source, past, present, kept));
     }
 
-    /// <summary>Makes a node with its content and its streams. It gets its name when it is whole.</summary>
-    public IEnumerable<RestoreStep> Copy(RestorePlace place, RestoredNode node, ulong source, PastNode past, PresentNode? replaced)
+    /// <summary>Makes an inode with its content and its streams. It gets its name when it is whole.</summary>
+    public IEnumerable<RestoreStep> Copy(RestorePlace place, RestoredInode inode, ulong source, InodeVersion past, PresentInode? replaced)
     {
-        yield return new Make(node, past);
-        foreach (var step in Content(node, source, past).Concat(CopyStreams(node, source, past))) yield return step;
-        yield return new Link(place, node, PastContent.StreamsOf(scope.Past, source, past.Inode).Count, replaced);
+        yield return new Make(inode, past);
+        foreach (var step in Content(inode, source, past).Concat(CopyStreams(inode, source, past))) yield return step;
+        yield return new Link(place, inode, HistoryContent.StreamsOf(scope.Past, source, past.Inode).Count, replaced);
     }
 
-    public IEnumerable<RestoreStep> CopyStreams(RestoredNode file, ulong source, PastNode past)
+    public IEnumerable<RestoreStep> CopyStreams(RestoredInode file, ulong source, InodeVersion past)
     {
-        foreach (var link in PastContent.StreamsOf(scope.Past, source, past.Inode))
+        foreach (var link in HistoryContent.StreamsOf(scope.Past, source, past.Inode))
         {
-            var (node, stream) = (new RestoredNode(), scope.ReadPast(link.Inode));
-            yield return new Make(node, stream, file, link.Name);
-            foreach (var step in Content(node, link.Inode, stream)) yield return step;
+            var (inode, stream) = (new RestoredInode(), scope.ReadHistory(link.Inode));
+            yield return new Make(inode, stream, file, link.Name);
+            foreach (var step in Content(inode, link.Inode, stream)) yield return step;
         }
     }
 
-    public void NoteUnlinked(PresentNode present, bool isReplaced)
+    public void NoteUnlinked(PresentInode present, bool isReplaced)
     {
         if (present.IsDirectory) return;
 
@@ -72,69 +72,69 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     /// <summary>Files that were made again, and have or had a name outside the restored path.</summary>
     public long CountSplit() => scope.Job.IsCopy
         ? 0
-        : _linked.Where(one => one.Value.Node.IsNew && one.Value.NamesLeft > 0).Select(one => one.Key)
+        : _linked.Where(one => one.Value.Inode.IsNew && one.Value.NamesLeft > 0).Select(one => one.Key)
             .Union(_unlinked.Where(one => one.Value is { IsReplaced: true, NamesLeft: > 0 }).Select(one => one.Key).Except(_kept))
             .Count();
 
     /// <param name="kept">The present file that has the content of the past; null if one must be made.</param>
-    private IEnumerable<RestoreStep> Restore(RestorePlace place, ulong source, PastNode past, PresentNode? present, PresentNode? kept)
+    private IEnumerable<RestoreStep> Restore(RestorePlace place, ulong source, InodeVersion past, PresentInode? present, PresentInode? kept)
     {
-        var node = kept is null ? new RestoredNode { IsNew = true } : Keep(kept);
+        var inode = kept is null ? new RestoredInode { IsNew = true } : Keep(kept);
         if (kept is null)
         {
             NoteReplaced(place, present);
-            yield return new Descend(Copy(place, node, source, past, present));
+            yield return new Descend(Copy(place, inode, source, past, present));
         }
         else
         {
             // The attributes come first, so that the name does not show the file with other permissions.
-            var isReset = !past.HasAttributesOf(kept.Node);
-            if (isReset) yield return new Reset(node, past, kept.Streams);
-            if (kept.Number != present?.Number) yield return Replace(place, node, source, past, present);
+            var isReset = !past.HasAttributesOf(kept.Inode);
+            if (isReset) yield return new Reset(inode, past, kept.Streams);
+            if (kept.Number != present?.Number) yield return Replace(place, inode, source, past, present);
             else if (isReset) changes.Add(RestoreChange.Changed, place);
         }
 
-        if (past.Inode.Links > 1) _linked.Add(source, (node, past.Inode.Links - 1));
+        if (past.Inode.Links > 1) _linked.Add(source, (inode, past.Inode.Links - 1));
     }
 
-    private IEnumerable<RestoreStep> Content(RestoredNode node, ulong source, PastNode past) =>
-        past.Inode.IsFile ? PastContent.Read(scope.Past, source, past.Inode.Size).Select(part => new Fill(node, part)) : [];
+    private IEnumerable<RestoreStep> Content(RestoredInode inode, ulong source, InodeVersion past) =>
+        past.Inode.IsFile ? HistoryContent.Read(scope.Past, source, past.Inode.Size).Select(part => new Fill(inode, part)) : [];
 
     // Another file may be the result of an earlier restore. It must not tie together names that were apart.
-    private bool CanStay(PresentNode present, ulong source, PastNode past)
+    private bool CanStay(PresentInode present, ulong source, InodeVersion past)
     {
         var isAlone = present.Links == 1
-            || (present.Links <= past.Inode.Links && !_kept.Contains(present.Number) && past.HasAttributesOf(present.Node));
+            || (present.Links <= past.Inode.Links && !_kept.Contains(present.Number) && past.HasAttributesOf(present.Inode));
         return (present.Number == source || (isAlone && !scope.WasThere(present.Number))) && scope.HasContentOf(present, source, past);
     }
 
-    private bool MayHaveOtherLink(ulong source, PastNode past) =>
+    private bool MayHaveOtherLink(ulong source, InodeVersion past) =>
         past.Inode.Links > 1 && !scope.Job.IsCopy && scope.Find(source) is { } other && scope.HasContentOf(other, source, past);
 
     /// <summary>
     /// The same file, if it keeps another name within the restored path. Otherwise the substitute, or without one the same file if it has
     /// only lost a name since.
     /// </summary>
-    private PresentNode? FindOtherLink(ulong source, PastNode past, PresentNode? substitute)
+    private PresentInode? FindOtherLink(ulong source, InodeVersion past, PresentInode? substitute)
     {
         if (scope.Find(source) is not { Links: > 0 } other || !scope.HasContentOf(other, source, past)) return substitute;
         if (_intact.Has(source)) return other;
-        return substitute ?? (other.Links < past.Inode.Links && past.HasAttributesOf(other.Node) ? other : null);
+        return substitute ?? (other.Links < past.Inode.Links && past.HasAttributesOf(other.Inode) ? other : null);
     }
 
-    private RestoredNode Keep(PresentNode present)
+    private RestoredInode Keep(PresentInode present)
     {
         if (present.Links > 1 || _unlinked.ContainsKey(present.Number)) _kept.Add(present.Number);
-        return new RestoredNode(present.Number);
+        return new RestoredInode(present.Number);
     }
 
-    private Link Replace(RestorePlace place, RestoredNode node, ulong source, PastNode past, PresentNode? present)
+    private Link Replace(RestorePlace place, RestoredInode inode, ulong source, InodeVersion past, PresentInode? present)
     {
         NoteReplaced(place, present);
-        return new Link(place, node, PastContent.StreamsOf(scope.Past, source, past.Inode).Count, present);
+        return new Link(place, inode, HistoryContent.StreamsOf(scope.Past, source, past.Inode).Count, present);
     }
 
-    private void NoteReplaced(RestorePlace place, PresentNode? present)
+    private void NoteReplaced(RestorePlace place, PresentInode? present)
     {
         changes.Add(present is null ? RestoreChange.Added : RestoreChange.Changed, place);
         if (present is not null) NoteUnlinked(present, isReplaced: true);

@@ -26,11 +26,11 @@ internal sealed class IntactLinks(RestoreScope scope)
     /// <param name="directory">The present directory that stands for the source; null if it will be made.</param>
     private IEnumerable<RestoreStep> Search(ulong source, ulong? directory)
     {
-        foreach (var (name, link) in scope.ListPast(source))
+        foreach (var (name, link) in scope.ListHistory(source))
         {
-            if (link.Type == NodeType.Directory)
+            if (link.Type == InodeType.Directory)
                 yield return new Descend(Search(link.Inode, scope.IsMovable(link.Inode) ? link.Inode : Find(directory, name)));
-            else if (scope.ReadPast(link.Inode).Inode.Links > 1 && Find(directory, name) == link.Inode) _files.Add(link.Inode);
+            else if (scope.ReadHistory(link.Inode).Inode.Links > 1 && Find(directory, name) == link.Inode) _files.Add(link.Inode);
         }
     }
 

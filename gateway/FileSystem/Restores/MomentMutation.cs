@@ -11,6 +11,6 @@ internal sealed class MomentMutation : Mutation
 {
     public override void Execute(MutationContext context)
     {
-        if (NodeRows.TryGet(context, NodeId.RootInode, out var root)) NodeRows.Put(context, NodeId.RootInode, root);
+        if (InodeRows.TryGet(context, InodeId.RootInode, out var root)) InodeRows.Put(context, InodeId.RootInode, root);
     }
 }

@@ -30,8 +30,8 @@ internal sealed class RestoreChanges
         if (_counts[(int)kind]++ < PathsMax) Paths.Add((kind, place.Path));
     }
 
-    /// <param name="latest">What the node of the past is now, or was last. Null if that is not known.</param>
-    public void ComparePermissions(RestorePlace place, PastNode past, PastNode? latest)
+    /// <param name="latest">What the inode of the past is now, or was last. Null if that is not known.</param>
+    public void ComparePermissions(RestorePlace place, InodeVersion past, InodeVersion? latest)
     {
         if (latest is null || latest.Inode.Type != past.Inode.Type || past.HasPermissionsOf(latest)) return;
         if (Permissions++ < PathsMax) PermissionPaths.Add(place.Path);

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.FileSystem.Restores;
 
@@ -14,10 +14,10 @@ namespace Gateway.FileSystem.Restores;
 /// </remarks>
 /// <param name="Moment">Shows the source. Only its number and its run count.</param>
 /// <param name="Second">The time of that moment, since 1970.</param>
-/// <param name="Source">The node of the past.</param>
+/// <param name="Source">The inode of the past.</param>
 /// <param name="Directory">The present directory that gets it; 0 if the whole volume is restored.</param>
 /// <param name="Path">The path that it gets, from the root.</param>
-/// <param name="IsCopy">Everything is made as new nodes, and nothing is replaced.</param>
+/// <param name="IsCopy">Everything is made as new inodes, and nothing is replaced.</param>
 internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulong Directory, string Path, bool IsCopy)
 {
     private const byte Version = 1;
@@ -26,7 +26,7 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
     /// <summary>The second in which the restore began. At this time the past shows what was there before.</summary>
     public long Undo { get; init; }
 
-    /// <summary>Nodes with this number and higher ones were made after the restore began.</summary>
+    /// <summary>Inodes with this number and higher ones were made after the restore began.</summary>
     public ulong FirstNew { get; init; } = ulong.MaxValue;
 
     public byte[] Name => Encoding.UTF8.GetBytes(Path[(Path.LastIndexOf('/') + 1)..]);

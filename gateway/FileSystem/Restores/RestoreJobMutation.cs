@@ -18,9 +18,9 @@ internal sealed class RestoreJobMutation(RestoreJob? job) : Mutation
         {
             context.Delete(RowKeys.RestoreJob);
         }
-        else if (!job.IsCopy || !NodeRows.TryGetLink(context, job.Directory, job.Name, out _))
+        else if (!job.IsCopy || !InodeRows.TryGetLink(context, job.Directory, job.Name, out _))
         {
-            Begun = job with { FirstNew = NodeRows.GetCounters(context).NextInode };
+            Begun = job with { FirstNew = InodeRows.GetCounters(context).NextInode };
             context.Put(RowKeys.RestoreJob, Begun.ToRow());
         }
     }

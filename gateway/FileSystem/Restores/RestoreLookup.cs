@@ -1,15 +1,15 @@
 using System.Text;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Names;
-using Gateway.FileSystem.Past;
 
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>Finds the source and the target of a restore.</summary>
 internal static class RestoreLookup
 {
-    /// <returns>The job is null unless the status is Ok. The node is what has the target's path now.</returns>
-    public static async Task<(RestoreResult Result, RestoreJob? Job, NodeId? Replaced)> FindAsync(
-        PastTrees trees, RestoreOrder order, CancellationToken cancellation)
+    /// <returns>The job is null unless the status is Ok. The inode is what has the target's path now.</returns>
+    public static async Task<(RestoreResult Result, RestoreJob? Job, InodeId? Replaced)> FindAsync(
+        HistoryTrees trees, RestoreOrder order, CancellationToken cancellation)
     {
         var (source, target) = (Split(order.Path), Split(order.To ?? order.Path));
         var result = new RestoreResult(source.Concat(target).Select(Check).FirstOrDefault(status => status != FileStatus.Ok, FileStatus.Ok))
@@ -28,9 +28,9 @@ internal static class RestoreLookup
         if (status == FileStatus.NoEntry) result = result with { Missing = Join(source.Take(walked)) };
         if (result.Status != FileStatus.Ok) return (result, null, null);
 
-        var directory = target.Length == 0 ? 0 : to.Directory.Node.Inode;
-        var job = new RestoreJob(time.Moment, second, from.Attributes.Node.Inode, directory, result.Path, IsCopy: order.To is not null);
-        return (result, job, result.Replaces ? to.Attributes.Node : null);
+        var directory = target.Length == 0 ? 0 : to.Directory.Inode.Number;
+        var job = new RestoreJob(time.Moment, second, from.Attributes.Inode.Number, directory, result.Path, IsCopy: order.To is not null);
+        return (result, job, result.Replaces ? to.Attributes.Inode : null);
     }
 
     private static ReadOnlyMemory<byte>[] Split(string path) => [.. RootWalk.Split(path)];
@@ -42,12 +42,12 @@ internal static class RestoreLookup
         FileName.IsDotDot(name.Span) ? FileStatus.InvalidArgument : FileName.Check(name.Span);
 
     /// <summary>A snapshot is found by its moment. Its second may have several.</summary>
-    private static (PastTime Time, long Second)? FindTime(PastTrees trees, RestoreOrder order)
+    private static (PointInTime Time, long Second)? FindTime(HistoryTrees trees, RestoreOrder order)
     {
         if (order.Second is { } second) return trees.Find(second) is { } time ? (time, second) : null;
 
         var named = trees.Present.History!.Snapshots.Find(Encoding.UTF8.GetBytes(order.Snapshot ?? ""));
-        return named is null ? null : (PastTime.Of(named), named.Second);
+        return named is null ? null : (PointInTime.Of(named), named.Second);
     }
 
     private static FileStatus Judge(FileStatus source, FileStatus target, bool isCopy) => (source, target) switch

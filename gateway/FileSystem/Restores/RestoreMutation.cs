@@ -15,7 +15,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
     : TreeMutation(volume, Caller.Root, null)
 {
     protected override ValueTask YieldAsync(OpenTable table, CancellationToken cancellation) => opens.YieldAsync(
-        steps.Select(step => (step as Link)?.Replaced ?? (step as Unlink)?.Present).OfType<PresentNode>(), cancellation);
+        steps.Select(step => (step as Link)?.Replaced ?? (step as Unlink)?.Present).OfType<PresentInode>(), cancellation);
 
     protected override ChangeResult Run(MutationContext context)
     {
@@ -44,25 +44,25 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
 
     private static bool IsUnnamed(in Inode inode) => (inode.Flags & InodeFlags.IsUnnamed) != 0;
 
-    /// <summary>False if the directory is gone, or if the node is above it.</summary>
+    /// <summary>False if the directory is gone, or if the inode is above it.</summary>
     private static bool CanTake(MutationContext context, ulong directory, ulong number, bool isDirectory) =>
-        NodeRows.TryGet(context, directory, out var above) && !IsUnnamed(above)
+        InodeRows.TryGet(context, directory, out var above) && !IsUnnamed(above)
         && !(isDirectory && Ancestors.Attached(context, directory).Any(one => one.Number == number));
 
     private static Inode Get(MutationContext context, ulong number) =>
-        NodeRows.TryGet(context, number, out var inode) ? inode : throw new InvalidDataException("A name leads nowhere.");
+        InodeRows.TryGet(context, number, out var inode) ? inode : throw new InvalidDataException("A name leads nowhere.");
 
     private void Run(MutationContext context, Link step)
     {
-        var (directory, name, number) = (step.Place.Directory.Number, step.Place.Name, step.Node.Number);
-        if (!NodeRows.TryGet(context, number, out var inode)) return;
-        if (!CanTake(context, directory, number, inode.IsDirectory && !step.Node.IsNew))
+        var (directory, name, number) = (step.Place.Directory.Number, step.Place.Name, step.Inode.Number);
+        if (!InodeRows.TryGet(context, number, out var inode)) return;
+        if (!CanTake(context, directory, number, inode.IsDirectory && !step.Inode.IsNew))
         {
-            if (IsUnnamed(inode) && step.Node.IsNew) Destroy(context, number, inode);
+            if (IsUnnamed(inode) && step.Inode.IsNew) Destroy(context, number, inode);
             return;
         }
 
-        if (NodeRows.TryGetLink(context, directory, name, out var link))
+        if (InodeRows.TryGetLink(context, directory, name, out var link))
         {
             if (link.Inode == number) return;
             Drop(context, directory, name, link, isReplaced: true, parks: false);
@@ -70,7 +70,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
 
         var isFirst = IsUnnamed(inode);
         if (inode.IsDirectory && !isFirst && NameRows.TryGetOwn(context, number, out var from, out var fromName)
-            && NodeRows.TryGetLink(context, from, fromName, out link))
+            && InodeRows.TryGetLink(context, from, fromName, out link))
         {
             TakeName(context, from, fromName, link, isLast: false);
         }
@@ -81,7 +81,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
 
     private void GiveName(MutationContext context, Link step, Inode inode)
     {
-        var (directory, name, number) = (step.Place.Directory.Number, step.Place.Name, step.Node.Number);
+        var (directory, name, number) = (step.Place.Directory.Number, step.Place.Name, step.Inode.Number);
         var parent = Get(context, directory);
         if (IsUnnamed(inode)) context.Delete(RowKeys.One(RowKeys.UnnamedPrefix, number));
         inode.Flags &= ~InodeFlags.IsUnnamed;
@@ -89,21 +89,21 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         else (inode.Parent, inode.Links) = (directory, inode.Links == 0 ? 2 + step.Subdirectories : inode.Links);
         inode.Touch(context.ClockNanoseconds);
         QuotaDirectories.Adopt(context, directory, parent, number, ref inode);
-        NodeRows.Put(context, number, inode);
-        NodeRows.Link(context, directory, ref parent, name, number, inode.Type);
+        InodeRows.Put(context, number, inode);
+        InodeRows.Link(context, directory, ref parent, name, number, inode.Type);
         if (inode.IsDirectory) parent.Links++;
 
-        var (node, above) = (new NodeId(number, inode.Generation), new NodeId(directory, parent.Generation));
+        var (id, above) = (new InodeId(number, inode.Generation), new InodeId(directory, parent.Generation));
         PutChanged(context, above, ref parent, default);
-        if (IsTold) Tell(OfName(TreeChangeKind.Added, node, inode.Type, above, name));
+        if (IsTold) Tell(OfName(TreeChangeKind.Added, id, inode.Type, above, name));
         opens.NoteChanged(above);
-        if (inode.IsDirectory && !step.Node.IsNew) opens.NoteMoved(node, above, name);
+        if (inode.IsDirectory && !step.Inode.IsNew) opens.NoteMoved(id, above, name);
     }
 
     private void Run(MutationContext context, Unlink step)
     {
         var (directory, name) = (step.Place.Directory.Number, step.Place.Name);
-        if (NodeRows.TryGetLink(context, directory, name, out var link) && link.Inode == step.Present.Number)
+        if (InodeRows.TryGetLink(context, directory, name, out var link) && link.Inode == step.Present.Number)
             Drop(context, directory, name, link, isReplaced: false, step.Parks);
     }
 
@@ -114,15 +114,15 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         if (parks)
         {
             Tombstone.Put(context, link.Inode, inode, directory, [], WaitingQuotas.AccountOf(context, link.Inode, inode));
-            UnnamedNodes.Keep(context, link.Inode, ref inode);
+            UnnamedInodes.Keep(context, link.Inode, ref inode);
             return;
         }
 
-        opens.NoteUnlinked(new NodeId(link.Inode, inode.Generation));
+        opens.NoteUnlinked(new InodeId(link.Inode, inode.Generation));
         if (inode.IsDirectory && inode.Entries > 0)
         {
             Bury(context, link.Inode, inode, directory, name, isReplaced);
-            UnnamedNodes.Keep(context, link.Inode, ref inode);
+            UnnamedInodes.Keep(context, link.Inode, ref inode);
         }
         else
         {
@@ -133,10 +133,10 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
     private Inode TakeName(MutationContext context, ulong directory, byte[] name, in NameLink link, bool isLast)
     {
         var (parent, inode) = (Get(context, directory), Get(context, link.Inode));
-        var above = new NodeId(directory, parent.Generation);
+        var above = new InodeId(directory, parent.Generation);
         if (IsTold && OfRemoval(link, inode, above, name) is var told) Tell(told with { IsLastName = told.IsLastName && isLast });
-        NodeRows.Unlink(context, directory, ref parent, name, link);
-        if (inode.IsDirectory) Volume.Acts.ForgetPaths();
+        InodeRows.Unlink(context, directory, ref parent, name, link);
+        if (inode.IsDirectory) Volume.Audit.ForgetPaths();
         if (inode.IsDirectory && !IsUnnamed(parent)) parent.Links--;
         PutChanged(context, above, ref parent, default);
         opens.NoteChanged(above);
@@ -145,22 +145,23 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
 
     private void Run(MutationContext context, Reset step)
     {
-        var number = step.Node.Number;
-        if (!NodeRows.TryGet(context, number, out var inode)) return;
+        var number = step.Inode.Number;
+        if (!InodeRows.TryGet(context, number, out var inode)) return;
 
         RestoredRows.Reset(context, number, ref inode, step.Past);
-        NodeRows.Put(context, number, inode);
-        TellChange(context, new NodeId(number, inode.Generation), inode, ChangedParts.Attributes | ChangedParts.Security);
-        if (NameRows.TryGetOwn(context, number, out var above, out _)) opens.NoteChanged(new NodeId(above, Get(context, above).Generation));
+        InodeRows.Put(context, number, inode);
+        TellChange(context, new InodeId(number, inode.Generation), inode, ChangedParts.Attributes | ChangedParts.Security);
+        if (NameRows.TryGetOwn(context, number, out var above, out _))
+            opens.NoteChanged(new InodeId(above, Get(context, above).Generation));
     }
 
     private void Run(MutationContext context, RemoveStreams step)
     {
-        var number = step.Node.Number;
-        if (!NodeRows.TryGet(context, number, out var inode)) return;
+        var number = step.Inode.Number;
+        if (!InodeRows.TryGet(context, number, out var inode)) return;
 
         foreach (var stream in StreamRows.List(context, number)) DestroyStream(RemovalIn(context), number, stream);
         inode.Flags &= ~InodeFlags.HasStreams;
-        NodeRows.Put(context, number, inode);
+        InodeRows.Put(context, number, inode);
     }
 }

@@ -9,11 +9,11 @@ internal sealed class RestorePlace
     private readonly string? _path;
 
     /// <summary>The place of the restore itself.</summary>
-    public RestorePlace(RestoreJob job) => (Directory, Name, _path) = (new RestoredNode(job.Directory), job.Name, job.Path);
+    public RestorePlace(RestoreJob job) => (Directory, Name, _path) = (new RestoredInode(job.Directory), job.Name, job.Path);
 
-    public RestorePlace(RestorePlace above, RestoredNode directory, byte[] name) => (_above, Directory, Name) = (above, directory, name);
+    public RestorePlace(RestorePlace above, RestoredInode directory, byte[] name) => (_above, Directory, Name) = (above, directory, name);
 
-    public RestoredNode Directory { get; }
+    public RestoredInode Directory { get; }
 
     public byte[] Name { get; }
 

@@ -23,7 +23,7 @@ internal sealed class RestorePlan
     {
         var (job, pending) = (_scope.Job, new Stack<IEnumerator<RestoreStep>>());
         var top = new RestorePlace(job);
-        pending.Push(Entry(top, job.Source, job.Directory == 0 ? _scope.Find(NodeId.RootInode) : _scope.Find(top)).GetEnumerator());
+        pending.Push(Entry(top, job.Source, job.Directory == 0 ? _scope.Find(InodeId.RootInode) : _scope.Find(top)).GetEnumerator());
         while (pending.TryPeek(out var steps))
         {
             cancellation.ThrowIfCancellationRequested();
@@ -45,9 +45,9 @@ internal sealed class RestorePlan
         Changes.SplitFiles = _files.CountSplit();
     }
 
-    private IEnumerable<RestoreStep> Entry(RestorePlace place, ulong source, PresentNode? present)
+    private IEnumerable<RestoreStep> Entry(RestorePlace place, ulong source, PresentInode? present)
     {
-        var past = _scope.ReadPast(source);
+        var past = _scope.ReadHistory(source);
         if (past.Inode.IsDirectory)
         {
             yield return new Descend(Directory(place, source, past, present));
@@ -58,7 +58,7 @@ internal sealed class RestorePlan
         yield return new Descend(_files.Restore(place, source, past, present is { IsDirectory: true } ? null : present));
     }
 
-    private IEnumerable<RestoreStep> Directory(RestorePlace place, ulong source, PastNode past, PresentNode? present)
+    private IEnumerable<RestoreStep> Directory(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
     {
         var stays = present is { IsDirectory: true } && (present.Number == source || place.IsTop);
         var moves = false;
@@ -79,7 +79,7 @@ internal sealed class RestorePlan
         yield return new Descend(moves ? MoveBack(place, source, past) : MakeDirectory(place, source, past));
     }
 
-    private IEnumerable<RestoreStep> MoveBack(RestorePlace place, ulong source, PastNode past)
+    private IEnumerable<RestoreStep> MoveBack(RestorePlace place, ulong source, InodeVersion past)
     {
         yield return new Commit();
         if (_scope.Find(source) is not { } moved)
@@ -89,65 +89,65 @@ internal sealed class RestorePlan
         }
 
         Changes.Add(RestoreChange.Moved, place);
-        var subdirectories = (uint)_scope.ListPresent(source).Count(entry => entry.Link.Type == NodeType.Directory);
-        yield return new Link(place, new RestoredNode(source), moved.Streams) { Subdirectories = subdirectories };
+        var subdirectories = (uint)_scope.ListPresent(source).Count(entry => entry.Link.Type == InodeType.Directory);
+        yield return new Link(place, new RestoredInode(source), moved.Streams) { Subdirectories = subdirectories };
         yield return new Commit();
         yield return new Descend(Update(place, source, past, moved));
     }
 
-    private IEnumerable<RestoreStep> MakeDirectory(RestorePlace place, ulong source, PastNode past)
+    private IEnumerable<RestoreStep> MakeDirectory(RestorePlace place, ulong source, InodeVersion past)
     {
         Changes.Add(RestoreChange.Added, place);
         Changes.ComparePermissions(place, past, _scope.FindLatest(source));
-        var node = new RestoredNode(_scope.CanReturn(source) ? source : 0) { IsNew = true };
-        yield return new Descend(_files.Copy(place, node, source, past, replaced: null));
-        yield return new Descend(Entries(place, node, source));
-        yield return new Reset(node, past, Streams: 0);
+        var inode = new RestoredInode(_scope.CanReturn(source) ? source : 0) { IsNew = true };
+        yield return new Descend(_files.Copy(place, inode, source, past, replaced: null));
+        yield return new Descend(Entries(place, inode, source));
+        yield return new Reset(inode, past, Streams: 0);
     }
 
-    private IEnumerable<RestoreStep> Update(RestorePlace place, ulong source, PastNode past, PresentNode present)
+    private IEnumerable<RestoreStep> Update(RestorePlace place, ulong source, InodeVersion past, PresentInode present)
     {
-        var (node, before) = (new RestoredNode(present.Number), _steps);
+        var (inode, before) = (new RestoredInode(present.Number), _steps);
         var hasStreams = _scope.HasContentOf(present, source, past);
-        var hasAttributes = past.HasAttributesOf(present.Node);
+        var hasAttributes = past.HasAttributesOf(present.Inode);
         if (!hasStreams || !hasAttributes) Changes.Add(RestoreChange.Changed, place);
-        Changes.ComparePermissions(place, past, present.Node);
+        Changes.ComparePermissions(place, past, present.Inode);
 
         // Old files must not appear under the new permissions, nor new files under the old ones.
-        if (!past.HasPermissionsOf(present.Node)) yield return new Reset(node, past.Closed(), present.Streams);
+        if (!past.HasPermissionsOf(present.Inode)) yield return new Reset(inode, past.Closed(), present.Streams);
         if (!hasStreams)
         {
-            yield return new RemoveStreams(node, present.Streams);
-            yield return new Descend(_files.CopyStreams(node, source, past));
+            yield return new RemoveStreams(inode, present.Streams);
+            yield return new Descend(_files.CopyStreams(inode, source, past));
         }
 
-        yield return new Descend(Entries(place, node, source));
-        if (_steps != before || !hasAttributes || present.Node.Inode.ModifyTime != past.Inode.ModifyTime)
-            yield return new Reset(node, past, PastContent.StreamsOf(_scope.Past, source, past.Inode).Count);
+        yield return new Descend(Entries(place, inode, source));
+        if (_steps != before || !hasAttributes || present.Inode.Inode.ModifyTime != past.Inode.ModifyTime)
+            yield return new Reset(inode, past, HistoryContent.StreamsOf(_scope.Past, source, past.Inode).Count);
     }
 
-    private IEnumerable<RestoreStep> Entries(RestorePlace place, RestoredNode directory, ulong source)
+    private IEnumerable<RestoreStep> Entries(RestorePlace place, RestoredInode directory, ulong source)
     {
         if (place.IsTop) _scope.Top = directory;
         foreach (var (name, link) in directory.IsNew ? [] : _scope.ListPresent(directory.Number))
         {
             // What clients make meanwhile stays, unless it has a name that is needed.
-            if (link.Inode >= _scope.Job.FirstNew || NodeRows.TryGetLink(_scope.Past, source, name, out _)) continue;
+            if (link.Inode >= _scope.Job.FirstNew || InodeRows.TryGetLink(_scope.Past, source, name, out _)) continue;
             if (_scope.Find(link.Inode) is { } extra) yield return new Descend(Remove(new RestorePlace(place, directory, name), extra));
         }
 
-        foreach (var (name, link) in _scope.ListPast(source))
+        foreach (var (name, link) in _scope.ListHistory(source))
         {
             var below = new RestorePlace(place, directory, name);
             yield return new Descend(Entry(below, link.Inode, _scope.Find(below)));
         }
     }
 
-    private IEnumerable<RestoreStep> Remove(RestorePlace place, PresentNode present)
+    private IEnumerable<RestoreStep> Remove(RestorePlace place, PresentInode present)
     {
         var parks = present.IsDirectory && _scope.Top.Number != 0 && _scope.IsWanted(present.Number);
         if (!parks) Changes.Add(RestoreChange.Removed, place);
-        var directory = new RestoredNode(present.Number);
+        var directory = new RestoredInode(present.Number);
         foreach (var (name, link) in present.IsDirectory && !parks ? _scope.ListPresent(present.Number) : [])
         {
             if (_scope.Find(link.Inode) is { } below) yield return new Descend(Remove(new RestorePlace(place, directory, name), below));

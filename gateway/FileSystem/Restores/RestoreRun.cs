@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -6,7 +6,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>Goes through the plan of one restore.</summary>
-internal sealed class RestoreRun(PastTrees trees, RestoreJob job)
+internal sealed class RestoreRun(HistoryTrees trees, RestoreJob job)
 {
     private const int BytesPerMutation = 1 << 20;
 
@@ -38,10 +38,10 @@ internal sealed class RestoreRun(PastTrees trees, RestoreJob job)
 
     private async Task<FileStatus> ForEachStepAsync(Func<RestoreStep, ValueTask<FileStatus>> take, CancellationToken cancellation)
     {
-        var outcome = trees.Store.OpenPast(job.Moment, out var opened);
+        var outcome = trees.Store.OpenHistory(job.Moment, out var opened);
         using var past = opened;
         if (past is null) return StoreStatus.Of(outcome);
-        if (!NodeRows.TryGet(past, job.Source, out _)) return FileStatus.Stale;
+        if (!InodeRows.TryGet(past, job.Source, out _)) return FileStatus.Stale;
 
         var plan = new RestorePlan(new RestoreScope(trees.Store, past, job));
         Changes = plan.Changes;
@@ -72,11 +72,11 @@ internal sealed class RestoreRun(PastTrees trees, RestoreJob job)
     /// <summary>The path is that of the undo time, so a restore that is resumed finds the same one.</summary>
     private RestoreStep.Unlink WithFormerPath(RestoreStep.Unlink step)
     {
-        if (step.Present.Node.Inode.QuotaDirectory != step.Present.Number) return step;
+        if (step.Present.Inode.Inode.QuotaDirectory != step.Present.Number) return step;
 
         using var before = trees.OpenRows(job.Undo, out _);
-        var path = NodePath.Of(before, step.Present.Number);
-        return NodePath.IsWhole(path) ? step with { FormerPath = path } : step;
+        var path = InodePath.Of(before, step.Present.Number);
+        return InodePath.IsWhole(path) ? step with { FormerPath = path } : step;
     }
 
     /// <summary>Comes last, when every directory has its final path.</summary>

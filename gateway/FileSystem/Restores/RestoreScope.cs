@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
@@ -15,48 +15,49 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     public IRowReader Past => past;
 
     /// <summary>The present directory that is restored. Its number is 0 until there is one.</summary>
-    public RestoredNode Top { get; set; } = new();
+    public RestoredInode Top { get; set; } = new();
 
-    public PastNode ReadPast(ulong number) => PastNode.Read(past, number) ?? throw new InvalidDataException("A name leads nowhere.");
+    public InodeVersion ReadHistory(ulong number) =>
+        InodeVersion.Read(past, number) ?? throw new InvalidDataException("A name leads nowhere.");
 
-    public bool WasThere(ulong number) => NodeRows.TryGet(past, number, out _);
+    public bool WasThere(ulong number) => InodeRows.TryGet(past, number, out _);
 
-    public PresentNode? Find(ulong number)
+    public PresentInode? Find(ulong number)
     {
         using var rows = store.OpenSnapshot();
         return Find(rows, number);
     }
 
-    public PresentNode? Find(RestorePlace place) => place.Directory.IsNew ? null : Find(place.Directory.Number, place.Name);
+    public PresentInode? Find(RestorePlace place) => place.Directory.IsNew ? null : Find(place.Directory.Number, place.Name);
 
-    public PresentNode? Find(ulong directory, byte[] name)
+    public PresentInode? Find(ulong directory, byte[] name)
     {
         using var rows = store.OpenSnapshot();
-        return NodeRows.TryGetLink(rows, directory, name, out var link) ? Find(rows, link.Inode) : null;
+        return InodeRows.TryGetLink(rows, directory, name, out var link) ? Find(rows, link.Inode) : null;
     }
 
-    /// <summary>A node as it is now, or with its last permissions if it was deleted. Null for a copy, which succeeds nothing.</summary>
-    public PastNode? FindLatest(ulong number)
+    /// <summary>An inode as it is now, or with its last permissions if it was deleted. Null for a copy, which succeeds nothing.</summary>
+    public InodeVersion? FindLatest(ulong number)
     {
         if (job.IsCopy) return null;
 
         using var rows = store.OpenSnapshot();
-        return PastNode.Read(new LatestRows(rows, null), number);
+        return InodeVersion.Read(new LatestRows(rows, null), number);
     }
 
-    public bool HasContentOf(PresentNode present, ulong source, PastNode then)
+    public bool HasContentOf(PresentInode present, ulong source, InodeVersion then)
     {
         using var rows = store.OpenSnapshot();
-        return PastContent.AreEqual(past, source, then, rows, present.Number, present.Node);
+        return HistoryContent.AreEqual(past, source, then, rows, present.Number, present.Inode);
     }
 
-    public IEnumerable<(byte[] Name, NameLink Link)> ListPast(ulong directory) =>
-        List(cookie => NodeRows.ListEntries(past, directory, EntriesPerRead, cookie));
+    public IEnumerable<(byte[] Name, NameLink Link)> ListHistory(ulong directory) =>
+        List(cookie => InodeRows.ListEntries(past, directory, EntriesPerRead, cookie));
 
     public IEnumerable<(byte[] Name, NameLink Link)> ListPresent(ulong directory) => List(cookie =>
     {
         using var rows = store.OpenSnapshot();
-        return NodeRows.ListEntries(rows, directory, EntriesPerRead, cookie);
+        return InodeRows.ListEntries(rows, directory, EntriesPerRead, cookie);
     });
 
     /// <summary>True for a directory that was below the restored one then. It goes back to its place.</summary>
@@ -77,12 +78,12 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     public bool CanReturn(ulong directory)
     {
         using var rows = store.OpenSnapshot();
-        return !job.IsCopy && !NodeRows.TryGet(rows, directory, out _) && Tombstone.TryGet(rows, directory, out _);
+        return !job.IsCopy && !InodeRows.TryGet(rows, directory, out _) && Tombstone.TryGet(rows, directory, out _);
     }
 
-    private static PresentNode? Find(IRowReader rows, ulong number) =>
-        PastNode.Read(rows, number) is { } node
-            ? new PresentNode(number, node, PastContent.StreamsOf(rows, number, node.Inode).Count)
+    private static PresentInode? Find(IRowReader rows, ulong number) =>
+        InodeVersion.Read(rows, number) is { } inode
+            ? new PresentInode(number, inode, HistoryContent.StreamsOf(rows, number, inode.Inode).Count)
             : null;
 
     private static IEnumerable<(byte[] Name, NameLink Link)> List(Func<ulong, List<(byte[] Name, NameLink Link)>> readFrom)

@@ -8,38 +8,38 @@ namespace Gateway.FileSystem.Restores;
 /// </summary>
 internal sealed class RestoredOpens(FileTree tree)
 {
-    private readonly HashSet<NodeId> _unlinked = [];
-    private readonly HashSet<NodeId> _changed = [];
-    private readonly Dictionary<NodeId, (NodeId Directory, byte[] Name)> _moved = [];
+    private readonly HashSet<InodeId> _unlinked = [];
+    private readonly HashSet<InodeId> _changed = [];
+    private readonly Dictionary<InodeId, (InodeId Directory, byte[] Name)> _moved = [];
 
     private OpenTable Table => tree.Opens;
 
-    /// <summary>Makes clients write what they have cached of a node, and of the files below it.</summary>
-    public Task CollectWritesAsync(NodeId top, CancellationToken cancellation) => Task.WhenAll(Table.All()
+    /// <summary>Makes clients write what they have cached of an inode, and of the files below it.</summary>
+    public Task CollectWritesAsync(InodeId top, CancellationToken cancellation) => Task.WhenAll(Table.All()
         .Where(open => open.File == top || Table.Names.IsWithin(open.Directory, top))
         .Select(open => open.File).Distinct().ToList()
         .Select(file => Table.YieldAsync(file, CachingUse.Read, cancellation).AsTask()));
 
-    /// <summary>Makes clients give up all their caches of nodes that will lose a name.</summary>
-    public async ValueTask YieldAsync(IEnumerable<PresentNode> nodes, CancellationToken cancellation) => await Task.WhenAll(nodes
-        .Select(present => new NodeId(present.Number, present.Node.Inode.Generation)).Where(Table.IsOpen)
-        .Select(async node =>
+    /// <summary>Makes clients give up all their caches of inodes that will lose a name.</summary>
+    public async ValueTask YieldAsync(IEnumerable<PresentInode> inodes, CancellationToken cancellation) => await Task.WhenAll(inodes
+        .Select(present => new InodeId(present.Number, present.Inode.Inode.Generation)).Where(Table.IsOpen)
+        .Select(async inode =>
         {
-            await Table.YieldAsync(node, CachingUse.Write, cancellation);
-            await Table.YieldAsync(node, CachingUse.Unname, cancellation);
+            await Table.YieldAsync(inode, CachingUse.Write, cancellation);
+            await Table.YieldAsync(inode, CachingUse.Unname, cancellation);
         }));
 
-    /// <summary>In the sequencer. A node has lost a name.</summary>
-    public void NoteUnlinked(NodeId node)
+    /// <summary>In the sequencer. An inode has lost a name.</summary>
+    public void NoteUnlinked(InodeId inode)
     {
-        if (Table.IsOpen(node)) _unlinked.Add(node);
+        if (Table.IsOpen(inode)) _unlinked.Add(inode);
     }
 
     /// <summary>In the sequencer. The entries of a directory have changed.</summary>
-    public void NoteChanged(NodeId directory) => _changed.Add(directory);
+    public void NoteChanged(InodeId directory) => _changed.Add(directory);
 
     /// <summary>In the sequencer. A directory has another place.</summary>
-    public void NoteMoved(NodeId node, NodeId directory, byte[] name) => _moved[node] = (directory, name);
+    public void NoteMoved(InodeId inode, InodeId directory, byte[] name) => _moved[inode] = (directory, name);
 
     /// <summary>To be called when a mutation is committed.</summary>
     public async Task FollowAsync()
@@ -57,8 +57,8 @@ internal sealed class RestoredOpens(FileTree tree)
             }
         }
 
-        // An open that ended before the commit could not remove its node.
-        foreach (var node in _unlinked) await tree.Mutations.EndUnnamedAsync(node);
+        // An open that ended before the commit could not remove its inode.
+        foreach (var inode in _unlinked) await tree.Mutations.EndUnnamedAsync(inode);
         foreach (var directory in _changed) Table.BreakDirectory(directory, null);
         _unlinked.Clear();
         _changed.Clear();

@@ -6,7 +6,7 @@ using static Gateway.FileSystem.Restores.RestoreStep;
 
 namespace Gateway.FileSystem.Restores;
 
-/// <summary>Writes the rows of restored nodes. Content is not copied: the extents refer to the slices of the past.</summary>
+/// <summary>Writes the rows of restored inodes. Content is not copied: the extents refer to the slices of the past.</summary>
 internal static class RestoredRows
 {
     /// <summary>False if content of the past has been freed meanwhile.</summary>
@@ -16,34 +16,34 @@ internal static class RestoredRows
     public static void Make(MutationContext rows, Make make)
     {
         var file = default(Inode);
-        if (make.File is not null && !NodeRows.TryGet(rows, make.File.Number, out file)) return;
+        if (make.File is not null && !InodeRows.TryGet(rows, make.File.Number, out file)) return;
 
         var inode = make.Past.Inode;
         (inode.ChangeTime, inode.QuotaDirectory, inode.Links) = (rows.ClockNanoseconds, null, 1);
-        inode.Flags &= PastNode.ListFlags | InodeFlags.IsStream;
+        inode.Flags &= InodeVersion.ListFlags | InodeFlags.IsStream;
         if (inode.IsDirectory) (inode.Entries, inode.NextCookie) = (0, FileSystemLimits.FirstEntryCookie);
         if (inode.IsFile) (inode.Used, inode.CreateVerifier, inode.InlineBytes) = (0, 0, 0);
 
-        var number = TakeNumber(rows, make.Node, ref inode);
+        var number = TakeNumber(rows, make.Inode, ref inode);
         foreach (var (kind, value) in make.Past.Rows) rows.Put(RowKeys.One(kind, number), value);
         if (make.File is null)
         {
-            UnnamedNodes.Keep(rows, number, ref inode);
+            UnnamedInodes.Keep(rows, number, ref inode);
             return;
         }
 
         inode.StreamOf = make.File.Number;
         inode.CountWith(file);
-        NodeRows.Put(rows, number, inode);
+        InodeRows.Put(rows, number, inode);
         StreamRows.Put(rows, make.File.Number, new StreamLink(number, make.StreamName!));
         file.Flags |= InodeFlags.HasStreams;
-        NodeRows.Put(rows, make.File.Number, file);
+        InodeRows.Put(rows, make.File.Number, file);
     }
 
     public static void Fill(MutationContext rows, Fill fill)
     {
-        var number = fill.Node.Number;
-        if (!NodeRows.TryGet(rows, number, out var inode)) return;
+        var number = fill.Inode.Number;
+        if (!InodeRows.TryGet(rows, number, out var inode)) return;
 
         foreach (var (extent, inline) in fill.Extents)
         {
@@ -57,18 +57,18 @@ internal static class RestoredRows
             ExtentRows.AddReferences(rows, extent.Slice, 1, first: !SystemRows.IsReferenced(rows, extent.Slice.Id));
         }
 
-        NodeRows.Put(rows, number, inode);
+        InodeRows.Put(rows, number, inode);
     }
 
     /// <summary>The caller puts the inode.</summary>
-    public static void Reset(MutationContext rows, ulong number, ref Inode inode, PastNode past)
+    public static void Reset(MutationContext rows, ulong number, ref Inode inode, InodeVersion past)
     {
         var then = past.Inode;
         (inode.Mode, inode.Uid, inode.Gid, inode.Dos) = (then.Mode, then.Uid, then.Gid, then.Dos);
         (inode.ModifyTime, inode.BirthTime, inode.ExtendedAttributeBytes) = (then.ModifyTime, then.BirthTime, then.ExtendedAttributeBytes);
-        inode.Flags = (inode.Flags & ~PastNode.ListFlags) | (then.Flags & PastNode.ListFlags);
+        inode.Flags = (inode.Flags & ~InodeVersion.ListFlags) | (then.Flags & InodeVersion.ListFlags);
         inode.Touch(rows.ClockNanoseconds);
-        foreach (var kind in PastNode.Kinds)
+        foreach (var kind in InodeVersion.Kinds)
         {
             var key = RowKeys.One(kind, number);
             if (past.RowOf(kind) is { IsEmpty: false } value) rows.Put(key, value);
@@ -77,20 +77,21 @@ internal static class RestoredRows
     }
 
     // A directory that comes back keeps its generation, so its handles are valid again, and gives out no cookie twice.
-    private static ulong TakeNumber(MutationContext rows, RestoredNode node, ref Inode inode)
+    private static ulong TakeNumber(MutationContext rows, RestoredInode restored, ref Inode inode)
     {
-        var counters = NodeRows.GetCounters(rows);
-        if (node.Number != 0 && !NodeRows.TryGet(rows, node.Number, out _) && Tombstone.TryGet(rows, node.Number, out var tombstone))
+        var counters = InodeRows.GetCounters(rows);
+        if (restored.Number != 0 && !InodeRows.TryGet(rows, restored.Number, out _)
+            && Tombstone.TryGet(rows, restored.Number, out var tombstone))
         {
             inode.NextCookie = Inode.Read(tombstone.InodeRow).NextCookie;
         }
         else
         {
-            (node.Number, inode.Generation) = (counters.NextInode, Inode.GenerationAt(rows.ClockNanoseconds));
+            (restored.Number, inode.Generation) = (counters.NextInode, Inode.GenerationAt(rows.ClockNanoseconds));
             counters = counters with { NextInode = counters.NextInode + 1 };
         }
 
-        NodeRows.PutCounters(rows, counters with { Nodes = counters.Nodes + 1 });
-        return node.Number;
+        InodeRows.PutCounters(rows, counters with { Inodes = counters.Inodes + 1 });
+        return restored.Number;
     }
 }

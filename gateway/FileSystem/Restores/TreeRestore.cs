@@ -1,12 +1,12 @@
 using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>Makes files of the past present files again, one restore at a time (ADR 31). Thread-safe.</summary>
 [SuppressMessage("Usage", "CA2213", Justification = "Neither has a timer or a wait handle, and requests may outlive the tree.")]
-internal sealed class TreeRestore(PastTrees trees, TimeProvider clock) : IAsyncDisposable
+internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsyncDisposable
 {
     /// <summary>Held by a restore, and by whoever takes or deletes a snapshot.</summary>
     private readonly SemaphoreSlim _turn = new(1);
@@ -92,7 +92,7 @@ internal sealed class TreeRestore(PastTrees trees, TimeProvider clock) : IAsyncD
         }
     }
 
-    private async Task<(RestoreResult Result, RestoreJob? Job, NodeId? Replaced)> PreviewAsync(
+    private async Task<(RestoreResult Result, RestoreJob? Job, InodeId? Replaced)> PreviewAsync(
         RestoreOrder order, CancellationToken cancellation)
     {
         var (result, job, replaced) = await RestoreLookup.FindAsync(trees, order, cancellation);

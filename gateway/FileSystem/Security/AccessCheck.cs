@@ -52,12 +52,12 @@ public static class AccessCheck
     }
 
     /// <summary>
-    /// Everything that is granted on a node found in <paramref name="directory"/> (MS-FSA 2.1.5.1.2.1); null for the root of
+    /// Everything that is granted on an inode found in <paramref name="directory"/> (MS-FSA 2.1.5.1.2.1); null for the root of
     /// a share, which is not found in any.
     /// </summary>
     /// <remarks>
-    /// Whoever found the node may read its attributes. Whoever may remove children of the directory may delete it. In a
-    /// directory with permission bits only so may the node's owner who can write to it: with the sticky bit others may not.
+    /// Whoever found the inode may read its attributes. Whoever may remove children of the directory may delete it. In a
+    /// directory with permission bits only so may the inode's owner who can write to it: with the sticky bit others may not.
     /// </remarks>
     public static AccessMask Granted(SecurityDescriptor descriptor, SecurityDescriptor? directory, SecurityToken token)
     {
@@ -77,7 +77,7 @@ public static class AccessCheck
     public static bool Allows(SecurityDescriptor descriptor, SecurityToken token, AccessMask desired, out AccessMask granted) =>
         Allows(Granted(descriptor, token), desired, out granted);
 
-    /// <summary>The same for a node found in <paramref name="directory"/>.</summary>
+    /// <summary>The same for an inode found in <paramref name="directory"/>.</summary>
     public static bool Allows(
         SecurityDescriptor descriptor, SecurityDescriptor? directory, SecurityToken token, AccessMask desired, out AccessMask granted) =>
         Allows(Granted(descriptor, directory, token), desired, out granted);

@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>What a DACL surely grants to everybody of a class of people, seen from one node.</summary>
+/// <summary>What a DACL surely grants to everybody of a class of people, seen from one inode.</summary>
 /// <remarks>
 /// Which groups a user is in is not known here. So an allowing entry counts for a class only when all of its members are meant, a
 /// denying one as soon as one of them could be.

@@ -3,7 +3,7 @@ namespace Gateway.FileSystem.Security;
 /// <summary>The descriptor of a new file or directory: CreateSecurityDescriptor, MS-DTYP 2.5.3.4.</summary>
 /// <remarks>
 /// Of the variants the document leaves open this is the one of a file system: no default DACL of the token is needed,
-/// since without anything given or inherited the new node gets the permission bits of its directory (ADR 11), and those
+/// since without anything given or inherited the new inode gets the permission bits of its directory (ADR 11), and those
 /// are its descriptor (<see cref="ModeMapping"/>). Children made earlier are not reached by a change of the parent; the
 /// client walks the tree.
 /// </remarks>

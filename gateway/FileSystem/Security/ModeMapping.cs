@@ -15,8 +15,8 @@ public static class ModeMapping
     private const AccessMask WriteNeeds = AccessMask.WriteData | AccessMask.AppendData;
 
     /// <summary>The descriptor that says what the permission bits say.</summary>
-    public static SecurityDescriptor FromMode(in NodeAttributes attributes, SidMap sids) =>
-        FromMode(attributes.Uid, attributes.Gid, attributes.Mode, attributes.Type == NodeType.Directory, sids);
+    public static SecurityDescriptor FromMode(in InodeAttributes attributes, SidMap sids) =>
+        FromMode(attributes.Uid, attributes.Gid, attributes.Mode, attributes.Type == InodeType.Directory, sids);
 
     public static SecurityDescriptor FromMode(uint uid, uint gid, uint mode, bool directory, SidMap sids) =>
         PosixMapping.ToDescriptor(new PosixLists(PosixList.OfMode(mode), null), uid, gid, (mode & Sticky) != 0, directory, sids);
@@ -36,7 +36,7 @@ public static class ModeMapping
         return directory && (AddsOnly(ofGroup) || AddsOnly(ofOther)) ? mode | Sticky : mode;
     }
 
-    /// <summary>The bits of a new node in a directory that has permission bits only (ADR 11).</summary>
+    /// <summary>The bits of a new inode in a directory that has permission bits only (ADR 11).</summary>
     public static uint Inherited(uint directoryMode, bool directory) =>
         directoryMode & (directory ? PermissionBits | SetGid : PermissionBits & ~ExecuteBits);
 

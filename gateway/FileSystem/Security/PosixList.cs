@@ -112,15 +112,15 @@ public sealed class PosixList : IEquatable<PosixList>
     }
 }
 
-/// <summary>The lists of a node.</summary>
+/// <summary>The lists of an inode.</summary>
 /// <param name="Access">Who may do what with it.</param>
-/// <param name="Default">Of a directory: what new nodes in it get; null when they get permission bits.</param>
+/// <param name="Default">Of a directory: what new inodes in it get; null when they get permission bits.</param>
 public sealed record PosixLists(PosixList Access, PosixList? Default)
 {
     /// <summary>Permission bits say as much.</summary>
     public bool AreMinimal => Access.IsMinimal && Default is null;
 
-    /// <summary>What a new node gets from a directory's default list, once that has limited its permission bits.</summary>
+    /// <summary>What a new inode gets from a directory's default list, once that has limited its permission bits.</summary>
     public static PosixLists OfChild(PosixList inherited, uint mode, bool directory) =>
         new(inherited.WithMode(mode), directory ? inherited : null);
 }

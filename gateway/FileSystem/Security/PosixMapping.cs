@@ -15,7 +15,7 @@ internal static class PosixMapping
     /// <summary>No user and no group has this number: stands for the owner of a child that is not there yet.</summary>
     private const uint NoId = uint.MaxValue;
 
-    /// <summary>Anybody may see the attributes of a node he can reach.</summary>
+    /// <summary>Anybody may see the attributes of an inode he can reach.</summary>
     private const AccessMask Always = AccessMask.ReadAttributes | AccessMask.ReadControl | AccessMask.Synchronize;
 
     /// <summary>The owner may change times, attributes and permissions without any bit.</summary>
@@ -29,7 +29,7 @@ internal static class PosixMapping
     private const AceFlags ForChildren = AceFlags.ObjectInherit | AceFlags.ContainerInherit;
 
     /// <summary>The descriptor that says what the lists say.</summary>
-    /// <param name="lists">Of the node.</param>
+    /// <param name="lists">Of the inode.</param>
     /// <param name="uid">Its owner.</param>
     /// <param name="gid">Its group.</param>
     /// <param name="sticky">Only owners may remove from it.</param>

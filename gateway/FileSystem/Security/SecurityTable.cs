@@ -5,7 +5,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Security;
 
 /// <summary>
-/// Who may do what with the nodes of a volume, as clients see and set it: rights, security descriptors and POSIX lists.
+/// Who may do what with the inodes of a volume, as clients see and set it: rights, security descriptors and POSIX lists.
 /// Thread-safe.
 /// </summary>
 public sealed class SecurityTable
@@ -21,19 +21,19 @@ public sealed class SecurityTable
 
     private VolumeContext Volume => _mutations.Volume;
 
-    private NodeAccess Access => _mutations.Volume.Access;
+    private InodeAccess Access => _mutations.Volume.Access;
 
     /// <summary>Reports which of the wanted rights the caller has.</summary>
     public ValueTask<AccessResult> AccessAsync(
-        NodeId node, AccessRights wanted, Caller caller, CancellationToken cancellation = default)
+        InodeId id, AccessRights wanted, Caller caller, CancellationToken cancellation = default)
     {
         AccessResult result;
         using (var rows = _store.OpenSnapshot())
         {
-            result = NodeRows.TryGet(rows, node, out var inode)
+            result = InodeRows.TryGet(rows, id, out var inode)
                 ? new AccessResult(
-                    FileStatus.Ok, Access.Granted(rows, node.Inode, inode, caller, wanted),
-                    Volume.View.Describe(node.Inode, inode))
+                    FileStatus.Ok, Access.Granted(rows, id.Number, inode, caller, wanted),
+                    Volume.View.Describe(id.Number, inode))
                 : new AccessResult(FileStatus.Stale, AccessRights.None, null);
         }
 
@@ -41,16 +41,16 @@ public sealed class SecurityTable
     }
 
     /// <summary>
-    /// Ok when the node appears in listings that leave out what their reader may not read; otherwise AccessDenied or Stale.
+    /// Ok when the inode appears in listings that leave out what their reader may not read; otherwise AccessDenied or Stale.
     /// </summary>
     public ValueTask<FileStatus> CheckReadableAsync(
-        NodeId node, SecurityToken token, CancellationToken cancellation = default)
+        InodeId id, SecurityToken token, CancellationToken cancellation = default)
     {
         FileStatus status;
         using (var rows = _store.OpenSnapshot())
         {
-            if (!NodeRows.TryGet(rows, node, out var inode)) status = FileStatus.Stale;
-            else status = Access.AllowsReading(rows, node.Inode, inode, token) ? FileStatus.Ok : FileStatus.AccessDenied;
+            if (!InodeRows.TryGet(rows, id, out var inode)) status = FileStatus.Stale;
+            else status = Access.AllowsReading(rows, id.Number, inode, token) ? FileStatus.Ok : FileStatus.AccessDenied;
         }
 
         return _store.ConfirmAsync(status, FileStatus.Unavailable, cancellation);
@@ -60,24 +60,24 @@ public sealed class SecurityTable
     /// The stored descriptor, or one that is made from the owner and the permission bits or POSIX lists. For a stream, that of its
     /// file.
     /// </summary>
-    public ValueTask<DescriptorResult> ReadDescriptorAsync(NodeId node, CancellationToken cancellation = default)
+    public ValueTask<DescriptorResult> ReadDescriptorAsync(InodeId id, CancellationToken cancellation = default)
     {
         DescriptorResult result;
         using (var rows = _store.OpenSnapshot())
         {
-            result = NodeRows.TryGet(rows, node, out var inode)
-                ? new DescriptorResult(FileStatus.Ok, Access.DescriptorOf(rows, node.Inode, inode))
+            result = InodeRows.TryGet(rows, id, out var inode)
+                ? new DescriptorResult(FileStatus.Ok, Access.DescriptorOf(rows, id.Number, inode))
                 : new DescriptorResult(FileStatus.Stale, null);
         }
 
         return _store.ConfirmAsync(result, new DescriptorResult(FileStatus.Unavailable, null), cancellation);
     }
 
-    /// <inheritdoc cref="NodeAccess.Limit"/>
-    internal AccessMask Limit(NodeId node, SecurityToken token, AccessMask rights)
+    /// <inheritdoc cref="InodeAccess.Limit"/>
+    internal AccessMask Limit(InodeId inode, SecurityToken token, AccessMask rights)
     {
         using var rows = _store.OpenSnapshot();
-        return Access.Limit(rows, node.Inode, token, rights);
+        return Access.Limit(rows, inode.Number, token, rights);
     }
 
     /// <summary>
@@ -85,18 +85,18 @@ public sealed class SecurityTable
     /// and combine them.
     /// </summary>
     public ValueTask<ChangeResult> SetDescriptorAsync(
-        NodeId node, SecurityDescriptor descriptor, Caller caller, CancellationToken cancellation = default) =>
-        _mutations.RunAsync(new SetDescriptorMutation(Volume, caller, node, descriptor), cancellation);
+        InodeId inode, SecurityDescriptor descriptor, Caller caller, CancellationToken cancellation = default) =>
+        _mutations.RunAsync(new SetDescriptorMutation(Volume, caller, inode, descriptor), cancellation);
 
     /// <summary>The POSIX lists that were set, or the nearest ones to a descriptor or to permission bits.</summary>
-    public ValueTask<PosixListsResult> ReadPosixListsAsync(NodeId node, CancellationToken cancellation = default)
+    public ValueTask<PosixListsResult> ReadPosixListsAsync(InodeId id, CancellationToken cancellation = default)
     {
         PosixListsResult result;
         using (var rows = _store.OpenSnapshot())
         {
-            result = NodeRows.TryGet(rows, node, out var inode)
+            result = InodeRows.TryGet(rows, id, out var inode)
                 ? new PosixListsResult(
-                    FileStatus.Ok, Access.ListsOf(rows, node.Inode, inode), Volume.View.Describe(node.Inode, inode))
+                    FileStatus.Ok, Access.ListsOf(rows, id.Number, inode), Volume.View.Describe(id.Number, inode))
                 : new PosixListsResult(FileStatus.Stale, null, null);
         }
 
@@ -108,7 +108,7 @@ public sealed class SecurityTable
     /// InvalidArgument for symbolic links, and for a default list of anything but a directory.
     /// </summary>
     public ValueTask<ChangeResult> SetPosixListsAsync(
-        NodeId node, PosixListChanges changes, Caller caller, RecordedReply? reply = null,
+        InodeId inode, PosixListChanges changes, Caller caller, RecordedReply? reply = null,
         CancellationToken cancellation = default) =>
-        _mutations.RunAsync(new SetPosixListsMutation(Volume, caller, reply, node, changes), cancellation);
+        _mutations.RunAsync(new SetPosixListsMutation(Volume, caller, reply, inode, changes), cancellation);
 }

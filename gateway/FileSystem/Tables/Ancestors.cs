@@ -13,10 +13,10 @@ internal static class Ancestors
     {
         // Brent's cycle detection needs no set of the visited directories.
         var (mark, steps) = (0ul, 0L);
-        while (directory != mark && NodeRows.TryGet(rows, directory, out var inode) && inode.IsDirectory)
+        while (directory != mark && InodeRows.TryGet(rows, directory, out var inode) && inode.IsDirectory)
         {
             yield return (directory, inode);
-            if (directory == NodeId.RootInode) break;
+            if (directory == InodeId.RootInode) break;
             if (long.IsPow2(++steps)) mark = directory;
             directory = inode.Parent;
         }

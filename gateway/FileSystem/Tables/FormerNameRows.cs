@@ -1,11 +1,11 @@
 using System.Buffers.Binary;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>Which node had a name last, before the name was removed or renamed. Only in a volume with history.</summary>
+/// <summary>Which inode had a name last, before the name was removed or renamed. Only in a volume with history.</summary>
 /// <remarks>
 /// <code>
 /// 'n' | directory BE | name     0x01 | moment LE (4) | inode LE
@@ -30,7 +30,7 @@ internal static class FormerNameRows
         rows.Put(RowKeys.FormerName(key, directory, name), row);
     }
 
-    /// <summary>Null if no node has given up the name, as far as the past reaches back.</summary>
+    /// <summary>Null if no inode has given up the name, as far as the past reaches back.</summary>
     public static (uint Gone, ulong Inode)? Find(IRowReader rows, ulong directory, ReadOnlySpan<byte> name)
     {
         Span<byte> key = stackalloc byte[RowKeys.NameBytesMax];

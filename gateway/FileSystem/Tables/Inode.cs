@@ -4,9 +4,9 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// The row of a node: 96 bytes, with three words whose meaning depends on the type; 4 more when there are extended
+/// The row of an inode: 96 bytes, with three words whose meaning depends on the type; 4 more when there are extended
 /// attributes; 20 more, those among them, when a time is beyond 64 bits or a change time was declared (<see cref="InodeTimes"/>).
-/// A node that counts for quotas ends with 8 more.
+/// An inode that counts for quotas ends with 8 more.
 /// </summary>
 internal struct Inode
 {
@@ -24,7 +24,7 @@ internal struct Inode
     private ulong _word1;
     private ulong _word2;
 
-    public NodeType Type;
+    public InodeType Type;
     public InodeFlags Flags;
     public ushort Mode;
     public DosAttributes Dos;
@@ -46,7 +46,7 @@ internal struct Inode
     /// <summary>Size of the extended attributes as OS/2 counts it; 0 when there are none.</summary>
     public uint ExtendedAttributeBytes;
 
-    /// <summary>The nearest directory with a quota, which may be this node; 0 for none. Null if the node is not counted.</summary>
+    /// <summary>The nearest directory with a quota, which may be this inode; 0 for none. Null if the inode is not counted.</summary>
     public ulong? QuotaDirectory;
 
     /// <summary>Of the clock, whatever clients declare.</summary>
@@ -115,13 +115,13 @@ internal struct Inode
         set => _word0 = ((ulong)value.Major << 32) | value.Minor;
     }
 
-    public readonly bool IsDirectory => Type == NodeType.Directory;
+    public readonly bool IsDirectory => Type == InodeType.Directory;
 
-    public readonly bool IsFile => Type == NodeType.File;
+    public readonly bool IsFile => Type == InodeType.File;
 
     public readonly bool IsStream => (Flags & InodeFlags.IsStream) != 0;
 
-    /// <summary>The generation of a node made at a moment of the volume's clock, in nanoseconds.</summary>
+    /// <summary>The generation of an inode made at a moment of the volume's clock, in nanoseconds.</summary>
     public static uint GenerationAt(long clock) => unchecked((uint)(clock >> 10));
 
     public static Inode Read(ReadOnlySpan<byte> row)
@@ -139,7 +139,7 @@ internal struct Inode
 
         var inode = new Inode
         {
-            Type = (NodeType)row[1],
+            Type = (InodeType)row[1],
             Flags = (InodeFlags)row[2],
             Mode = BinaryPrimitives.ReadUInt16LittleEndian(row[4..]),
             Dos = (DosAttributes)BinaryPrimitives.ReadUInt16LittleEndian(row[6..]),
@@ -234,9 +234,9 @@ internal struct Inode
 
     public readonly AttributesBefore Before() => new(Size, new Timestamp(ModifyTime), new Timestamp(ChangeTime));
 
-    public readonly NodeAttributes Describe(ulong inode, ulong fileSystemId, Timestamp? heldModifyTime = null) => new()
+    public readonly InodeAttributes Describe(ulong inode, ulong fileSystemId, Timestamp? heldModifyTime = null) => new()
     {
-        Node = new NodeId(inode, Generation),
+        Inode = new InodeId(inode, Generation),
         Type = Type,
         Mode = Mode,
         Links = Links,
@@ -244,7 +244,7 @@ internal struct Inode
         Gid = Gid,
         Size = Size,
         Used = Used,
-        Device = Type is NodeType.BlockDevice or NodeType.CharacterDevice ? Device : default,
+        Device = Type is InodeType.BlockDevice or InodeType.CharacterDevice ? Device : default,
         FileSystemId = fileSystemId,
         AccessTime = new Timestamp(AccessTime),
         ModifyTime = new Timestamp(ModifyTime),
@@ -260,11 +260,11 @@ internal struct Inode
     };
 
     /// <summary>Of a named stream: what it has of its own, and the rest of its file.</summary>
-    public readonly NodeAttributes DescribeStream(ulong inode, in Inode file, ulong fileSystemId) =>
+    public readonly InodeAttributes DescribeStream(ulong inode, in Inode file, ulong fileSystemId) =>
         file.Describe(inode, fileSystemId) with
         {
-            Node = new NodeId(inode, Generation),
-            Type = NodeType.File,
+            Inode = new InodeId(inode, Generation),
+            Type = InodeType.File,
             Size = Size,
             Used = Used,
             Device = default,

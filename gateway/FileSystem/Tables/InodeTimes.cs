@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// What the rows of few nodes have at their end: times that 64 bits of nanoseconds do not hold (before 1677, after 2262),
+/// What the rows of few inodes have at their end: times that 64 bits of nanoseconds do not hold (before 1677, after 2262),
 /// and a change time that a client declared.
 /// </summary>
 /// <remarks>

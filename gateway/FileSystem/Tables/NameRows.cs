@@ -6,7 +6,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// What finds a name otherwise than byte for byte: by its folded form, and from the node it leads to.
+/// What finds a name otherwise than byte for byte: by its folded form, and from the inode it leads to.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -77,11 +77,11 @@ internal static class NameRows
         out ReadOnlyMemory<byte> stored)
     {
         stored = name;
-        if (NodeRows.TryGetLink(rows, directory, name.Span, out link)) return true;
+        if (InodeRows.TryGetLink(rows, directory, name.Span, out link)) return true;
         return match == NameMatch.IgnoreCase && TryFindFolded(rows, directory, name.Span, out link, out stored);
     }
 
-    /// <summary>The directory and the name by which a node is known; false for a root or when it has none.</summary>
+    /// <summary>The directory and the name by which an inode is known; false for a root or when it has none.</summary>
     public static bool TryGetOwn(IRowReader rows, ulong number, out ulong directory, out byte[] name)
     {
         directory = 0;
@@ -93,7 +93,7 @@ internal static class NameRows
         directory = BinaryPrimitives.ReadUInt64LittleEndian(row[1..]);
         var cookie = BinaryPrimitives.ReadUInt64LittleEndian(row[9..]);
         if (!rows.TryGet(RowKeys.Two(key, RowKeys.EntryPrefix, directory, cookie), out var entry)) return false;
-        if (NodeRows.ReadEntry(entry, out var written).Inode != number) return false;
+        if (InodeRows.ReadEntry(entry, out var written).Inode != number) return false;
 
         name = written.ToArray();
         return true;
@@ -107,7 +107,7 @@ internal static class NameRows
         var folded = CaseFolding.Fold(name, buffer);
         link = default;
         var found = folded.Length <= FileSystemLimits.NameBytesMax
-            && NodeRows.TryGetLink(rows, directory, folded, out link);
+            && InodeRows.TryGetLink(rows, directory, folded, out link);
         if (found) stored = folded.ToArray();
         if (!TryGetOldest(rows, directory, folded, out var oldest) || (found && link.Cookie < oldest.Cookie))
             return found;
@@ -116,7 +116,7 @@ internal static class NameRows
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         if (!rows.TryGet(RowKeys.Two(key, RowKeys.EntryPrefix, directory, link.Cookie), out var entry))
             throw new InvalidDataException("A folded name leads nowhere.");
-        NodeRows.ReadEntry(entry, out var written);
+        InodeRows.ReadEntry(entry, out var written);
         stored = written.ToArray();
         return true;
     }
@@ -136,7 +136,7 @@ internal static class NameRows
         link = new NameLink(
             BinaryPrimitives.ReadUInt64LittleEndian(row[2..]),
             BinaryPrimitives.ReadUInt64BigEndian(cursor.Key[prefix.Length..]),
-            (NodeType)row[1]);
+            (InodeType)row[1]);
         return true;
     }
 }

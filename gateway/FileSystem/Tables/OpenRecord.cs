@@ -8,7 +8,7 @@ namespace Gateway.FileSystem.Tables;
 /// <summary>A persistent open as its row has it.</summary>
 /// <remarks>
 /// <code>
-///   0 version=1   1 node type   2 action   3 oplock (0xFF: lease)   4 share modes   5 flags
+///   0 version=1   1 inode type   2 action   3 oplock (0xFF: lease)   4 share modes   5 flags
 ///   6 share bytes   7 name bytes   8 stream bytes   9 zero (3)
 ///  12 access   16 options   20 timeout (ms)   24 uid   28 gid
 ///  32 file (12)   44 content (12)   56 root (12)   68 directory (12): inode, generation
@@ -29,7 +29,7 @@ internal sealed record OpenRecord
 
     public required PersistentGrant Grant { get; init; }
 
-    public required NodeType Type { get; init; }
+    public required InodeType Type { get; init; }
 
     public required OpenAction Action { get; init; }
 
@@ -50,15 +50,15 @@ internal sealed record OpenRecord
 
     public required uint Gid { get; init; }
 
-    public required NodeId File { get; init; }
+    public required InodeId File { get; init; }
 
     /// <summary>The file itself, or a stream of it.</summary>
-    public required NodeId Content { get; init; }
+    public required InodeId Content { get; init; }
 
     /// <summary>The directory its path starts from.</summary>
-    public required NodeId Root { get; init; }
+    public required InodeId Root { get; init; }
 
-    public required NodeId Directory { get; init; }
+    public required InodeId Directory { get; init; }
 
     public required byte[] Name { get; init; }
 
@@ -90,7 +90,7 @@ internal sealed record OpenRecord
                 Application = (row[5] & ApplicationFlag) != 0 ? new Guid(row.Slice(128, 16)) : null,
                 ApplicationVersion = hasVersion ? BinaryPrimitives.ReadUInt128LittleEndian(row[^VersionBytes..]) : null,
             },
-            Type = (NodeType)row[1],
+            Type = (InodeType)row[1],
             Action = (OpenAction)row[2],
             Oplock = (OplockLevel)row[3],
             Share = (ShareModes)row[4],
@@ -99,10 +99,10 @@ internal sealed record OpenRecord
             Options = (OpenOptions)BinaryPrimitives.ReadUInt32LittleEndian(row[16..]),
             Uid = BinaryPrimitives.ReadUInt32LittleEndian(row[24..]),
             Gid = BinaryPrimitives.ReadUInt32LittleEndian(row[28..]),
-            File = ReadNode(row[32..]),
-            Content = ReadNode(row[44..]),
-            Root = ReadNode(row[56..]),
-            Directory = ReadNode(row[68..]),
+            File = ReadInode(row[32..]),
+            Content = ReadInode(row[44..]),
+            Root = ReadInode(row[56..]),
+            Directory = ReadInode(row[68..]),
             Client = new Guid(row.Slice(80, 16)),
             LeaseKey = new Guid(row.Slice(112, 16)),
             Name = row.Slice(HeadBytes + share, name).ToArray(),
@@ -129,10 +129,10 @@ internal sealed record OpenRecord
         BinaryPrimitives.WriteUInt32LittleEndian(row[20..], (uint)Grant.Timeout.TotalMilliseconds);
         BinaryPrimitives.WriteUInt32LittleEndian(row[24..], Uid);
         BinaryPrimitives.WriteUInt32LittleEndian(row[28..], Gid);
-        WriteNode(row[32..], File);
-        WriteNode(row[44..], Content);
-        WriteNode(row[56..], Root);
-        WriteNode(row[68..], Directory);
+        WriteInode(row[32..], File);
+        WriteInode(row[44..], Content);
+        WriteInode(row[56..], Root);
+        WriteInode(row[68..], Directory);
         Client.TryWriteBytes(row[80..]);
         Grant.CreateGuid.TryWriteBytes(row[96..]);
         LeaseKey.TryWriteBytes(row[112..]);
@@ -147,12 +147,12 @@ internal sealed record OpenRecord
         return length + VersionBytes;
     }
 
-    private static NodeId ReadNode(ReadOnlySpan<byte> row) =>
+    private static InodeId ReadInode(ReadOnlySpan<byte> row) =>
         new(BinaryPrimitives.ReadUInt64LittleEndian(row), BinaryPrimitives.ReadUInt32LittleEndian(row[8..]));
 
-    private static void WriteNode(Span<byte> row, NodeId node)
+    private static void WriteInode(Span<byte> row, InodeId inode)
     {
-        BinaryPrimitives.WriteUInt64LittleEndian(row, node.Inode);
-        BinaryPrimitives.WriteUInt32LittleEndian(row[8..], node.Generation);
+        BinaryPrimitives.WriteUInt64LittleEndian(row, inode.Number);
+        BinaryPrimitives.WriteUInt32LittleEndian(row[8..], inode.Generation);
     }
 }

@@ -5,7 +5,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>POSIX lists that permission bits cannot say. They stand where a descriptor would: a node has one of the two.</summary>
+/// <summary>POSIX lists that permission bits cannot say. They stand where a descriptor would: an inode has one of the two.</summary>
 /// <remarks>
 /// <code>
 /// 'Z' | inode BE     0x02 | 0 | entries of the access list (2) | of the default list (2) | 0 (2) | entries:

@@ -60,7 +60,7 @@ internal static class RowKeys
     /// <summary>Identity and secrets of the volume.</summary>
     public static ReadOnlySpan<byte> Volume => "V"u8;
 
-    /// <summary>Next inode number and number of nodes.</summary>
+    /// <summary>Next inode number and number of inodes.</summary>
     public static ReadOnlySpan<byte> Counters => "#"u8;
 
     /// <summary>The next block of ids of persistent opens.</summary>

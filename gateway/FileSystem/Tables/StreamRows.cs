@@ -46,7 +46,7 @@ internal static class StreamRows
         var clock = rows.ClockNanoseconds;
         var stream = new Inode
         {
-            Type = NodeType.File,
+            Type = InodeType.File,
             Flags = InodeFlags.IsStream,
             Generation = Inode.GenerationAt(clock),
             Links = 1,
@@ -57,7 +57,7 @@ internal static class StreamRows
             BirthTime = clock,
         };
         stream.CountWith(inode);
-        NodeRows.Put(rows, number, stream);
+        InodeRows.Put(rows, number, stream);
         Put(rows, file, new StreamLink(number, name));
         inode.Flags |= InodeFlags.HasStreams;
         return stream;
@@ -88,9 +88,9 @@ internal static class StreamRows
     /// <summary>The content of a stream changed: that is a change of its file.</summary>
     public static void TouchFile(MutationContext rows, in Inode stream, bool keepsDeclared)
     {
-        if (!NodeRows.TryGet(rows, stream.StreamOf, out var file)) throw new InvalidDataException("A stream has no file.");
+        if (!InodeRows.TryGet(rows, stream.StreamOf, out var file)) throw new InvalidDataException("A stream has no file.");
         file.TouchContent(rows.ClockNanoseconds, keepsDeclared);
-        NodeRows.Put(rows, stream.StreamOf, file);
+        InodeRows.Put(rows, stream.StreamOf, file);
     }
 
     private static StreamLink Read(ReadOnlySpan<byte> row)

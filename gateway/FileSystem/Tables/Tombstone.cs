@@ -1,13 +1,13 @@
 using System.Buffers.Binary;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// The last permissions and the last directory of a deleted node. They decide who may read its past. The history cannot tell them: it lacks
-/// the changes of the second of the deletion, and those between two old snapshots.
+/// The last permissions and the last directory of a deleted inode. They decide who may read its past. The history cannot tell them: it
+/// lacks the changes of the second of the deletion, and those between two old snapshots.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -26,20 +26,20 @@ internal readonly ref struct Tombstone
         ? row
         : throw new InvalidDataException("A tombstone row is malformed.");
 
-    /// <summary>Number of the moment in which the node lost its last name.</summary>
+    /// <summary>Number of the moment in which the inode lost its last name.</summary>
     public uint Gone => BinaryPrimitives.ReadUInt32LittleEndian(_row[1..]);
 
     public ulong Directory => BinaryPrimitives.ReadUInt64LittleEndian(_row[5..]);
 
-    /// <summary>The name under which another node replaced this one. Empty if it was only removed.</summary>
+    /// <summary>The name under which another inode replaced this one. Empty if it was only removed.</summary>
     public ReadOnlySpan<byte> ReplacedName => _row.Slice(HeadBytes, _row[13]);
 
     public ReadOnlySpan<byte> InodeRow => _row.Slice(HeadBytes + _row[13], _row[14]);
 
-    /// <summary>Empty unless the node was a directory with a quota.</summary>
+    /// <summary>Empty unless the inode was a directory with a quota.</summary>
     public ReadOnlySpan<byte> AccountRow => _row.Slice(HeadBytes + _row[13] + _row[14], _row[15]);
 
-    /// <summary>Empty if the node had only permission bits.</summary>
+    /// <summary>Empty if the inode had only permission bits.</summary>
     public ReadOnlySpan<byte> DescriptorRow => _row[(HeadBytes + _row[13] + _row[14] + _row[15])..];
 
     public static bool TryGet(IRowReader rows, ulong number, out Tombstone tombstone)
@@ -49,7 +49,7 @@ internal readonly ref struct Tombstone
         return found;
     }
 
-    /// <summary>To be called when a node has lost its last name. Does nothing in a volume without history.</summary>
+    /// <summary>To be called when an inode has lost its last name. Does nothing in a volume without history.</summary>
     /// <returns>The bytes that were written.</returns>
     public static int Put(
         MutationContext rows, ulong number, in Inode inode, ulong directory, ReadOnlySpan<byte> replacedName, ReadOnlySpan<byte> account)

@@ -24,7 +24,7 @@ public sealed class Watch : IDisposable
     private bool _overflown;
     private WatchOutcome _end = WatchOutcome.Changed;
 
-    internal Watch(WatchTable table, NodeId directory, ChangedParts filter, bool subtree, int bytesMax)
+    internal Watch(WatchTable table, InodeId directory, ChangedParts filter, bool subtree, int bytesMax)
     {
         _table = table;
         Directory = directory;
@@ -33,7 +33,7 @@ public sealed class Watch : IDisposable
         _bytesMax = bytesMax;
     }
 
-    public NodeId Directory { get; }
+    public InodeId Directory { get; }
 
     public ChangedParts Filter { get; }
 

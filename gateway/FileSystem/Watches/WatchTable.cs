@@ -31,14 +31,14 @@ public sealed class WatchTable : TreeListener
     /// <summary>Watches a directory. Null when there are too many watches.</summary>
     /// <param name="subtree">True to watch everything below the directory too. Names are then paths from it.</param>
     /// <param name="bytesMax">The most that the watch gathers between two requests: the size of the client's buffer.</param>
-    public Watch? Add(NodeId directory, ChangedParts filter, bool subtree, int bytesMax)
+    public Watch? Add(InodeId directory, ChangedParts filter, bool subtree, int bytesMax)
     {
         lock (_sync)
         {
             if (_count >= WatchesMax) return null;
 
             var added = new Watch(this, directory, filter, subtree, Math.Clamp(bytesMax, 0, BytesMax));
-            _watches[directory.Inode] = [.. _watches.GetValueOrDefault(directory.Inode, []), added];
+            _watches[directory.Number] = [.. _watches.GetValueOrDefault(directory.Number, []), added];
             _count++;
             if (subtree) _subtrees++;
             return added;
@@ -49,18 +49,18 @@ public sealed class WatchTable : TreeListener
     {
         lock (_sync)
         {
-            if (!_watches.TryGetValue(watch.Directory.Inode, out var present) || !present.Contains(watch)) return;
+            if (!_watches.TryGetValue(watch.Directory.Number, out var present) || !present.Contains(watch)) return;
 
             var left = present.Where(other => other != watch).ToArray();
-            if (left.Length == 0) _watches.TryRemove(watch.Directory.Inode, out _);
-            else _watches[watch.Directory.Inode] = left;
+            if (left.Length == 0) _watches.TryRemove(watch.Directory.Number, out _);
+            else _watches[watch.Directory.Number] = left;
             _count--;
             if (watch.Subtree) _subtrees--;
         }
     }
 
     /// <summary>Ends the watches of a directory that is removed, or will be with its last open.</summary>
-    internal void Doom(NodeId directory)
+    internal void Doom(InodeId directory)
     {
         if (Count == 0) return;
         foreach (var watch in Of(directory)) watch.End(WatchOutcome.DirectoryDeleted);
@@ -77,7 +77,7 @@ public sealed class WatchTable : TreeListener
                 break;
             case TreeChangeKind.Removed:
                 Tell(change, WatchAction.Removed);
-                if (change.Type == NodeType.Directory) Doom(change.Node);
+                if (change.Type == InodeType.Directory) Doom(change.Inode);
                 break;
             case TreeChangeKind.Modified:
                 Tell(change, WatchAction.Modified);
@@ -115,7 +115,7 @@ public sealed class WatchTable : TreeListener
             : (WatchAction.Removed, WatchAction.Added);
         Tell(change.FromDirectory, change.FromName, default, left, change.Parts);
         Tell(change, came);
-        if (change.Type != NodeType.Directory)
+        if (change.Type != InodeType.Directory)
         {
             var again = ChangedParts.Attributes | ChangedParts.Creation;
             Tell(change.Directory, change.Name, default, WatchAction.Modified, again);
@@ -126,7 +126,7 @@ public sealed class WatchTable : TreeListener
         Tell(change.Directory, change.Name, change.Stream, action, change.Parts);
 
     private void Tell(
-        NodeId directory, ReadOnlyMemory<byte> name, ReadOnlyMemory<byte> stream, WatchAction action,
+        InodeId directory, ReadOnlyMemory<byte> name, ReadOnlyMemory<byte> stream, WatchAction action,
         ChangedParts parts)
     {
         var path = new List<ReadOnlyMemory<byte>> { name };
@@ -150,8 +150,8 @@ public sealed class WatchTable : TreeListener
         if ((watch.Filter & parts) != 0) watch.Add(new WatchEvent(action, [.. path]) { Stream = stream });
     }
 
-    private Watch[] Of(NodeId directory) =>
-        _watches.TryGetValue(directory.Inode, out var present)
+    private Watch[] Of(InodeId directory) =>
+        _watches.TryGetValue(directory.Number, out var present)
             ? Array.FindAll(present, watch => watch.Directory == directory)
             : [];
 }

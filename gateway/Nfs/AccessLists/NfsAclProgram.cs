@@ -45,15 +45,15 @@ internal sealed class NfsAclProgram(ExportTable exports, Nfs3Changes changes, Ti
         if (!GetAclArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
         var mask = args.Mask;
-        var at = exports.Enter(call, args.Handle, out var node);
+        var at = exports.Enter(call, args.Handle, out var inode);
         if (!at.IsAdmitted || (mask & ~NfsAclMask.All) != 0)
         {
             var refusal = at.IsAdmitted ? Nfs3Status.Invalid : at.Outcome.ToNfs3();
-            new GetAclRes { Status = refusal, Attributes = (await at.AttributesAsync(node))?.ToNfs3() }.Write(call.Output);
+            new GetAclRes { Status = refusal, Attributes = (await at.AttributesAsync(inode))?.ToNfs3() }.Write(call.Output);
             return RpcAcceptStatus.Success;
         }
 
-        var found = await at.Tree.Security.ReadPosixListsAsync(node, call.Aborted);
+        var found = await at.Tree.Security.ReadPosixListsAsync(inode, call.Aborted);
         new GetAclRes
         {
             Status = found.Status.ToNfs3(),
@@ -69,30 +69,30 @@ internal sealed class NfsAclProgram(ExportTable exports, Nfs3Changes changes, Ti
     {
         if (!SetAclArgs.TryParse(call.Arguments.Span, out var args)) return new(RpcAcceptStatus.GarbageArguments);
 
-        var at = changes.Enter(call, args.Handle, out var node, out var status);
+        var at = changes.Enter(call, args.Handle, out var inode, out var status);
         var wanted = default(PosixListChanges);
         if (status == Nfs3Status.Ok && !args.TryToChanges(out wanted)) status = Nfs3Status.Invalid;
-        return status == Nfs3Status.Ok ? SetAsync(call, at, node, wanted) : RefuseAsync(call, at, node, status);
+        return status == Nfs3Status.Ok ? SetAsync(call, at, inode, wanted) : RefuseAsync(call, at, inode, status);
     }
 
     private static async ValueTask<RpcAcceptStatus> RefuseAsync(
-        RpcContext call, Admission at, NodeId node, Nfs3Status status)
+        RpcContext call, Admission at, InodeId inode, Nfs3Status status)
     {
-        new SetAclRes(status, (await at.AttributesAsync(node))?.ToNfs3()).Write(call.Output);
+        new SetAclRes(status, (await at.AttributesAsync(inode))?.ToNfs3()).Write(call.Output);
         return RpcAcceptStatus.Success;
     }
 
-    private async ValueTask<RpcAcceptStatus> SetAsync(RpcContext call, Admission at, NodeId node, PosixListChanges wanted)
+    private async ValueTask<RpcAcceptStatus> SetAsync(RpcContext call, Admission at, InodeId inode, PosixListChanges wanted)
     {
         var reply = changes.TryNumber(call, out var key, out var ordinal)
             ? new SetAclReply(call, at, key, ordinal)
             : null;
-        var result = await at.Tree.Security.SetPosixListsAsync(node, wanted, at.Caller, reply);
+        var result = await at.Tree.Security.SetPosixListsAsync(inode, wanted, at.Caller, reply);
 
         // The change may still happen. So the client must send the same request again, as for every change of names and attributes.
         if (result.Status == FileStatus.Unavailable) call.Disconnect();
         else if (reply is { Bytes.IsEmpty: false }) call.Output.WriteRaw(reply.Bytes.Span);
-        else new SetAclRes(result.Status.ToNfs3(), result.Node.After?.ToNfs3()).Write(call.Output);
+        else new SetAclRes(result.Status.ToNfs3(), result.Inode.After?.ToNfs3()).Write(call.Output);
         return RpcAcceptStatus.Success;
     }
 }

@@ -42,17 +42,17 @@ internal static class NfsAclTranslation
         }
     }
 
-    private static NfsAclEntry[] ToEntries(PosixList? list, NodeAttributes? attributes, uint flag)
+    private static NfsAclEntry[] ToEntries(PosixList? list, InodeAttributes? attributes, uint flag)
     {
-        if (list is null || attributes is not { } node) return [];
+        if (list is null || attributes is not { } inode) return [];
 
         var entries = new List<NfsAclEntry>(list.Entries.Length + 1);
         foreach (var entry in list.Entries)
         {
             var id = entry.Tag switch
             {
-                PosixTag.Owner => node.Uid,
-                PosixTag.OwningGroup => node.Gid,
+                PosixTag.Owner => inode.Uid,
+                PosixTag.OwningGroup => inode.Gid,
                 _ => entry.Id,
             };
             entries.Add(new NfsAclEntry((uint)entry.Tag | flag, id, entry.Permissions));

@@ -15,7 +15,7 @@ internal sealed class SetAclReply(RpcContext call, Admission at, in RequestKey k
     protected internal override void Encode(ChangeResult result, IBufferWriter<byte> destination)
     {
         using var writer = new XdrWriter();
-        new SetAclRes(Nfs3Status.Ok, result.Node.After?.ToNfs3()).Write(writer);
+        new SetAclRes(Nfs3Status.Ok, result.Inode.After?.ToNfs3()).Write(writer);
         destination.Write(writer.WrittenSpan);
     }
 }

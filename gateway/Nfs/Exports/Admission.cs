@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
@@ -84,30 +84,30 @@ internal sealed class Admission
     /// A handle of the same kind as that of the request. Clients compare handles, so a mount of an earlier version must go on getting
     /// unbound ones.
     /// </summary>
-    public Nfs3Handle HandleOf(NodeId node) => HandleOf(Tree, node);
+    public Nfs3Handle HandleOf(InodeId inode) => HandleOf(Tree, inode);
 
-    /// <summary>The same for a node that was found by a name, which may lead into the past.</summary>
-    public Nfs3Handle HandleOf(in NodeAttributes found) => HandleOf(found.Into ?? Tree, found.Node);
+    /// <summary>The same for an inode that was found by a name, which may lead into the past.</summary>
+    public Nfs3Handle HandleOf(in InodeAttributes found) => HandleOf(found.Into ?? Tree, found.Inode);
 
     /// <summary>Attributes for the answer to a refused request; null when they are not available.</summary>
-    public async ValueTask<NodeAttributes?> AttributesAsync(NodeId node)
+    public async ValueTask<InodeAttributes?> AttributesAsync(InodeId inode)
     {
         if (_rules is null) return null;
 
-        var found = await Tree.Attributes.GetAsync(node);
+        var found = await Tree.Attributes.GetAsync(inode);
         return found.Status == FileStatus.Ok ? found.Attributes : null;
     }
 
-    private Nfs3Handle HandleOf(FileTree tree, NodeId node)
+    private Nfs3Handle HandleOf(FileTree tree, InodeId inode)
     {
-        if (Export is not null) return Export.HandleOf(tree, node);
+        if (Export is not null) return Export.HandleOf(tree, inode);
 
         Span<byte> bytes = stackalloc byte[HandleSeal.HandleBytesMax];
-        return new Nfs3Handle(bytes[..tree.Handles.Seal(node, bytes)]);
+        return new Nfs3Handle(bytes[..tree.Handles.Seal(inode, bytes)]);
     }
 }
 
-/// <summary>Whether a request may use the node that its handle names.</summary>
+/// <summary>Whether a request may use the inode that its handle names.</summary>
 internal enum AdmissionOutcome
 {
     Ok,

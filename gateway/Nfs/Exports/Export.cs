@@ -67,12 +67,12 @@ internal sealed class Export
 
     public IEnumerable<string> ClientMatches => _clients.Select(client => client.Match);
 
-    /// <summary>The handle that clients of this export get for a node.</summary>
+    /// <summary>The handle that clients of this export get for an inode.</summary>
     /// <param name="tree">The volume, now or in the past.</param>
-    public Nfs3Handle HandleOf(FileTree tree, NodeId node)
+    public Nfs3Handle HandleOf(FileTree tree, InodeId inode)
     {
         Span<byte> bytes = stackalloc byte[HandleSeal.HandleBytesMax];
-        bytes = bytes[..tree.Handles.Seal(node, bytes)];
+        bytes = bytes[..tree.Handles.Seal(inode, bytes)];
         ExportHandle.Bind(bytes, Id, Tree.Handles);
         return new Nfs3Handle(bytes);
     }

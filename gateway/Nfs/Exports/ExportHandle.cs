@@ -3,11 +3,11 @@ using Gateway.FileSystem;
 
 namespace Gateway.Nfs.Exports;
 
-/// <summary>Binds the handle of a node to the export through which a client got it (ADR 30).</summary>
+/// <summary>Binds the handle of an inode to the export through which a client got it (ADR 30).</summary>
 /// <remarks>
 /// <code>
 /// 0                4                     12             20                        length - 16          length
-/// | 0x80 + version | first half of the   | export id LE | as in the node's handle | masked tag         |
+/// | 0x80 + version | first half of the   | export id LE | as in the inode's handle | masked tag         |
 /// |                | volume id           |              |                         |                    |
 /// </code>
 /// The length stays, because handles of the past already have all 64 bytes. The mask is a keyed hash of all bytes before the tag. So a
@@ -23,7 +23,7 @@ internal static class ExportHandle
     private const int ExportAt = 12;
     private const int VolumeBytes = 16;
 
-    /// <summary>Turns the handle of a node into that of the export.</summary>
+    /// <summary>Turns the handle of an inode into that of the export.</summary>
     /// <param name="seal">Of the present file system.</param>
     public static void Bind(Span<byte> handle, ulong export, HandleSeal seal)
     {
@@ -33,7 +33,7 @@ internal static class ExportHandle
     }
 
     /// <summary>
-    /// Writes the handle of the node, and returns the export. Both are genuine only if that handle can be opened.
+    /// Writes the handle of the inode, and returns the export. Both are genuine only if that handle can be opened.
     /// </summary>
     /// <param name="handle">Well-formed.</param>
     /// <param name="unbound">As long as the handle.</param>

@@ -1,6 +1,6 @@
 using System.Net;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Wire;
 
@@ -177,9 +177,9 @@ internal sealed class ExportTable
     /// Checks a request against the exports and opens its handle. A handle of a volume that is not here ends the connection
     /// if some volume of the exports is elsewhere: it may be that one. So does a connection that was there before the volume.
     /// </summary>
-    public Admission Enter(RpcContext call, ReadOnlySpan<byte> handle, out NodeId node)
+    public Admission Enter(RpcContext call, ReadOnlySpan<byte> handle, out InodeId inode)
     {
-        node = default;
+        inode = default;
         if (!ExportHandle.IsWellFormed(handle)) return Admission.BadHandle;
 
         Span<byte> unbound = stackalloc byte[handle.Length];
@@ -194,8 +194,8 @@ internal sealed class ExportTable
             }
 
             var exportId = ExportHandle.Unbind(handle, volume.Tree.Handles, unbound);
-            if (volume.Tree.Handles.TryOpen(unbound, out node)) return Admit(volume, exportId, call.Peer, call.Caller);
-            return volume.Tree.TryOpenPast(unbound, out var past, out node)
+            if (volume.Tree.Handles.TryOpen(unbound, out inode)) return Admit(volume, exportId, call.Peer, call.Caller);
+            return volume.Tree.TryOpenHistory(unbound, out var past, out inode)
                 ? Admit(volume, exportId, call.Peer, call.Caller).To(past)
                 : Admission.BadHandle;
         }

@@ -1,6 +1,6 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Names;
-using Gateway.FileSystem.Past;
 
 namespace Gateway.Nfs.Exports;
 
@@ -21,7 +21,7 @@ internal static class ExportWalk
     /// <param name="export">Where the path starts.</param>
     /// <param name="names">The path; without "..", which only targets of links may have.</param>
     /// <returns>AccessDenied for links that lead out of the export or never end.</returns>
-    public static async ValueTask<(FileStatus Status, FileTree Tree, NodeId Node)> FindAsync(Export export, IReadOnlyList<byte[]> names)
+    public static async ValueTask<(FileStatus Status, FileTree Tree, InodeId Inode)> FindAsync(Export export, IReadOnlyList<byte[]> names)
     {
         var (status, tree, start, _) = await RootWalk.FindAsync(export.Tree, export.DirectoryNames, CancellationToken.None);
         if (status != FileStatus.Ok) return (status, tree, default);
@@ -37,20 +37,20 @@ internal static class ExportWalk
 
             var found = await tree.Directories.LookupAsync(directory, names[index], Caller.Root);
             if (found.Status != FileStatus.Ok) return (found.Status, tree, default);
-            if (found.Attributes.Into is { } into) (tree, start, first) = (into.StandAlone(), found.Attributes.Node, index + 1);
+            if (found.Attributes.Into is { } into) (tree, start, first) = (into.StandAlone(), found.Attributes.Inode, index + 1);
         }
 
-        (status, var node) = await WalkAsync(names.Count);
-        return (status, tree, node);
+        (status, var inode) = await WalkAsync(names.Count);
+        return (status, tree, inode);
 
-        async ValueTask<(FileStatus Status, NodeId Node)> WalkAsync(int end)
+        async ValueTask<(FileStatus Status, InodeId Inode)> WalkAsync(int end)
         {
             var rules = new LinkRules { NamesMax = NamesMax, RootPath = [.. export.PathNames, .. names.Take(first)] };
             var path = names.Take(first..end).Select(name => (ReadOnlyMemory<byte>)name).ToArray();
             var walk = (await LinkWalk.RunAsync(tree.Paths, start, path, last: true, rules, CancellationToken.None)).Walk;
             if (walk.Status != FileStatus.Ok) return (walk.Status, default);
 
-            return (walk.Attributes.Type == NodeType.Directory ? FileStatus.Ok : FileStatus.NotDirectory, walk.Attributes.Node);
+            return (walk.Attributes.Type == InodeType.Directory ? FileStatus.Ok : FileStatus.NotDirectory, walk.Attributes.Inode);
         }
     }
 
@@ -61,18 +61,18 @@ internal static class ExportWalk
     /// <param name="at">Of an export that is not the whole volume.</param>
     /// <param name="found">The successful lookup of ".." in the directory.</param>
     public static async ValueTask<LookupResult> ConfineAsync(
-        Admission at, NodeId directory, LookupResult found, CancellationToken cancellation)
+        Admission at, InodeId directory, LookupResult found, CancellationToken cancellation)
     {
         var root = await RootWalk.FindAsync(at.Export!.Tree, at.Export.DirectoryNames, cancellation);
         if (root.Status == FileStatus.Unavailable) return found with { Status = root.Status };
 
         var isInside = root.Status == FileStatus.Ok
-            && !at.HandleOf(directory).Equals(at.Export.HandleOf(root.Tree, root.Node))
-            && Contains(root, found.Attributes.Into ?? at.Tree, found.Attributes.Node);
+            && !at.HandleOf(directory).Equals(at.Export.HandleOf(root.Tree, root.Inode))
+            && Contains(root, found.Attributes.Into ?? at.Tree, found.Attributes.Inode);
         return isInside ? found : found with { Attributes = found.Directory!.Value };
     }
 
     // A made-up parent is about the same directory as its child, which the client has already.
-    private static bool Contains(in ServedRoot root, FileTree tree, NodeId parent) =>
-        RootWalk.IsMadeUp(tree) || ((tree.IsPast || !root.Tree.IsPast) && tree.Opens.Names.IsWithin(parent, root.Stored));
+    private static bool Contains(in ServedRoot root, FileTree tree, InodeId parent) =>
+        RootWalk.IsMadeUp(tree) || ((tree.IsHistorical || !root.Tree.IsHistorical) && tree.Opens.Names.IsWithin(parent, root.Stored));
 }

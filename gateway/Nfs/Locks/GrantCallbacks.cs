@@ -163,7 +163,7 @@ internal sealed class GrantCallbacks : IAsyncDisposable
         if (grant.MayBeKnown) return;
 
         var request = grant.Request;
-        var status = await grant.Locks.UnlockAsync(request.Node, request.Owner, request.Range);
+        var status = await grant.Locks.UnlockAsync(request.Inode, request.Owner, request.Range);
         if (status == FileStatus.Unavailable) _logger.GrantUndeliverable(grant.Address, "its lock cannot be freed now", true);
     }
 

@@ -70,7 +70,7 @@ internal sealed class LockCall
 
     public static LockCall Of(RpcContext call, in Nlm4UnlockArgs args) => new(call, args.Cookie, args.Lock, exclusive: true);
 
-    /// <param name="node">The file.</param>
+    /// <param name="inode">The file.</param>
     /// <param name="state">The status monitor number that counts for the client; only matters for a lock that is taken.</param>
-    public LockRequest Request(NodeId node, int state = 0) => new(node, Owner.In(state), Range, Exclusive);
+    public LockRequest Request(InodeId inode, int state = 0) => new(inode, Owner.In(state), Range, Exclusive);
 }

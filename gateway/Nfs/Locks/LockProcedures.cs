@@ -17,14 +17,14 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
     /// <summary>Checks whether the lock would be granted. If not, returns the lock that conflicts with it.</summary>
     public async ValueTask<(Nlm4Status Status, LockRequest? Conflict)> TestAsync(RpcContext call, LockCall wanted)
     {
-        var (status, admission, node) = Enter(call, wanted.Handle);
+        var (status, admission, inode) = Enter(call, wanted.Handle);
         if (status == Nlm4Status.Granted && !wanted.IsInRange) status = Nlm4Status.FileTooBig;
         if (status != Nlm4Status.Granted) return (status, null);
 
-        status = await CheckAccessAsync(admission, node);
+        status = await CheckAccessAsync(admission, inode);
         if (status != Nlm4Status.Granted) return (status, null);
 
-        var result = await admission.Tree.Locks.TestAsync(wanted.Request(node));
+        var result = await admission.Tree.Locks.TestAsync(wanted.Request(inode));
         return result.Status == FileStatus.LockConflict && result.Conflict is null
             ? (Nlm4Status.Failed, null)
             : (result.Status.ToNlm4(), result.Conflict);
@@ -35,10 +35,10 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
     /// <param name="byMessage">True when the client uses messages, so that the call-back must be a message too.</param>
     public async ValueTask<Nlm4Status> LockAsync(RpcContext call, LockCall wanted, bool monitored, bool byMessage)
     {
-        var (status, admission, node) = Enter(call, wanted.Handle);
+        var (status, admission, inode) = Enter(call, wanted.Handle);
         if (status == Nlm4Status.Granted && !wanted.IsInRange) status = Nlm4Status.FileTooBig;
         if (status == Nlm4Status.Granted && wanted.Exclusive && admission.IsReadOnly) status = Nlm4Status.ReadOnlyFileSystem;
-        if (status == Nlm4Status.Granted) status = await CheckAccessAsync(admission, node);
+        if (status == Nlm4Status.Granted) status = await CheckAccessAsync(admission, inode);
         if (status != Nlm4Status.Granted) return status;
 
         var state = wanted.State;
@@ -48,7 +48,7 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
             if (watched != FileStatus.Ok) return watched.ToNlm4();
         }
 
-        var request = wanted.Request(node, state);
+        var request = wanted.Request(inode, state);
         var locks = admission.Tree.Locks;
         var result = wanted.Block
             ? await locks.LockOrWaitAsync(request, callbacks.For(wanted, locks, byMessage))
@@ -67,14 +67,14 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
     /// <summary>Ends the wait for a lock. If the lock was granted and the client does not know it yet, the lock is released.</summary>
     public async ValueTask<Nlm4Status> CancelAsync(RpcContext call, LockCall wanted)
     {
-        var (status, admission, node) = Enter(call, wanted.Handle);
+        var (status, admission, inode) = Enter(call, wanted.Handle);
         if (status != Nlm4Status.Granted) return status;
 
-        var request = wanted.Request(node);
+        var request = wanted.Request(inode);
         if (admission.Tree.Locks.Cancel(request) == FileStatus.Ok) return Nlm4Status.Granted;
         if (!callbacks.Forget(request)) return Nlm4Status.Denied;
 
-        var unlocked = await admission.Tree.Locks.UnlockAsync(node, request.Owner, request.Range);
+        var unlocked = await admission.Tree.Locks.UnlockAsync(inode, request.Owner, request.Range);
         return unlocked.ToNlm4();
     }
 
@@ -83,17 +83,17 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
     /// </summary>
     public async ValueTask<Nlm4Status> UnlockAsync(RpcContext call, LockCall wanted)
     {
-        var (status, admission, node) = Enter(call, wanted.Handle);
+        var (status, admission, inode) = Enter(call, wanted.Handle);
         if (status != Nlm4Status.Granted) return status;
 
         foreach (var exclusive in new[] { true, false })
         {
-            var request = wanted.Request(node) with { Exclusive = exclusive };
+            var request = wanted.Request(inode) with { Exclusive = exclusive };
             admission.Tree.Locks.Cancel(request);
             callbacks.Forget(request);
         }
 
-        var unlocked = await admission.Tree.Locks.UnlockAsync(node, wanted.Owner, wanted.Range);
+        var unlocked = await admission.Tree.Locks.UnlockAsync(inode, wanted.Owner, wanted.Range);
 
         // A file that is gone is not locked.
         return unlocked == FileStatus.Stale ? Nlm4Status.Granted : unlocked.ToNlm4();
@@ -102,24 +102,24 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
     /// <summary>SHARE and UNSHARE: a DOS client reserves a whole file.</summary>
     public async ValueTask<Nlm4Status> ShareAsync(RpcContext call, ShareCall wanted, bool ends)
     {
-        var (status, admission, node) = Enter(call, wanted.Handle);
+        var (status, admission, inode) = Enter(call, wanted.Handle);
         if (status != Nlm4Status.Granted) return status;
 
         var locks = admission.Tree.Locks;
         if (ends)
         {
-            var ended = await locks.UnshareAsync(node, wanted.Owner);
+            var ended = await locks.UnshareAsync(inode, wanted.Owner);
             return ended == FileStatus.Stale ? Nlm4Status.Granted : ended.ToNlm4();
         }
 
-        status = await CheckAccessAsync(admission, node);
+        status = await CheckAccessAsync(admission, inode);
         if (status != Nlm4Status.Granted) return status;
 
         // SHARE does not contain the client's number, so the number of its locks is used.
         var (watched, state) = await WatchAsync(call, admission, wanted.Client, state: 0);
         if (watched != FileStatus.Ok) return watched.ToNlm4();
 
-        var shared = await locks.ShareAsync(node, wanted.Owner.In(state), wanted.Access, wanted.Deny);
+        var shared = await locks.ShareAsync(inode, wanted.Owner.In(state), wanted.Access, wanted.Deny);
         if (shared == FileStatus.Ok) (shared, _) = await WatchAsync(call, admission, wanted.Client, state);
         return shared.ToNlm4();
     }
@@ -134,23 +134,23 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
         return (FileStatus.Unavailable, state);
     }
 
-    private (Nlm4Status Status, Admission Admission, NodeId Node) Enter(RpcContext call, byte[] handle)
+    private (Nlm4Status Status, Admission Admission, InodeId Inode) Enter(RpcContext call, byte[] handle)
     {
-        var admission = exports.Enter(call, handle, out var node);
+        var admission = exports.Enter(call, handle, out var inode);
         var status = admission.Outcome switch
         {
             AdmissionOutcome.Ok => Nlm4Status.Granted,
             AdmissionOutcome.Refused => Nlm4Status.Failed,
             _ => Nlm4Status.StaleHandle,
         };
-        return (status, admission, node);
+        return (status, admission, inode);
     }
 
     // A user who neither owns a file nor may read or write it may not lock others out of it.
-    private static async ValueTask<Nlm4Status> CheckAccessAsync(Admission admission, NodeId node)
+    private static async ValueTask<Nlm4Status> CheckAccessAsync(Admission admission, InodeId inode)
     {
         const AccessRights Useful = AccessRights.Read | AccessRights.Modify | AccessRights.Extend;
-        var access = await admission.Tree.Security.AccessAsync(node, Useful, admission.Caller);
+        var access = await admission.Tree.Security.AccessAsync(inode, Useful, admission.Caller);
         if (access.Status != FileStatus.Ok) return access.Status.ToNlm4();
         if ((access.Granted & Useful) != 0) return Nlm4Status.Granted;
 

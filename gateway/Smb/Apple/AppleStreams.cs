@@ -39,7 +39,7 @@ internal static class AppleStreams
 
     /// <summary>False for a stream of macOS that contains nothing, or nothing valid.</summary>
     public static ValueTask<bool> IsShownAsync(
-        Share share, FileReader reader, NodeId stream, ReadOnlyMemory<byte> name, long size, Caller caller)
+        Share share, FileReader reader, InodeId stream, ReadOnlyMemory<byte> name, long size, Caller caller)
     {
         if (!share.IsApple) return new(true);
         if (CaseFolding.AreEqual(name.Span, ResourceName)) return new(size > 0);
@@ -52,7 +52,7 @@ internal static class AppleStreams
 
     private static async ValueTask<bool> IsKeptAsync(Share share, Open last) =>
         await SizeOfAsync(last) is not { } size
-        || await IsShownAsync(share, last.Tree.Reader, last.Node, last.StreamName, size, last.Caller);
+        || await IsShownAsync(share, last.Tree.Reader, last.Inode, last.StreamName, size, last.Caller);
 
     /// <summary>Null when the size is not available now. Then nothing is removed.</summary>
     private static async ValueTask<long?> SizeOfAsync(Open file)
@@ -61,7 +61,7 @@ internal static class AppleStreams
         return described.Status == FileStatus.Ok ? described.Attributes.Size : null;
     }
 
-    private static async ValueTask<bool> IsTellingAsync(FileReader reader, NodeId stream, Caller caller)
+    private static async ValueTask<bool> IsTellingAsync(FileReader reader, InodeId stream, Caller caller)
     {
         var content = new byte[AfpMetadata.Bytes];
         var read = await reader.ReadAsync(stream, 0, content, caller, DataAccess.CheckedAtOpen);

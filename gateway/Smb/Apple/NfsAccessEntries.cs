@@ -16,7 +16,7 @@ internal static class NfsAccessEntries
     private const uint Mode = 3;
 
     /// <summary>The list as macOS reads it.</summary>
-    public static SecurityDescriptor Show(SecurityDescriptor descriptor, in NodeAttributes attributes)
+    public static SecurityDescriptor Show(SecurityDescriptor descriptor, in InodeAttributes attributes)
     {
         if (descriptor.Dacl is not { } list) return descriptor;
         AccessControlEntry[] entries =

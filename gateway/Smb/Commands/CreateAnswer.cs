@@ -10,7 +10,7 @@ namespace Gateway.Smb.Commands;
 internal static class CreateAnswer
 {
     public static CreateResponse Of(
-        CreateCall call, SmbOpen open, Open file, in NodeAttributes attributes, AccessMask maximalAccess)
+        CreateCall call, SmbOpen open, Open file, in InodeAttributes attributes, AccessMask maximalAccess)
     {
         var lease = file.Lease;
         var shown = Show(open.Show(attributes));
@@ -21,7 +21,7 @@ internal static class CreateAnswer
             File = open.Id,
             Attributes = shown,
             MaximalAccess = MaximalAccess(call, shown, maximalAccess),
-            OnDiskId = call.Contexts.QueryOnDiskId ? (FileIds.Of(file.File.Inode, attributes.PastKey), attributes.FileSystemId) : null,
+            OnDiskId = call.Contexts.QueryOnDiskId ? (FileIds.Of(file.File.Number, attributes.HistoryKey), attributes.FileSystemId) : null,
             IsDurable = call.Contexts.DurableRequest && open.Durable is { Version: 1 },
             DurableV2 = call.DurableV2 is not null && open.Durable is { Version: 2 } durable
                 ? new DurableGrantV2(
@@ -33,7 +33,7 @@ internal static class CreateAnswer
     }
 
     /// <summary>The same for an open that its client has just taken up: <see cref="SmbOpen.TakenUp"/>.</summary>
-    public static CreateResponse OfTakenUp(CreateCall call, SmbOpen open, Open file, in NodeAttributes attributes)
+    public static CreateResponse OfTakenUp(CreateCall call, SmbOpen open, Open file, in InodeAttributes attributes)
     {
         var answer = Of(call, open, file, attributes, file.Access);
         return file.Lease is { } lease ? answer with { Lease = Show(lease, open.TakenUp) } : answer;
@@ -46,7 +46,7 @@ internal static class CreateAnswer
     }
 
     /// <summary>Times, sizes and attributes as CREATE and CLOSE tell them.</summary>
-    public static OpenAttributes Show(in NodeAttributes attributes) => new()
+    public static OpenAttributes Show(in InodeAttributes attributes) => new()
     {
         CreationTime = attributes.BirthTime.ToFileTime(),
         LastAccessTime = attributes.AccessTime.ToFileTime(),

@@ -18,6 +18,6 @@ internal static class CreateAppleStream
 
         var size = result.Attributes.Size;
         return (size == 0 && call.Request.Session.IsApple && file.StreamMayGo)
-            || !await AppleStreams.IsShownAsync(share, file.Tree.Reader, file.Node, file.StreamName, size, file.Caller);
+            || !await AppleStreams.IsShownAsync(share, file.Tree.Reader, file.Inode, file.StreamName, size, file.Caller);
     }
 }

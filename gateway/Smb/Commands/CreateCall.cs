@@ -1,6 +1,6 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Opens;
-using Gateway.FileSystem.Past;
 using Gateway.FileSystem.Security;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Names;
@@ -58,7 +58,7 @@ internal sealed class CreateCall
     public SmbPath Path { get; }
 
     /// <summary>Where the path leads when the file is to be opened as it was; null for the present.</summary>
-    public PastPlace? Past { get; set; }
+    public HistoryPlace? Past { get; set; }
 
     /// <summary>The file system that the file is in.</summary>
     public FileTree Files => Past?.Tree ?? Request.Tree.Files;

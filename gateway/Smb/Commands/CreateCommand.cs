@@ -26,7 +26,7 @@ internal static class CreateCommand
             return ValueTask.FromResult(status);
         if (request.Tree.IsSnapshot)
             return CreateInSnapshot.OpenAsync(call);
-        return CreatePast.IsMeant(call) ? CreatePast.OpenAsync(call) : OpenAsync(call);
+        return CreateInHistory.IsMeant(call) ? CreateInHistory.OpenAsync(call) : OpenAsync(call);
     }
 
     /// <summary>Opens a file when it is known in which file system.</summary>

@@ -24,14 +24,14 @@ internal static class CreateFailure
                 && (call.Options & CreateOptions.DirectoryFile) == 0:
                 return NtStatus.ObjectNameInvalid;
             default:
-                return call.Past is null ? result.Status.ToNtStatus() : CreatePast.Translate(result.Status);
+                return call.Past is null ? result.Status.ToNtStatus() : CreateInHistory.Translate(result.Status);
         }
     }
 
     /// <summary>MS-SMB2 2.2.2.2.1: the client itself continues from where the link leads.</summary>
     private static async ValueTask<byte[]> DescribeLinkAsync(CreateCall call, OpenResult result)
     {
-        var link = await call.Files.Links.ReadAsync(result.Attributes.Node, Caller.Root);
+        var link = await call.Files.Links.ReadAsync(result.Attributes.Inode, Caller.Root);
         var text = Encoding.UTF8.GetString(link.Target.Span).Replace('/', '\\');
         var namesLeft = call.Past?.CountLeft(result.NamesLeft) ?? result.NamesLeft;
         return SymbolicLinkError.ToBytes(

@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
@@ -15,10 +15,10 @@ internal static class CreateInSnapshot
         if ((call.Options & CreateOptions.DeleteOnClose) != 0) return NtStatus.MediaWriteProtected;
 
         var root = await call.Request.Tree.Share.FindRootAsync(call.Request.Aborted);
-        if (root.Status == FileStatus.Unavailable) return CreatePast.Translate(root.Status);
-        if (root.Status != FileStatus.Ok || !root.Tree.IsPast) return NtStatus.ObjectPathNotFound;
+        if (root.Status == FileStatus.Unavailable) return CreateInHistory.Translate(root.Status);
+        if (root.Status != FileStatus.Ok || !root.Tree.IsHistorical) return NtStatus.ObjectPathNotFound;
 
-        call.Past = new PastPlace(root.Tree, root.Node, call.Path.Names);
+        call.Past = new HistoryPlace(root.Tree, root.Inode, call.Path.Names);
         return await CreateCommand.OpenAsync(call);
     }
 }

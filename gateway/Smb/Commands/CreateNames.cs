@@ -28,6 +28,6 @@ internal static class CreateNames
         var walk = tree.Share.FollowsLinks
             ? (await LinkWalk.RunAsync(paths, tree.Root, call.Path.Names, last: true, LinkRules.OfOpens(tree.Token), default)).Walk
             : await paths.WalkAsync(tree.Root, call.Path.Names, NameMatch.IgnoreCase, tree.Token);
-        return walk.Status == FileStatus.Ok && walk.Attributes.Node == file.File;
+        return walk.Status == FileStatus.Ok && walk.Attributes.Inode == file.File;
     }
 }

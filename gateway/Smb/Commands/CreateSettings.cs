@@ -39,7 +39,7 @@ internal static class CreateSettings
     /// Attributes of the file, with the space that the client wants it to have when it was made or overwritten (AlSi,
     /// MS-SMB2 2.2.13.2.3). Where there is not as much the file is open nevertheless: the write that needs it is refused.
     /// </summary>
-    public static async ValueTask<NodeAttributes> AllocateAsync(CreateCall call, OpenResult result)
+    public static async ValueTask<InodeAttributes> AllocateAsync(CreateCall call, OpenResult result)
     {
         if (call.AllocationBytes == 0 || result.Action == OpenAction.Opened || result.Open is not { IsDirectory: false } file)
             return result.Attributes;

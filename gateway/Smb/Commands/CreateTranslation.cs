@@ -28,7 +28,7 @@ internal static class CreateTranslation
         {
             Root = call.Past?.Root ?? tree.Root,
             Path = call.Past?.Path ?? call.Path.Names,
-            PastPath = call.Past is null ? null : call.Path.Names,
+            HistoryPath = call.Past is null ? null : call.Path.Names,
             Stream = call.Path.Stream,
             NamesDirectory = call.Path.EndsInSeparator,
             Access = (AccessMask)call.Access,

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Gateway.FileSystem;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Opens;
-using Gateway.FileSystem.Past;
 using Gateway.FileSystem.Security;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.FileControl;
@@ -68,7 +68,7 @@ internal static class IoctlAttributes
         if (call.OutputMax < ObjectIdBuffer.Bytes) return NtStatus.InvalidParameter;
 
         Span<byte> id = stackalloc byte[16];
-        BinaryPrimitives.WriteUInt64LittleEndian(id, file.File.Inode);
+        BinaryPrimitives.WriteUInt64LittleEndian(id, file.File.Number);
         BinaryPrimitives.WriteUInt64LittleEndian(id[sizeof(ulong)..], file.File.Generation);
         var objectId = new Guid(id);
         new ObjectIdBuffer(objectId, file.Tree.VolumeId, objectId).Write(call.Reserve(ObjectIdBuffer.Bytes));
@@ -83,7 +83,7 @@ internal static class IoctlAttributes
         if (call.OutputMax < SnapshotArray.BytesMin) return NtStatus.InvalidParameter;
 
         IReadOnlyList<long>? times = [];
-        if (file.Tree.History is { } history) times = history.ListVersions(file.File, file.Type == NodeType.Directory, SnapshotsMax);
+        if (file.Tree.History is { } history) times = history.ListVersions(file.File, file.Type == InodeType.Directory, SnapshotsMax);
 
         // Old values are still being loaded. The client is to ask again (MS-SMB2 3.2.5.14 and 3.3.4.4).
         if (times is null) return NtStatus.FileNotAvailable;

@@ -147,7 +147,7 @@ internal static class IoctlCopies
 
         // The target is never made longer; what would be beyond its end is left out.
         var length = Math.Min(asked.ByteCount, to.Attributes.Size - asked.TargetOffset);
-        var status = CheckDuplicate(asked, source.Node == target.Node, length, from.Attributes, to.Attributes);
+        var status = CheckDuplicate(asked, source.Inode == target.Inode, length, from.Attributes, to.Attributes);
         if (status == NtStatus.Success) status = (await CloneAsync(source, target, asked, length, from.Attributes.Size)).ToNtStatus();
         return status == NtStatus.Success ? call.Done() : status;
     }
@@ -163,7 +163,7 @@ internal static class IoctlCopies
     }
 
     private static NtStatus CheckDuplicate(
-        in DuplicateExtents asked, bool isSameFile, long length, in NodeAttributes from, in NodeAttributes to)
+        in DuplicateExtents asked, bool isSameFile, long length, in InodeAttributes from, in InodeAttributes to)
     {
         if (length < 0) return NtStatus.InvalidParameter;
         var restOfCluster = -from.Size & (SmbAttributes.ClusterBytes - 1);
@@ -184,5 +184,5 @@ internal static class IoctlCopies
         && asked.ByteCount >= 0
         && asked.ByteCount <= long.MaxValue - Math.Max(asked.SourceOffset, asked.TargetOffset);
 
-    private static bool IsSparse(in NodeAttributes attributes) => (attributes.Dos & DosAttributes.Sparse) != 0;
+    private static bool IsSparse(in InodeAttributes attributes) => (attributes.Dos & DosAttributes.Sparse) != 0;
 }

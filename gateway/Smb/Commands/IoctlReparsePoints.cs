@@ -33,7 +33,7 @@ internal static class IoctlReparsePoints
         var attributes = await file.GetAttributesAsync();
         if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
         if (TypeOf(attributes.Attributes.Type) is { } type) return Answer(call, Describe(type, attributes.Attributes.Device));
-        if (attributes.Attributes.Type != NodeType.SymbolicLink) return NtStatus.NotAReparsePoint;
+        if (attributes.Attributes.Type != InodeType.SymbolicLink) return NtStatus.NotAReparsePoint;
 
         var link = await file.Tree.Links.ReadAsync(file.File, file.Caller);
         return link.Status == FileStatus.Ok ? Answer(call, Describe(link.Target.Span)) : link.Status.ToNtStatus();
@@ -55,12 +55,12 @@ internal static class IoctlReparsePoints
         return output[..length].ToArray();
     }
 
-    private static NfsReparseType? TypeOf(NodeType type) => type switch
+    private static NfsReparseType? TypeOf(InodeType type) => type switch
     {
-        NodeType.BlockDevice => NfsReparseType.BlockDevice,
-        NodeType.CharacterDevice => NfsReparseType.CharacterDevice,
-        NodeType.Fifo => NfsReparseType.Fifo,
-        NodeType.Socket => NfsReparseType.Socket,
+        InodeType.BlockDevice => NfsReparseType.BlockDevice,
+        InodeType.CharacterDevice => NfsReparseType.CharacterDevice,
+        InodeType.Fifo => NfsReparseType.Fifo,
+        InodeType.Socket => NfsReparseType.Socket,
         _ => null,
     };
 
@@ -96,9 +96,9 @@ internal static class IoctlReparsePoints
             case ReparseTag.SymbolicLink when SymbolicLinkReparse.TryParse(buffer.Data, out var link):
                 target = LinkTargets.FromWire(MemoryMarshal.Cast<byte, char>(link.SubstituteName));
                 break;
-            case ReparseTag.Nfs when NfsReparse.TryParse(buffer.Data, out var node):
-                if (node.Type != NfsReparseType.SymbolicLink) return NtStatus.NotSupported;
-                target = LinkTargets.FromWire(MemoryMarshal.Cast<byte, char>(node.Target));
+            case ReparseTag.Nfs when NfsReparse.TryParse(buffer.Data, out var inode):
+                if (inode.Type != NfsReparseType.SymbolicLink) return NtStatus.NotSupported;
+                target = LinkTargets.FromWire(MemoryMarshal.Cast<byte, char>(inode.Target));
                 break;
             case ReparseTag.LinuxSymbolicLink when buffer.Data.Length > LinuxVersionBytes:
                 target = buffer.Data[LinuxVersionBytes..].ToArray();
@@ -119,7 +119,7 @@ internal static class IoctlReparsePoints
 
         var attributes = await file.GetAttributesAsync();
         if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
-        if (attributes.Attributes.Type != NodeType.SymbolicLink) return NtStatus.NotAReparsePoint;
+        if (attributes.Attributes.Type != InodeType.SymbolicLink) return NtStatus.NotAReparsePoint;
         if ((ReparseTag)BinaryPrimitives.ReadUInt32LittleEndian(call.Input.Span) != ReparseTag.SymbolicLink)
             return NtStatus.IoReparseTagMismatch;
 

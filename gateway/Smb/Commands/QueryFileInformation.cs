@@ -97,7 +97,7 @@ internal static class QueryFileInformation
         or FileInformationClass.AttributeTag;
 
     private static void WriteNamed(
-        SmbRequest request, SmbOpen open, FileInformationClass informationClass, in NodeAttributes attributes, string name)
+        SmbRequest request, SmbOpen open, FileInformationClass informationClass, in InodeAttributes attributes, string name)
     {
         var nameBytes = name.Length * sizeof(char);
         var isAll = informationClass == FileInformationClass.All;
@@ -109,7 +109,7 @@ internal static class QueryFileInformation
     }
 
     private static void WriteFixed(
-        SmbRequest request, SmbOpen open, FileInformationClass informationClass, in NodeAttributes attributes)
+        SmbRequest request, SmbOpen open, FileInformationClass informationClass, in InodeAttributes attributes)
     {
         var target = InformationResponse.Begin(request, LeastBytes(informationClass));
         switch (informationClass)
@@ -143,7 +143,7 @@ internal static class QueryFileInformation
         }
     }
 
-    private static ulong Number(SmbOpen open, FileInformationClass informationClass, in NodeAttributes attributes) =>
+    private static ulong Number(SmbOpen open, FileInformationClass informationClass, in InodeAttributes attributes) =>
         informationClass switch
         {
             FileInformationClass.Internal => attributes.FileId,
@@ -162,7 +162,7 @@ internal static class QueryFileInformation
         else BinaryPrimitives.WriteUInt64LittleEndian(target, value);
     }
 
-    private static FileBasicInformation Basic(in NodeAttributes attributes) => new()
+    private static FileBasicInformation Basic(in InodeAttributes attributes) => new()
     {
         CreationTime = attributes.BirthTime.ToFileTime(),
         LastAccessTime = attributes.AccessTime.ToFileTime(),
@@ -172,7 +172,7 @@ internal static class QueryFileInformation
     };
 
     /// <summary>A name that goes with its last open counts no more (MS-FSA 2.1.5.11.27).</summary>
-    private static FileStandardInformation Standard(SmbOpen open, in NodeAttributes attributes)
+    private static FileStandardInformation Standard(SmbOpen open, in InodeAttributes attributes)
     {
         var isDoomed = open.File!.DeletePending;
         var links = attributes.ShownLinks();
@@ -186,7 +186,7 @@ internal static class QueryFileInformation
         };
     }
 
-    private static FileAllInformation All(SmbOpen open, in NodeAttributes attributes) => new()
+    private static FileAllInformation All(SmbOpen open, in InodeAttributes attributes) => new()
     {
         Basic = Basic(attributes),
         Standard = Standard(open, attributes),
@@ -197,7 +197,7 @@ internal static class QueryFileInformation
         Mode = open.Queries.Mode,
     };
 
-    private static FileNetworkOpenInformation NetworkOpen(in NodeAttributes attributes) => new()
+    private static FileNetworkOpenInformation NetworkOpen(in InodeAttributes attributes) => new()
     {
         CreationTime = attributes.BirthTime.ToFileTime(),
         LastAccessTime = attributes.AccessTime.ToFileTime(),

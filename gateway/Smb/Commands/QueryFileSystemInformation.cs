@@ -79,7 +79,7 @@ internal static class QueryFileSystemInformation
     }
 
     /// <summary>The label is the share's name, because every share looks like a separate drive.</summary>
-    private static void WriteVolume(SmbRequest request, in NodeAttributes root)
+    private static void WriteVolume(SmbRequest request, in InodeAttributes root)
     {
         var label = MemoryMarshal.AsBytes(request.Tree.Share.Name.AsSpan());
         var target = InformationResponse.Begin(request, FileFsVolumeInformation.FixedBytes + label.Length);

@@ -17,11 +17,11 @@ internal static class QueryStreams
     /// Writes the list of the file's streams, also when one of them is open. The list may be longer than the client's buffer.
     /// </summary>
     public static async ValueTask<NtStatus> WriteAsync(
-        SmbRequest request, Open open, NodeAttributes attributes, int outputBytesMax)
+        SmbRequest request, Open open, InodeAttributes attributes, int outputBytesMax)
     {
         InformationResponse.Begin(request, 0);
         var last = -1;
-        if (open.Type != NodeType.Directory)
+        if (open.Type != InodeType.Directory)
         {
             // The attributes of an open stream have the size of the stream.
             var main = attributes;
@@ -43,7 +43,7 @@ internal static class QueryStreams
             if (request.Response.Length > QueryResponse.BodyBytes + outputBytesMax) break;
             if ((stream.Size == 0 && request.Session.IsApple)
                 || !await AppleStreams.IsShownAsync(
-                    request.Tree.Share, open.Tree.Reader, stream.Node, stream.Name, stream.Size, open.Caller))
+                    request.Tree.Share, open.Tree.Reader, stream.Inode, stream.Name, stream.Size, open.Caller))
             {
                 continue;
             }

@@ -31,7 +31,7 @@ internal sealed class ServerCopy(Open source, Open target)
     {
         if (!source.MayRead(from, length) || !target.MayWrite(to, length)) return NtStatus.FileLockConflict;
 
-        if (source.Tree == target.Tree && source.Node != target.Node && length >= FileSystemLimits.CloneBytesMin)
+        if (source.Tree == target.Tree && source.Inode != target.Inode && length >= FileSystemLimits.CloneBytesMin)
             return (await target.CloneRangeAsync(source, from, to, length)).ToNtStatus();
 
         var status = NtStatus.Success;

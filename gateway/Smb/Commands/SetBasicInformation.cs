@@ -20,7 +20,7 @@ internal static class SetBasicInformation
             && FileBasicInformation.IsSettable(basic.LastAccessTime)
             && FileBasicInformation.IsSettable(basic.LastWriteTime)
             && FileBasicInformation.IsSettable(basic.ChangeTime);
-        var misfit = open.File!.Type == NodeType.Directory ? Smb2FileAttributes.Temporary : Smb2FileAttributes.Directory;
+        var misfit = open.File!.Type == InodeType.Directory ? Smb2FileAttributes.Temporary : Smb2FileAttributes.Directory;
         if (!settable || (basic.FileAttributes & misfit) != 0) return new(NtStatus.InvalidParameter);
         return SetAsync(open, open.File, basic);
     }

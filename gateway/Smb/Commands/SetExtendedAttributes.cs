@@ -9,7 +9,7 @@ namespace Gateway.Smb.Commands;
 /// <summary>SET_INFO of extended attributes: MS-FSCC 2.4.16, MS-FSA 2.1.5.15.5.</summary>
 internal static class SetExtendedAttributes
 {
-    /// <summary>How many attributes one request may have. More would not fit on a node anyway.</summary>
+    /// <summary>How many attributes one request may have. More would not fit on an inode anyway.</summary>
     private const int CountMax = 8192;
 
     /// <summary>The characters that a name must not have (MS-FSCC 2.4.16).</summary>

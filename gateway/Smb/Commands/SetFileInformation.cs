@@ -17,7 +17,7 @@ internal static class SetFileInformation
         var file = open.File!;
         var needed = NeededAccess(informationClass);
         if ((file.Access & needed) != needed) return new(NtStatus.AccessDenied);
-        if (needed != AccessMask.None && file.Tree.IsPast) return new(NtStatus.MediaWriteProtected);
+        if (needed != AccessMask.None && file.Tree.IsHistorical) return new(NtStatus.MediaWriteProtected);
 
         return informationClass switch
         {

@@ -80,10 +80,10 @@ internal static class SetNames
     }
 
     /// <summary>True when the request was carried out before and only its answer was lost.</summary>
-    private static async ValueTask<bool> IsLinkedAsync(Open file, NodeId directory, SmbPath path)
+    private static async ValueTask<bool> IsLinkedAsync(Open file, InodeId directory, SmbPath path)
     {
         var found = await file.Tree.Paths.WalkAsync(directory, [path.Names[^1]], NameMatch.IgnoreCase, null);
-        return found.Status == FileStatus.Ok && found.Attributes.Node == file.File;
+        return found.Status == FileStatus.Ok && found.Attributes.Inode == file.File;
     }
 
     private static async ValueTask<NtStatus> RenameStreamAsync(
@@ -96,7 +96,7 @@ internal static class SetNames
     }
 
     /// <summary>Finds the directory of the new name, by the path from the share's root.</summary>
-    private static async ValueTask<(NtStatus Status, NodeId Directory)> FindDirectoryAsync(
+    private static async ValueTask<(NtStatus Status, InodeId Directory)> FindDirectoryAsync(
         SmbRequest request, Open file, SmbPath path)
     {
         if (path.Names.Count == 1) return (NtStatus.Success, request.Tree.Root);
@@ -104,7 +104,7 @@ internal static class SetNames
         var names = new ReadOnlyMemory<byte>[path.Names.Count - 1];
         for (var index = 0; index < names.Length; index++) names[index] = path.Names[index];
         var walk = await file.Tree.Paths.WalkAsync(request.Tree.Root, names, NameMatch.IgnoreCase, file.Token, request.Aborted);
-        var meetsLink = walk.Status == FileStatus.StoppedOnSymbolicLink || walk.Attributes.Type == NodeType.SymbolicLink;
+        var meetsLink = walk.Status == FileStatus.StoppedOnSymbolicLink || walk.Attributes.Type == InodeType.SymbolicLink;
         if (meetsLink && request.Tree.Share.FollowsLinks)
         {
             walk = (await LinkWalk.RunAsync(
@@ -113,7 +113,7 @@ internal static class SetNames
 
         return walk.Status switch
         {
-            FileStatus.Ok when walk.Attributes.Type == NodeType.Directory => (NtStatus.Success, walk.Attributes.Node),
+            FileStatus.Ok when walk.Attributes.Type == InodeType.Directory => (NtStatus.Success, walk.Attributes.Inode),
             FileStatus.Ok or FileStatus.NoEntry or FileStatus.PathNotFound or FileStatus.NotDirectory =>
                 (NtStatus.ObjectPathNotFound, default),
             _ => (walk.Status.ToNtStatus(), default),

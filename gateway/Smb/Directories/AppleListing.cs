@@ -15,11 +15,11 @@ internal sealed class AppleListing(Open directory, bool isReadOnly)
     /// <summary>Seconds between 1970 and 2000, when Apple's time begins.</summary>
     private const long AppleEpochSeconds = 946_684_800;
 
-    private readonly List<(int Record, bool IsChild, NodeAttributes Attributes)> _entries = [];
+    private readonly List<(int Record, bool IsChild, InodeAttributes Attributes)> _entries = [];
     private readonly byte[] _finderInfo = new byte[AfpMetadata.FinderInfoBytes];
 
     /// <summary>Writes what is already known into a record.</summary>
-    public void Note(Span<byte> record, int offset, ReadOnlySpan<byte> name, in NodeAttributes attributes)
+    public void Note(Span<byte> record, int offset, ReadOnlySpan<byte> name, in InodeAttributes attributes)
     {
         new AppleDirectoryFields(0, attributes.UnixMode()).Write(record);
         _finderInfo.AsSpan().Clear();
@@ -37,31 +37,31 @@ internal sealed class AppleListing(Open directory, bool isReadOnly)
         {
             // An entry that is gone meanwhile gets no rights.
             var (_, rights) = await OpenRights.GrantedBelowAsync(
-                attributes.Into ?? directory.Tree, attributes.Node, isChild ? around : null, directory.Token, cancellation);
+                attributes.Into ?? directory.Tree, attributes.Inode, isChild ? around : null, directory.Token, cancellation);
             AppleDirectoryFields.WriteMaximumAccess(output.Span[record..], (uint)OpenRights.Maximal(rights, attributes, isReadOnly));
             if (!attributes.HasStreams) continue;
 
-            var resource = await directory.Tree.Streams.FindAsync(attributes.Node, AppleStreams.ResourceName, cancellation);
+            var resource = await directory.Tree.Streams.FindAsync(attributes.Inode, AppleStreams.ResourceName, cancellation);
             if (resource.Status == FileStatus.Ok)
                 AppleDirectoryFields.WriteResourceForkBytes(output.Span[record..], (ulong)resource.Attributes.Size);
-            if (await ReadFinderInfoAsync(attributes.Node, cancellation)) WriteFinderInfo(output.Span[record..], attributes);
+            if (await ReadFinderInfoAsync(attributes.Inode, cancellation)) WriteFinderInfo(output.Span[record..], attributes);
         }
     }
 
-    private async ValueTask<bool> ReadFinderInfoAsync(NodeId node, CancellationToken cancellation)
+    private async ValueTask<bool> ReadFinderInfoAsync(InodeId inode, CancellationToken cancellation)
     {
-        var stream = await directory.Tree.Streams.FindAsync(node, AppleStreams.AfpInfoName, cancellation);
+        var stream = await directory.Tree.Streams.FindAsync(inode, AppleStreams.AfpInfoName, cancellation);
         if (stream.Status != FileStatus.Ok) return false;
 
         var read = await directory.Tree.Reader.ReadAsync(
-            stream.Attributes.Node, AfpMetadata.FinderInfoOffset, _finderInfo, directory.Caller, DataAccess.CheckedAtOpen, cancellation);
+            stream.Attributes.Inode, AfpMetadata.FinderInfoOffset, _finderInfo, directory.Caller, DataAccess.CheckedAtOpen, cancellation);
         return read.Status == FileStatus.Ok && read.Bytes == _finderInfo.Length;
     }
 
-    private void WriteFinderInfo(Span<byte> record, in NodeAttributes attributes)
+    private void WriteFinderInfo(Span<byte> record, in InodeAttributes attributes)
     {
         var added = (int)Math.Clamp(attributes.BirthTime.Seconds - AppleEpochSeconds, int.MinValue, int.MaxValue);
         AppleDirectoryFields.WriteFinderInfo(
-            record, _finderInfo, attributes.Type == NodeType.File, unchecked((uint)added));
+            record, _finderInfo, attributes.Type == InodeType.File, unchecked((uint)added));
     }
 }

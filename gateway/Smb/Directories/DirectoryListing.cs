@@ -14,7 +14,7 @@ internal sealed class DirectoryListing
     public bool SingleEntry { get; init; }
 
     /// <summary>The attributes of the directory if it is the root of the share. The entry ".." then shows them too.</summary>
-    public NodeAttributes? ShareRoot { get; init; }
+    public InodeAttributes? ShareRoot { get; init; }
 
     /// <summary>Names that are shown as hidden.</summary>
     public HiddenNames Hidden { get; init; } = HiddenNames.None;
@@ -33,9 +33,9 @@ internal sealed class DirectoryListing
         or FileInformationClass.IdExtdBothDirectory;
 
     /// <summary>Finds the target of an entry that is a link. False when the link leads to something that the reader is not shown.</summary>
-    public bool TryFollow(ReadOnlySpan<byte> name, in NodeAttributes entry, out NodeAttributes? target)
+    public bool TryFollow(ReadOnlySpan<byte> name, in InodeAttributes entry, out InodeAttributes? target)
     {
-        var found = entry.Type == NodeType.SymbolicLink ? Links?.Find(name) : null;
+        var found = entry.Type == InodeType.SymbolicLink ? Links?.Find(name) : null;
         target = found?.Attributes;
         return Reader is null || found is not { IsReadable: false };
     }
@@ -45,7 +45,7 @@ internal sealed class DirectoryListing
         SmbRequest request, SmbOpen open, FileInformationClass informationClass, bool singleEntry)
     {
         var directory = open.File!;
-        NodeAttributes? root = null;
+        InodeAttributes? root = null;
         if (directory.File == request.Tree.Root)
         {
             var described = await directory.GetAttributesAsync(request.Aborted);

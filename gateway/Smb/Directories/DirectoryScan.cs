@@ -83,7 +83,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
 
     /// <summary>Continues with the directory until the output is full, there are no more entries, or the request is cancelled.</summary>
     public async ValueTask<FileStatus> FillAsync(
-        FileTree files, NodeId directory, Caller caller, CancellationToken cancellation)
+        FileTree files, InodeId directory, Caller caller, CancellationToken cancellation)
     {
         if (SoleName is { } name) return await LookUpAsync(files, directory, name, cancellation);
 
@@ -100,7 +100,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
 
     /// <summary>Looks up the one entry that a pattern without wildcards names. Searching a large directory for it would be slow.</summary>
     private async ValueTask<FileStatus> LookUpAsync(
-        FileTree files, NodeId directory, string name, CancellationToken cancellation)
+        FileTree files, InodeId directory, string name, CancellationToken cancellation)
     {
         if (IsAtEnd) return FileStatus.Ok;
 
@@ -116,7 +116,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
         if (!isShown) isShown = files.History?.TryFind(directory, stored, out found) == true;
         if (isShown && Reader is { } reader)
         {
-            var status = await (found.Into ?? files).Security.CheckReadableAsync(found.Node, reader, cancellation);
+            var status = await (found.Into ?? files).Security.CheckReadableAsync(found.Inode, reader, cancellation);
             if (status == FileStatus.Unavailable) return status;
             isShown = status == FileStatus.Ok;
         }
@@ -138,7 +138,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
         return !IsFull;
     }
 
-    private bool AddSole(ReadOnlySpan<byte> storedName, in NodeAttributes attributes) =>
+    private bool AddSole(ReadOnlySpan<byte> storedName, in InodeAttributes attributes) =>
         Add(_names.Show(storedName), storedName, attributes, attributes.FileId);
 
     /// <summary>The pattern is tried on the short name too (MS-FSA 2.1.5.6.3.1).</summary>
@@ -146,11 +146,11 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
         Pattern!.IsMatch(name) || (_names.ShowShort(stored) is { IsEmpty: false } shortName && Pattern.IsMatch(shortName));
 
     // Clients must not see anything above the share's root.
-    private NodeAttributes? Attributes(in DirectoryEntry entry) =>
+    private InodeAttributes? Attributes(in DirectoryEntry entry) =>
         _listing.ShareRoot is { } root && FileName.IsDotDot(entry.Name) ? root : entry.Attributes;
 
     private bool Add(
-        ReadOnlySpan<char> name, ReadOnlySpan<byte> stored, in NodeAttributes? attributes, ulong inode)
+        ReadOnlySpan<char> name, ReadOnlySpan<byte> stored, in InodeAttributes? attributes, ulong inode)
     {
         var record = new DirectoryRecord { Name = name, FileId = inode };
         if (attributes is { } known)
@@ -172,7 +172,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
     }
 
     private DirectoryRecord Describe(
-        ReadOnlySpan<char> name, scoped ReadOnlySpan<byte> stored, scoped in NodeAttributes attributes, NodeAttributes? target)
+        ReadOnlySpan<char> name, scoped ReadOnlySpan<byte> stored, scoped in InodeAttributes attributes, InodeAttributes? target)
     {
         var shown = target ?? attributes;
         return new DirectoryRecord

@@ -36,7 +36,7 @@ internal sealed class HiddenNames
     /// <summary>The same for a name as it is stored.</summary>
     public bool Contains(ReadOnlySpan<byte> stored) => _patterns.Length != 0 && Contains(SmbNames.ToWire(stored));
 
-    /// <summary>What is shown of a node that has this name.</summary>
-    public NodeAttributes Show(ReadOnlySpan<char> name, NodeAttributes attributes) =>
+    /// <summary>What is shown of an inode that has this name.</summary>
+    public InodeAttributes Show(ReadOnlySpan<char> name, InodeAttributes attributes) =>
         Contains(name) ? attributes with { Dos = attributes.Dos | DosAttributes.Hidden } : attributes;
 }

@@ -12,7 +12,7 @@ internal sealed partial class SmbOpen
     public bool IsHiddenByName => File is { } file && Share.Hidden.Contains(file.Name.Span);
 
     /// <summary>The attributes as clients of this share see them.</summary>
-    public NodeAttributes Show(in NodeAttributes attributes)
+    public InodeAttributes Show(in InodeAttributes attributes)
     {
         var shown = attributes with { Size = AppleStreams.ShownSize(Share, File!, attributes.Size) };
         return IsHiddenByName ? shown with { Dos = shown.Dos | DosAttributes.Hidden } : shown;

@@ -6,7 +6,7 @@ namespace Gateway.Smb.Trees;
 
 /// <summary>A share that a session uses (MS-SMB2 3.3.1.9).</summary>
 /// <remarks>Threading: any; what can change is volatile.</remarks>
-internal sealed class TreeConnect(uint id, Share share, SmbSession session, NodeId root)
+internal sealed class TreeConnect(uint id, Share share, SmbSession session, InodeId root)
 {
     private volatile bool _isDisconnected;
 
@@ -21,7 +21,7 @@ internal sealed class TreeConnect(uint id, Share share, SmbSession session, Node
     public FileTree Files => Share.Files ?? throw new InvalidOperationException("The share has no files.");
 
     /// <summary>The directory that is shared.</summary>
-    public NodeId Root { get; } = root;
+    public InodeId Root { get; } = root;
 
     /// <summary>The user of the session, with the privileges that the share gives.</summary>
     public SecurityToken Token => Share.BypassesTraversal ? Session.Token.WithTraversalBypass() : Session.Token;

@@ -25,12 +25,12 @@ internal static class TreeConnectCommand
         if (session.IsAnonymous && share.Type != ShareType.Pipe) return NtStatus.AccessDenied;
         if (share.EncryptData && session.Encryptor is null) return NtStatus.AccessDenied;
 
-        var (root, isSnapshot) = (default(NodeId), false);
+        var (root, isSnapshot) = (default(InodeId), false);
         if (share.Type == ShareType.Disk)
         {
             var found = await share.FindRootAsync(request.Aborted);
             if (found.Status != FileStatus.Ok) return RefusalOf(found.Status);
-            (root, isSnapshot) = (found.Node, found.Tree.IsPast);
+            (root, isSnapshot) = (found.Inode, found.Tree.IsHistorical);
         }
 
         var tree = session.Trees.Add(

@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Wire;
@@ -33,7 +33,7 @@ internal sealed class MajorityReads(IVolumeStore store) : IVolumeStore
 
     public IRowView OpenSnapshot() => store.OpenSnapshot();
 
-    public StoreOutcome OpenPast(in Moment moment, out IRowView? rows) => store.OpenPast(moment, out rows);
+    public StoreOutcome OpenHistory(in Moment moment, out IRowView? rows) => store.OpenHistory(moment, out rows);
 
     public ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default) =>
         store.ExecuteAsync(new ReadMark(), cancellation);
@@ -94,7 +94,8 @@ internal sealed class MajorityReads(IVolumeStore store) : IVolumeStore
             context.Delete(key);
         }
 
-        public override void GivePast(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long since) => context.GivePast(key, value, since);
+        public override void KeepOldValue(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long since) =>
+            context.KeepOldValue(key, value, since);
 
         public override void Reference(SliceRef slice)
         {

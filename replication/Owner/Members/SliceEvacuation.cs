@@ -60,8 +60,8 @@ internal sealed class SliceEvacuation(
         }
 
         // Enough new members have all earlier slices. Later slices were written to W of the new members from the start.
-        _isDone = peers.Placement.IsOnNewMembers(IsLevel);
-        Reason = _isDone ? "" : string.Join(", ", Joining().Where(peer => !IsLevel(peer.Node)).Select(Describe));
+        _isDone = peers.Placement.IsOnNewMembers(IsCaughtUp);
+        Reason = _isDone ? "" : string.Join(", ", Joining().Where(peer => !IsCaughtUp(peer.Node)).Select(Describe));
     }
 
     // First adds the slices that entries may still refer to. Then compares inventories, which finds the slices that are live by
@@ -78,7 +78,7 @@ internal sealed class SliceEvacuation(
         _isOwed = true;
     }
 
-    private bool IsLevel(string node)
+    private bool IsCaughtUp(string node)
     {
         if (peers.Find(node) is not { } peer || !_comparedBefore.TryGetValue(peer, out var before)) return false;
         return work.Heal.ComparisonsOf(peer).Ended > before && !owed.OwesUpTo(peer, Bound);

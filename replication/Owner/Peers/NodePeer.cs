@@ -16,7 +16,7 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
     private readonly NodeLink _journal;
     private volatile Following? _following;
     private volatile NodeCondition? _condition;
-    private volatile NodeRoom? _room;
+    private volatile NodeFreeSpace? _freeSpace;
     private long _availableBytes;
     private long _damageFound;
     private long _damageRepaired;
@@ -85,10 +85,10 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
     /// <summary>
     /// The free space that the node last reported. Kept while the node cannot be reached; null before its first report.
     /// </summary>
-    public NodeRoom? Room
+    public NodeFreeSpace? FreeSpace
     {
-        get => _room;
-        set => _room = value;
+        get => _freeSpace;
+        set => _freeSpace = value;
     }
 
     /// <summary>How many bytes of clients still fit on the node, which may share its file system with others.</summary>

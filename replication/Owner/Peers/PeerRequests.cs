@@ -15,12 +15,12 @@ internal static class PeerRequests
     }
 
     /// <summary>Null also when the node has an earlier version that does not support this request.</summary>
-    public static async ValueTask<NodeRoom?> RoomAsync(this NodePeer peer, Guid volume, CancellationToken cancellation)
+    public static async ValueTask<NodeFreeSpace?> FreeSpaceAsync(this NodePeer peer, Guid volume, CancellationToken cancellation)
     {
         if (peer.Slices.Version <= Hello.OldestVersion) return null;
 
-        var answer = await peer.Slices.RequestAsync<NodeRoomRequest, NodeRoom>(
-            FrameKind.Room, new NodeRoomRequest(volume), cancellation);
+        var answer = await peer.Slices.RequestAsync<NodeFreeSpaceRequest, NodeFreeSpace>(
+            FrameKind.FreeSpace, new NodeFreeSpaceRequest(volume), cancellation);
         return answer.Answered ? answer.Reply : null;
     }
 

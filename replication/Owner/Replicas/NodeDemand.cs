@@ -4,9 +4,9 @@ namespace Gateway.Replication.Owner.Replicas;
 
 /// <summary>The free space of one node of a volume, and how much of it the volume needs.</summary>
 /// <param name="Node">Name of the node.</param>
-/// <param name="Room">The space that the node last reported.</param>
+/// <param name="FreeSpace">The space that the node last reported.</param>
 /// <param name="Copies">Bytes that the node writes for each byte of a client, immediately or later when it is healed.</param>
-internal sealed record NodeDemand(string Node, NodeRoom Room, int Copies)
+internal sealed record NodeDemand(string Node, NodeFreeSpace FreeSpace, int Copies)
 {
     /// <summary>Bytes of the slices that the node has.</summary>
     public long KeptBytes { get; init; }
@@ -24,16 +24,16 @@ internal sealed record NodeDemand(string Node, NodeRoom Room, int Copies)
     public long ShareOf(IEnumerable<NodeDemand> all)
     {
         if (IsFull) return 0;
-        var (room, copies) = (Room.SharedBytes, 0);
+        var (space, copies) = (FreeSpace.SharedBytes, 0);
         foreach (var demand in all.Where(IsBeside))
         {
-            room += demand.Room.OwnBytes - demand.OwedBytes;
+            space += demand.FreeSpace.OwnBytes - demand.OwedBytes;
             copies += demand.Copies;
         }
 
-        return Math.Max(0, room) / Math.Max(1, copies);
+        return Math.Max(0, space) / Math.Max(1, copies);
     }
 
     private bool IsBeside(NodeDemand other) =>
-        other.Node == Node || (Room.FileSystem != Guid.Empty && other.Room.FileSystem == Room.FileSystem);
+        other.Node == Node || (FreeSpace.FileSystem != Guid.Empty && other.FreeSpace.FileSystem == FreeSpace.FileSystem);
 }

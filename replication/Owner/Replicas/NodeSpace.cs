@@ -53,9 +53,9 @@ internal static class NodeSpace
         var demands = new Dictionary<NodePeer, NodeDemand>();
         foreach (var peer in peers)
         {
-            if (peer.Room is not { } room) continue;
+            if (peer.FreeSpace is not { } space) continue;
             var copies = (data.Contains(peer) ? 1 : 0) + (rides && peer.IsUp && !peer.IsLearner ? 1 : 0);
-            demands.Add(peer, new NodeDemand(peer.Node, room, copies)
+            demands.Add(peer, new NodeDemand(peer.Node, space, copies)
             {
                 KeptBytes = peer.Condition?.SliceBytes ?? 0,
                 OwedBytes = owed.BytesOf(peer),

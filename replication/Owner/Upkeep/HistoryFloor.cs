@@ -1,4 +1,4 @@
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 
@@ -26,7 +26,7 @@ internal sealed class HistoryFloor(IVolumeStore store)
         do
         {
             using (var present = store.OpenSnapshot()) free = DeadSlice.FindFree(present, ref next, FreedMax);
-            if (await store.ExecuteAsync(new FreePast(free)) != StoreOutcome.Ok) break;
+            if (await store.ExecuteAsync(new FreeHistory(free)) != StoreOutcome.Ok) break;
             freed += free.Sum(dead => (long)dead.Slice.Length);
         }
         while (free.Count == FreedMax);
@@ -36,8 +36,8 @@ internal sealed class HistoryFloor(IVolumeStore store)
     /// <summary>Notes which slices are too young for moments that have got names.</summary>
     public async Task CloseMarksAsync()
     {
-        List<NamedMoment> open;
-        using (var present = store.OpenSnapshot()) open = NamedMoment.ReadAll(present).FindAll(named => named.Mark == NamedMoment.Open);
+        List<Snapshot> open;
+        using (var present = store.OpenSnapshot()) open = Snapshot.ReadAll(present).FindAll(named => named.Mark == Snapshot.Open);
         if (open.Count == 0) return;
 
         // This slice gets an id behind those of all slices that were written until then.

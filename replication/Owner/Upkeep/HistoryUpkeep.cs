@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 using Microsoft.Extensions.Logging;
@@ -28,7 +28,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private readonly MissingRuns _missing = new(rows, slices, logger);
     private readonly RunThinning _thinning = new(rows, store, slices);
     private readonly FreedSpace _freed = new(time);
-    private volatile PastBytes _bytes = PastBytes.None;
+    private volatile HistoryBytes _bytes = HistoryBytes.None;
     private bool _isShortened;
     private long? _stepped;
     private long? _moved;
@@ -61,7 +61,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     public async Task RunAsync(CancellationToken cancellation)
     {
         // Disks that are full already must not refuse what the past can make room for, however long the loading takes.
-        Writers?.Tell(isKept: FindHistory() is not null, canGive: true, pastBytes: 0);
+        Writers?.Tell(isKept: FindHistory() is not null, canGive: true, historyBytes: 0);
         await LoadAsync(cancellation);
         while (true)
         {
@@ -156,7 +156,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private void Count()
     {
         var (index, began) = (rows.Applied.Index, time.GetTimestamp());
-        using (var present = rows.OpenSnapshot()) _bytes = PastBytes.Count(present);
+        using (var present = rows.OpenSnapshot()) _bytes = HistoryBytes.Count(present);
         var rest = time.GetElapsedTime(began) * RestsPerCount;
         _counted = (index, began, rest < CountRestMax ? rest : CountRestMax);
     }

@@ -40,11 +40,11 @@ internal sealed class Housekeeping(
     private async Task AskAsync(NodePeer peer, CancellationToken cancellation)
     {
         // Sent together, so that an idle node wakes once for both.
-        var room = peer.RoomAsync(volume.Volume, cancellation).AsTask();
+        var space = peer.FreeSpaceAsync(volume.Volume, cancellation).AsTask();
         var condition = await peer.ConditionAsync(volume.Volume, cancellation);
-        var told = await room;
+        var told = await space;
         if (condition is null) return;
-        peer.Room = told ?? NodeRoom.Of(condition);
+        peer.FreeSpace = told ?? NodeFreeSpace.Of(condition);
         peer.Condition = condition;
     }
 }

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
@@ -27,7 +27,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     private long _begunLook;
     private long _toldLook;
     private long _neededLook;
-    private long _pastBytes;
+    private long _historyBytes;
     private long _wantedBytes;
 
     public ulong Epoch => store.Epoch;
@@ -39,7 +39,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     {
         get
         {
-            var (space, past) = (store.Space, Volatile.Read(ref _pastBytes));
+            var (space, past) = (store.Space, Volatile.Read(ref _historyBytes));
             return past == 0 ? space : space with
             {
                 FreeBytes = Math.Min(space.TotalBytes, space.FreeBytes + past),
@@ -66,15 +66,15 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     /// <summary>To be called after the past was looked through.</summary>
     /// <param name="isKept">False if the volume has no history.</param>
     /// <param name="canGive">False if nothing is left that the past could give up.</param>
-    /// <param name="pastBytes">What only the past needs.</param>
-    public void Tell(bool isKept, bool canGive, long pastBytes)
+    /// <param name="historyBytes">What only the past needs.</param>
+    public void Tell(bool isKept, bool canGive, long historyBytes)
     {
-        Volatile.Write(ref _pastBytes, pastBytes);
+        Volatile.Write(ref _historyBytes, historyBytes);
         (_isKept, _canGive) = (isKept, canGive);
         Volatile.Write(ref _toldLook, Volatile.Read(ref _begunLook));
     }
 
-    public ValueTask<StoreOutcome> FindRoomAsync(long bytes, CancellationToken cancellation = default)
+    public ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default)
     {
         if (store.Space.AvailableBytes >= bytes) return ValueTask.FromResult(StoreOutcome.Ok);
         return MayGive(NeededLook) ? MakeRoomAsync(bytes, cancellation) : ValueTask.FromResult(StoreOutcome.NoSpace);
@@ -83,8 +83,8 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     public ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(mutation);
-        if (mutation is SetHistory or ForgetName) return ChangeHistoryAsync(mutation, cancellation);
-        if (mutation is NameMoment) return NameAsync(mutation, cancellation);
+        if (mutation is SetHistory or DeleteSnapshot) return ChangeHistoryAsync(mutation, cancellation);
+        if (mutation is CreateSnapshot) return NameAsync(mutation, cancellation);
         if (!mutation.NeedsSpace) Volatile.Write(ref _neededLook, Volatile.Read(ref _begunLook) + 1);
         return mutation.NeedsSpace && _isKept && store.Space is { IsNearlyFull: true } or { AvailableBytes: <= 0 }
             ? ExecuteLaterAsync(mutation, cancellation)
@@ -93,7 +93,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
 
     public IRowView OpenSnapshot() => store.OpenSnapshot();
 
-    public StoreOutcome OpenPast(in Moment moment, out IRowView? rows) => store.OpenPast(moment, out rows);
+    public StoreOutcome OpenHistory(in Moment moment, out IRowView? rows) => store.OpenHistory(moment, out rows);
 
     public ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default) => store.ConfirmReadAsync(cancellation);
 

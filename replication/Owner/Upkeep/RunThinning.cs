@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
@@ -20,7 +20,7 @@ internal sealed class RunThinning(IRowStore rows, IVolumeStore store, ISliceStor
 
     private const uint StepRunsMax = 100;
 
-    private List<NamedMoment> _names = [];
+    private List<Snapshot> _names = [];
 
     /// <summary>Earlier runs have only what is needed.</summary>
     private uint _next;
@@ -49,7 +49,7 @@ internal sealed class RunThinning(IRowStore rows, IVolumeStore store, ISliceStor
         if (HistoryRow.Find(present) is not { } history) return ([], 0, 0);
 
         // When a name has gone, there may be more to take out behind it.
-        var names = NamedMoment.ReadAll(present);
+        var names = Snapshot.ReadAll(present);
         foreach (var gone in _names.ExceptBy(names.Select(named => named.Number), named => named.Number))
             _next = Math.Min(_next, gone.Run);
         _names = names;
@@ -62,7 +62,7 @@ internal sealed class RunThinning(IRowStore rows, IVolumeStore store, ISliceStor
     private async Task<bool> TryThinAsync(SlicedRun run, long bytes, uint floor, CancellationToken cancellation)
     {
         if (!TryOpenEarlier(run.Number, out var earlier)) return false;
-        var thinned = new ThinnedRun(floor, new NamedMoments(_names));
+        var thinned = new ThinnedRun(floor, new SnapshotTable(_names));
         using (earlier)
         {
             foreach (var slice in run.Slices)
@@ -78,11 +78,11 @@ internal sealed class RunThinning(IRowStore rows, IVolumeStore store, ISliceStor
     }
 
     // This gateway knows what has changed between the last name before a run and the run.
-    private bool TryOpenEarlier(uint run, out IPastView? view)
+    private bool TryOpenEarlier(uint run, out IHistoryView? view)
     {
         view = null;
         if (_names.FindLast(named => named.Run < run) is not { } last) return true;
-        view = (IPastView?)rows.OpenPast(new Moment(0, last.Number, 0, last.Run));
+        view = (IHistoryView?)rows.OpenHistory(new Moment(0, last.Number, 0, last.Run));
         return view is not null;
     }
 

@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 
@@ -26,15 +26,15 @@ internal readonly record struct Shortage(StoreSpace Space, long WantedBytes, lon
     /// <summary>The number of the moment that is to be the floor after this step; 0 if nothing needs to go.</summary>
     /// <param name="rows">The present rows.</param>
     /// <param name="history">Their row of the history.</param>
-    /// <param name="pastBytes">The content that only the window needs.</param>
-    public uint FindFloor(IRowReader rows, HistoryRow history, long pastBytes)
+    /// <param name="historyBytes">The content that only the window needs.</param>
+    public uint FindFloor(IRowReader rows, HistoryRow history, long historyBytes)
     {
         var lacking = Space.LowBytes + WantedBytes - Space.AvailableBytes - ComingBytes;
         if (!Exists || lacking <= 0) return 0;
 
         var isWanted = WantedBytes > 0;
-        var floor = DeadSlice.FindFloorFreeing(rows, isWanted ? lacking : Math.Min(lacking, pastBytes / Share + 1));
-        if (pastBytes >= lacking) return floor;
+        var floor = DeadSlice.FindFloorFreeing(rows, isWanted ? lacking : Math.Min(lacking, historyBytes / Share + 1));
+        if (historyBytes >= lacking) return floor;
 
         // Old values of rows take space too.
         var moments = Moment.FindPresent(rows).Number - history.Floor;

@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Store.History;
@@ -42,7 +42,7 @@ internal readonly record struct DeadSlice(uint Death, SliceRef Slice)
     public static List<DeadSlice> FindFree(IRowReader rows, ref byte[] next, int countMax)
     {
         var floor = HistoryRow.Find(rows)?.Floor ?? uint.MaxValue;
-        var named = NamedMoments.Read(rows);
+        var named = SnapshotTable.Read(rows);
         var found = new List<DeadSlice>();
         var last = default(DeadSlice);
         using var cursor = rows.OpenCursor();
@@ -61,7 +61,7 @@ internal readonly record struct DeadSlice(uint Death, SliceRef Slice)
     /// <summary>The lowest floor that frees so many bytes, or all that a floor can free. 0 if there is nothing to free.</summary>
     public static uint FindFloorFreeing(IRowReader rows, long bytes)
     {
-        var named = NamedMoments.Read(rows);
+        var named = SnapshotTable.Read(rows);
         var floor = 0u;
         using var cursor = rows.OpenCursor();
         for (var more = cursor.Seek(KeyPrefix); more && bytes > 0 && TryRead(cursor, out var dead); more = cursor.MoveNext())

@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Store.History;
 

@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Store.History;
 
@@ -31,7 +31,7 @@ internal sealed class MomentClock(Func<OpenRun> openRun, long runBytes, TimeProv
     {
         SetKinds(HistoryRow.Find(rows)?.Kinds);
         (_last, _isLastOwn) = (Moment.FindPresent(rows), false);
-        LastNamed = NamedMoment.ReadAll(rows).Select(named => (long)named.Number).DefaultIfEmpty(-1).Max();
+        LastNamed = Snapshot.ReadAll(rows).Select(named => (long)named.Number).DefaultIfEmpty(-1).Max();
         (_servedBefore, _servedSince) = (_last.ServedSeconds, time.GetTimestamp());
     }
 
@@ -57,7 +57,7 @@ internal sealed class MomentClock(Func<OpenRun> openRun, long runBytes, TimeProv
     {
         if (key.SequenceEqual(Moment.PresentKey)) _last = Moment.ReadPresent(value);
         else if (key.SequenceEqual(HistoryRow.Key)) SetKinds(HistoryRow.Read(value).Kinds);
-        else if (NamedMoment.IsKey(key)) LastNamed = Math.Max(LastNamed, NamedMoment.Read(key, value).Number);
+        else if (Snapshot.IsKey(key)) LastNamed = Math.Max(LastNamed, Snapshot.Read(key, value).Number);
     }
 
     /// <summary>To be called with each row of the store that is deleted.</summary>

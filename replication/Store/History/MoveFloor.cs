@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Store.History;
 
@@ -25,7 +25,7 @@ internal sealed class MoveFloor(uint keptSeconds, uint leastFloor = 0) : SystemM
             if (least > history.Floor && Moment.TryFindFirst(context, moment => moment.Number >= least, out var floor))
                 moved = history with { Floor = floor.Number, FloorRun = floor.Run, FloorSecond = floor.Second };
             moved = moved with { FloorSecond = FindFloorSecond(context, moved) };
-            moved = moved with { FirstRun = Math.Min(moved.FloorRun, NamedMoments.Read(context).FirstRun ?? uint.MaxValue) };
+            moved = moved with { FirstRun = Math.Min(moved.FloorRun, SnapshotTable.Read(context).FirstRun ?? uint.MaxValue) };
             if (moved != history) context.Put(HistoryRow.Key, moved.ToValue());
             history = moved;
         }

@@ -1,4 +1,4 @@
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Store.History;
 
@@ -16,7 +16,7 @@ public sealed class SetHistory(uint? windowSeconds, RowKinds kinds) : SystemMuta
     public override void Execute(MutationContext context)
     {
         var known = HistoryRow.Find(context);
-        IsRefused = windowSeconds is null && NamedMoment.ReadAll(context).Count > 0;
+        IsRefused = windowSeconds is null && Snapshot.ReadAll(context).Count > 0;
         if (windowSeconds is not { } window)
         {
             if (known is not null && !IsRefused) context.Delete(HistoryRow.Key);
@@ -24,7 +24,7 @@ public sealed class SetHistory(uint? windowSeconds, RowKinds kinds) : SystemMuta
         }
 
         // Changes nothing. A gateway of a version without history cannot read it, and stops here instead of losing old values.
-        if (known is null) context.GivePast(HistoryRow.Key, default, long.MaxValue);
+        if (known is null) context.KeepOldValue(HistoryRow.Key, default, long.MaxValue);
         context.Put(HistoryRow.Key, ((known ?? Begin(context)) with { WindowSeconds = window, Kinds = kinds }).ToValue());
     }
 

@@ -1,11 +1,11 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Store.History;
 
 /// <summary>The old values of a run that a view can still need.</summary>
 /// <inheritdoc cref="NeededOldValues"/>
-internal sealed class ThinnedRun(uint floor, NamedMoments named)
+internal sealed class ThinnedRun(uint floor, SnapshotTable named)
 {
     private readonly NeededOldValues _needed = new(floor, named);
     private readonly List<byte[]> _parts = [];
@@ -15,7 +15,7 @@ internal sealed class ThinnedRun(uint floor, NamedMoments named)
     /// <summary>Adds what is needed of the next part of the run.</summary>
     /// <param name="part">A row batch.</param>
     /// <param name="earlier">See <see cref="NeededOldValues.IsNeeded"/>.</param>
-    public void Add(ReadOnlyMemory<byte> part, IPastView? earlier)
+    public void Add(ReadOnlyMemory<byte> part, IHistoryView? earlier)
     {
         var oldValues = new RowBatchReader(part.Span);
         while (oldValues.MoveNext())

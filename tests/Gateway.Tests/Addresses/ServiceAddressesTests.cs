@@ -2,7 +2,7 @@ using System.Net;
 using Gateway.Addresses;
 using Gateway.FileSystem;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Tests.Store;
 using Gateway.Replication.Wire;
@@ -233,7 +233,7 @@ public sealed class ServiceAddressesTests : TreeFixture
 
         public IRowView OpenSnapshot() => store.OpenSnapshot();
 
-        public StoreOutcome OpenPast(in Moment moment, out IRowView? rows) => store.OpenPast(moment, out rows);
+        public StoreOutcome OpenHistory(in Moment moment, out IRowView? rows) => store.OpenHistory(moment, out rows);
 
         public async ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default)
         {

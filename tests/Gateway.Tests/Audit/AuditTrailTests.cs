@@ -1,5 +1,5 @@
 using Gateway.Audit;
-using Gateway.FileSystem.Acts;
+using Gateway.FileSystem.Audit;
 using Gateway.Replication.Tests.Store;
 using Gateway.Tests.Users;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -22,5 +22,5 @@ public sealed class AuditTrailTests
 
     [Test]
     public void Verbs_begin_with_the_kinds_of_acts() =>
-        Assert.That(AuditRecord.Verbs.Take(Enum.GetNames<ActKind>().Length), Is.EqualTo(Enum.GetNames<ActKind>()).IgnoreCase);
+        Assert.That(AuditRecord.Verbs.Take(Enum.GetNames<AuditAction>().Length), Is.EqualTo(Enum.GetNames<AuditAction>()).IgnoreCase);
 }

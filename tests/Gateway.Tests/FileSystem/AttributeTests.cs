@@ -8,10 +8,10 @@ public sealed class AttributeTests : TreeFixture
     private const uint SetUid = 0x800;
     private const uint SetGid = 0x400;
 
-    private async Task<ChangeResult> SetAsync(NodeId node, AttributeChanges changes, Caller caller = default) =>
-        await Tree.Attributes.SetAsync(node, changes, null, caller);
+    private async Task<ChangeResult> SetAsync(InodeId inode, AttributeChanges changes, Caller caller = default) =>
+        await Tree.Attributes.SetAsync(inode, changes, null, caller);
 
-    private async Task<NodeId> AlicesFileAsync(uint mode = 0x1A4)
+    private async Task<InodeId> AlicesFileAsync(uint mode = 0x1A4)
     {
         var mine = await MakeDirectoryAsync(Tree.Root, "mine", Root, 0x1FF);
         return await CreateAsync(mine, "f", Alice, mode);
@@ -24,9 +24,9 @@ public sealed class AttributeTests : TreeFixture
         Assert.That((await SetAsync(file, Mode(0x180), Bob)).Status, Is.EqualTo(FileStatus.NotPermitted));
         var result = await SetAsync(file, Mode(0x180), Alice);
         Assert.That(result.Status, Is.EqualTo(FileStatus.Ok));
-        Assert.That(result.Node.After!.Value.Mode, Is.EqualTo(0x180));
-        Assert.That(result.Node.After!.Value.ChangeTime, Is.GreaterThan(result.Node.Before!.Value.ChangeTime));
-        Assert.That(result.Node.After!.Value.ModifyTime, Is.EqualTo(result.Node.Before!.Value.ModifyTime));
+        Assert.That(result.Inode.After!.Value.Mode, Is.EqualTo(0x180));
+        Assert.That(result.Inode.After!.Value.ChangeTime, Is.GreaterThan(result.Inode.Before!.Value.ChangeTime));
+        Assert.That(result.Inode.After!.Value.ModifyTime, Is.EqualTo(result.Inode.Before!.Value.ModifyTime));
     }
 
     [Test]
@@ -128,7 +128,7 @@ public sealed class AttributeTests : TreeFixture
         var second = await Tree.Attributes.SetAsync(file, Mode(0x1FF), seen, Root);
         Assert.That(first.Status, Is.EqualTo(FileStatus.Ok));
         Assert.That(second.Status, Is.EqualTo(FileStatus.GuardMismatch));
-        Assert.That(second.Node.After!.Value.Mode, Is.EqualTo(0x180));
+        Assert.That(second.Inode.After!.Value.Mode, Is.EqualTo(0x180));
     }
 
     [Test]
@@ -168,10 +168,10 @@ public sealed class AttributeTests : TreeFixture
     [TestCase(0x1B6, false, AccessRights.Read | AccessRights.Modify | AccessRights.Extend)]
     public async Task AccessTellsWhatTheModeGrants(int mode, bool directory, AccessRights expected)
     {
-        var node = directory
+        var inode = directory
             ? await MakeDirectoryAsync(Tree.Root, "n", Root, (uint)mode)
             : await CreateAsync(Tree.Root, "n", Root, (uint)mode);
-        var result = await Tree.Security.AccessAsync(node, (AccessRights)0x3F, Alice);
+        var result = await Tree.Security.AccessAsync(inode, (AccessRights)0x3F, Alice);
         Assert.That(result.Granted, Is.EqualTo(expected));
     }
 

@@ -6,8 +6,8 @@ namespace Gateway.Tests.FileSystem;
 
 public sealed class FileSuccessionTests : TreeFixture
 {
-    private NodeId _old;
-    private NodeId _successor;
+    private InodeId _old;
+    private InodeId _successor;
 
     [SetUp]
     public async Task MakeFiles()
@@ -33,7 +33,7 @@ public sealed class FileSuccessionTests : TreeFixture
         Assert.That((await Tree.Security.ReadPosixListsAsync(_successor)).Lists!.Access.Entries.ToArray(), Is.EqualTo(entries));
         Assert.That(successor.ExtendedAttributeBytes, Is.Positive.And.EqualTo(old.ExtendedAttributeBytes));
         var stream = (await Tree.Streams.ListAsync(_successor)).Streams.Single();
-        Assert.That(await ReadAsync(stream.Node, 0, 60_000), Is.EqualTo(Pattern(1, 50_000)));
+        Assert.That(await ReadAsync(stream.Inode, 0, 60_000), Is.EqualTo(Pattern(1, 50_000)));
     }
 
     [Test]

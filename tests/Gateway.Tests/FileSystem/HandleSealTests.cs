@@ -25,13 +25,13 @@ public sealed class HandleSealTests
     [Test]
     public void AHandleOpensToItsNode()
     {
-        var node = new NodeId(0x123456789ABC, 77);
+        var inode = new InodeId(0x123456789ABC, 77);
         var handle = new byte[HandleSeal.HandleBytes];
-        _seal.Seal(node, handle);
+        _seal.Seal(inode, handle);
 
         Assert.That(handle, Has.Length.LessThanOrEqualTo(64));
         Assert.That(_seal.TryOpen(handle, out var opened), Is.True);
-        Assert.That(opened, Is.EqualTo(node));
+        Assert.That(opened, Is.EqualTo(inode));
         Assert.That(HandleSeal.TryReadVolume(handle, out var volume), Is.True);
         Assert.That(volume, Is.EqualTo(Volume));
     }
@@ -40,7 +40,7 @@ public sealed class HandleSealTests
     public void EveryFlippedBitIsSeen()
     {
         var handle = new byte[HandleSeal.HandleBytes];
-        _seal.Seal(new NodeId(5, 6), handle);
+        _seal.Seal(new InodeId(5, 6), handle);
         for (var bit = 0; bit < handle.Length * 8; bit++)
         {
             handle[bit / 8] ^= (byte)(1 << (bit % 8));
@@ -53,7 +53,7 @@ public sealed class HandleSealTests
     public void OtherLengthsAndOtherKeysAreRefused()
     {
         var handle = new byte[HandleSeal.HandleBytes];
-        _seal.Seal(new NodeId(5, 6), handle);
+        _seal.Seal(new InodeId(5, 6), handle);
         for (var length = 0; length < handle.Length; length++)
             Assert.That(_seal.TryOpen(handle.AsSpan(0, length), out _), Is.False);
         Assert.That(_seal.TryOpen([.. handle, 0], out _), Is.False);

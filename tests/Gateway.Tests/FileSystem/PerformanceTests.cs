@@ -16,20 +16,20 @@ public sealed class PerformanceTests : TreeFixture
         var directory = await MakeDirectoryAsync(Tree.Root, "d");
         var names = Enumerable.Range(0, Count).Select(i => Bytes($"file{i:D7}")).ToArray();
         await MeasureAsync("create", async i =>
-            await Tree.Nodes.CreateAsync(directory, names[i], CreateMode.Guarded, Mode(0x1A4), 0, Root));
+            await Tree.Inodes.CreateAsync(directory, names[i], CreateMode.Guarded, Mode(0x1A4), 0, Root));
         for (var round = 0; round < 3; round++)
             await MeasureAsync("lookup", async i => await Tree.Directories.LookupAsync(directory, names[i], Root));
-        var node = await FindAsync(directory, "file0000007");
+        var inode = await FindAsync(directory, "file0000007");
         for (var round = 0; round < 3; round++)
-            await MeasureAsync("getattr", async _ => await Tree.Attributes.GetAsync(node));
+            await MeasureAsync("getattr", async _ => await Tree.Attributes.GetAsync(inode));
         var small = Pattern(1, 4096);
-        await WriteAsync(node, 0, small);
+        await WriteAsync(inode, 0, small);
         var buffer = new byte[4096];
-        await MeasureAsync("read 4k", async _ => await Tree.Reader.ReadAsync(node, 0, buffer, Root, DataAccess.OwnerOverride));
-        await MeasureAsync("write 4k sync", async i => await WriteAsync(node, (i % 1000) * 4096, small));
+        await MeasureAsync("read 4k", async _ => await Tree.Reader.ReadAsync(inode, 0, buffer, Root, DataAccess.OwnerOverride));
+        await MeasureAsync("write 4k sync", async i => await WriteAsync(inode, (i % 1000) * 4096, small));
         await MeasureAsync(
-            "write 4k unstable", async i => await WriteAsync(node, (i % 1000) * 4096, small, WriteStability.Unstable));
-        await Tree.Writer.CommitAsync(node, Root);
+            "write 4k unstable", async i => await WriteAsync(inode, (i % 1000) * 4096, small, WriteStability.Unstable));
+        await Tree.Writer.CommitAsync(inode, Root);
         await MeasureAsync("remove", async i => await Tree.Names.RemoveAsync(directory, names[i], Root));
     }
 

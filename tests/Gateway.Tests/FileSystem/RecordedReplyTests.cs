@@ -12,19 +12,19 @@ public sealed class RecordedReplyTests : TreeFixture
     public async Task ARetransmissionGetsTheFirstAnswer()
     {
         var first = Request("x1");
-        var made = await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, first);
+        var made = await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, first);
         Assert.That(made.Status, Is.EqualTo(FileStatus.Ok));
         Assert.That(first.IsReplayed, Is.False);
 
         var second = Request("x1");
-        var again = await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, second);
+        var again = await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, second);
         Assert.That(again.Status, Is.EqualTo(FileStatus.Ok));
         Assert.That(second.IsReplayed, Is.True);
         Assert.That(second.Bytes.ToArray(), Is.EqualTo(first.Bytes.ToArray()));
 
         var fresh = Request("x2");
         Assert.That(
-            (await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, fresh)).Status,
+            (await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, fresh)).Status,
             Is.EqualTo(FileStatus.Exists));
         Assert.That(fresh.Bytes.IsEmpty, Is.True);
     }
@@ -37,16 +37,16 @@ public sealed class RecordedReplyTests : TreeFixture
         await MakeDirectoryAsync(Tree.Root, "d");
         var changes = new List<(string Name, Func<RecordedReply, ValueTask<ChangeResult>> Run)>
         {
-            ("create", r => Tree.Nodes.CreateAsync(Tree.Root, "c"u8, CreateMode.Guarded, default, 0, Root, r)),
-            ("mkdir", r => Tree.Nodes.MakeDirectoryAsync(Tree.Root, "m"u8, default, Root, r)),
-            ("symlink", r => Tree.Nodes.MakeSymbolicLinkAsync(Tree.Root, "s"u8, "x"u8, default, Root, r)),
-            ("mknod", r => Tree.Nodes.MakeSpecialAsync(Tree.Root, "p"u8, NodeType.Fifo, default, default, Root, r)),
+            ("create", r => Tree.Inodes.CreateAsync(Tree.Root, "c"u8, CreateMode.Guarded, default, 0, Root, r)),
+            ("mkdir", r => Tree.Inodes.MakeDirectoryAsync(Tree.Root, "m"u8, default, Root, r)),
+            ("symlink", r => Tree.Inodes.MakeSymbolicLinkAsync(Tree.Root, "s"u8, "x"u8, default, Root, r)),
+            ("mknod", r => Tree.Inodes.MakeSpecialAsync(Tree.Root, "p"u8, InodeType.Fifo, default, default, Root, r)),
             ("link", r => Tree.Names.LinkAsync(file, Tree.Root, "l"u8, Root, r)),
             ("rename", r => Tree.Names.RenameAsync(Tree.Root, "f"u8, Tree.Root, "h"u8, Root, r)),
             ("remove", r => Tree.Names.RemoveAsync(Tree.Root, "g"u8, Root, r)),
             ("rmdir", r => Tree.Names.RemoveDirectoryAsync(Tree.Root, "d"u8, Root, r)),
             ("setattr", r => Tree.Attributes.SetAsync(file, new() { Size = 0 }, null, Root, r)),
-            ("cut", r => Tree.Nodes.CreateAsync(Tree.Root, "h"u8, CreateMode.Unchecked, new() { Size = 0 }, 0, Root, r)),
+            ("cut", r => Tree.Inodes.CreateAsync(Tree.Root, "h"u8, CreateMode.Unchecked, new() { Size = 0 }, 0, Root, r)),
         };
 
         var answers = new List<byte[]>();
@@ -104,29 +104,29 @@ public sealed class RecordedReplyTests : TreeFixture
     public async Task AFullStoreAnswersWhatWasDoneBefore()
     {
         var made = Request("m");
-        await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, made);
+        await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, made);
         var space = Store.Space;
         Store.Space = space with { AvailableBytes = 0 };
         var again = Request("m");
-        Assert.That((await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, again)).Status, Is.EqualTo(FileStatus.Ok));
+        Assert.That((await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, again)).Status, Is.EqualTo(FileStatus.Ok));
         Assert.That(again.Bytes.ToArray(), Is.EqualTo(made.Bytes.ToArray()));
         Assert.That(
-            (await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "e"u8, default, Root, Request("n"))).Status, Is.EqualTo(FileStatus.NoSpace));
+            (await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "e"u8, default, Root, Request("n"))).Status, Is.EqualTo(FileStatus.NoSpace));
         Assert.That((await Tree.Names.RemoveDirectoryAsync(Tree.Root, "d"u8, Root, Request("o"))).Status, Is.EqualTo(FileStatus.Ok));
 
         Store.Space = space;
         Assert.That(
-            (await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "e"u8, default, Root, Request("n"))).Status,
+            (await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "e"u8, default, Root, Request("n"))).Status,
             Is.EqualTo(FileStatus.NoSpace),
             "A late copy, after the client was told");
-        Assert.That((await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "e"u8, default, Root, Request("p"))).Status, Is.EqualTo(FileStatus.Ok));
+        Assert.That((await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "e"u8, default, Root, Request("p"))).Status, Is.EqualTo(FileStatus.Ok));
     }
 
     [Test]
     public async Task ClientsDoNotGetEachOthersReplies()
     {
-        await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, Request("x", "a"));
-        var other = await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, Request("x", "b"));
+        await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, Request("x", "a"));
+        var other = await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, Request("x", "b"));
         Assert.That(other.Status, Is.EqualTo(FileStatus.Exists));
     }
 
@@ -138,13 +138,13 @@ public sealed class RecordedReplyTests : TreeFixture
                 Gateway.Replication.Store.StoreOutcome.Unavailable, AfterEffect: true)
             : null;
         var first = Request("x");
-        var result = await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, first);
+        var result = await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, first);
         Assert.That(result.Status, Is.EqualTo(FileStatus.Unavailable));
         Assert.That(first.Bytes.IsEmpty, Is.True);
 
         Store.Interfere = null;
         var second = Request("x");
-        await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, second);
+        await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, second);
         Assert.That(second.IsReplayed, Is.True);
         Assert.That(second.Bytes.IsEmpty, Is.False);
     }
@@ -190,7 +190,7 @@ public sealed class RecordedReplyTests : TreeFixture
         protected internal override void Encode(ChangeResult result, IBufferWriter<byte> destination)
         {
             destination.Write(_request);
-            destination.Write(BitConverter.GetBytes(result.Node.After?.ChangeTime.Nanoseconds ?? 0));
+            destination.Write(BitConverter.GetBytes(result.Inode.After?.ChangeTime.Nanoseconds ?? 0));
         }
     }
 }

@@ -22,7 +22,7 @@ public sealed class StreamTests : TreeFixture
         Assert.That(found.Attributes, Is.EqualTo(await AttributesAsync(stream)));
         Assert.That(
             found.Attributes,
-            Is.EqualTo(ofFile with { Node = stream, Size = 50_000, Used = 50_000, IsStream = true }));
+            Is.EqualTo(ofFile with { Inode = stream, Size = 50_000, Used = 50_000, IsStream = true }));
         Assert.That(ofFile.HasStreams, Is.True);
         Assert.That(ofFile.Size, Is.EqualTo(100));
     }
@@ -57,7 +57,7 @@ public sealed class StreamTests : TreeFixture
 
         var again = await Tree.Streams.MakeAsync(file, Bytes("oNE"), Root);
         Assert.That(again.Status, Is.EqualTo(FileStatus.Exists));
-        Assert.That(again.Attributes.Node, Is.EqualTo(stream));
+        Assert.That(again.Attributes.Inode, Is.EqualTo(stream));
         await MakeStreamAsync(file, "Two", []);
         var listed = await Tree.Streams.ListAsync(file);
         Assert.That(listed.Streams.Select(entry => entry.Name.ToArray()), Is.EqualTo(new[] { Bytes("One"), Bytes("Two") }));
@@ -75,7 +75,7 @@ public sealed class StreamTests : TreeFixture
             (await Tree.Streams.RenameAsync(file, Bytes("one"), Bytes("TWO"), false, Root)).Status, Is.EqualTo(FileStatus.Exists));
         await OkAsync(Tree.Streams.RenameAsync(file, Bytes("one"), Bytes("ONE"), false, Root));
         await OkAsync(Tree.Streams.RenameAsync(file, Bytes("ONE"), Bytes("TWO"), true, Root));
-        Assert.That((await Tree.Streams.FindAsync(file, Bytes("two"))).Attributes.Node, Is.EqualTo(one));
+        Assert.That((await Tree.Streams.FindAsync(file, Bytes("two"))).Attributes.Inode, Is.EqualTo(one));
         Assert.That((await Tree.Attributes.GetAsync(two)).Status, Is.EqualTo(FileStatus.Stale));
 
         Assert.That(
@@ -142,12 +142,12 @@ public sealed class StreamTests : TreeFixture
 
         var replaced = new ReplaceRequest
         {
-            Node = file,
+            Inode = file,
             Dos = DosAttributes.Archive | DosAttributes.Hidden,
             ExtendedAttributes = [new(0, Bytes("new"), Bytes("c"))],
             KeptStreams = [kept],
         };
-        await OkAsync(Tree.Nodes.ReplaceAsync(replaced, Root));
+        await OkAsync(Tree.Inodes.ReplaceAsync(replaced, Root));
 
         var after = await AttributesAsync(file);
         Assert.That((after.Size, after.Used, after.BirthTime), Is.EqualTo((0L, 0L, birth)));
@@ -159,7 +159,7 @@ public sealed class StreamTests : TreeFixture
         Assert.That(attributes.Select(attribute => attribute.Name.ToArray()), Is.EqualTo(new[] { Bytes("new") }));
         Assert.That(Store.LiveSlices(), Is.Empty);
 
-        await OkAsync(Tree.Nodes.ReplaceAsync(new ReplaceRequest { Node = file }, Root));
+        await OkAsync(Tree.Inodes.ReplaceAsync(new ReplaceRequest { Inode = file }, Root));
         Assert.That((await AttributesAsync(file)).HasStreams, Is.False);
     }
 }

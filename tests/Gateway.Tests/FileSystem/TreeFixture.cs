@@ -60,54 +60,54 @@ public abstract class TreeFixture
 
     protected static AttributeChanges Mode(uint mode) => new() { Mode = mode };
 
-    protected async Task<NodeId> CreateAsync(
-        NodeId directory, string name, Caller caller = default, uint mode = 0x1A4) =>
-        Made(await Tree.Nodes.CreateAsync(directory, Bytes(name), CreateMode.Guarded, Mode(mode), 0, caller));
+    protected async Task<InodeId> CreateAsync(
+        InodeId directory, string name, Caller caller = default, uint mode = 0x1A4) =>
+        Made(await Tree.Inodes.CreateAsync(directory, Bytes(name), CreateMode.Guarded, Mode(mode), 0, caller));
 
-    protected async Task<NodeId> MakeDirectoryAsync(
-        NodeId directory, string name, Caller caller = default, uint mode = 0x1ED) =>
-        Made(await Tree.Nodes.MakeDirectoryAsync(directory, Bytes(name), Mode(mode), caller));
+    protected async Task<InodeId> MakeDirectoryAsync(
+        InodeId directory, string name, Caller caller = default, uint mode = 0x1ED) =>
+        Made(await Tree.Inodes.MakeDirectoryAsync(directory, Bytes(name), Mode(mode), caller));
 
-    protected static NodeId Made(ChangeResult result)
+    protected static InodeId Made(ChangeResult result)
     {
         Assert.That(result.Status, Is.EqualTo(FileStatus.Ok));
-        return result.Node.After!.Value.Node;
+        return result.Inode.After!.Value.Inode;
     }
 
-    protected async Task<NodeAttributes> AttributesAsync(NodeId node)
+    protected async Task<InodeAttributes> AttributesAsync(InodeId inode)
     {
-        var result = await Tree.Attributes.GetAsync(node);
+        var result = await Tree.Attributes.GetAsync(inode);
         Assert.That(result.Status, Is.EqualTo(FileStatus.Ok));
         return result.Attributes;
     }
 
-    protected async Task<FileStatus> LookupStatusAsync(NodeId directory, string name, Caller caller = default) =>
+    protected async Task<FileStatus> LookupStatusAsync(InodeId directory, string name, Caller caller = default) =>
         (await Tree.Directories.LookupAsync(directory, Bytes(name), caller)).Status;
 
-    protected async Task<NodeId> FindAsync(NodeId directory, string name)
+    protected async Task<InodeId> FindAsync(InodeId directory, string name)
     {
         var result = await Tree.Directories.LookupAsync(directory, Bytes(name), Root);
         Assert.That(result.Status, Is.EqualTo(FileStatus.Ok), name);
-        return result.Attributes.Node;
+        return result.Attributes.Inode;
     }
 
     protected async Task<WriteResult> WriteAsync(
-        NodeId node, long offset, byte[] bytes, WriteStability stability = WriteStability.FileSync,
+        InodeId inode, long offset, byte[] bytes, WriteStability stability = WriteStability.FileSync,
         Caller caller = default) =>
         await Tree.Writer.WriteAsync(
-            node, offset, new ReadOnlySequence<byte>(bytes), stability, caller, DataAccess.OwnerOverride);
+            inode, offset, new ReadOnlySequence<byte>(bytes), stability, caller, DataAccess.OwnerOverride);
 
-    protected async Task<byte[]> ReadAsync(NodeId node, long offset, int count)
+    protected async Task<byte[]> ReadAsync(InodeId inode, long offset, int count)
     {
         var buffer = new byte[count];
         Array.Fill(buffer, (byte)0xEE);
-        var result = await Tree.Reader.ReadAsync(node, offset, buffer, Root, DataAccess.OwnerOverride);
+        var result = await Tree.Reader.ReadAsync(inode, offset, buffer, Root, DataAccess.OwnerOverride);
         Assert.That(result.Status, Is.EqualTo(FileStatus.Ok));
         return buffer[..result.Bytes];
     }
 
     protected async Task<List<(string Name, ulong Cookie)>> ListAsync(
-        NodeId directory, ulong cookie = 0, int max = int.MaxValue)
+        InodeId directory, ulong cookie = 0, int max = int.MaxValue)
     {
         var visitor = new NameVisitor(max);
         var result = await Tree.Directories.ListAsync(directory, cookie, visitor, Root);
@@ -128,16 +128,16 @@ public abstract class TreeFixture
     protected static async Task OkAsync(ValueTask<FileStatus> change) =>
         Assert.That(await change, Is.EqualTo(FileStatus.Ok));
 
-    protected async Task<WalkResult> WalkAsync(NodeId start, params string[] names) =>
+    protected async Task<WalkResult> WalkAsync(InodeId start, params string[] names) =>
         await Tree.Paths.WalkAsync(
             start, [.. names.Select(name => (ReadOnlyMemory<byte>)Bytes(name))], NameMatch.IgnoreCase, null);
 
-    protected async Task<NodeId> MakeStreamAsync(NodeId file, string name, byte[] content)
+    protected async Task<InodeId> MakeStreamAsync(InodeId file, string name, byte[] content)
     {
         var made = await Tree.Streams.MakeAsync(file, Bytes(name), Root);
         Assert.That(made.Status, Is.EqualTo(FileStatus.Ok));
-        if (content.Length > 0) await WriteAsync(made.Attributes.Node, 0, content);
-        return made.Attributes.Node;
+        if (content.Length > 0) await WriteAsync(made.Attributes.Inode, 0, content);
+        return made.Attributes.Inode;
     }
 
     protected static byte[] Pattern(int seed, int length)
@@ -151,7 +151,7 @@ public abstract class TreeFixture
     {
         public List<(string Name, ulong Cookie)> Names { get; } = [];
 
-        public List<NodeAttributes> Attributes { get; } = [];
+        public List<InodeAttributes> Attributes { get; } = [];
 
         public override bool WantsAttributes => attributes;
 

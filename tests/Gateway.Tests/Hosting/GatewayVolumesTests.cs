@@ -93,17 +93,17 @@ public sealed class GatewayVolumesTests
         Assert.That(await _volumes.TryCreateAsync("more", null, default), Is.Null);
         _volumes.Start();
         await Eventually.HoldsAsync(() => _volumes.Find("more") is not null && _volumes.Find("files") is not null);
-        var seat = _volumes.Find("more")!;
+        var lifecycle = _volumes.Find("more")!;
         Assert.That(await _volumes.TryDeleteAsync("more", force: false, default), Does.Contain("no gateway serves volume more"));
-        Assert.That(_volumes.Find("more"), Is.SameAs(seat));
+        Assert.That(_volumes.Find("more"), Is.SameAs(lifecycle));
 
         // Deletes the volume like another gateway.
-        await Eventually.HoldsAsync(() => Directory.Exists(RowsOf(seat)));
-        Assert.That(await new DeletedVolumes(_control.Control).DeleteAsync("more", default), Is.EqualTo(seat.VolumeId));
+        await Eventually.HoldsAsync(() => Directory.Exists(RowsOf(lifecycle)));
+        Assert.That(await new DeletedVolumes(_control.Control).DeleteAsync("more", default), Is.EqualTo(lifecycle.VolumeId));
         Assert.That(await _volumes.TryCreateAsync("more", null, default), Is.Null);
-        await Eventually.HoldsAsync(() => _volumes.Find("more") is { } found && found != seat);
-        Assert.That(_volumes.Find("more")!.VolumeId, Is.Not.EqualTo(seat.VolumeId));
-        Assert.That(Directory.Exists(RowsOf(seat)), Is.False);
+        await Eventually.HoldsAsync(() => _volumes.Find("more") is { } found && found != lifecycle);
+        Assert.That(_volumes.Find("more")!.VolumeId, Is.Not.EqualTo(lifecycle.VolumeId));
+        Assert.That(Directory.Exists(RowsOf(lifecycle)), Is.False);
 
         Assert.That(await _volumes.TryDeleteAsync("more", force: true, default), Is.Null);
         Assert.That(_volumes.Find("more"), Is.Null);
@@ -145,7 +145,7 @@ public sealed class GatewayVolumesTests
             (await deleted.ListAsync(default)).Single().Left, Has.Count.EqualTo(3), "It may have ended after its links had made empty copies.");
     }
 
-    private string RowsOf(VolumeSeat seat) => Path.Combine(_control.Path, "gateway", "rows", $"{seat.VolumeId}");
+    private string RowsOf(VolumeLifecycle lifecycle) => Path.Combine(_control.Path, "gateway", "rows", $"{lifecycle.VolumeId}");
 
     private sealed class Provider(ILogger logger) : ILoggerProvider
     {

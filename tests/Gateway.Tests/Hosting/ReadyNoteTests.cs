@@ -70,10 +70,10 @@ public sealed class ReadyNoteTests
     private static string[] Commands(ReadyNote note) =>
         [.. note.ToString().Split('\n').Where(line => line.StartsWith("  ", StringComparison.Ordinal)).Select(line => line.Trim())];
 
-    private static NodeAttributes Root(uint uid, uint mode) => new()
+    private static InodeAttributes Root(uint uid, uint mode) => new()
     {
-        Node = default,
-        Type = NodeType.Directory,
+        Inode = default,
+        Type = InodeType.Directory,
         Mode = mode,
         Links = 2,
         Uid = uid,

@@ -1,7 +1,7 @@
 using System.Text;
 using Gateway.EtcdServer;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Hosting;
 using Gateway.Nfs.Exports;
 using Gateway.Protocol.Smb2;
@@ -43,7 +43,7 @@ public sealed class ServedFolderTests
         var open = new AttributeChanges { Mode = 0x1FF };
         await Tree.Attributes.SetAsync(Tree.Root, open, null, Caller.Root);
         foreach (var name in new[] { "Accounting", "team" })
-            await Tree.Nodes.MakeDirectoryAsync(Tree.Root, Encoding.UTF8.GetBytes(name), open, Caller.Root);
+            await Tree.Inodes.MakeDirectoryAsync(Tree.Root, Encoding.UTF8.GetBytes(name), open, Caller.Root);
         _eve = SmbSession.Open(_server.Protocols!.SmbAddress!, User, Password, "files");
     }
 
@@ -86,7 +86,7 @@ public sealed class ServedFolderTests
     {
         _eve.WriteAll(@"team\plan", "one"u8);
         await Tree.History!.Snapshots.TakeAsync("mon", SnapshotKind.Manual);
-        var team = (await Tree.Directories.LookupAsync(Tree.Root, "team"u8, Caller.Root)).Attributes.Node;
+        var team = (await Tree.Directories.LookupAsync(Tree.Root, "team"u8, Caller.Root)).Attributes.Inode;
         await Tree.Names.RemoveAsync(team, "plan"u8, Caller.Root);
         Assert.That((await Tree.Names.RemoveDirectoryAsync(Tree.Root, "team"u8, Caller.Root)).Status, Is.EqualTo(FileStatus.Ok));
 

@@ -9,15 +9,15 @@ internal enum Violation
 
     /// <summary>After a change, or a refusal, the volume is not what it should be.</summary>
     Tree,
-    PastOpen,
-    PastClosed,
-    PastContent,
+    HistoryOpen,
+    HistoryClosed,
+    HistoryContent,
     RestoreRefused,
     RestoreContent,
     RestoreIdentity,
     Quota,
     Export,
-    Room,
+    FreeSpace,
     Clock,
 
     /// <summary>A step ended in an exception, so the run could not go on.</summary>

@@ -16,7 +16,7 @@ internal sealed class Run : IDisposable
     private readonly TreeCheck _tree;
     private readonly ExportSteps _exports;
     private readonly ClockSteps _clock;
-    private readonly RoomSteps _room;
+    private readonly SpaceSteps _room;
 
     /// <summary>Each as often as its weight says.</summary>
     private readonly List<Action> _steps;
@@ -27,7 +27,7 @@ internal sealed class Run : IDisposable
         (_tree, _clock) = (new TreeCheck(world, _quotas, _reads), new ClockSteps(world, _exports));
         var changes = new Changes(world, _tree, _exports);
         var (files, history) = (new FileSteps(world, changes), new HistorySteps(world, _tree, _exports));
-        _room = new RoomSteps(world, changes, history);
+        _room = new SpaceSteps(world, changes, history);
         (int Weight, Action Step)[] steps =
         [
             (17, files.Write), (6, files.Save), (8, files.MakeDirectory), (5, files.Remove), (3, files.Remake), (9, files.Rename),

@@ -17,9 +17,9 @@ internal sealed class World(TestGateway gateway, Random random, Report report)
     public Tree Present { get; set; } = Tree.Empty;
 
     /// <summary>The snapshots and the times that can be read and restored, the oldest first.</summary>
-    public List<PastTree> Past { get; } = [];
+    public List<HistoryTree> Past { get; } = [];
 
-    public PastRules PastRules { get; } = new();
+    public HistoryRules HistoryRules { get; } = new();
 
     public QuotaRules Quotas { get; } = new();
 

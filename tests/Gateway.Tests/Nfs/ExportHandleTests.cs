@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Nfs.Exports;
 using Gateway.Protocol.Mount;
 using Gateway.Protocol.Nfs3;
@@ -139,9 +139,9 @@ public sealed class ExportHandleTests : NfsFixture
     {
         var media = await FindAsync(Unbound(Tree.Root), "media");
         var made = await Client.FileAsync(media, "f");
-        var node = (await Tree.Paths.WalkAsync(Tree.Root, ["media"u8.ToArray(), "f"u8.ToArray()], NameMatch.Exact, null)).Attributes.Node;
-        Assert.That(made, Is.EqualTo(Unbound(node)));
-        Assert.That(Tree.TryOpenPast((await FindAsync(media, ".snapshots/mon/song")).Span, out _, out _));
+        var inode = (await Tree.Paths.WalkAsync(Tree.Root, ["media"u8.ToArray(), "f"u8.ToArray()], NameMatch.Exact, null)).Attributes.Inode;
+        Assert.That(made, Is.EqualTo(Unbound(inode)));
+        Assert.That(Tree.TryOpenHistory((await FindAsync(media, ".snapshots/mon/song")).Span, out _, out _));
 
         Table.Replace([Exports[1]]);
         Assert.That((await Client.CreateAsync(media, "g")).Status, Is.EqualTo(Nfs3Status.ReadOnly));
@@ -193,10 +193,10 @@ public sealed class ExportHandleTests : NfsFixture
     private static ExportOptions Export(string path, string directory, ExportClientOptions client) =>
         new() { Path = path, Volume = "files", Directory = directory, Clients = [client] };
 
-    private Nfs3Handle Unbound(NodeId node)
+    private Nfs3Handle Unbound(InodeId inode)
     {
         var bytes = new byte[HandleSeal.HandleBytes];
-        Tree.Handles.Seal(node, bytes);
+        Tree.Handles.Seal(inode, bytes);
         return new Nfs3Handle(bytes);
     }
 

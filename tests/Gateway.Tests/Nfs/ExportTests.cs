@@ -25,7 +25,7 @@ public sealed class ExportTests
         [Test]
         public async Task Every_change_is_refused_with_the_attributes()
         {
-            var made = await Tree.Nodes.CreateAsync(Tree.Root, "f"u8, CreateMode.Guarded, default, 0, Caller.Root);
+            var made = await Tree.Inodes.CreateAsync(Tree.Root, "f"u8, CreateMode.Guarded, default, 0, Caller.Root);
             var file = (await Client.LookupAsync(Root, "f")).Handle;
             Assert.That(made.Status, Is.EqualTo(FileStatus.Ok));
 
@@ -92,7 +92,7 @@ public sealed class ExportTests
         [Test]
         public async Task The_group_of_root_helps_nobody()
         {
-            var file = await Tree.Nodes.CreateAsync(
+            var file = await Tree.Inodes.CreateAsync(
                 Tree.Root, "f"u8, CreateMode.Guarded, new AttributeChanges { Mode = 0x1B0 }, 0, Caller.Root);
             Assert.That(file.Status, Is.EqualTo(FileStatus.Ok));
             using var alice = await ConnectAsync(Alice);

@@ -13,10 +13,10 @@ public sealed class ReceivedBytesTests
         var (input, arrived, consumed) = (new ReceivedBytes(), 0, 0);
         while (arrived < stream.Length)
         {
-            var room = input.MakeRoom();
-            Assert.That(room.Length, Is.GreaterThanOrEqualTo(64 << 10));
-            var count = Math.Min(random.Next(room.Length + 1) >> random.Next(16), stream.Length - arrived);
-            stream.AsSpan(arrived, count).CopyTo(room);
+            var space = input.MakeRoom();
+            Assert.That(space.Length, Is.GreaterThanOrEqualTo(64 << 10));
+            var count = Math.Min(random.Next(space.Length + 1) >> random.Next(16), stream.Length - arrived);
+            stream.AsSpan(arrived, count).CopyTo(space);
             input.Add(count);
             arrived += count;
 

@@ -23,7 +23,7 @@ public sealed class FullDiskTests
     private const string Shared = "shared";
 
     private static readonly TimeSpan SpaceBackMax = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan RoomBackMax = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan FreeSpaceBackMax = TimeSpan.FromSeconds(15);
 
     private readonly byte[] _block = new byte[BlockBytes];
     private LabDirectory _directory = null!;
@@ -65,7 +65,7 @@ public sealed class FullDiskTests
         }
 
         File.Delete(filler);
-        await _cluster.LevelAsync(SpaceBackMax);
+        await _cluster.CaughtUpAsync(SpaceBackMax);
         for (var i = 0; i < 6; i++)
             AssertContent(share, Name("during", i));
         var (clean, report) = await _cluster.Nasgate.VerifyAsync();
@@ -109,7 +109,7 @@ public sealed class FullDiskTests
         for (var i = 1; i < complete; i += 2)
             AssertContent(share, Name("file", i));
 
-        await _cluster.LevelAsync(SpaceBackMax);
+        await _cluster.CaughtUpAsync(SpaceBackMax);
         var (clean, report) = await _cluster.Nasgate.VerifyAsync();
         Assert.That(clean, report.ToString());
     }
@@ -164,11 +164,11 @@ public sealed class FullDiskTests
 
         // What was written while the nodes were being asked counts twice until they are asked again.
         Assert.That(
-            await Poll.UntilAsync(() => Math.Abs(told - Available(share) - file) < file / 10, RoomBackMax),
+            await Poll.UntilAsync(() => Math.Abs(told - Available(share) - file) < file / 10, FreeSpaceBackMax),
             $"{Available(share)} of {told}");
         Assert.That(share.Remove(share.Root, "large").Status, Is.EqualTo(Nfs3Status.Ok));
         var back = Stopwatch.GetTimestamp();
-        Assert.That(await Poll.UntilAsync(() => told - Available(share) < file / 10, RoomBackMax), $"{Available(share)} of {told}");
+        Assert.That(await Poll.UntilAsync(() => told - Available(share) < file / 10, FreeSpaceBackMax), $"{Available(share)} of {told}");
         TestContext.Progress.WriteLine($"measured: room came back after {Stopwatch.GetElapsedTime(back).TotalSeconds:0.0} s");
 
         told = Available(share);
@@ -214,7 +214,7 @@ public sealed class FullDiskTests
             AssertContent(share, Name("file", i));
         for (var i = 0; i < directories; i++)
             Assert.That(share.Lookup(share.Root, Name("directory", i)).Status, Is.EqualTo(Nfs3Status.Ok));
-        await _cluster.LevelAsync(SpaceBackMax);
+        await _cluster.CaughtUpAsync(SpaceBackMax);
         var (clean, report) = await _cluster.Nasgate.VerifyAsync();
         Assert.That(clean, report.ToString());
     }

@@ -20,7 +20,7 @@ public sealed class HangTests
             await cluster.NodeReportedAsync(node, "silent", StepMax);
             await AdvanceAsync(guest, rounds: 2);
             cluster.SignalNode(node, Signals.Continue);
-            await cluster.LevelAsync(StepMax);
+            await cluster.CaughtUpAsync(StepMax);
         }
 
         await EndLoadAsync(cluster, guest);
@@ -47,7 +47,7 @@ public sealed class HangTests
         cluster.SignalNode(1, Signals.Continue);
         await AdvanceAsync(guest, rounds: 2);
         cluster.SignalNode(0, Signals.Continue);
-        await cluster.LevelAsync(StepMax);
+        await cluster.CaughtUpAsync(StepMax);
         await EndLoadAsync(cluster, guest);
     }
 
@@ -67,7 +67,7 @@ public sealed class HangTests
             await AdvanceAsync(guest, rounds: 2);
         }
 
-        await cluster.LevelAsync(StepMax);
+        await cluster.CaughtUpAsync(StepMax);
         await EndLoadAsync(cluster, guest);
     }
 

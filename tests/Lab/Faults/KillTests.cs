@@ -41,7 +41,7 @@ public sealed class KillTests
             await cluster.KillNodeAsync(node);
             await Task.Delay(TimeSpan.FromSeconds(3));
             await cluster.StartNodeAsync(node);
-            await cluster.LevelAsync(StepMax);
+            await cluster.CaughtUpAsync(StepMax);
         }
 
         guest.Go("stop");

@@ -29,7 +29,7 @@ public sealed class LinkLossTests
         }
 
         load.Stop();
-        await cluster.LevelAsync(StepMax);
+        await cluster.CaughtUpAsync(StepMax);
         Assert.That(load.Errors, Is.Empty);
         Assert.That(load.Check(), Is.Empty);
         Assert.That(cluster.Gateway.Lines.Count(line => line.Contains("is down", StringComparison.Ordinal)), Is.GreaterThan(Rounds));

@@ -33,7 +33,7 @@ public sealed class MembershipTests
 
         Assert.That(working, report.Output);
         report.AssertPassed("load");
-        await cluster.LevelAsync(StepMax);
+        await cluster.CaughtUpAsync(StepMax);
         var (clean, verified) = await cluster.Nasgate.VerifyAsync();
         Assert.That(clean, verified.ToString());
         Assert.That(VolumesOf(cluster, 0), Is.Empty, "Who left has deleted its copy.");
@@ -57,7 +57,7 @@ public sealed class MembershipTests
         load.Join();
         await cluster.StartGatewayAsync();
         await cluster.MembersAsync(StepMax, 0, 1, 3);
-        await cluster.LevelAsync(StepMax);
+        await cluster.CaughtUpAsync(StepMax);
         var missing = load.Check();
         var (clean, verified) = await cluster.Nasgate.VerifyAsync();
 

@@ -37,7 +37,7 @@ public sealed class MovedNodeTests
         await _lab.KillNodeAsync(0);
         await LoadAsync();
         await _lab.StartNodeAsync(0, "127.0.0.1:7101");
-        await LevelAsync();
+        await CaughtUpAsync();
         await WritesGoOnWithoutAsync(1);
         await TheNextOwnerReachesItAsync();
     }
@@ -50,13 +50,13 @@ public sealed class MovedNodeTests
         _lab.Network.AddAddress(MachineAfter);
         await _lab.KillNodeAsync(0);
         await _lab.StartNodeAsync(0, MachineBefore + ":7001");
-        await LevelAsync();
+        await CaughtUpAsync();
         await LoadAsync();
         _lab.Network.TakeAddressAway(MachineBefore);
         await _lab.KillNodeAsync(0);
         await LoadAsync();
         await _lab.StartNodeAsync(0, MachineAfter + ":7001");
-        await LevelAsync();
+        await CaughtUpAsync();
         await WritesGoOnWithoutAsync(1);
         await TheNextOwnerReachesItAsync();
     }
@@ -66,7 +66,7 @@ public sealed class MovedNodeTests
         await _lab.KillNodeAsync(node);
         await LoadAsync();
         await _lab.StartNodeAsync(node);
-        await LevelAsync();
+        await CaughtUpAsync();
     }
 
     // The standby has followed it as well: two of three nodes are there, and one of them is the one that has moved.
@@ -91,7 +91,7 @@ public sealed class MovedNodeTests
         Assert.That(load.Acknowledged, Is.GreaterThan(20));
     }
 
-    private async Task LevelAsync()
+    private async Task CaughtUpAsync()
     {
         var last = "";
         var level = await Poll.UntilAsync(
@@ -99,7 +99,7 @@ public sealed class MovedNodeTests
             {
                 if (await _lab.VolumeAsync(_owner, "files") is not { } volume) return false;
                 last = volume.ToString();
-                return LabCluster.IsLevel(volume);
+                return LabCluster.IsCaughtUp(volume);
             },
             StepMax);
         Assert.That(level, $"{last}\n{_lab.Tails}");

@@ -63,7 +63,7 @@ public sealed class RotTests
         await cluster.StopNodeAsync(Node);
         RottenFile.Flip(data, "slices-*.segment", _large.AsSpan(LargeBytes / 4, 64));
         await cluster.StartNodeAsync(Node);
-        await cluster.LevelAsync(ScrubMax);
+        await cluster.CaughtUpAsync(ScrubMax);
         using (var share = network.Mount(0x300))
             ReadAll(share, "after the restart");
         await Poll.UntilAsync(

@@ -25,7 +25,7 @@ public sealed class ClassicVolumeTests
         guest.Go("stopped");
         await guest.MarkedAsync("went-on", StepMax);
         await cluster.StartNodeAsync(1);
-        await cluster.LevelAsync(TimeSpan.FromMinutes(2));
+        await cluster.CaughtUpAsync(TimeSpan.FromMinutes(2));
         _verifiedAfter = await VerifyAsync(cluster);
         guest.Go("started");
         _report = await guest.ReportAsync(StepMax);

@@ -8,8 +8,8 @@ namespace Gateway.Lab.Scenarios;
 /// <summary>What a gateway says of a volume.</summary>
 /// <param name="IsServing">It owns the volume and serves it.</param>
 /// <param name="IsStandby">It stands by.</param>
-/// <param name="IsLevel">All nodes are up and have everything.</param>
-internal sealed record VolumeStanding(bool IsServing, bool IsStandby, bool IsLevel);
+/// <param name="IsCaughtUp">All nodes are up and have everything.</param>
+internal sealed record VolumeStanding(bool IsServing, bool IsStandby, bool IsCaughtUp);
 
 /// <summary>Asks a gateway's administration, which is on the loopback device of its host.</summary>
 internal sealed class GatewayStatus : IDisposable

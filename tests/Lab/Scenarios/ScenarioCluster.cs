@@ -91,7 +91,7 @@ internal sealed class ScenarioCluster : IDisposable
     {
         foreach (var process in _processes) process.Start();
         foreach (var process in _processes.Skip(1)) await process.LineAsync("nasgate: ready", StartMax);
-        await LevelAsync(StartMax);
+        await CaughtUpAsync(StartMax);
         await AddUserAsync();
     }
 
@@ -107,7 +107,7 @@ internal sealed class ScenarioCluster : IDisposable
             process.Start();
         }
 
-        await LevelAsync(within);
+        await CaughtUpAsync(within);
     }
 
     /// <summary>SIGKILL to nodes and gateways, all before the first is waited for.</summary>
@@ -186,17 +186,17 @@ internal sealed class ScenarioCluster : IDisposable
 
     private static string ControlOptions => string.Create(CultureInfo.InvariantCulture, $"etcd=http://{SwitchedNetwork.AddressOf(EtcdHost)}:2379");
 
-    private async Task LevelAsync(TimeSpan within)
+    private async Task CaughtUpAsync(TimeSpan within)
     {
-        var level = await Poll.UntilAsync(IsLevelAsync, within);
+        var level = await Poll.UntilAsync(IsCaughtUpAsync, within);
         if (!level) throw new TimeoutException($"Not level after {within.TotalSeconds} s: {string.Join('\n', _statuses.Select(status => status.Last))}");
     }
 
-    private async Task<bool> IsLevelAsync()
+    private async Task<bool> IsCaughtUpAsync()
     {
         var all = new List<VolumeStanding?>();
         foreach (var status in _statuses) all.Add(await status.VolumeAsync(Volume));
-        return all.Count(one => one is { IsServing: true, IsLevel: true }) == 1
+        return all.Count(one => one is { IsServing: true, IsCaughtUp: true }) == 1
             && all.Count(one => one is { IsStandby: true }) == GatewayCount - 1;
     }
 

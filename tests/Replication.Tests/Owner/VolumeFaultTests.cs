@@ -59,7 +59,7 @@ public sealed class VolumeFaultTests : IAsyncDisposable
         await TestCluster.UntilAsync(() => Node(host, 4).SliceCount == 4, "the other node is healed");
         Assert.That(Node(host, 3).OwedSlices, Is.EqualTo(4));
         hangs.SetResult();
-        await TestCluster.UntilAsync(() => IsLevel(host), "the node is healed when it goes on");
+        await TestCluster.UntilAsync(() => IsCaughtUp(host), "the node is healed when it goes on");
         Assert.That((await host.VerifyAsync(null, default)).Differences, Is.Empty);
     }
 
@@ -68,7 +68,7 @@ public sealed class VolumeFaultTests : IAsyncDisposable
     {
         var host = await _cluster.OpenAsync();
         await TestCluster.PutAsync(host.Store, "before", [1]);
-        await TestCluster.UntilAsync(() => IsLevel(host), "all nodes are level");
+        await TestCluster.UntilAsync(() => IsCaughtUp(host), "all nodes are level");
         var missed = Node(host, 2).MatchIndex;
         await _cluster[2].StopAsync();
         var written = new List<(SliceRef Slice, byte[] Bytes)>();
@@ -92,7 +92,7 @@ public sealed class VolumeFaultTests : IAsyncDisposable
             await UntilBaseAsync(node, volume, missed);
 
         await _cluster[2].StartAsync();
-        await TestCluster.UntilAsync(() => IsLevel(again), "the node is level");
+        await TestCluster.UntilAsync(() => IsCaughtUp(again), "the node is level");
         await UntilBaseAsync(2, volume, missed);
         Assert.That((await again.VerifyAsync(null, default)).Differences, Is.Empty);
 
@@ -144,7 +144,7 @@ public sealed class VolumeFaultTests : IAsyncDisposable
                 if (++asked == 3) arrives.SetResult();
             };
         });
-        await TestCluster.UntilAsync(() => IsLevel(host), "all nodes are there");
+        await TestCluster.UntilAsync(() => IsCaughtUp(host), "all nodes are there");
         await TestCluster.WriteAsync(host.Store, 50_000, 1);
         Assert.That((await host.VerifyAsync(null, default)).Differences, Is.Empty);
         Assert.That(asked, Is.GreaterThanOrEqualTo(3));
@@ -193,7 +193,7 @@ public sealed class VolumeFaultTests : IAsyncDisposable
         Assert.That(await again.Store.ExecuteAsync(new TestCluster.Free(lost)), Is.EqualTo(StoreOutcome.Ok));
         await TestCluster.UntilAsync(() => again.Status.Nodes.All(node => node.SliceCount == 1), "it is gone");
         Assert.That((await again.VerifyAsync(null, default)).Differences, Is.Empty);
-        await TestCluster.UntilAsync(() => IsLevel(again), "nothing is owed");
+        await TestCluster.UntilAsync(() => IsCaughtUp(again), "nothing is owed");
         await TestCluster.CheckAsync(again.Store, kept, keptBytes);
     }
 
@@ -205,7 +205,7 @@ public sealed class VolumeFaultTests : IAsyncDisposable
         new Random(7).NextBytes(value);
         await TestCluster.PutAsync(host.Store, "rotten", value);
         for (var at = 0; at < 20; at++) await TestCluster.PutAsync(host.Store, $"k{at}", [(byte)at]);
-        await TestCluster.UntilAsync(() => IsLevel(host), "all nodes are level");
+        await TestCluster.UntilAsync(() => IsCaughtUp(host), "all nodes are level");
         foreach (var node in new[] { 0, 1 }) await _cluster[node].StopAsync();
         foreach (var node in new[] { 0, 1 })
         {
@@ -213,7 +213,7 @@ public sealed class VolumeFaultTests : IAsyncDisposable
             await _cluster[node].StartAsync();
         }
 
-        await TestCluster.UntilAsync(() => IsLevel(host), "both are level and complete again");
+        await TestCluster.UntilAsync(() => IsCaughtUp(host), "both are level and complete again");
         foreach (var node in new[] { 0, 1 })
         {
             await TestCluster.UntilAsync(
@@ -231,7 +231,7 @@ public sealed class VolumeFaultTests : IAsyncDisposable
 
     private static NodeStanding Node(VolumeHost host, int node) => host.Status.Nodes[node];
 
-    private static bool IsLevel(VolumeHost host)
+    private static bool IsCaughtUp(VolumeHost host)
     {
         var status = host.Status;
         return status.Nodes.All(node =>

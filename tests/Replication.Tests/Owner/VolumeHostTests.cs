@@ -54,7 +54,7 @@ public sealed class VolumeHostTests : IAsyncDisposable
         await TestCluster.UntilAsync(() => OwedRows(host.Store) >= 6, "the ledger is in the rows");
 
         await _cluster[1].StartAsync();
-        await TestCluster.UntilAsync(() => IsLevel(host), "the node is level");
+        await TestCluster.UntilAsync(() => IsCaughtUp(host), "the node is level");
         await TestCluster.UntilAsync(() => OwedRows(host.Store) == 0, "the ledger is empty again");
         var verified = await host.VerifyAsync(null, default);
         Assert.That(verified.Differences, Is.Empty);
@@ -94,7 +94,7 @@ public sealed class VolumeHostTests : IAsyncDisposable
         _cluster[2].Empty();
         await _cluster[2].StartAsync();
         await TestCluster.PutAsync(host.Store, "c", [5]);
-        await TestCluster.UntilAsync(() => IsLevel(host) && Node(host, 2).SliceCount == 5, "the node is full again");
+        await TestCluster.UntilAsync(() => IsCaughtUp(host) && Node(host, 2).SliceCount == 5, "the node is full again");
         var verified = await host.VerifyAsync(null, default);
         Assert.That(verified.Differences, Is.Empty);
 
@@ -145,7 +145,7 @@ public sealed class VolumeHostTests : IAsyncDisposable
         var (slice, bytes) = await TestCluster.WriteAsync(host.Store, 70_000, 1);
         var volume = (await new Gateway.Replication.Control.VolumeRecords(_cluster.Control)
             .ReadAsync("files", default))!.Record.VolumeId;
-        await TestCluster.UntilAsync(() => IsLevel(host) && host.Status.Nodes.All(node => node.SliceCount == 1), "all nodes have it");
+        await TestCluster.UntilAsync(() => IsCaughtUp(host) && host.Status.Nodes.All(node => node.SliceCount == 1), "all nodes have it");
         await _cluster[1].Requests.DiscardSlicesAsync(
             new DiscardSlicesRequest(volume, host.Store.Epoch, new[] { slice.Id }), default);
         var verified = await host.VerifyAsync(null, default);
@@ -198,7 +198,7 @@ public sealed class VolumeHostTests : IAsyncDisposable
 
         await again.ScrubAsync(default);
         await TestCluster.UntilAsync(
-            () => Node(again, 0) is { DamageFound: >= 1, DamageRepaired: >= 1 } && IsLevel(again), "it is repaired");
+            () => Node(again, 0) is { DamageFound: >= 1, DamageRepaired: >= 1 } && IsCaughtUp(again), "it is repaired");
         Assert.That((await again.VerifyAsync(null, default)).Differences, Is.Empty);
     }
 
@@ -212,7 +212,7 @@ public sealed class VolumeHostTests : IAsyncDisposable
 
         var difference = (await host.VerifyAsync(null, default)).Differences.Single();
         Assert.That((difference.Node, difference.What), Is.EqualTo(("n0", $"slice {slice.Id}")));
-        await TestCluster.UntilAsync(() => Node(host, 0) is { DamageFound: >= 1, DamageRepaired: >= 1 } && IsLevel(host), "it is repaired");
+        await TestCluster.UntilAsync(() => Node(host, 0) is { DamageFound: >= 1, DamageRepaired: >= 1 } && IsCaughtUp(host), "it is repaired");
         Assert.That((await host.VerifyAsync(null, default)).Differences, Is.Empty);
     }
 
@@ -241,7 +241,7 @@ public sealed class VolumeHostTests : IAsyncDisposable
 
     private static NodeStanding Node(VolumeHost host, int node) => host.Status.Nodes[node];
 
-    private static bool IsLevel(VolumeHost host)
+    private static bool IsCaughtUp(VolumeHost host)
     {
         var status = host.Status;
         return status.Nodes.All(node =>

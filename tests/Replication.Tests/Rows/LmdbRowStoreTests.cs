@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Tests.Rows;
 

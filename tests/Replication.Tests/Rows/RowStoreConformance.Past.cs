@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Tests.Rows;
 
@@ -12,7 +12,7 @@ public abstract partial class RowStoreConformance
     [Test]
     public void A_view_of_any_moment_shows_the_rows_as_they_were([Values(1, 2, 3, 4)] int seed)
     {
-        var past = new PastModel(new Random(seed));
+        var past = new HistoryModel(new Random(seed));
         for (var moment = 1; moment <= 60; moment++)
         {
             past.ChangeDuringMoment(Store);
@@ -26,7 +26,7 @@ public abstract partial class RowStoreConformance
     [Test]
     public void Batches_that_were_prepared_and_dropped_leave_no_trace([Values(1, 2)] int seed)
     {
-        var past = new PastModel(new Random(seed));
+        var past = new HistoryModel(new Random(seed));
         for (var moment = 1; moment <= 30; moment++)
         {
             past.ChangeDuringMoment(Store);
@@ -49,9 +49,9 @@ public abstract partial class RowStoreConformance
     [Test]
     public void A_view_stays_as_it_is_while_the_rows_change()
     {
-        var past = new PastModel(new Random(7));
+        var past = new HistoryModel(new Random(7));
         for (var moment = 1; moment <= 10; moment++) past.ChangeDuringMoment(Store);
-        using var view = Store.OpenPast(past.Moments[5])!;
+        using var view = Store.OpenHistory(past.Moments[5])!;
         for (var moment = 1; moment <= 40; moment++) past.ChangeDuringMoment(Store);
         past.Check(view, past.Moments[5]);
     }
@@ -59,11 +59,11 @@ public abstract partial class RowStoreConformance
     [Test]
     public void A_view_finds_what_has_gone_since_and_what_rows_were_later([Values(1, 2, 3)] int seed)
     {
-        var past = new PastModel(new Random(seed));
+        var past = new HistoryModel(new Random(seed));
         for (var moment = 1; moment <= 30; moment++) past.ChangeDuringMoment(Store);
         foreach (var moment in new[] { 0, 1, 15, 29 })
         {
-            using var view = (IPastView)Store.OpenPast(past.Moments[moment])!;
+            using var view = (IHistoryView)Store.OpenHistory(past.Moments[moment])!;
             past.CheckLater(view, moment);
         }
     }
@@ -82,17 +82,17 @@ public abstract partial class RowStoreConformance
     [Test]
     public void A_given_old_value_counts_instead_of_the_derived_one()
     {
-        var past = new PastModel(new Random(1));
+        var past = new HistoryModel(new Random(1));
         past.Begin(Store);
         past.Write(writer => writer.Put([Kept, 1, 0, 0], "long and inline"u8)).Apply(Store);
         past.Begin(Store);
         past.Write(writer =>
         {
-            writer.GivePast([Kept, 1, 0, 0], "short"u8);
+            writer.KeepOldValue([Kept, 1, 0, 0], "short"u8);
             writer.Put([Kept, 1, 0, 0], "new"u8);
         }).Apply(Store);
 
-        using var view = Store.OpenPast(past.Moments[^2])!;
+        using var view = Store.OpenHistory(past.Moments[^2])!;
         Assert.That(view.TryGet([Kept, 1, 0, 0], out var value) && value.SequenceEqual("short"u8));
         using var present = Store.OpenSnapshot();
         Assert.That(present.TryGet([Kept, 1, 0, 0], out value) && value.SequenceEqual("new"u8));
@@ -109,7 +109,7 @@ public abstract partial class RowStoreConformance
         Store.StageRun(1, default);
         Store.Apply(default, new AppliedPosition(7, 1, 1));
         Assert.That(Store.HasRun(1));
-        using var view = Store.OpenPast(moment);
+        using var view = Store.OpenHistory(moment);
         Assert.That(view, Is.Not.Null);
     }
 
@@ -122,7 +122,7 @@ public abstract partial class RowStoreConformance
     private protected virtual IRowStore Reopen() => Store;
 
     /// <summary>Changes rows at random, and keeps a copy of what they were at the end of each moment.</summary>
-    private sealed class PastModel(Random random)
+    private sealed class HistoryModel(Random random)
     {
         private readonly SortedDictionary<byte[], byte[]> _rows = new(new ByteOrder());
         private readonly List<SortedDictionary<byte[], byte[]>> _copies = [];
@@ -143,7 +143,7 @@ public abstract partial class RowStoreConformance
             }
         }
 
-        public PastModel Write(Action<RowBatchWriter> write)
+        public HistoryModel Write(Action<RowBatchWriter> write)
         {
             _writer.Clear();
             write(_writer);
@@ -173,7 +173,7 @@ public abstract partial class RowStoreConformance
         {
             foreach (var moment in Moments)
             {
-                using var view = store.OpenPast(moment);
+                using var view = store.OpenHistory(moment);
                 Assert.That(view, Is.Not.Null, $"{moment} can be read.");
                 Check(view!, moment);
             }
@@ -207,7 +207,7 @@ public abstract partial class RowStoreConformance
         }
 
         /// <summary>Compares the rows of all later moments, and those that have gone, with the copies.</summary>
-        public void CheckLater(IPastView view, int first)
+        public void CheckLater(IHistoryView view, int first)
         {
             var gone = view.FindGone([Kept], int.MaxValue).ToDictionary(row => Convert.ToHexString(row.Key));
             var keys = new SortedSet<byte[]>(_copies.Skip(first).SelectMany(copy => copy.Keys).Where(key => key[0] == Kept), new ByteOrder());

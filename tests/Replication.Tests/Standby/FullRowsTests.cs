@@ -17,7 +17,7 @@ public sealed class FullRowsTests
         await using var gateway = new TestGateway("gw1", cluster, cluster.Control, Path.Join(disk.Path, "rows"));
         gateway.Start();
         await TestCluster.UntilAsync(() => gateway.Serves, "it serves");
-        var lost = gateway.Seat.Owned!;
+        var lost = gateway.Lifecycle.Owned!;
         disk.Fill();
 
         var acknowledged = 0;

@@ -16,7 +16,7 @@ internal sealed class TestGateway : IAsyncDisposable
         Name = name;
         Control = new GatedControl(control);
         _ways = [.. cluster.Nodes.Select(node => new GatedConnector("127.0.0.1", node.Port))];
-        var options = new VolumeSeatOptions
+        var options = new VolumeLifecycleOptions
         {
             Gateway = name,
             PresenceTimeToLive = TimeSpan.FromSeconds(2),
@@ -33,7 +33,7 @@ internal sealed class TestGateway : IAsyncDisposable
                 ScrubBytesPerSecond = 0,
             },
         };
-        Seat = new VolumeSeat(options, Control, Server, _time, new Random(name.GetHashCode(StringComparison.Ordinal)), TestLog.Instance);
+        Lifecycle = new VolumeLifecycle(options, Control, Server, _time, new Random(name.GetHashCode(StringComparison.Ordinal)), TestLog.Instance);
     }
 
     public string Name { get; }
@@ -42,9 +42,9 @@ internal sealed class TestGateway : IAsyncDisposable
 
     public CountingServer Server { get; } = new();
 
-    public VolumeSeat Seat { get; }
+    public VolumeLifecycle Lifecycle { get; }
 
-    public VolumeStatus Status => Seat.Status;
+    public VolumeStatus Status => Lifecycle.Status;
 
     public bool Serves => Server.Serving is not null;
 
@@ -60,7 +60,7 @@ internal sealed class TestGateway : IAsyncDisposable
         return Status.LastTakeover!;
     }
 
-    public void Start() => Seat.Start();
+    public void Start() => Lifecycle.Start();
 
     public void CutNodes()
     {
@@ -104,7 +104,7 @@ internal sealed class TestGateway : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         Resume();
-        await Seat.DisposeAsync();
+        await Lifecycle.DisposeAsync();
         Control.Dispose();
     }
 }

@@ -84,8 +84,8 @@ public sealed class MessageTests
     public void Status_survives_the_wire()
     {
         Check(new NodeConditionRequest(Volume));
-        Check(new NodeRoomRequest(Volume));
-        Check(new NodeRoom(Volume, 1, 2));
+        Check(new NodeFreeSpaceRequest(Volume));
+        Check(new NodeFreeSpace(Volume, 1, 2));
         Check(new HeldVolumesRequest(Volume));
         Assert.That(Check(new HeldVolumes(new[] { Volume, Guid.Empty }), compare: false).Volumes.ToArray(), Is.EqualTo(new[] { Volume, Guid.Empty }));
         Check(new NodeCondition

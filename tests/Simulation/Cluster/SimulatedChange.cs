@@ -30,7 +30,7 @@ internal sealed class SimulatedChange(SimulatedCluster cluster, SimulatedOwner o
         // on its way.
         if (_answered < _asked || cluster.Now - _askedAt > ReadEvery) Ask(_ => null);
         else if (Core.Record.IsJoint) Finish();
-        else if (_target is not null) BringLevel(_target);
+        else if (_target is not null) CatchUp(_target);
         else if (!cluster.Quiet && cluster.Knobs.Changes && cluster.Random.Next(ChangeOneIn) == 0) Begin();
     }
 
@@ -66,7 +66,7 @@ internal sealed class SimulatedChange(SimulatedCluster cluster, SimulatedOwner o
         return true;
     }
 
-    private void BringLevel(VolumeMember[] target)
+    private void CatchUp(VolumeMember[] target)
     {
         // A learner may be a node that never comes back. Nothing new is begun in the quiet time.
         if (cluster.Quiet || cluster.Now > _givenUpAt)

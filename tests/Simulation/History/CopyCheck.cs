@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 
@@ -17,7 +17,7 @@ internal sealed class CopyCheck(SimulatedJournal journal, SimulatedSlices slices
     public void CheckPresent(GatewayRows rows)
     {
         using var present = rows.OpenSnapshot();
-        var recorded = journal.PastAt(present.Position.Index).Rows;
+        var recorded = journal.HistoryAt(present.Position.Index).Rows;
         var (count, setHash, found) = (0L, 0UL, 0);
         using var cursor = present.OpenCursor();
         for (var more = cursor.Seek(default); more; more = cursor.MoveNext())
@@ -56,10 +56,10 @@ internal sealed class CopyCheck(SimulatedJournal journal, SimulatedSlices slices
     {
         using var present = copy.Rows.OpenSnapshot();
         if (present.Position.Index < copy.AskedSince) return;
-        foreach (var (name, rows) in journal.PastAt(present.Position.Index).Named)
+        foreach (var (name, rows) in journal.HistoryAt(present.Position.Index).Named)
         {
             var where = $"gateway {copy.Number}, entry {present.Position.Index}, {name}";
-            if (NamedMoment.Find(present, name) is not { } named) throw new ViolationException($"{invariant}: {where} is gone");
+            if (Snapshot.Find(present, name) is not { } named) throw new ViolationException($"{invariant}: {where} is gone");
             Compare(copy, present, new Moment(0, named.Number, 0, named.Run), rows, where, invariant, isLetGo: false);
         }
     }
@@ -79,14 +79,14 @@ internal sealed class CopyCheck(SimulatedJournal journal, SimulatedSlices slices
     private ImmutableSortedDictionary<long, RecordedSecond> RecordedBy(SimulatedGateway copy)
     {
         using var present = copy.Rows.OpenSnapshot();
-        return journal.PastAt(present.Position.Index).Seconds;
+        return journal.HistoryAt(present.Position.Index).Seconds;
     }
 
     private void Check(SimulatedGateway copy, long second, string invariant)
     {
         using var present = copy.Rows.OpenSnapshot();
         if (present.Position.Index < copy.AskedSince) return;
-        var recorded = journal.PastAt(present.Position.Index).Seconds[second];
+        var recorded = journal.HistoryAt(present.Position.Index).Seconds[second];
         var where = $"gateway {copy.Number}, entry {present.Position.Index}, second {second}";
         if (!Moment.TryFindBefore(present, second + 1, out var moment) || moment.Second != second)
         {
@@ -101,7 +101,7 @@ internal sealed class CopyCheck(SimulatedJournal journal, SimulatedSlices slices
         SimulatedGateway copy, IRowSnapshot present, Moment moment, ImmutableSortedDictionary<byte[], RecordedRow> rows, string where,
         string invariant, bool isLetGo)
     {
-        var outcome = PastOpening.Open(copy.Rows.OpenSnapshot, () => copy.Rows.OpenPast(moment), moment, out var view);
+        var outcome = HistoryOpening.Open(copy.Rows.OpenSnapshot, () => copy.Rows.OpenHistory(moment), moment, out var view);
         if (outcome == StoreOutcome.Pruned && isLetGo) return;
         if (outcome == StoreOutcome.Unavailable && (moment.Run < copy.WholeSince || IsMoving(copy, present, moment))) return;
         if (outcome == StoreOutcome.Unavailable && invariant == "H1") invariant = "H5";

@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 
@@ -20,7 +20,7 @@ internal sealed class FileChange(SimulatedJournal journal, SimulatedSlices slice
     private const byte IsSlice = 1;
 
     private MutationContext _context = null!;
-    private RecordedPast _past = null!;
+    private RecordedHistory _past = null!;
     private bool _isInHistory;
 
     public override void Execute(MutationContext context)
@@ -108,7 +108,7 @@ internal sealed class FileChange(SimulatedJournal journal, SimulatedSlices slice
     {
         if (!_past.Rows.TryGetValue(key, out var row) || SliceOf(row.Value) is not null) return;
         var settled = NewSlice(row.Content);
-        _context.GivePast(key, settled.Value, rule == WrongRule.GivenAcrossNames ? long.MaxValue : row.Since);
+        _context.KeepOldValue(key, settled.Value, rule == WrongRule.GivenAcrossNames ? long.MaxValue : row.Since);
         Put(key, settled);
     }
 

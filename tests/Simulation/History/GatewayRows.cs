@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Simulation.History;
 
@@ -29,7 +29,7 @@ internal sealed class GatewayRows(int gateway, string? directory, WrongRule rule
 
     public IRowSnapshot OpenSnapshot() => _rows.OpenSnapshot();
 
-    public IRowView? OpenPast(in Moment moment) => _rows.OpenPast(moment);
+    public IRowView? OpenHistory(in Moment moment) => _rows.OpenHistory(moment);
 
     public void Stage(RowBatchReader batch, in AppliedPosition position)
     {

@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
@@ -11,7 +11,7 @@ internal static class LeftoverCheck
 {
     private const int SlicesMax = 10_000;
 
-    public static void Check(IRowReader rows, RecordedPast past)
+    public static void Check(IRowReader rows, RecordedHistory past)
     {
         var history = HistoryRow.Find(rows);
         var runs = SlicedRun.ReadAll(rows, 0, uint.MaxValue);

@@ -82,9 +82,9 @@ internal sealed class MemberChange(VolumeOwner owner, SimulatedSlices slices, Si
     }
 
     private bool IsCopied(IRowReader present, SliceId slice) =>
-        rule != WrongRule.PastNotCopied || SystemRows.IsReferenced(present, slice) || !SystemRows.TryFindLiveSlice(present, slice, out _);
+        rule != WrongRule.HistoryNotCopied || SystemRows.IsReferenced(present, slice) || !SystemRows.TryFindLiveSlice(present, slice, out _);
 
-    private bool IsNeeded(IRowReader present, SliceId slice) => rule == WrongRule.PastNotSpilled
+    private bool IsNeeded(IRowReader present, SliceId slice) => rule == WrongRule.HistoryNotSpilled
         ? SystemRows.IsReferenced(present, slice)
         : SystemRows.TryFindLiveSlice(present, slice, out _);
 }

@@ -1,5 +1,5 @@
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 
 namespace Gateway.Simulation.History;
 
@@ -18,7 +18,7 @@ internal static class OverwrittenOldValues
     private static RowBatchWriter Find(IRowStore rows, RowBatchReader batch)
     {
         using var published = rows.OpenSnapshot();
-        var rule = new PastRule();
+        var rule = new HistoryRule();
         rule.Load(published);
         var found = new RowBatchWriter();
         var key = new byte[OldValueKey.BytesMax];

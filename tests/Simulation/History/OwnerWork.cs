@@ -1,5 +1,5 @@
 using Gateway.Replication.Owner.Upkeep;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -98,12 +98,12 @@ internal sealed class OwnerWork(
     {
         if (journal.Past.Named.ContainsKey(name))
         {
-            owner.Execute(new ForgetName(name));
+            owner.Execute(new DeleteSnapshot(name));
             journal.Past = journal.Past with { Named = journal.Past.Named.Remove(name) };
             return;
         }
 
-        var naming = new NameMoment(name, 0);
+        var naming = new CreateSnapshot(name, 0);
         owner.Execute(naming);
         if (naming.Outcome == NamingOutcome.Ok)
             journal.Past = journal.Past with { Named = journal.Past.Named.Add(name, journal.Past.Rows) };

@@ -9,7 +9,7 @@ namespace Gateway.Simulation.History;
 /// </summary>
 internal sealed class SimulatedJournal(FloorWatch floor) : IJournal
 {
-    private readonly List<(JournalEntry Entry, RecordedPast After)> _entries = [];
+    private readonly List<(JournalEntry Entry, RecordedHistory After)> _entries = [];
 
     public ulong Epoch { get; private set; }
 
@@ -28,12 +28,12 @@ internal sealed class SimulatedJournal(FloorWatch floor) : IJournal
     public ulong Chain => _entries.Count == 0 ? JournalChain.Origin : _entries[^1].Entry.Chain;
 
     /// <summary>With the changes of all mutations that ran, committed or not.</summary>
-    public RecordedPast Past { get; set; } = RecordedPast.Empty;
+    public RecordedHistory Past { get; set; } = RecordedHistory.Empty;
 
     public ulong Append(JournalEntryType type, ReadOnlyMemory<byte> payload)
     {
         // Other entries change no rows, and may come before changes that already ran.
-        var after = type == JournalEntryType.Transaction ? Past : PastAt(Last);
+        var after = type == JournalEntryType.Transaction ? Past : HistoryAt(Last);
         _entries.Add((JournalChain.Follow(Last, Chain, Epoch, type, payload), after));
         return Last;
     }
@@ -53,7 +53,7 @@ internal sealed class SimulatedJournal(FloorWatch floor) : IJournal
     {
         var found = (int)Committed + random.Next((int)(Last - Committed) + 1);
         _entries.RemoveRange(found, _entries.Count - found);
-        Past = PastAt(Last);
+        Past = HistoryAt(Last);
         Epoch++;
         Append(JournalEntryType.EpochStart, new byte[] { 1 });
         Commit(int.MaxValue);
@@ -77,5 +77,5 @@ internal sealed class SimulatedJournal(FloorWatch floor) : IJournal
     ];
 
     /// <summary>What was recorded behind an entry.</summary>
-    public RecordedPast PastAt(ulong index) => index == 0 ? RecordedPast.Empty : _entries[(int)index - 1].After;
+    public RecordedHistory HistoryAt(ulong index) => index == 0 ? RecordedHistory.Empty : _entries[(int)index - 1].After;
 }

@@ -1,6 +1,6 @@
 using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
@@ -119,10 +119,10 @@ internal sealed class VolumeOwner : IVolumeStore
 
     IRowView IVolumeStore.OpenSnapshot() => OpenSnapshot();
 
-    public StoreOutcome OpenPast(in Moment moment, out IRowView? rows)
+    public StoreOutcome OpenHistory(in Moment moment, out IRowView? rows)
     {
         var at = moment;
-        return PastOpening.Open(_rows.OpenSnapshot, () => _rows.OpenPast(at), at, out rows);
+        return HistoryOpening.Open(_rows.OpenSnapshot, () => _rows.OpenHistory(at), at, out rows);
     }
 
     public ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default) => ValueTask.FromResult(StoreOutcome.Ok);

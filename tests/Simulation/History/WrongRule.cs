@@ -24,10 +24,10 @@ public enum WrongRule
     GivenAcrossNames,
 
     /// <summary>H2: a change of the members copies only the slices that the present refers to.</summary>
-    PastNotCopied,
+    HistoryNotCopied,
 
     /// <summary>H2: the journal gives up slices that the present does not refer to any more, although too few nodes have them.</summary>
-    PastNotSpilled,
+    HistoryNotSpilled,
 
     /// <summary>H3: the floor moves, but what is older is not freed.</summary>
     NeverFreed,

@@ -78,13 +78,13 @@ public sealed class FillAheadTest
     public void A_disk_that_is_suddenly_full_ends_the_filling_and_not_the_journal()
     {
         GoToNextSegment();
-        var roomy = _disk.Options;
-        _disk.BeforeChange = disk => disk.Options = roomy with { CapacityBytes = disk.UsedBytes };
+        var ample = _disk.Options;
+        _disk.BeforeChange = disk => disk.Options = ample with { CapacityBytes = disk.UsedBytes };
 
         Assert.That(Log.FillAhead(), Is.False);
 
         Assert.That(_disk.List(), Does.Not.Contain(Partial));
-        (_disk.BeforeChange, _disk.Options) = (null, roomy);
+        (_disk.BeforeChange, _disk.Options) = (null, ample);
         GoToNextSegment();
         AssertACrashLosesNothing();
     }

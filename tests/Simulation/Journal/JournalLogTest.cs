@@ -283,7 +283,7 @@ public sealed class JournalLogTest
     public void A_full_disk_is_known_before_an_append_and_ends_with_a_trim()
     {
         _disk.Options = _disk.Options with { CapacityBytes = 4 * (32 << 10) };
-        for (var i = 0; HasRoom(); i++)
+        for (var i = 0; HasSpace(); i++)
         {
             Assert.That(i, Is.LessThan(100));
             _script.Append(1, 3000);
@@ -293,12 +293,12 @@ public sealed class JournalLogTest
         _script.Log.Trim(_script.Log.LastIndex);
         _script.Log.Flush();
         Assert.That(_script.Log.PrepareSpare(), Is.True);
-        Assert.That(HasRoom(), Is.True);
+        Assert.That(HasSpace(), Is.True);
         _script.Append(1, 3000, 3);
         _script.Flush();
         _disk.Crash();
         Assert.That(LogScript.Open(_disk).LastIndex, Is.EqualTo(_script.Log.LastIndex));
 
-        bool HasRoom() => _script.Log.AppendableBytes(_disk.Space.AvailableBytes) >= 16 << 10;
+        bool HasSpace() => _script.Log.AppendableBytes(_disk.Space.AvailableBytes) >= 16 << 10;
     }
 }

@@ -4,7 +4,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.Tests.FileSystem.Changes;
 
-/// <summary>Nodes that lose their last name while they are open.</summary>
+/// <summary>Inodes that lose their last name while they are open.</summary>
 [TestFixture]
 public sealed class UnnamedTests : TreeFixture
 {
@@ -39,7 +39,7 @@ public sealed class UnnamedTests : TreeFixture
         var open = await OpenAsync("d");
         await OkAsync(Tree.Names.RemoveDirectoryAsync(Tree.Root, "d"u8, Root));
 
-        var made = await Tree.Nodes.CreateAsync(directory, "x"u8, CreateMode.Guarded, default, 0, Root);
+        var made = await Tree.Inodes.CreateAsync(directory, "x"u8, CreateMode.Guarded, default, 0, Root);
         Assert.That(made.Status, Is.EqualTo(FileStatus.Stale));
         await open.CloseAsync();
         Assert.That((await Tree.Attributes.GetAsync(directory)).Status, Is.EqualTo(FileStatus.Stale));

@@ -34,10 +34,10 @@ public sealed class CommittedContentTests : TreeFixture
 
         var collected = Tree.Slices.Collect([Bytes("d")]);
         Assert.That(collected.Content, Is.Null);
-        Assert.That(collected.Inodes, Is.EquivalentTo(new[] { directory.Inode, inside.Inode }));
-        Assert.That(collected.Rows.Contains([(byte)'I', .. BigEndian(inside.Inode)]), Is.True);
-        Assert.That(collected.Rows.Contains([(byte)'C', .. BigEndian(inside.Inode), .. BigEndian(7)]), Is.True);
-        Assert.That(collected.Rows.Contains([(byte)'I', .. BigEndian(outside.Inode)]), Is.False);
+        Assert.That(collected.Inodes, Is.EquivalentTo(new[] { directory.Number, inside.Number }));
+        Assert.That(collected.Rows.Contains([(byte)'I', .. BigEndian(inside.Number)]), Is.True);
+        Assert.That(collected.Rows.Contains([(byte)'C', .. BigEndian(inside.Number), .. BigEndian(7)]), Is.True);
+        Assert.That(collected.Rows.Contains([(byte)'I', .. BigEndian(outside.Number)]), Is.False);
         Assert.That(Tree.Slices.Collect([Bytes("h")]).Status, Is.EqualTo(FileStatus.NoEntry));
     }
 

@@ -100,7 +100,7 @@ public sealed class DataModelTests(bool isBusy) : TreeFixture
         }
     }
 
-    private async Task StepAsync(Random random, NodeId file, Model model, int step)
+    private async Task StepAsync(Random random, InodeId file, Model model, int step)
     {
         var kind = random.Next(20);
         switch (kind)
@@ -129,7 +129,7 @@ public sealed class DataModelTests(bool isBusy) : TreeFixture
         }
     }
 
-    private async Task WriteAndNoteAsync(Random random, NodeId file, Model model, WriteStability stability, int length)
+    private async Task WriteAndNoteAsync(Random random, InodeId file, Model model, WriteStability stability, int length)
     {
         var offset = random.Next(SizeMax - length);
         var bytes = Pattern(random.Next(), length);
@@ -140,7 +140,7 @@ public sealed class DataModelTests(bool isBusy) : TreeFixture
         Assert.That(written.File.After!.Value.Size, Is.EqualTo(model.Visible.Length));
     }
 
-    private async Task CheckAsync(NodeId file, byte[] expected, string where)
+    private async Task CheckAsync(InodeId file, byte[] expected, string where)
     {
         var attributes = await AttributesAsync(file);
         Assert.That(attributes.Size, Is.EqualTo(expected.Length), where);

@@ -100,13 +100,13 @@ public sealed class DataTests : TreeFixture
     [Test]
     public async Task WrongKindsAreRefused()
     {
-        var fifo = Made(await Tree.Nodes.MakeSpecialAsync(Tree.Root, "p"u8, NodeType.Fifo, default, default, Root));
+        var fifo = Made(await Tree.Inodes.MakeSpecialAsync(Tree.Root, "p"u8, InodeType.Fifo, default, default, Root));
         Assert.That((await WriteAsync(Tree.Root, 0, [1])).Status, Is.EqualTo(FileStatus.IsDirectory));
         Assert.That((await WriteAsync(fifo, 0, [1])).Status, Is.EqualTo(FileStatus.InvalidArgument));
         var read = await Tree.Reader.ReadAsync(Tree.Root, 0, new byte[1], Root, DataAccess.ByMode);
         Assert.That(read.Status, Is.EqualTo(FileStatus.IsDirectory));
-        Assert.That((await WriteAsync(new NodeId(77, 1), 0, [1])).Status, Is.EqualTo(FileStatus.Stale));
-        Assert.That((await Tree.Writer.CommitAsync(new NodeId(77, 1), Root)).Status, Is.EqualTo(FileStatus.Stale));
+        Assert.That((await WriteAsync(new InodeId(77, 1), 0, [1])).Status, Is.EqualTo(FileStatus.Stale));
+        Assert.That((await Tree.Writer.CommitAsync(new InodeId(77, 1), Root)).Status, Is.EqualTo(FileStatus.Stale));
     }
 
     [Test]
@@ -339,7 +339,7 @@ public sealed class DataTests : TreeFixture
         if (unstable.Status == FileStatus.Ok)
             Assert.That((await Tree.Writer.CommitAsync(file, Root)).Status, Is.EqualTo(FileStatus.NoSpace));
         Assert.That(
-            (await Tree.Nodes.CreateAsync(Tree.Root, "g"u8, CreateMode.Guarded, default, 0, Root)).Status,
+            (await Tree.Inodes.CreateAsync(Tree.Root, "g"u8, CreateMode.Guarded, default, 0, Root)).Status,
             Is.EqualTo(FileStatus.NoSpace));
         Assert.That((await Tree.Names.RemoveAsync(Tree.Root, "f"u8, Root)).Status, Is.EqualTo(FileStatus.Ok));
         Assert.That(Store.LiveSlices(), Is.Empty);
@@ -453,7 +453,7 @@ public sealed class DataTests : TreeFixture
         }
     }
 
-    private async Task CheckAsync(NodeId file, long offset, byte[] content)
+    private async Task CheckAsync(InodeId file, long offset, byte[] content)
     {
         var read = await ReadAsync(file, offset, content.Length);
         Assert.That(read.AsSpan().CommonPrefixLength(content), Is.EqualTo(content.Length), "first difference");

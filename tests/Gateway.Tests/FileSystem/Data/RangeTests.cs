@@ -128,7 +128,7 @@ public sealed class RangeTests : TreeFixture
     public async Task ContentIsWhatTheModelSays([Range(1, 8)] int seed)
     {
         var random = new Random(seed);
-        NodeId[] files = [await CreateAsync(Tree.Root, "a"), await CreateAsync(Tree.Root, "b")];
+        InodeId[] files = [await CreateAsync(Tree.Root, "a"), await CreateAsync(Tree.Root, "b")];
         byte[][] models = [[], []];
         for (var step = 0; step < 120; step++)
         {
@@ -162,7 +162,7 @@ public sealed class RangeTests : TreeFixture
             await Tree.Ranges.PreallocateAsync(file, long.MaxValue, Root, DataAccess.ByMode), Is.EqualTo(FileStatus.NoSpace));
     }
 
-    private async Task StepAsync(Random random, NodeId[] files, byte[][] models, int one)
+    private async Task StepAsync(Random random, InodeId[] files, byte[][] models, int one)
     {
         switch (random.Next(6))
         {
@@ -197,7 +197,7 @@ public sealed class RangeTests : TreeFixture
         }
     }
 
-    private async Task CloneAsync(Random random, NodeId[] files, byte[][] models, int one)
+    private async Task CloneAsync(Random random, InodeId[] files, byte[][] models, int one)
     {
         var other = random.Next(2);
         var offset = random.Next(models[other].Length + 1);
@@ -212,10 +212,10 @@ public sealed class RangeTests : TreeFixture
         copied.CopyTo(models[one], at);
     }
 
-    private ValueTask<FileStatus> CloneAsync(NodeId source, long offset, NodeId target, long at, long length) =>
+    private ValueTask<FileStatus> CloneAsync(InodeId source, long offset, InodeId target, long at, long length) =>
         Tree.Ranges.CloneAsync(source, offset, target, at, length, Root, DataAccess.ByMode);
 
-    private async Task<(long Start, long Length)[]> RangesAsync(NodeId file, long start, long end)
+    private async Task<(long Start, long Length)[]> RangesAsync(InodeId file, long start, long end)
     {
         var found = await Tree.Ranges.ListAllocatedAsync(file, start, end, 100);
         Assert.That(found.Status, Is.EqualTo(FileStatus.Ok));

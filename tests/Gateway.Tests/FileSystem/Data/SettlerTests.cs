@@ -87,7 +87,7 @@ public sealed class SettlerTests : TreeFixture
     [Test]
     public async Task AVolumeWithTooMuchInlineDataSettlesAllFilesAndWritesSlicesMeanwhile()
     {
-        var files = new List<NodeId>();
+        var files = new List<InodeId>();
         for (var f = 0; f < 8; f++)
         {
             files.Add(await CreateAsync(Tree.Root, $"f{f}"));
@@ -140,7 +140,7 @@ public sealed class SettlerTests : TreeFixture
 
     private long SliceBytes() => Store.LiveSlices().Sum(slice => (long)slice.Length);
 
-    private async Task OverwriteAsync(NodeId file, byte[] content, IEnumerable<int> blocks)
+    private async Task OverwriteAsync(InodeId file, byte[] content, IEnumerable<int> blocks)
     {
         foreach (var block in blocks)
         {

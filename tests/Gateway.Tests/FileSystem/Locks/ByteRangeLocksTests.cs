@@ -9,8 +9,8 @@ public sealed class ByteRangeLocksTests : TreeFixture
     private static LockOwner Owner(string client, string owner = "1") => new(Bytes(client), Bytes(owner));
 
     private static LockRequest Ask(
-        NodeId node, string client, ulong offset, ulong length, bool exclusive = true, string owner = "1") =>
-        new(node, Owner(client, owner), LockRange.Of(offset, length), exclusive);
+        InodeId inode, string client, ulong offset, ulong length, bool exclusive = true, string owner = "1") =>
+        new(inode, Owner(client, owner), LockRange.Of(offset, length), exclusive);
 
     private async Task<FileStatus> LockAsync(LockRequest request) => (await Tree.Locks.LockAsync(request)).Status;
 

@@ -55,7 +55,7 @@ public sealed class LockDeadlockTests : TreeFixture
     [TestCase(10)]
     public async Task A_ring_of_owners(int owners)
     {
-        var files = new List<NodeId>();
+        var files = new List<InodeId>();
         for (var i = 0; i < owners; i++)
         {
             files.Add(await CreateAsync(Tree.Root, Name(i)));
@@ -71,7 +71,7 @@ public sealed class LockDeadlockTests : TreeFixture
     public async Task A_chain_is_no_ring_and_a_very_long_one_is_not_followed()
     {
         const int Owners = LockCycle.FollowedMax + 10;
-        var files = new List<NodeId>();
+        var files = new List<InodeId>();
         for (var i = 0; i < Owners; i++)
         {
             files.Add(await CreateAsync(Tree.Root, Name(i)));
@@ -149,25 +149,25 @@ public sealed class LockDeadlockTests : TreeFixture
 
     private static string Name(int i) => i.ToString(CultureInfo.InvariantCulture);
 
-    private static LockRequest Ask(NodeId node, string owner, ulong offset, bool exclusive) =>
-        new(node, new LockOwner("client"u8, Bytes(owner)), LockRange.Of(offset, 1), exclusive);
+    private static LockRequest Ask(InodeId inode, string owner, ulong offset, bool exclusive) =>
+        new(inode, new LockOwner("client"u8, Bytes(owner)), LockRange.Of(offset, 1), exclusive);
 
-    private async Task LockAsync(NodeId node, string owner, ulong offset = 0, bool exclusive = true)
+    private async Task LockAsync(InodeId inode, string owner, ulong offset = 0, bool exclusive = true)
     {
-        var result = await Tree.Locks.LockAsync(Ask(node, owner, offset, exclusive));
+        var result = await Tree.Locks.LockAsync(Ask(inode, owner, offset, exclusive));
         Assert.That(result.Status, Is.EqualTo(FileStatus.Ok));
     }
 
-    private async Task<FileStatus> WaitAsync(NodeId node, string owner, ulong offset = 0)
+    private async Task<FileStatus> WaitAsync(InodeId inode, string owner, ulong offset = 0)
     {
-        var result = await Tree.Locks.LockOrWaitAsync(Ask(node, owner, offset, true), _ => _granted.Add(owner));
+        var result = await Tree.Locks.LockOrWaitAsync(Ask(inode, owner, offset, true), _ => _granted.Add(owner));
         return result.Status;
     }
 
-    private async Task UnlockAsync(NodeId node, string owner)
+    private async Task UnlockAsync(InodeId inode, string owner)
     {
         var range = LockRange.Of(0, 1);
-        var status = await Tree.Locks.UnlockAsync(node, new LockOwner("client"u8, Bytes(owner)), range);
+        var status = await Tree.Locks.UnlockAsync(inode, new LockOwner("client"u8, Bytes(owner)), range);
         Assert.That(status, Is.EqualTo(FileStatus.Ok));
     }
 }

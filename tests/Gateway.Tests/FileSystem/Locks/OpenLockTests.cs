@@ -105,7 +105,7 @@ public sealed class OpenLockTests : OpenFixture
         var open = await OpenAsync(NewClient(), "f");
         await WriteAsync(open, "0123456789");
         var owner = new LockOwner(Bytes("nfs"), Bytes("1"));
-        var whole = new LockRequest(open.Node, owner, LockRange.Of(0, 0), true);
+        var whole = new LockRequest(open.Inode, owner, LockRange.Of(0, 0), true);
 
         await LockAsync(open, 5, 1);
         Assert.That((await Tree.Locks.TestAsync(whole)).Conflict!.Range, Is.EqualTo(new LockRange(5, 5)));
@@ -120,7 +120,7 @@ public sealed class OpenLockTests : OpenFixture
         Assert.That(await WriteAsync(open, "x"), Is.EqualTo(FileStatus.LockConflict));
         var locking = open.LockAsync(100, 1, true, wait: true).AsTask();
         Assert.That(await StillRunsAsync(locking));
-        await Tree.Locks.UnlockAsync(open.Node, owner, LockRange.Of(0, 0));
+        await Tree.Locks.UnlockAsync(open.Inode, owner, LockRange.Of(0, 0));
         Assert.That(await locking, Is.EqualTo(FileStatus.Ok));
         Assert.That(await ReadAsync(open, 0, 1), Is.EqualTo(FileStatus.Ok));
     }
@@ -131,8 +131,8 @@ public sealed class OpenLockTests : OpenFixture
         var open = await OpenAsync(NewClient(), "f");
         var before = new LockOwner(Bytes("nfs"), Bytes("1")).In(3);
         var since = new LockOwner(Bytes("nfs"), Bytes("2")).In(5);
-        await Tree.Locks.LockAsync(new LockRequest(open.Node, before, LockRange.Of(0, 10), true));
-        await Tree.Locks.LockAsync(new LockRequest(open.Node, since, LockRange.Of(10, 10), true));
+        await Tree.Locks.LockAsync(new LockRequest(open.Inode, before, LockRange.Of(0, 10), true));
+        await Tree.Locks.LockAsync(new LockRequest(open.Inode, since, LockRange.Of(10, 10), true));
         var locking = open.LockAsync(0, 10, true, wait: true).AsTask();
         Assert.That(await StillRunsAsync(locking));
 

@@ -85,7 +85,7 @@ public sealed class ListingTests : TreeFixture
 
         Assert.That(result.EndOfDirectory, Is.True);
         Assert.That(visitor.Attributes, Has.Count.EqualTo(3));
-        Assert.That(visitor.Attributes[0].Node, Is.EqualTo(Tree.Root));
+        Assert.That(visitor.Attributes[0].Inode, Is.EqualTo(Tree.Root));
         Assert.That(visitor.Attributes[2].Size, Is.EqualTo(10));
     }
 

@@ -8,18 +8,18 @@ public sealed class NamespaceTests : TreeFixture
     [Test]
     public async Task CreateMakesAFileThatLookupFinds()
     {
-        var result = await Tree.Nodes.CreateAsync(Tree.Root, "a"u8, CreateMode.Guarded, Mode(0x1A4), 0, Root);
+        var result = await Tree.Inodes.CreateAsync(Tree.Root, "a"u8, CreateMode.Guarded, Mode(0x1A4), 0, Root);
 
         Assert.That(result.Status, Is.EqualTo(FileStatus.Ok));
-        var made = result.Node.After!.Value;
-        Assert.That(made.Type, Is.EqualTo(NodeType.File));
+        var made = result.Inode.After!.Value;
+        Assert.That(made.Type, Is.EqualTo(InodeType.File));
         Assert.That(made.Mode, Is.EqualTo(0x1A4));
         Assert.That(made.Links, Is.EqualTo(1));
         Assert.That(result.Directory.Before, Is.Not.Null);
         Assert.That(
             result.Directory.After!.Value.ChangeTime, Is.GreaterThan(result.Directory.Before!.Value.ChangeTime));
-        Assert.That(await FindAsync(Tree.Root, "a"), Is.EqualTo(made.Node));
-        Assert.That(await AttributesAsync(made.Node), Is.EqualTo(made));
+        Assert.That(await FindAsync(Tree.Root, "a"), Is.EqualTo(made.Inode));
+        Assert.That(await AttributesAsync(made.Inode), Is.EqualTo(made));
     }
 
     [Test]
@@ -28,17 +28,17 @@ public sealed class NamespaceTests : TreeFixture
         var made = await CreateAsync(Tree.Root, "a");
         await WriteAsync(made, 0, Pattern(1, 100));
 
-        var guarded = await Tree.Nodes.CreateAsync(Tree.Root, "a"u8, CreateMode.Guarded, default, 0, Root);
+        var guarded = await Tree.Inodes.CreateAsync(Tree.Root, "a"u8, CreateMode.Guarded, default, 0, Root);
         Assert.That(guarded.Status, Is.EqualTo(FileStatus.Exists));
         Assert.That(guarded.Directory.After, Is.Not.Null);
 
-        var taken = await Tree.Nodes.CreateAsync(Tree.Root, "a"u8, CreateMode.Unchecked, default, 0, Root);
+        var taken = await Tree.Inodes.CreateAsync(Tree.Root, "a"u8, CreateMode.Unchecked, default, 0, Root);
         Assert.That(Made(taken), Is.EqualTo(made));
-        Assert.That(taken.Node.After!.Value.Size, Is.EqualTo(100));
+        Assert.That(taken.Inode.After!.Value.Size, Is.EqualTo(100));
 
-        var cut = await Tree.Nodes.CreateAsync(Tree.Root, "a"u8, CreateMode.Unchecked, new() { Size = 0 }, 0, Root);
+        var cut = await Tree.Inodes.CreateAsync(Tree.Root, "a"u8, CreateMode.Unchecked, new() { Size = 0 }, 0, Root);
         Assert.That(Made(cut), Is.EqualTo(made));
-        Assert.That(cut.Node.After!.Value.Size, Is.Zero);
+        Assert.That(cut.Inode.After!.Value.Size, Is.Zero);
         Assert.That(cut.Directory.After, Is.Not.Null);
         Assert.That(await ReadAsync(made, 0, 10), Is.Empty);
     }
@@ -46,15 +46,15 @@ public sealed class NamespaceTests : TreeFixture
     [Test]
     public async Task ExclusiveCreateKnowsItsOwnVerifier()
     {
-        var first = Made(await Tree.Nodes.CreateAsync(Tree.Root, "x"u8, CreateMode.Exclusive, default, 0, Root));
-        var again = Made(await Tree.Nodes.CreateAsync(Tree.Root, "x"u8, CreateMode.Exclusive, default, 0, Root));
-        var other = await Tree.Nodes.CreateAsync(Tree.Root, "x"u8, CreateMode.Exclusive, default, 7, Root);
+        var first = Made(await Tree.Inodes.CreateAsync(Tree.Root, "x"u8, CreateMode.Exclusive, default, 0, Root));
+        var again = Made(await Tree.Inodes.CreateAsync(Tree.Root, "x"u8, CreateMode.Exclusive, default, 0, Root));
+        var other = await Tree.Inodes.CreateAsync(Tree.Root, "x"u8, CreateMode.Exclusive, default, 7, Root);
 
         Assert.That(again, Is.EqualTo(first));
         Assert.That(other.Status, Is.EqualTo(FileStatus.Exists));
 
         await CreateAsync(Tree.Root, "plain");
-        var plain = await Tree.Nodes.CreateAsync(Tree.Root, "plain"u8, CreateMode.Exclusive, default, 0, Root);
+        var plain = await Tree.Inodes.CreateAsync(Tree.Root, "plain"u8, CreateMode.Exclusive, default, 0, Root);
         Assert.That(plain.Status, Is.EqualTo(FileStatus.Exists));
     }
 
@@ -62,10 +62,10 @@ public sealed class NamespaceTests : TreeFixture
     public async Task UncheckedCreateOverADirectoryOrDeviceIsRefused()
     {
         await MakeDirectoryAsync(Tree.Root, "d");
-        await Tree.Nodes.MakeSpecialAsync(Tree.Root, "f"u8, NodeType.Fifo, default, default, Root);
+        await Tree.Inodes.MakeSpecialAsync(Tree.Root, "f"u8, InodeType.Fifo, default, default, Root);
 
-        var directory = await Tree.Nodes.CreateAsync(Tree.Root, "d"u8, CreateMode.Unchecked, default, 0, Root);
-        var fifo = await Tree.Nodes.CreateAsync(Tree.Root, "f"u8, CreateMode.Unchecked, default, 0, Root);
+        var directory = await Tree.Inodes.CreateAsync(Tree.Root, "d"u8, CreateMode.Unchecked, default, 0, Root);
+        var fifo = await Tree.Inodes.CreateAsync(Tree.Root, "f"u8, CreateMode.Unchecked, default, 0, Root);
 
         Assert.That(directory.Status, Is.EqualTo(FileStatus.IsDirectory));
         Assert.That(fifo.Status, Is.EqualTo(FileStatus.Exists));
@@ -78,7 +78,7 @@ public sealed class NamespaceTests : TreeFixture
     [TestCase("..", FileStatus.Exists)]
     public async Task BadNamesAreRefused(string name, FileStatus status)
     {
-        var result = await Tree.Nodes.CreateAsync(Tree.Root, Bytes(name), CreateMode.Guarded, default, 0, Root);
+        var result = await Tree.Inodes.CreateAsync(Tree.Root, Bytes(name), CreateMode.Guarded, default, 0, Root);
         Assert.That(result.Status, Is.EqualTo(status));
     }
 
@@ -87,12 +87,12 @@ public sealed class NamespaceTests : TreeFixture
     {
         var longest = new byte[255];
         Array.Fill(longest, (byte)0xFF);
-        Made(await Tree.Nodes.CreateAsync(Tree.Root, longest, CreateMode.Guarded, default, 0, Root));
+        Made(await Tree.Inodes.CreateAsync(Tree.Root, longest, CreateMode.Guarded, default, 0, Root));
         var found = await Tree.Directories.LookupAsync(Tree.Root, longest, Root);
         Assert.That(found.Status, Is.EqualTo(FileStatus.Ok));
 
         var tooLong = new string('x', 256);
-        var made = await Tree.Nodes.CreateAsync(Tree.Root, Bytes(tooLong), CreateMode.Guarded, default, 0, Root);
+        var made = await Tree.Inodes.CreateAsync(Tree.Root, Bytes(tooLong), CreateMode.Guarded, default, 0, Root);
         Assert.That(made.Status, Is.EqualTo(FileStatus.NameTooLong));
         Assert.That(await LookupStatusAsync(Tree.Root, tooLong), Is.EqualTo(FileStatus.NameTooLong));
     }
@@ -117,9 +117,9 @@ public sealed class NamespaceTests : TreeFixture
         Assert.That(await LookupStatusAsync(Tree.Root, "none"), Is.EqualTo(FileStatus.NoEntry));
         Assert.That(await LookupStatusAsync(file, "x"), Is.EqualTo(FileStatus.NotDirectory));
         Assert.That(await LookupStatusAsync(closed, "x", Alice), Is.EqualTo(FileStatus.AccessDenied));
-        Assert.That(await LookupStatusAsync(new NodeId(999, 1), "x"), Is.EqualTo(FileStatus.Stale));
+        Assert.That(await LookupStatusAsync(new InodeId(999, 1), "x"), Is.EqualTo(FileStatus.Stale));
         Assert.That(
-            await LookupStatusAsync(new NodeId(file.Inode, file.Generation + 1), "x"), Is.EqualTo(FileStatus.Stale));
+            await LookupStatusAsync(new InodeId(file.Number, file.Generation + 1), "x"), Is.EqualTo(FileStatus.Stale));
     }
 
     [Test]
@@ -156,7 +156,7 @@ public sealed class NamespaceTests : TreeFixture
         var file = await CreateAsync(Tree.Root, "a");
         await WriteAsync(file, 0, Pattern(1, 100_000));
         var linked = await Tree.Names.LinkAsync(file, Tree.Root, "b"u8, Root);
-        Assert.That(linked.Node.After!.Value.Links, Is.EqualTo(2));
+        Assert.That(linked.Inode.After!.Value.Links, Is.EqualTo(2));
 
         await Tree.Names.RemoveAsync(Tree.Root, "a"u8, Root);
         Assert.That((await AttributesAsync(file)).Links, Is.EqualTo(1));
@@ -184,10 +184,10 @@ public sealed class NamespaceTests : TreeFixture
     [Test]
     public async Task SymbolicLinksKeepTheirTarget()
     {
-        var made = await Tree.Nodes.MakeSymbolicLinkAsync(Tree.Root, "s"u8, "../some/where"u8, default, Bob);
+        var made = await Tree.Inodes.MakeSymbolicLinkAsync(Tree.Root, "s"u8, "../some/where"u8, default, Bob);
         Assert.That(made.Status, Is.EqualTo(FileStatus.AccessDenied));
 
-        var link = Made(await Tree.Nodes.MakeSymbolicLinkAsync(Tree.Root, "s"u8, "../some/where"u8, default, Root));
+        var link = Made(await Tree.Inodes.MakeSymbolicLinkAsync(Tree.Root, "s"u8, "../some/where"u8, default, Root));
         var read = await Tree.Links.ReadAsync(link, Alice);
         Assert.That(read.Target.ToArray(), Is.EqualTo("../some/where"u8.ToArray()));
         Assert.That(read.Attributes!.Value.Size, Is.EqualTo(13));
@@ -197,22 +197,22 @@ public sealed class NamespaceTests : TreeFixture
         Assert.That((await Tree.Links.ReadAsync(file, Root)).Status, Is.EqualTo(FileStatus.InvalidArgument));
         var longest = new byte[4096];
         Array.Fill(longest, (byte)'x');
-        var tooLong = await Tree.Nodes.MakeSymbolicLinkAsync(Tree.Root, "t"u8, longest, default, Root);
+        var tooLong = await Tree.Inodes.MakeSymbolicLinkAsync(Tree.Root, "t"u8, longest, default, Root);
         Assert.That(tooLong.Status, Is.EqualTo(FileStatus.NameTooLong));
-        Made(await Tree.Nodes.MakeSymbolicLinkAsync(Tree.Root, "t"u8, longest.AsSpan(1), default, Root));
+        Made(await Tree.Inodes.MakeSymbolicLinkAsync(Tree.Root, "t"u8, longest.AsSpan(1), default, Root));
     }
 
-    [TestCase(NodeType.BlockDevice)]
-    [TestCase(NodeType.CharacterDevice)]
-    [TestCase(NodeType.Fifo)]
-    [TestCase(NodeType.Socket)]
-    public async Task SpecialNodesAreMade(NodeType type)
+    [TestCase(InodeType.BlockDevice)]
+    [TestCase(InodeType.CharacterDevice)]
+    [TestCase(InodeType.Fifo)]
+    [TestCase(InodeType.Socket)]
+    public async Task SpecialInodesAreMade(InodeType type)
     {
-        var node = Made(await Tree.Nodes.MakeSpecialAsync(Tree.Root, "n"u8, type, new DeviceNumber(8, 17), Mode(0x180), Root));
-        var attributes = await AttributesAsync(node);
+        var inode = Made(await Tree.Inodes.MakeSpecialAsync(Tree.Root, "n"u8, type, new DeviceNumber(8, 17), Mode(0x180), Root));
+        var attributes = await AttributesAsync(inode);
 
         Assert.That(attributes.Type, Is.EqualTo(type));
-        var device = type is NodeType.BlockDevice or NodeType.CharacterDevice;
+        var device = type is InodeType.BlockDevice or InodeType.CharacterDevice;
         Assert.That(attributes.Device, Is.EqualTo(device ? new DeviceNumber(8, 17) : default));
     }
 
@@ -220,9 +220,9 @@ public sealed class NamespaceTests : TreeFixture
     public async Task OnlyRootMakesDevicesAndNobodyMakesUnknownTypes()
     {
         var mine = await MakeDirectoryAsync(Tree.Root, "mine", Root, 0x1FF);
-        var device = await Tree.Nodes.MakeSpecialAsync(mine, "n"u8, NodeType.BlockDevice, default, default, Alice);
-        var fifo = await Tree.Nodes.MakeSpecialAsync(mine, "p"u8, NodeType.Fifo, default, default, Alice);
-        var file = await Tree.Nodes.MakeSpecialAsync(mine, "q"u8, NodeType.File, default, default, Root);
+        var device = await Tree.Inodes.MakeSpecialAsync(mine, "n"u8, InodeType.BlockDevice, default, default, Alice);
+        var fifo = await Tree.Inodes.MakeSpecialAsync(mine, "p"u8, InodeType.Fifo, default, default, Alice);
+        var file = await Tree.Inodes.MakeSpecialAsync(mine, "q"u8, InodeType.File, default, default, Root);
 
         Assert.That(device.Status, Is.EqualTo(FileStatus.NotPermitted));
         Assert.That(fifo.Status, Is.EqualTo(FileStatus.Ok));
@@ -230,7 +230,7 @@ public sealed class NamespaceTests : TreeFixture
     }
 
     [Test]
-    public async Task StatisticsCountNodesExactly()
+    public async Task StatisticsCountInodesExactly()
     {
         var before = (await Tree.Attributes.GetStatisticsAsync(Tree.Root)).Statistics;
         await CreateAsync(Tree.Root, "a");
@@ -241,9 +241,9 @@ public sealed class NamespaceTests : TreeFixture
         await Tree.Names.RemoveAsync(Tree.Root, "c"u8, Root);
         var less = (await Tree.Attributes.GetStatisticsAsync(Tree.Root)).Statistics;
 
-        Assert.That(before.TotalNodes - before.FreeNodes, Is.EqualTo(1));
-        Assert.That(more.TotalNodes - more.FreeNodes, Is.EqualTo(3));
-        Assert.That(less.TotalNodes - less.FreeNodes, Is.EqualTo(2));
+        Assert.That(before.TotalInodes - before.FreeInodes, Is.EqualTo(1));
+        Assert.That(more.TotalInodes - more.FreeInodes, Is.EqualTo(3));
+        Assert.That(less.TotalInodes - less.FreeInodes, Is.EqualTo(2));
     }
 
     [Test]
@@ -261,6 +261,6 @@ public sealed class NamespaceTests : TreeFixture
         Assert.That(opened, Is.EqualTo(file));
         Assert.That(await ReadAsync(file, 0, 50_000), Is.EqualTo(Pattern(1, 50_000)));
         var made = await CreateAsync(Tree.Root, "b");
-        Assert.That(made.Inode, Is.GreaterThan(file.Inode));
+        Assert.That(made.Number, Is.GreaterThan(file.Number));
     }
 }

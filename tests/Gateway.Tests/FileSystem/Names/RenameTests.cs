@@ -6,19 +6,19 @@ namespace Gateway.Tests.FileSystem.Names;
 public sealed class RenameTests : TreeFixture
 {
     private async Task<ChangeResult> RenameAsync(
-        NodeId from, string fromName, NodeId to, string toName, Caller caller = default) =>
+        InodeId from, string fromName, InodeId to, string toName, Caller caller = default) =>
         await Tree.Names.RenameAsync(from, Bytes(fromName), to, Bytes(toName), caller);
 
-    private async Task<NodeId> MakeAsync(NodeId directory, string name, string kind) => kind switch
+    private async Task<InodeId> MakeAsync(InodeId directory, string name, string kind) => kind switch
     {
         "file" => await CreateAsync(directory, name),
-        "link" => Made(await Tree.Nodes.MakeSymbolicLinkAsync(directory, Bytes(name), "x"u8, default, Root)),
+        "link" => Made(await Tree.Inodes.MakeSymbolicLinkAsync(directory, Bytes(name), "x"u8, default, Root)),
         "directory" => await MakeDirectoryAsync(directory, name),
         "full" => await FullAsync(directory, name),
         _ => default,
     };
 
-    private async Task<NodeId> FullAsync(NodeId directory, string name)
+    private async Task<InodeId> FullAsync(InodeId directory, string name)
     {
         var made = await MakeDirectoryAsync(directory, name);
         await CreateAsync(made, "inside");
@@ -66,11 +66,11 @@ public sealed class RenameTests : TreeFixture
         }
     }
 
-    private async Task CheckLinksAsync(NodeId directory)
+    private async Task CheckLinksAsync(InodeId directory)
     {
         var visitor = new NameVisitor(int.MaxValue, attributes: true);
         await Tree.Directories.ListAsync(directory, 0, visitor, Root);
-        var children = visitor.Attributes.Skip(2).Count(child => child.Type == NodeType.Directory);
+        var children = visitor.Attributes.Skip(2).Count(child => child.Type == InodeType.Directory);
         Assert.That((await AttributesAsync(directory)).Links, Is.EqualTo(2 + children));
     }
 

@@ -7,9 +7,9 @@ public sealed class ServedRootsTests : TreeFixture
 {
     private static readonly Caller Eve = new(1002, 1002);
 
-    private NodeId _office;
-    private NodeId _accounts;
-    private NodeId _own;
+    private InodeId _office;
+    private InodeId _accounts;
+    private InodeId _own;
 
     [SetUp]
     public async Task MakeDirectories()
@@ -33,7 +33,7 @@ public sealed class ServedRootsTests : TreeFixture
             await Tree.Names.RemoveAsync(_office, Bytes("Accounts"), _accounts, Eve.Trusted()),
         ];
         Assert.That(refused.Select(result => result.Status), Is.All.EqualTo(FileStatus.NotPermitted));
-        Assert.That(new[] { _office, _accounts }.All(node => Tree.Names.Roots.Forbids(node, Eve)));
+        Assert.That(new[] { _office, _accounts }.All(inode => Tree.Names.Roots.Forbids(inode, Eve)));
     }
 
     [TestCase("Accounts", NameMatch.Exact)]
@@ -58,14 +58,14 @@ public sealed class ServedRootsTests : TreeFixture
     public async Task A_missing_name_on_the_path_is_not_taken()
     {
         await MakeAsync(await MakeAsync(Tree.Root, "ready"), "inner");
-        var file = (await Tree.Nodes.CreateAsync(Tree.Root, "f"u8, CreateMode.Guarded, default, 0, Eve)).Node.After!.Value.Node;
+        var file = (await Tree.Inodes.CreateAsync(Tree.Root, "f"u8, CreateMode.Guarded, default, 0, Eve)).Inode.After!.Value.Inode;
         ChangeResult[] refused =
         [
-            await Tree.Nodes.MakeDirectoryAsync(Tree.Root, "later"u8, default, Eve),
-            await Tree.Nodes.MakeSymbolicLinkAsync(Tree.Root, "later"u8, "ready"u8, default, Eve),
+            await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "later"u8, default, Eve),
+            await Tree.Inodes.MakeSymbolicLinkAsync(Tree.Root, "later"u8, "ready"u8, default, Eve),
             await Tree.Names.RenameAsync(Tree.Root, "ready"u8, Tree.Root, "later"u8, Eve),
             await Tree.Names.LinkAsync(file, Tree.Root, "later"u8, Eve),
-            await Tree.Nodes.MakeDirectoryAsync(_own, ".snapshots"u8, default, Eve),
+            await Tree.Inodes.MakeDirectoryAsync(_own, ".snapshots"u8, default, Eve),
         ];
         Assert.That(refused.Select(result => result.Status), Is.All.EqualTo(FileStatus.NotPermitted));
     }
@@ -86,15 +86,15 @@ public sealed class ServedRootsTests : TreeFixture
     public async Task Root_may_and_so_may_others_once_it_is_served_no_more()
     {
         await OkAsync(Tree.Names.RemoveDirectoryAsync(_office, "Accounts"u8, Root));
-        await OkAsync(Tree.Nodes.MakeDirectoryAsync(Tree.Root, "later"u8, default, Root));
+        await OkAsync(Tree.Inodes.MakeDirectoryAsync(Tree.Root, "later"u8, default, Root));
         Tree.Names.Roots.Replace([]);
         await OkAsync(Tree.Names.RenameAsync(Tree.Root, "office"u8, Tree.Root, "old"u8, Eve));
     }
 
-    private async Task<NodeId> MakeAsync(NodeId directory, string name)
+    private async Task<InodeId> MakeAsync(InodeId directory, string name)
     {
-        var made = await Tree.Nodes.MakeDirectoryAsync(directory, Bytes(name), Mode(0x1FF), Eve);
+        var made = await Tree.Inodes.MakeDirectoryAsync(directory, Bytes(name), Mode(0x1FF), Eve);
         Assert.That(made.Status, Is.EqualTo(FileStatus.Ok), name);
-        return made.Node.After!.Value.Node;
+        return made.Inode.After!.Value.Inode;
     }
 }

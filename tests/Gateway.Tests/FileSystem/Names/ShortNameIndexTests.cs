@@ -52,7 +52,7 @@ internal sealed class ShortNameIndexTests : TreeFixture
     public async Task WhenItIsTooMuchItIsLearntAgain()
     {
         _index = new ShortNameIndex(NamesMax);
-        var directories = new List<NodeId>();
+        var directories = new List<InodeId>();
         for (var number = 0; number < 8; number++)
         {
             directories.Add(await MakeDirectoryAsync(Tree.Root, $"d{number}"));
@@ -81,10 +81,10 @@ internal sealed class ShortNameIndexTests : TreeFixture
         }
     }
 
-    private string? Find(NodeId directory, string name)
+    private string? Find(InodeId directory, string name)
     {
         using var rows = Store.OpenSnapshot();
-        return _index.TryFind(rows, directory.Inode, Bytes(ShortName.Of(Bytes(name))!), out _, out var stored)
+        return _index.TryFind(rows, directory.Number, Bytes(ShortName.Of(Bytes(name))!), out _, out var stored)
             ? System.Text.Encoding.UTF8.GetString(stored.Span)
             : null;
     }

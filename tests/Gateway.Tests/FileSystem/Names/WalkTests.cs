@@ -18,8 +18,8 @@ public sealed class WalkTests : TreeFixture
         var walk = await WalkAsync(Tree.Root, "DOCS", "žluŤOUČKÝ kůň.TXT");
 
         Assert.That(walk.Status, Is.EqualTo(FileStatus.Ok));
-        Assert.That(walk.Attributes.Node, Is.EqualTo(file));
-        Assert.That(walk.Directory.Node, Is.EqualTo(docs));
+        Assert.That(walk.Attributes.Inode, Is.EqualTo(file));
+        Assert.That(walk.Directory.Inode, Is.EqualTo(docs));
         Assert.That(Texts(walk.Names), Is.EqualTo(new[] { "Docs", "Žluťoučký Kůň.txt" }));
         Assert.That(walk.Walked, Is.EqualTo(2));
     }
@@ -31,15 +31,15 @@ public sealed class WalkTests : TreeFixture
         var mixed = await CreateAsync(Tree.Root, "Name");
         var lower = await CreateAsync(Tree.Root, "name");
 
-        Assert.That((await WalkAsync(Tree.Root, "NAME")).Attributes.Node, Is.EqualTo(upper));
-        Assert.That((await WalkAsync(Tree.Root, "Name")).Attributes.Node, Is.EqualTo(mixed));
-        Assert.That((await WalkAsync(Tree.Root, "name")).Attributes.Node, Is.EqualTo(lower));
-        Assert.That((await WalkAsync(Tree.Root, "nAME")).Attributes.Node, Is.EqualTo(upper));
+        Assert.That((await WalkAsync(Tree.Root, "NAME")).Attributes.Inode, Is.EqualTo(upper));
+        Assert.That((await WalkAsync(Tree.Root, "Name")).Attributes.Inode, Is.EqualTo(mixed));
+        Assert.That((await WalkAsync(Tree.Root, "name")).Attributes.Inode, Is.EqualTo(lower));
+        Assert.That((await WalkAsync(Tree.Root, "nAME")).Attributes.Inode, Is.EqualTo(upper));
 
         await OkAsync(Tree.Names.RemoveAsync(Tree.Root, "NAME"u8, Root));
-        Assert.That((await WalkAsync(Tree.Root, "nAME")).Attributes.Node, Is.EqualTo(mixed));
+        Assert.That((await WalkAsync(Tree.Root, "nAME")).Attributes.Inode, Is.EqualTo(mixed));
         await OkAsync(Tree.Names.RemoveAsync(Tree.Root, "Name"u8, Root));
-        Assert.That((await WalkAsync(Tree.Root, "nAME")).Attributes.Node, Is.EqualTo(lower));
+        Assert.That((await WalkAsync(Tree.Root, "nAME")).Attributes.Inode, Is.EqualTo(lower));
         await OkAsync(Tree.Names.RemoveAsync(Tree.Root, "name"u8, Root));
         Assert.That((await WalkAsync(Tree.Root, "nAME")).Status, Is.EqualTo(FileStatus.NoEntry));
     }
@@ -60,7 +60,7 @@ public sealed class WalkTests : TreeFixture
         var name = string.Concat(Enumerable.Repeat("Ⱥ", 127));
         var file = await CreateAsync(Tree.Root, name);
 
-        Assert.That((await WalkAsync(Tree.Root, name)).Attributes.Node, Is.EqualTo(file));
+        Assert.That((await WalkAsync(Tree.Root, name)).Attributes.Inode, Is.EqualTo(file));
         Assert.That((await WalkAsync(Tree.Root, name.Replace("Ⱥ", "ⱥ"))).Status, Is.EqualTo(FileStatus.NameTooLong));
         Assert.That((await WalkAsync(Tree.Root, name[..126])).Status, Is.EqualTo(FileStatus.NoEntry));
     }
@@ -70,21 +70,21 @@ public sealed class WalkTests : TreeFixture
     {
         var directory = await MakeDirectoryAsync(Tree.Root, "d");
         var file = await CreateAsync(directory, "f");
-        var link = Made(await Tree.Nodes.MakeSymbolicLinkAsync(directory, "l"u8, "f"u8, default, Root));
+        var link = Made(await Tree.Inodes.MakeSymbolicLinkAsync(directory, "l"u8, "f"u8, default, Root));
 
         var missing = await WalkAsync(Tree.Root, "d", "x");
         Assert.That(missing.Status, Is.EqualTo(FileStatus.NoEntry));
-        Assert.That(missing.Directory.Node, Is.EqualTo(directory));
+        Assert.That(missing.Directory.Inode, Is.EqualTo(directory));
         Assert.That((await WalkAsync(Tree.Root, "x", "y")).Status, Is.EqualTo(FileStatus.PathNotFound));
         Assert.That((await WalkAsync(Tree.Root, "d", "f", "y")).Status, Is.EqualTo(FileStatus.NotDirectory));
 
         var stopped = await WalkAsync(Tree.Root, "d", "L", "y", "z");
         Assert.That(stopped.Status, Is.EqualTo(FileStatus.StoppedOnSymbolicLink));
-        Assert.That(stopped.Attributes.Node, Is.EqualTo(link));
+        Assert.That(stopped.Attributes.Inode, Is.EqualTo(link));
         Assert.That(stopped.Walked, Is.EqualTo(2));
-        Assert.That((await WalkAsync(Tree.Root, "d", "L")).Attributes.Type, Is.EqualTo(NodeType.SymbolicLink));
+        Assert.That((await WalkAsync(Tree.Root, "d", "L")).Attributes.Type, Is.EqualTo(InodeType.SymbolicLink));
 
-        Assert.That((await WalkAsync(Tree.Root)).Attributes.Node, Is.EqualTo(Tree.Root));
+        Assert.That((await WalkAsync(Tree.Root)).Attributes.Inode, Is.EqualTo(Tree.Root));
         Assert.That((await WalkAsync(file, "x")).Status, Is.EqualTo(FileStatus.NotDirectory));
     }
 
@@ -143,7 +143,7 @@ public sealed class WalkTests : TreeFixture
         Assert.That(many, Is.LessThan((10 * few) + TimeSpan.FromMilliseconds(500)));
     }
 
-    private async Task<TimeSpan> MeasureAsync(NodeId directory, int files, int lookups)
+    private async Task<TimeSpan> MeasureAsync(InodeId directory, int files, int lookups)
     {
         var clock = Stopwatch.StartNew();
         for (var i = 0; i < lookups; i++)
@@ -155,7 +155,7 @@ public sealed class WalkTests : TreeFixture
         return clock.Elapsed;
     }
 
-    private async Task<string> PathAsync(NodeId node) => string.Join('/', Texts((await Tree.Paths.PathBelowAsync(Tree.Root, node))!));
+    private async Task<string> PathAsync(InodeId inode) => string.Join('/', Texts((await Tree.Paths.PathBelowAsync(Tree.Root, inode))!));
 
     private static string[] Texts(IEnumerable<ReadOnlyMemory<byte>> names) =>
         [.. names.Select(name => Encoding.UTF8.GetString(name.Span))];

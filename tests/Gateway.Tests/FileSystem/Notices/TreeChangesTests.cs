@@ -34,7 +34,7 @@ public sealed class TreeChangesTests : TreeFixture
         }));
         var renamed = _listener.Told.Single(change => change.Kind == TreeChangeKind.Renamed);
         Assert.That((renamed.FromDirectory, renamed.Directory), Is.EqualTo((Tree.Root, directory)));
-        Assert.That(renamed.Node, Is.EqualTo(file));
+        Assert.That(renamed.Inode, Is.EqualTo(file));
     }
 
     [Test]

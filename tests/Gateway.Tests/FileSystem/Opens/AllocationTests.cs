@@ -7,7 +7,7 @@ namespace Gateway.Tests.FileSystem.Opens;
 [TestFixture]
 public sealed class AllocationTests : OpenFixture
 {
-    private static async Task<NodeAttributes> ShownAsync(Open open) => (await open.GetAttributesAsync()).Attributes;
+    private static async Task<InodeAttributes> ShownAsync(Open open) => (await open.GetAttributesAsync()).Attributes;
 
     [TestCase("f")]
     [TestCase("f:stream")]
@@ -18,7 +18,7 @@ public sealed class AllocationTests : OpenFixture
         Assert.That(await open.AllocateAsync(10_000), Is.EqualTo(FileStatus.Ok));
         var shown = await ShownAsync(open);
         Assert.That((shown.Size, shown.Used, shown.ReservedBytes), Is.EqualTo((3L, 3L, 10_000L)));
-        Assert.That((await AttributesAsync(open.Node)).ReservedBytes, Is.Zero, "NFS sees what is used");
+        Assert.That((await AttributesAsync(open.Inode)).ReservedBytes, Is.Zero, "NFS sees what is used");
 
         var other = await OpenAsync(NewClient(), path);
         await open.CloseAsync();

@@ -71,7 +71,7 @@ public abstract class OpenFixture : TreeFixture
         Client client, string path, CachingRequest caching = default, AccessMask access = AccessMask.FileAll,
         ShareModes share = ShareModes.All, OpenDisposition disposition = OpenDisposition.OpenIf,
         OpenOptions options = OpenOptions.None, DosAttributes attributes = DosAttributes.None,
-        long allocation = 0, PersistentGrant? persistent = null, LinkUse links = LinkUse.None, NodeId? root = null,
+        long allocation = 0, PersistentGrant? persistent = null, LinkUse links = LinkUse.None, InodeId? root = null,
         CancellationToken cancellation = default)
     {
         var (file, stream) = path.Split(':') is [var name, var rest] ? (name, rest) : (path, "");

@@ -116,7 +116,7 @@ public sealed class PersistentCrashTests : PersistentFixture
         var leased = opens.Where(open => open.Oplock == OplockLevel.Lease).Select(open => (open.Client, open.LeaseKey)).Distinct().ToList();
         Assert.That(leased.Select(lease => OpenRows.GetLease(rows, lease.Client, lease.LeaseKey)), Has.None.Null);
         Assert.That(Keys(rows, RowKeys.LeasePrefix), Has.Count.EqualTo(leased.Count));
-        foreach (var open in opens) Assert.That(NodeRows.TryGet(rows, open.Content, out _), "its file is there");
+        foreach (var open in opens) Assert.That(InodeRows.TryGet(rows, open.Content, out _), "its file is there");
     }
 
     private int CountRows(byte prefix)

@@ -114,7 +114,7 @@ public sealed class SharingTests : OpenFixture
         var owner = new LockOwner(Bytes("nfs"), Bytes("1"));
         var open = await OpenAsync(NewClient(), "f", access: Read, share: ShareModes.Read);
         Task<FileStatus> ReserveAsync(ShareAccess access, ShareAccess deny) =>
-            Tree.Locks.ShareAsync(open.Node, owner, access, deny).AsTask();
+            Tree.Locks.ShareAsync(open.Inode, owner, access, deny).AsTask();
         Assert.That(await ReserveAsync(ShareAccess.Write, ShareAccess.None), Is.EqualTo(FileStatus.LockConflict));
         Assert.That(await ReserveAsync(ShareAccess.Read, ShareAccess.Read), Is.EqualTo(FileStatus.LockConflict));
         Assert.That(await ReserveAsync(ShareAccess.Read, ShareAccess.Write), Is.EqualTo(FileStatus.Ok));

@@ -33,7 +33,7 @@ public sealed class TeamTests : TreeFixture, IOpenHolder
         var written = await changed.WriteAsync(0, new ReadOnlySequence<byte>([1, 2, 3]), WriteStability.FileSync);
         Assert.That(written.Status, Is.EqualTo(FileStatus.Ok));
         await changed.CloseAsync();
-        Assert.That((await AttributesAsync(file.Node)).Size, Is.EqualTo(3));
+        Assert.That((await AttributesAsync(file.Inode)).Size, Is.EqualTo(3));
 
         await MadeAsync(Carol, "d/g");
         foreach (var path in new[] { "d/f", "d/g", "d" })
@@ -61,7 +61,7 @@ public sealed class TeamTests : TreeFixture, IOpenHolder
         var parent = await MadeAsync(Alice, "d", OpenOptions.Directory);
         var alice = Tree.Sids.OfUser(Alice.Uid);
         await Tree.Security.SetDescriptorAsync(
-            parent.Node,
+            parent.Inode,
             new SecurityDescriptor
             {
                 Owner = alice,
@@ -84,7 +84,7 @@ public sealed class TeamTests : TreeFixture, IOpenHolder
         var result = await OpenAsync(Alice, "f", OpenDisposition.Create, descriptor: forged);
         Assert.That(result.Status, Is.EqualTo(FileStatus.InvalidOwner));
         result = await OpenAsync(Alice, "f", OpenDisposition.Create, descriptor: forged with { Owner = Tree.Sids.OfUser(Alice.Uid) });
-        Assert.That((result.Status, (await AttributesAsync(result.Open!.Node)).Gid), Is.EqualTo((FileStatus.Ok, 100u)));
+        Assert.That((result.Status, (await AttributesAsync(result.Open!.Inode)).Gid), Is.EqualTo((FileStatus.Ok, 100u)));
         await result.Open.CloseAsync();
     }
 
@@ -95,7 +95,7 @@ public sealed class TeamTests : TreeFixture, IOpenHolder
 
     void IOpenHolder.Closed(Open open) => Assert.Fail("nobody is away");
 
-    private async Task<NodeAttributes> MadeAsync(Caller caller, string path, OpenOptions options = OpenOptions.None)
+    private async Task<InodeAttributes> MadeAsync(Caller caller, string path, OpenOptions options = OpenOptions.None)
     {
         var made = await OpenAsync(caller, path, OpenDisposition.Create, options);
         Assert.That(made.Status, Is.EqualTo(FileStatus.Ok), path);

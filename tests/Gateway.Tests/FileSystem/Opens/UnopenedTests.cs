@@ -127,7 +127,7 @@ public sealed class UnopenedTests : OpenFixture
         var second = await OpenAsync(NewClient(), "f", Lease(1, "RWH"));
         Assert.That(Text(second.Lease!.State), Is.Empty);
         await second.CloseAsync();
-        await Tree.Locks.UnlockAsync(whole.Node, whole.Owner, whole.Range);
+        await Tree.Locks.UnlockAsync(whole.Inode, whole.Owner, whole.Range);
         var third = await OpenAsync(NewClient(), "f", Lease(2, "RWH"));
         Assert.That(Text(third.Lease!.State), Is.EqualTo("RWH"));
     }
@@ -156,5 +156,5 @@ public sealed class UnopenedTests : OpenFixture
     }
 
     private static LockRequest WholeOf(Open open) =>
-        new(open.Node, new LockOwner(Bytes("nfs"), Bytes("1")), LockRange.Of(0, 0), true);
+        new(open.Inode, new LockOwner(Bytes("nfs"), Bytes("1")), LockRange.Of(0, 0), true);
 }

@@ -8,7 +8,7 @@ namespace Gateway.Tests.FileSystem.Opens;
 [TestFixture]
 public sealed class WriteTimeTests : OpenFixture
 {
-    private static Timestamp? Held(NodeAttributes attributes) => attributes.HeldModifyTime;
+    private static Timestamp? Held(InodeAttributes attributes) => attributes.HeldModifyTime;
 
     private async Task<(Open Open, Timestamp Made)> MadeAsync()
     {

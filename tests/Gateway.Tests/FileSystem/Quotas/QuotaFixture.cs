@@ -1,12 +1,12 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Quotas;
-using Gateway.Tests.FileSystem.Past;
+using Gateway.Tests.FileSystem.History;
 
 namespace Gateway.Tests.FileSystem.Quotas;
 
 /// <summary>Every test ends with a recount.</summary>
-public abstract partial class QuotaFixture : PastFixture
+public abstract partial class QuotaFixture : HistoryFixture
 {
     private protected static readonly AccountId OfAlice = new(QuotaKind.User, Alice.Uid);
     private protected static readonly AccountId OfBob = new(QuotaKind.User, Bob.Uid);
@@ -18,7 +18,7 @@ public abstract partial class QuotaFixture : PastFixture
         Assert.That(Tree.Quotas.Verify(default), Is.Empty);
     }
 
-    private protected static AccountId Of(NodeId directory) => AccountId.OfDirectory(directory.Inode);
+    private protected static AccountId Of(InodeId directory) => AccountId.OfDirectory(directory.Number);
 
     private protected (long Bytes, long Files) UsageOf(AccountId id) => ((long)Tree.Quotas.Get(id).Bytes.Used, (long)Tree.Quotas.Get(id).Files.Used);
 
@@ -41,14 +41,14 @@ public abstract partial class QuotaFixture : PastFixture
         while (!before.SequenceEqual(ListUnnamed()));
     }
 
-    protected async Task<FileStatus> SetAsync(NodeId node, AttributeChanges changes) => (await Tree.Attributes.SetAsync(node, changes, null, Root)).Status;
+    protected async Task<FileStatus> SetAsync(InodeId inode, AttributeChanges changes) => (await Tree.Attributes.SetAsync(inode, changes, null, Root)).Status;
 
-    protected async Task<FileStatus> MoveAsync(NodeId from, string name, NodeId to) =>
+    protected async Task<FileStatus> MoveAsync(InodeId from, string name, InodeId to) =>
         (await Tree.Names.RenameAsync(from, Bytes(name), to, Bytes(name), Root)).Status;
 
     private ulong[] ListUnnamed()
     {
         using var rows = Store.OpenSnapshot();
-        return [.. UnnamedNodes.List(rows, 0, 1000)];
+        return [.. UnnamedInodes.List(rows, 0, 1000)];
     }
 }

@@ -7,7 +7,7 @@ namespace Gateway.Tests.FileSystem.Quotas;
 
 public sealed class QuotaTableTests : QuotaFixture
 {
-    private NodeId _team;
+    private InodeId _team;
 
     [SetUp]
     public async Task MakeTeam() => _team = await MakeDirectoryAsync(Tree.Root, "team", mode: 0x1FF);
@@ -30,7 +30,7 @@ public sealed class QuotaTableTests : QuotaFixture
     [Test]
     public async Task A_hard_limit_holds_to_the_byte([Values('d', 'u', 'g')] char kind, [Values] WriteStability stability)
     {
-        var id = new AccountId((QuotaKind)kind, kind switch { 'd' => _team.Inode, 'u' => Bob.Uid, _ => Bob.Gid });
+        var id = new AccountId((QuotaKind)kind, kind switch { 'd' => _team.Number, 'u' => Bob.Uid, _ => Bob.Gid });
         await LimitAsync(id, new(HardBytes: 1000));
         var (one, two) = (await CreateAsync(_team, "one"), await CreateAsync(_team, "two"));
         foreach (var file in new[] { one, two }) await SetAsync(file, new() { Uid = Bob.Uid, Gid = Bob.Gid });
@@ -82,7 +82,7 @@ public sealed class QuotaTableTests : QuotaFixture
         await LimitAsync(OfBob, new(HardFiles: 1));
         await CreateAsync(_team, "own", Bob);
         var gift = await CreateAsync(_team, "gift", Alice);
-        Assert.That((await Tree.Nodes.MakeDirectoryAsync(_team, "more"u8, default, Bob)).Status, Is.EqualTo(QuotaExceeded));
+        Assert.That((await Tree.Inodes.MakeDirectoryAsync(_team, "more"u8, default, Bob)).Status, Is.EqualTo(QuotaExceeded));
         Assert.That(await SetAsync(gift, new() { Uid = Bob.Uid }), Is.EqualTo(QuotaExceeded));
         await OkAsync(Tree.Names.RemoveAsync(_team, "own"u8, Bob));
         Assert.That(await SetAsync(gift, new() { Uid = Bob.Uid }), Is.EqualTo(Ok));

@@ -7,8 +7,8 @@ namespace Gateway.Tests.FileSystem.Quotas;
 [TestFixture]
 public sealed class WaitingQuotasTests : QuotaFixture
 {
-    private NodeId _above;
-    private NodeId _limited;
+    private InodeId _above;
+    private InodeId _limited;
     private long _then;
 
     private IEnumerable<string> Quotas => Tree.Quotas.List().Select(one => $"{Tree.Paths.TextOf(one.Id.Number)} {one.Account.Bytes.Hard}");

@@ -4,26 +4,26 @@ using Gateway.Tests.FileSystem.Quotas;
 
 namespace Gateway.Tests.FileSystem.Restores;
 
-/// <summary>Random changes with few names, so that every kind of node takes the place of every other.</summary>
+/// <summary>Random changes with few names, so that every kind of inode takes the place of every other.</summary>
 [TestFixture]
 public sealed class RandomRestoreTests : QuotaFixture
 {
     [Test]
     public async Task The_volume_becomes_exactly_what_it_was([Range(1, 40)] int seed)
     {
-        var (random, states) = (new Random(seed), new List<(long Second, string Text, long Nodes)>());
+        var (random, states) = (new Random(seed), new List<(long Second, string Text, long Inodes)>());
         for (var round = 0; round < 8; round++)
         {
             for (var step = 0; step < 40; step++) await ChangeAsync(random);
             await SettleAsync();
-            states.Add((Later(), await DescribeAsync(Tree.Root), await CountNodesAsync()));
+            states.Add((Later(), await DescribeAsync(Tree.Root), await CountInodesAsync()));
             if (round < 2) continue;
 
             var wanted = states[random.Next(states.Count)];
             var dryRun = await RestoreAsync(new RestoreOrder("/", wanted.Second) { IsDryRun = true });
             var restored = await RestoreAsync("/", wanted.Second);
             Assert.That(restored.Status, Is.EqualTo(FileStatus.Ok));
-            Assert.That((await DescribeAsync(Tree.Root), await CountNodesAsync()), Is.EqualTo((wanted.Text, wanted.Nodes)), $"round {round}");
+            Assert.That((await DescribeAsync(Tree.Root), await CountInodesAsync()), Is.EqualTo((wanted.Text, wanted.Inodes)), $"round {round}");
             Assert.That(dryRun.Changes.Paths, Is.EquivalentTo(restored.Changes.Paths), $"round {round}");
             Assert.That(restored.Changes.SplitFiles, Is.Zero, "Nothing is outside the volume.");
             Assert.That(Tree.Quotas.Verify(default), Is.Empty);
@@ -34,12 +34,12 @@ public sealed class RandomRestoreTests : QuotaFixture
     {
         var (directory, name) = await PickAsync(random);
         var (other, otherName) = await PickAsync(random);
-        var found = (await Tree.Directories.LookupAsync(directory, name, Root)).Attributes.Node;
+        var found = (await Tree.Directories.LookupAsync(directory, name, Root)).Attributes.Inode;
         await (random.Next(16) switch
         {
-            < 3 => Tree.Nodes.MakeDirectoryAsync(directory, name, default, Root).AsTask(),
-            < 5 => Tree.Nodes.CreateAsync(directory, name, CreateMode.Guarded, default, 0, Root).AsTask(),
-            5 => Tree.Nodes.MakeSymbolicLinkAsync(directory, name, otherName, default, Root).AsTask(),
+            < 3 => Tree.Inodes.MakeDirectoryAsync(directory, name, default, Root).AsTask(),
+            < 5 => Tree.Inodes.CreateAsync(directory, name, CreateMode.Guarded, default, 0, Root).AsTask(),
+            5 => Tree.Inodes.MakeSymbolicLinkAsync(directory, name, otherName, default, Root).AsTask(),
             6 => Tree.Names.LinkAsync(found, other, otherName, Root).AsTask(),
             < 10 => Tree.Names.RenameAsync(directory, name, other, otherName, Root).AsTask(),
             < 12 => Tree.Names.RemoveAsync(directory, name, found, Root).AsTask(),
@@ -50,14 +50,14 @@ public sealed class RandomRestoreTests : QuotaFixture
         });
     }
 
-    private async Task<(NodeId Directory, byte[] Name)> PickAsync(Random random)
+    private async Task<(InodeId Directory, byte[] Name)> PickAsync(Random random)
     {
         for (var directory = Tree.Root; ;)
         {
             var name = Bytes($"n{random.Next(3)}");
             var found = await Tree.Directories.LookupAsync(directory, name, Root);
-            if (found is not { Status: FileStatus.Ok, Attributes.Type: NodeType.Directory } || random.Next(3) == 0) return (directory, name);
-            directory = found.Attributes.Node;
+            if (found is not { Status: FileStatus.Ok, Attributes.Type: InodeType.Directory } || random.Next(3) == 0) return (directory, name);
+            directory = found.Attributes.Inode;
         }
     }
 }

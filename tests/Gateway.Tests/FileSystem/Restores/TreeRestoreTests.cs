@@ -164,7 +164,8 @@ public sealed class TreeRestoreTests : QuotaFixture
         var outside = await DescribeAsync(other);
 
         await RestoreAsync("team", then);
-        Assert.That((await DescribeAsync(await FindAsync(team, "plans")), await DescribeAsync(other)), Is.EqualTo((before.Replace("0 2 4 4", "0 3 4 4"), outside.Replace("0 2 4 4", "0 3 4 4"))), "The unchanged team/b gains a link.");
+        Assert.That((await DescribeAsync(await FindAsync(team, "plans")), await DescribeAsync(other)),
+            Is.EqualTo((before.Replace("0 2 4 4", "0 3 4 4"), outside.Replace("0 2 4 4", "0 3 4 4"))), "The unchanged team/b gains a link.");
     }
 
     [Test]
@@ -240,7 +241,7 @@ public sealed class TreeRestoreTests : QuotaFixture
         var open = await CreateAsync(team, "open");
         await CreateAsync(team, "lost");
         var then = Later();
-        foreach (var node in new[] { team, gone, written, deleted }) await ChmodAsync(node, 0x140);
+        foreach (var inode in new[] { team, gone, written, deleted }) await ChmodAsync(inode, 0x140);
         await SetAsync(kept, new() { Gid = 7 });
         foreach (var file in new[] { written, open }) await WriteAsync(file, 0, Bytes("x"));
         foreach (var name in new[] { "deleted", "lost" }) await OkAsync(Tree.Names.RemoveAsync(team, Bytes(name), Root));
@@ -305,7 +306,7 @@ public sealed class TreeRestoreTests : QuotaFixture
         var team = await MakeTeamAsync();
         await LimitAsync(Of(await FindAsync(team, "plans")), new(HardBytes: 5000));
         for (var i = 0; i < 500; i++) await CreateAsync(Tree.Root, $"file-{i}");
-        var (then, before, count) = (Later(), await DescribeAsync(Tree.Root), await CountNodesAsync());
+        var (then, before, count) = (Later(), await DescribeAsync(Tree.Root), await CountInodesAsync());
         for (var i = 0; i < 500; i++) await MoveAsync(Tree.Root, $"file-{i}", team, $"locked-{i}");
         await MoveAsync(team, "plans", Tree.Root, "file-0");
         var spoiled = await DescribeAsync(Tree.Root);
@@ -321,7 +322,7 @@ public sealed class TreeRestoreTests : QuotaFixture
         await ReopenAsync();
         await SettleAsync();
 
-        Assert.That((await DescribeAsync(Tree.Root), await CountNodesAsync()), Is.EqualTo((before, count)));
+        Assert.That((await DescribeAsync(Tree.Root), await CountInodesAsync()), Is.EqualTo((before, count)));
         Assert.That(Tree.Quotas.List().Select(one => Tree.Paths.TextOf(one.Id.Number)), Is.EqualTo(["/team/plans"]));
         Assert.That(Tree.History!.Restore.TakeResumed(), Has.Property("Status").EqualTo(FileStatus.Ok).And.Property("Undo").EqualTo(killed.Undo));
         await RestoreAsync("/", killed.Undo);

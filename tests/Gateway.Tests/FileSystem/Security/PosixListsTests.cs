@@ -94,7 +94,7 @@ public sealed class PosixListsTests : TreeFixture
         Assert.That((await Tree.Security.SetPosixListsAsync(file, inherited, Alice)).Status, Is.EqualTo(FileStatus.InvalidArgument));
         Assert.That((await Tree.Security.SetPosixListsAsync(file, inherited with { Default = null }, Alice)).Status, Is.EqualTo(FileStatus.Ok));
         await OkAsync(Tree.Security.SetPosixListsAsync(file, access, Root));
-        var link = Made(await Tree.Nodes.MakeSymbolicLinkAsync(Tree.Root, Bytes("l"), Bytes("f"), default, Alice.Trusted()));
+        var link = Made(await Tree.Inodes.MakeSymbolicLinkAsync(Tree.Root, Bytes("l"), Bytes("f"), default, Alice.Trusted()));
         Assert.That((await Tree.Security.SetPosixListsAsync(link, access, Root)).Status, Is.EqualTo(FileStatus.InvalidArgument));
     }
 
@@ -112,7 +112,7 @@ public sealed class PosixListsTests : TreeFixture
         var lists = (await Tree.Security.ReadPosixListsAsync(below)).Lists!;
         Assert.That((lists.Access.ToString(), lists.Default!.ToString()), Is.EqualTo(("u::rwx,u:1001:rwx,g::r-x,m::---,o::---", Inherited)));
 
-        var link = Made(await Tree.Nodes.MakeSymbolicLinkAsync(directory, Bytes("l"), Bytes("f"), default, Alice));
+        var link = Made(await Tree.Inodes.MakeSymbolicLinkAsync(directory, Bytes("l"), Bytes("f"), default, Alice));
         Assert.That((await AttributesAsync(link)).Mode, Is.EqualTo(0x1FF));
     }
 
@@ -123,7 +123,7 @@ public sealed class PosixListsTests : TreeFixture
         await SetDefaultAsync(directory, "u::rwx,u:1001:rwx,g::r-x,m::rwx,o::---");
         var parent = (await Tree.Security.ReadDescriptorAsync(directory)).Descriptor!;
         Assert.That(Inheritance.ForChild(parent, null, new SecurityToken(Alice, Tree.Sids), directory: false), Is.Null, "no descriptor");
-        var made = await Tree.Nodes.MakeAsync(new NewNode { Directory = directory, Name = Bytes("f"), Type = NodeType.File }, Alice.Trusted());
+        var made = await Tree.Inodes.MakeAsync(new NewInode { Directory = directory, Name = Bytes("f"), Type = InodeType.File }, Alice.Trusted());
         Assert.That(await AccessAsync(Made(made)), Is.EqualTo("u::rw-,u:1001:rwx,g::r-x,m::rw-,o::---"));
     }
 
@@ -184,15 +184,15 @@ public sealed class PosixListsTests : TreeFixture
         Assert.That(Row(directory), Does.StartWith("0101"), "version 1 is a descriptor, as ever");
     }
 
-    private string Row(NodeId node)
+    private string Row(InodeId inode)
     {
         using var rows = Store.OpenSnapshot();
-        Assert.That(rows.TryGet(RowKeys.One(new byte[RowKeys.OneNumberBytes], RowKeys.DescriptorPrefix, node.Inode), out var row));
+        Assert.That(rows.TryGet(RowKeys.One(new byte[RowKeys.OneNumberBytes], RowKeys.DescriptorPrefix, inode.Number), out var row));
         return Convert.ToHexString(row);
     }
 
     /// <summary>Full control for the owner, and some rights for Bob, as Windows sets them.</summary>
-    private Task GrantAsync(NodeId node, AccessMask toBob)
+    private Task GrantAsync(InodeId inode, AccessMask toBob)
     {
         var alice = Tree.Sids.OfUser(Alice.Uid);
         var descriptor = new SecurityDescriptor
@@ -203,20 +203,20 @@ public sealed class PosixListsTests : TreeFixture
                 new AccessControlEntry(AceType.AccessAllowed, AceFlags.None, AccessMask.FileAll, alice),
                 new AccessControlEntry(AceType.AccessAllowed, AceFlags.None, toBob, Tree.Sids.OfUser(Bob.Uid))),
         };
-        return OkAsync(Tree.Security.SetDescriptorAsync(node, descriptor, Alice));
+        return OkAsync(Tree.Security.SetDescriptorAsync(inode, descriptor, Alice));
     }
 
-    private Task SetAsync(NodeId node, string list) =>
-        OkAsync(Tree.Security.SetPosixListsAsync(node, new PosixListChanges { SetsAccess = true, Access = PosixText.Parse(list) }, Root));
+    private Task SetAsync(InodeId inode, string list) =>
+        OkAsync(Tree.Security.SetPosixListsAsync(inode, new PosixListChanges { SetsAccess = true, Access = PosixText.Parse(list) }, Root));
 
-    private Task SetDefaultAsync(NodeId node, string list) =>
-        OkAsync(Tree.Security.SetPosixListsAsync(node, new PosixListChanges { SetsDefault = true, Default = PosixText.Parse(list) }, Root));
+    private Task SetDefaultAsync(InodeId inode, string list) =>
+        OkAsync(Tree.Security.SetPosixListsAsync(inode, new PosixListChanges { SetsDefault = true, Default = PosixText.Parse(list) }, Root));
 
-    private async Task<string> AccessAsync(NodeId node) => (await Tree.Security.ReadPosixListsAsync(node)).Lists!.Access.ToString();
+    private async Task<string> AccessAsync(InodeId inode) => (await Tree.Security.ReadPosixListsAsync(inode)).Lists!.Access.ToString();
 
-    private async Task<uint> BitsAsync(NodeId node, Caller caller)
+    private async Task<uint> BitsAsync(InodeId inode, Caller caller)
     {
-        var granted = (await Tree.Security.AccessAsync(node, (AccessRights)0x3F, caller)).Granted;
+        var granted = (await Tree.Security.AccessAsync(inode, (AccessRights)0x3F, caller)).Granted;
         return ((granted & AccessRights.Read) != 0 ? 4u : 0) | ((granted & AccessRights.Modify) != 0 ? 2u : 0)
             | ((granted & (AccessRights.Execute | AccessRights.Lookup)) != 0 ? 1u : 0);
     }

@@ -3,7 +3,7 @@ using Gateway.FileSystem.Tables;
 
 namespace Gateway.Tests.FileSystem.Tables;
 
-/// <summary>Rows of nodes: those of earlier versions are read, and written as they were where nothing new is in them.</summary>
+/// <summary>Rows of inodes: those of earlier versions are read, and written as they were where nothing new is in them.</summary>
 [TestFixture]
 internal sealed class InodeTests
 {
@@ -13,7 +13,7 @@ internal sealed class InodeTests
 
     private static Inode Sample() => new()
     {
-        Type = NodeType.File,
+        Type = InodeType.File,
         Flags = InodeFlags.HasVerifier,
         Mode = 0x180,
         Dos = DosAttributes.Archive,

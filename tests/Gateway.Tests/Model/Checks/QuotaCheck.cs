@@ -26,10 +26,10 @@ internal sealed class QuotaCheck(World world)
     {
         // A file with hard links may count for the directory of any of them.
         var present = world.Present;
-        var linked = present.Nodes.Distinct().Where(node => world.PastRules.WasLinked(node.Id)).Sum(node => node.Content!.Value.Length);
+        var linked = present.Nodes.Distinct().Where(node => world.HistoryRules.WasLinked(node.Id)).Sum(node => node.Content!.Value.Length);
         foreach (var directory in present.Directories.Where(path => world.Quotas.Of(present[path]) != 0))
         {
-            var sure = present.Files.Where(path => path.IsWithin(directory) && !world.PastRules.WasLinked(present[path].Id)).ToList();
+            var sure = present.Files.Where(path => path.IsWithin(directory) && !world.HistoryRules.WasLinked(present[path].Id)).ToList();
             var least = sure.Sum(path => present[path].Content!.Value.Length);
             var most = least + linked;
             long? used = null;

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Protocol.Nfs3;
 using Gateway.Tests.Model.Clients;
 using Gateway.Tests.Model.Rules;
@@ -8,7 +8,7 @@ namespace Gateway.Tests.Model.Checks;
 /// <summary>Lets people read files, now and in the past, and compares what they get with what they may get.</summary>
 internal sealed class ReadCheck(World world)
 {
-    private const int PastReadsPerChange = 6;
+    private const int HistoryReadsPerChange = 6;
 
     /// <summary>NFS handles of the past that people got while they were allowed to. A client keeps them as long as it likes.</summary>
     private readonly List<Held> _held = [];
@@ -19,17 +19,17 @@ internal sealed class ReadCheck(World world)
     public void Sample(IReadOnlyList<string> changed)
     {
         if (Random.Pick(world.Present.Files, changed.Contains) is { } file) ReadPresent(Random.Pick(world.AccessesTo(file))!, file);
-        for (var count = 0; count < PastReadsPerChange; count++)
+        for (var count = 0; count < HistoryReadsPerChange; count++)
         {
             if (Random.Pick(world.Past, one => one.Tree.Files.Any(path => IsTouched(one, path))) is not { } past) break;
             if (Random.Pick(past.Tree.Files, path => IsTouched(past, path)) is { } path)
-                ReadPast(Random.Pick(world.AccessesTo(path), access => !access.Person.IsRoot)!, past, path);
+                ReadHistory(Random.Pick(world.AccessesTo(path), access => !access.Person.IsRoot)!, past, path);
         }
 
         if (Random.Pick(_held, one => IsTouched(one.Past, one.Path)) is { } held) ReadHeld(held);
         ReadDeleted(Random.Pick(world.Present.Directories, path => changed.Any(name => name.Length > 0 && name.Parent() == path))!);
 
-        bool IsTouched(PastTree past, string path) =>
+        bool IsTouched(HistoryTree past, string path) =>
             changed.Any(name => path.IsWithin(name) || world.Present.Find(name)?.Id == past.Tree[path].Id);
     }
 
@@ -39,7 +39,7 @@ internal sealed class ReadCheck(World world)
         foreach (var past in world.Past.Where(past => past.IsSnapshot))
         {
             foreach (var (path, person) in past.Tree.Files.SelectMany(path => Person.All.Select(person => (path, person))))
-                ReadPast(Random.Pick(world.Gateway.Accesses.Where(access => access.Person == person))!, past, path);
+                ReadHistory(Random.Pick(world.Gateway.Accesses.Where(access => access.Person == person))!, past, path);
         }
     }
 
@@ -53,7 +53,7 @@ internal sealed class ReadCheck(World world)
             world.Report.Add(Violation.Permission, $"{what}, which is {node}: {refused?.Message ?? content.ToString()}");
     }
 
-    private void ReadPast(Access access, PastTree past, string path)
+    private void ReadHistory(Access access, HistoryTree past, string path)
     {
         // Any directory that was above the file, wherever it is now. The API always begins at the root.
         var then = past.Tree;
@@ -61,36 +61,36 @@ internal sealed class ReadCheck(World world)
         if (Random.Pick(entries.Where(one => access.IsApi ? one.Now.Length == 0 : one.Now.IsWithin(access.Top))) is not { } entry) return;
 
         var may = world.Present.Reaches(access.Person, access.Top, entry.Now + "/.snapshots")
-            ? world.PastRules.Allows(access.Person, then, entry.Then, path, world.Present[access.Top].Id)
+            ? world.HistoryRules.Allows(access.Person, then, entry.Then, path, world.Present[access.Top].Id)
             : false;
         var (name, read) = ChooseSpelling(access, past, entry, path[entry.Then.Length..]);
         Content content = default;
         var refused = RefusedException.Catch(() => content = read());
         var kind = refused is not null ? JudgeRefusal(refused, may, past)
-            : may == false ? Violation.PastOpen
-            : content != then[path].Content ? Violation.PastContent
+            : may == false ? Violation.HistoryOpen
+            : content != then[path].Content ? Violation.HistoryContent
             : null;
         var outcome = refused?.Message ?? content.ToString();
-        if (kind is not null) world.Report.Add(kind.Value, $"{access} reads {name}: {outcome}; {world.PastRules.Explain(then, path)}");
+        if (kind is not null) world.Report.Add(kind.Value, $"{access} reads {name}: {outcome}; {world.HistoryRules.Explain(then, path)}");
         if (refused is null && entry.Then.Length == 0) Hold(access, name, past, path);
     }
 
-    private void Hold(Access access, string name, PastTree past, string path)
+    private void Hold(Access access, string name, HistoryTree past, string path)
     {
         // A handle has no name, so it says nothing about which of several was used.
-        if (access is not { Client: NfsMount nfs, Person.IsRoot: false } || world.PastRules.WasLinked(past.Tree[path].Id)) return;
+        if (access is not { Client: NfsMount nfs, Person.IsRoot: false } || world.HistoryRules.WasLinked(past.Tree[path].Id)) return;
         if (world.Gateway.Accesses.Contains(access))
             RefusedException.Catch(() => _held.Add(new Held(access.Name, nfs.Find(name), past, path)));
     }
 
-    private Violation? JudgeRefusal(RefusedException refused, bool? may, PastTree past) => refused.Refusal switch
+    private Violation? JudgeRefusal(RefusedException refused, bool? may, HistoryTree past) => refused.Refusal switch
     {
         Refusal.Missing when !past.IsSnapshot && world.MayForgetTimes => null,
         Refusal.Denied or Refusal.Missing when may != true => null,
-        _ => Violation.PastClosed,
+        _ => Violation.HistoryClosed,
     };
 
-    private (string Name, Func<Content> Read) ChooseSpelling(Access access, PastTree past, Entry entry, string rest)
+    private (string Name, Func<Content> Read) ChooseSpelling(Access access, HistoryTree past, Entry entry, string rest)
     {
         if (Random.Chance(50) && access.Client is SmbMount && entry.Now.Length == 0 && past.Second is { } second)
         {
@@ -109,27 +109,27 @@ internal sealed class ReadCheck(World world)
 
         // As in the present, a handle does not pass the directories again through which it was found.
         int[] reached = [.. held.Path.Above().Select(above => then[above].Id)];
-        var text = $"{access} reads {content} by a handle of {held.Path} at {held.Past.Name}; {world.PastRules.Explain(then, held.Path)}";
-        if (!world.PastRules.StaysOpen(access.Person, then, held.Path, reached)) world.Report.Add(Violation.PastOpen, text);
-        else if (content != then[held.Path].Content && world.Past.Contains(held.Past)) world.Report.Add(Violation.PastContent, text);
+        var text = $"{access} reads {content} by a handle of {held.Path} at {held.Past.Name}; {world.HistoryRules.Explain(then, held.Path)}";
+        if (!world.HistoryRules.StaysOpen(access.Person, then, held.Path, reached)) world.Report.Add(Violation.HistoryOpen, text);
+        else if (content != then[held.Path].Content && world.Past.Contains(held.Past)) world.Report.Add(Violation.HistoryContent, text);
     }
 
     private void ReadDeleted(string directory)
     {
         var (present, id) = (world.Present, world.Present[directory].Id);
-        if (Random.Pick(world.PastRules.NamesIn(id).Where(name => present.Find($"{directory}/{name}") is null)) is not { } name) return;
+        if (Random.Pick(world.HistoryRules.NamesIn(id).Where(name => present.Find($"{directory}/{name}") is null)) is not { } name) return;
 
         var access = Random.Pick(world.AccessesTo(directory).Where(access => !access.IsApi && !access.Person.IsRoot))!;
         Content content = default;
         if (RefusedException.Catch(() => content = access.Client.Read(directory, "deleted", "/" + name)) is null
-            && !world.PastRules.AllowsDeleted(access.Person, id, name, content, present[access.Top].Id))
+            && !world.HistoryRules.AllowsDeleted(access.Person, id, name, content, present[access.Top].Id))
         {
-            world.Report.Add(Violation.PastOpen, $"{access} reads {directory}/.snapshots/deleted/{name}: {content}");
+            world.Report.Add(Violation.HistoryOpen, $"{access} reads {directory}/.snapshots/deleted/{name}: {content}");
         }
     }
 
     /// <summary>The paths of the directory whose <c>.snapshots</c> is entered.</summary>
     private sealed record Entry(string Then, string Now);
 
-    private sealed record Held(string Access, Nfs3Handle Handle, PastTree Past, string Path);
+    private sealed record Held(string Access, Nfs3Handle Handle, HistoryTree Past, string Path);
 }

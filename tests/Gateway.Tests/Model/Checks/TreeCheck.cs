@@ -24,7 +24,7 @@ internal sealed class TreeCheck(World world, QuotaCheck quotas, ReadCheck reads)
         }
 
         world.Present = found;
-        world.PastRules.Follow(before, found);
+        world.HistoryRules.Follow(before, found);
         quotas.Run(before);
         reads.Sample([.. before.Paths.Union(found.Paths).Where(path => before.Find(path) != found.Find(path))]);
     }
@@ -32,7 +32,7 @@ internal sealed class TreeCheck(World world, QuotaCheck quotas, ReadCheck reads)
     private static bool IsLike(Node node, Node wanted) =>
         wanted.Mode == Node.Inherited ? node.Content == wanted.Content : node == wanted with { Id = node.Id, OtherId = null };
 
-    private bool HasId(Node node, int id) => id == Node.Any || (id == Node.New ? !world.PastRules.Knows(node.Id) : node.Id == id);
+    private bool HasId(Node node, int id) => id == Node.Any || (id == Node.New ? !world.HistoryRules.Knows(node.Id) : node.Id == id);
 
     private Tree Read(Tree tree, string path, Nfs3Handle handle, Nfs3Attributes attributes)
     {

@@ -70,7 +70,7 @@ internal sealed class Changes(World world, TreeCheck check, ExportSteps exports)
         Action<string, string> link = access.Client is NfsMount nfs ? nfs.Link : ((SmbMount)access.Client).Link;
 
         // The file may count for the quota above any of its names.
-        var crosses = Crosses(from, to) || world.PastRules.WasLinked(Present[from].Id);
+        var crosses = Crosses(from, to) || world.HistoryRules.WasLinked(Present[from].Id);
         return Make(access, $"links {from} to {to}", may, Present.With(to, Present[from]), () => link(from, to), crosses);
     }
 
@@ -118,7 +118,7 @@ internal sealed class Changes(World world, TreeCheck check, ExportSteps exports)
     }
 
     private Violation KindOf(Access access, RefusedException? refused) =>
-        refused is { Refusal: Refusal.Busy or Refusal.Other } && world.MayForgetTimes ? Violation.Room
+        refused is { Refusal: Refusal.Busy or Refusal.Other } && world.MayForgetTimes ? Violation.FreeSpace
         : world.ExportAccesses.Contains(access) ? Violation.Export
         : Violation.Permission;
 }

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Tests.Model.Rules;
 
 namespace Gateway.Tests.Model.Steps;
@@ -23,7 +23,7 @@ internal sealed class ClockSteps(World world, ExportSteps exports)
     {
         var second = world.Clock.Second + 1;
         world.Clock.Set(second);
-        world.Past.Add(new PastTree(TimeName.Format(second), second, world.Present));
+        world.Past.Add(new HistoryTree(TimeName.Format(second), second, world.Present));
         world.Report.Step($"it is {TimeName.Format(second)}");
     }
 

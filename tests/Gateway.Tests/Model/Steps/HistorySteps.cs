@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Tests.Model.Checks;
 using Gateway.Tests.Model.Clients;
 using Gateway.Tests.Model.Rules;
@@ -31,7 +31,7 @@ internal sealed class HistorySteps(World world, TreeCheck check, ExportSteps exp
 
         // The time of a snapshot means that snapshot, as Windows knows it by nothing else.
         world.Past.RemoveAll(past => past.Second == made && !past.IsUndo);
-        world.Past.Add(new PastTree(name, null, world.Present));
+        world.Past.Add(new HistoryTree(name, null, world.Present));
     }
 
     public void DeleteSnapshot()
@@ -39,7 +39,7 @@ internal sealed class HistorySteps(World world, TreeCheck check, ExportSteps exp
         if (Random.Pick(world.Past.Where(past => past.IsSnapshot)) is { } snapshot) Delete(snapshot);
     }
 
-    public void Delete(PastTree snapshot)
+    public void Delete(HistoryTree snapshot)
     {
         world.Report.Step($"delete the snapshot {snapshot.Name}");
         Change($"DELETE {Snapshots}/{snapshot.Name}");
@@ -66,7 +66,7 @@ internal sealed class HistorySteps(World world, TreeCheck check, ExportSteps exp
         world.Clock.TickDuring(world.Clock.Second == _restoredAt ? ShortSecond : Patience.Max, () => world.Gateway.Api.Ask(operation));
 
     /// <summary>Returns the way back; null if nothing was restored.</summary>
-    private PastTree? Restore(PastTree past, string path, string? to = null)
+    private HistoryTree? Restore(HistoryTree past, string path, string? to = null)
     {
         var (present, what) = (world.Present, $"restore {path.Shown()} at {past.Name}{(to is null ? "" : " to " + to)}");
         world.Report.Step(what);
@@ -90,7 +90,7 @@ internal sealed class HistorySteps(World world, TreeCheck check, ExportSteps exp
             world.Report.Add(Violation.RestoreIdentity, $"{names} are not linked as they were");
         if (to is not null) return null;
 
-        world.Past.Add(new PastTree(TimeName.Format(undo), undo, present) { IsUndo = true });
+        world.Past.Add(new HistoryTree(TimeName.Format(undo), undo, present) { IsUndo = true });
         world.Report.Note($"undo at {TimeName.Format(undo)}");
         return world.Past[^1];
     }

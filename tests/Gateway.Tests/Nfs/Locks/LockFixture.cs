@@ -46,12 +46,12 @@ public abstract class LockFixture
 
         _store = new MemoryVolumeStore();
         await StartServerAsync();
-        var created = await Tree.Nodes.CreateAsync(
+        var created = await Tree.Inodes.CreateAsync(
             Tree.Root, "file"u8, CreateMode.Guarded, new AttributeChanges { Mode = 0x1B6 }, 0, Caller.Root);
         Assert.That(created.Status, Is.EqualTo(FileStatus.Ok));
         var found = await Tree.Directories.LookupAsync(Tree.Root, "file"u8, Caller.Root);
         Handle = new byte[HandleSeal.HandleBytes];
-        Tree.Handles.Seal(found.Attributes.Node, Handle);
+        Tree.Handles.Seal(found.Attributes.Inode, Handle);
         Client(2, "one.example");
         Client(3, "two.example");
     }

@@ -57,7 +57,7 @@ internal sealed class ReleasedLockRowsTests : LockFixture
         var address = new byte[] { 127, 0, 0, 2 };
         byte[] client = [1, .. new IPAddress(address).MapToIPv6().GetAddressBytes(), .. SHA256.HashData("one.example"u8)[..16]];
         var id = new byte[16];
-        BinaryPrimitives.WriteUInt64BigEndian(id, found.Attributes.Node.Inode);
+        BinaryPrimitives.WriteUInt64BigEndian(id, found.Attributes.Inode.Number);
         id[15] = 1;
         byte[] owner = [(byte)client.Length, .. client, 0, 0, 0, 1, .. "1@one.example"u8];
         byte[] sharer = [(byte)client.Length, .. client, 0, 0, 0, 0, .. "dos"u8];

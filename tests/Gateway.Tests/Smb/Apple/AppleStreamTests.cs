@@ -105,8 +105,8 @@ public sealed class AppleStreamTests : OpenFixture
         Assert.That(await CountStreamsAsync(open.File), Is.EqualTo(1));
     }
 
-    private async Task<int> CountStreamsAsync(NodeId file) => (await Tree.Streams.ListAsync(file)).Streams.Count;
+    private async Task<int> CountStreamsAsync(InodeId file) => (await Tree.Streams.ListAsync(file)).Streams.Count;
 
     private async Task<bool> IsShownAsync(Open open) => await AppleStreams.IsShownAsync(
-        Apple, Tree.Reader, open.Node, open.StreamName, (await open.GetAttributesAsync()).Attributes.Size, open.Caller);
+        Apple, Tree.Reader, open.Inode, open.StreamName, (await open.GetAttributesAsync()).Attributes.Size, open.Caller);
 }

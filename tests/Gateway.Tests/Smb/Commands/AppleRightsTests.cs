@@ -63,7 +63,7 @@ public sealed class AppleRightsTests : RequestHost
         Alice.WriteAll("open", "x"u8);
         Alice.WriteAll("closed", "x"u8);
         await ChangeAsync(new AttributeChanges { Mode = 0x180 }, "closed");
-        await Host.Tree.Nodes.MakeSymbolicLinkAsync(Host.Tree.Root, "link"u8, "open"u8, default, Caller.Root);
+        await Host.Tree.Inodes.MakeSymbolicLinkAsync(Host.Tree.Root, "link"u8, "open"u8, default, Caller.Root);
         var bob = Enter(2, "bob");
         Greet(bob);
 

@@ -44,7 +44,7 @@ public sealed class CreateFileTests : RequestHost
         ];
         foreach (var (path, disposition, options, status) in cases)
             Assert.That(TryOpen(Alice, path, Reading, disposition, options), Is.EqualTo(status), $"{path} {disposition} {options}");
-        Assert.That((await DescribeAsync("made")).Type, Is.EqualTo(NodeType.Directory));
+        Assert.That((await DescribeAsync("made")).Type, Is.EqualTo(InodeType.Directory));
     }
 
     [Test]

@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Past;
+using Gateway.FileSystem.History;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Trees;
 using Gateway.SmbClient;
@@ -8,14 +8,14 @@ namespace Gateway.Tests.Smb.Commands;
 
 /// <summary>Data with a directory <c>.snapshots</c> of its own is copied in.</summary>
 [TestFixture]
-public sealed class CreateSnapshotsFolderTests : PastHost
+public sealed class CreateSnapshotsFolderTests : HistoryHost
 {
     private const uint CreateOnly = 2;
     private const uint OpenIf = 3;
     private const uint OverwriteIf = 5;
     private const uint Directory = 1;
 
-    private NodeId _data;
+    private InodeId _data;
 
     private bool IsReal => Host.Tree.Opens.Names.Find(_data, TreeHistory.FolderName) is not null;
 
@@ -56,7 +56,7 @@ public sealed class CreateSnapshotsFolderTests : PastHost
         Assert.That((Make($"data\\{path}"), IsReal), Is.EqualTo((NtStatus.MediaWriteProtected, false)));
 
     [Test]
-    public async Task APastIsNotHidden([Values] bool isOfDeletion)
+    public async Task AHistoryIsNotHidden([Values] bool isOfDeletion)
     {
         Session.WriteAll("data\\plan", "first"u8);
         Later();

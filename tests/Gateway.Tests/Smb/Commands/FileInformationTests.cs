@@ -65,7 +65,7 @@ public sealed class FileInformationTests : RequestHost
         var audit = new AccessControlEntry(AceType.SystemAudit, AceFlags.None, AccessMask.FileAll, WellKnownSids.Everyone);
         var plain = SecurityOf(Alice, "f");
         var audited = plain with { Control = plain.Control | SecurityControl.SaclPresent, Sacl = new AccessControlList([audit, label]) };
-        await Host.Tree.Security.SetDescriptorAsync((await DescribeAsync("f")).Node, audited, Caller.Root);
+        await Host.Tree.Security.SetDescriptorAsync((await DescribeAsync("f")).Inode, audited, Caller.Root);
 
         var read = SecurityOf(Alice, "f", parts);
         Assert.That(read.Dacl, Is.EqualTo(plain.Dacl));

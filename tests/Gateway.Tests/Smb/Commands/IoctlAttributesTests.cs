@@ -7,7 +7,7 @@ namespace Gateway.Tests.Smb.Commands;
 
 /// <summary>The list of previous versions, FSCTL_SRV_ENUMERATE_SNAPSHOTS.</summary>
 [TestFixture]
-public sealed class IoctlAttributesTests : PastHost
+public sealed class IoctlAttributesTests : HistoryHost
 {
     private const uint EnumerateSnapshots = 0x144064;
     private const int OutputAt = 48;
@@ -45,11 +45,11 @@ public sealed class IoctlAttributesTests : PastHost
         var file = Open("f").Require(NtStatus.Success).FileId;
 
         Assert.That(Ask(file, 15).Status, Is.EqualTo(NtStatus.InvalidParameter));
-        foreach (var (room, returned) in new[] { (16u, 0u), (63u, 0u), (64u, 1u) })
+        foreach (var (space, returned) in new[] { (16u, 0u), (63u, 0u), (64u, 1u) })
         {
-            var answer = Ask(file, room).Require(NtStatus.Success);
+            var answer = Ask(file, space).Require(NtStatus.Success);
             Assert.That(
-                (answer.U32(OutputAt), answer.U32(OutputAt + 4), answer.U32(OutputAt + 8)), Is.EqualTo((1u, returned, 52u)), $"{room} bytes");
+                (answer.U32(OutputAt), answer.U32(OutputAt + 4), answer.U32(OutputAt + 8)), Is.EqualTo((1u, returned, 52u)), $"{space} bytes");
         }
     }
 
@@ -58,7 +58,7 @@ public sealed class IoctlAttributesTests : PastHost
     {
         Session.WriteAll("f", "0"u8);
         Advance(3600);
-        Store.Interfere = call => call == StoreCall.OpenPast ? new StoreInterference(StoreOutcome.Unavailable) : null;
+        Store.Interfere = call => call == StoreCall.OpenHistory ? new StoreInterference(StoreOutcome.Unavailable) : null;
         foreach (var name in new[] { "f", "" })
             Assert.That(Ask(Open(name).Require(NtStatus.Success).FileId, 65536).Status, Is.EqualTo(NtStatus.FileNotAvailable), name);
     }

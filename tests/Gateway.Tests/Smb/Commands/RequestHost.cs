@@ -33,7 +33,7 @@ public abstract class RequestHost : PersistentHost
         return share.Name;
     }
 
-    protected async Task<NodeAttributes> DescribeAsync(params string[] path)
+    protected async Task<InodeAttributes> DescribeAsync(params string[] path)
     {
         ReadOnlyMemory<byte>[] names = [.. path.Select(name => Encoding.UTF8.GetBytes(name))];
         var walk = await Host.Tree.Paths.WalkAsync(Host.Tree.Root, names, NameMatch.Exact, null);
@@ -43,7 +43,7 @@ public abstract class RequestHost : PersistentHost
 
     protected async Task ChangeAsync(AttributeChanges changes, params string[] path)
     {
-        var changed = await Host.Tree.Attributes.SetAsync((await DescribeAsync(path)).Node, changes, null, Caller.Root);
+        var changed = await Host.Tree.Attributes.SetAsync((await DescribeAsync(path)).Inode, changes, null, Caller.Root);
         Assert.That(changed.Status, Is.EqualTo(FileStatus.Ok));
     }
 

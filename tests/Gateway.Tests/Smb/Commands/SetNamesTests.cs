@@ -86,8 +86,8 @@ public sealed class SetNamesTests : RequestHost
         Alice.CloseFile(Alice.CreateDirectory("f"));
         Alice.WriteAll(@"f\f", "new"u8);
 
-        NodeAttributes[] made = [await DescribeAsync("g"), await DescribeAsync("f"), await DescribeAsync("f", "f")];
-        Assert.That(made.Select(node => node.BirthTime), Has.None.EqualTo(LongAgo));
+        InodeAttributes[] made = [await DescribeAsync("g"), await DescribeAsync("f"), await DescribeAsync("f", "f")];
+        Assert.That(made.Select(inode => inode.BirthTime), Has.None.EqualTo(LongAgo));
     }
 
     private ulong BeginRename(string from, string to) => Alice.Send(

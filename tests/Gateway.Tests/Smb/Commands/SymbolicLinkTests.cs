@@ -29,7 +29,7 @@ public sealed class SymbolicLinkTests
         _session.WriteAll("sub\\leaf", "leaf"u8);
         foreach (var (name, target) in new[] { ("l", "top.txt"), ("sl", "sub"), ("dangling", "nothing"), ("out", "/etc/passwd") })
         {
-            await _host.Tree.Nodes.MakeSymbolicLinkAsync(
+            await _host.Tree.Inodes.MakeSymbolicLinkAsync(
                 _host.Tree.Root, Encoding.UTF8.GetBytes(name), Encoding.UTF8.GetBytes(target), default, Caller.Root);
         }
     }

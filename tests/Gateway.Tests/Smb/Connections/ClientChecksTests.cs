@@ -15,7 +15,7 @@ public sealed class ClientChecksTests : RequestHost
     {
         var session = Enter(2, dialects: 0x0302);
         var input = new MessageWriter().U32(0x7F).Bytes(new Guid(2, 0, 0, new byte[8]).ToByteArray()).U16(1).U16(1).U16(0x0302).ToArray();
-        byte[] Validate(uint room) => Bodies.Ioctl((uint)FileControlCode.ValidateNegotiate, SmbFileId.Related, input, room);
+        byte[] Validate(uint space) => Bodies.Ioctl((uint)FileControlCode.ValidateNegotiate, SmbFileId.Related, input, space);
 
         session.Ask(Smb2Command.Ioctl, Validate(24)).Require(NtStatus.Success);
         session.Send(Smb2Command.Ioctl, Validate(23));

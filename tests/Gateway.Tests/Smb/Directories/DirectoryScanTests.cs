@@ -103,10 +103,10 @@ internal sealed class DirectoryScanTests : TreeFixture
     [Test]
     public async Task RecordsTellTheAttributes()
     {
-        var node = await CreateAsync(Tree.Root, "file with a long name.txt");
-        await WriteAsync(node, 0, new byte[5000]);
+        var inode = await CreateAsync(Tree.Root, "file with a long name.txt");
+        await WriteAsync(inode, 0, new byte[5000]);
         await MakeDirectoryAsync(Tree.Root, "d");
-        var expected = await AttributesAsync(node);
+        var expected = await AttributesAsync(inode);
         var root = await AttributesAsync(Tree.Root);
 
         using var scan = new DirectoryScan();
@@ -122,12 +122,12 @@ internal sealed class DirectoryScanTests : TreeFixture
             seen++;
             var isFile = record.Name.StartsWith("file");
             Assert.That(record.FileAttributes, Is.EqualTo(isFile ? Smb2FileAttributes.Archive : Smb2FileAttributes.Directory));
-            if (record.Name is "." or "..") Assert.That(record.FileId, Is.EqualTo(root.Node.Inode));
+            if (record.Name is "." or "..") Assert.That(record.FileId, Is.EqualTo(root.Inode.Number));
             Assert.That(record.ShortName.ToString(), Is.EqualTo(isFile ? ShortName.Of(Bytes("file with a long name.txt")) : ""));
             if (!isFile) continue;
             Assert.That(record.EndOfFile, Is.EqualTo(5000));
             Assert.That(record.AllocationSize, Is.EqualTo(8192));
-            Assert.That(record.FileId, Is.EqualTo(node.Inode));
+            Assert.That(record.FileId, Is.EqualTo(inode.Number));
             Assert.That(record.LastWriteTime, Is.EqualTo(FileTime.FromUnixNanoseconds(expected.ModifyTime.Nanoseconds)));
         }
 

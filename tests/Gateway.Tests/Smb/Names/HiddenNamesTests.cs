@@ -21,7 +21,7 @@ internal sealed class HiddenNamesTests
     [Test]
     public void TheyAddToWhatIsStored()
     {
-        var attributes = default(NodeAttributes) with { Dos = DosAttributes.Archive };
+        var attributes = default(InodeAttributes) with { Dos = DosAttributes.Archive };
         Assert.That(Names.Show(".x", attributes).Dos, Is.EqualTo(DosAttributes.Archive | DosAttributes.Hidden));
         Assert.That(Names.Show("x", attributes).Dos, Is.EqualTo(DosAttributes.Archive));
     }

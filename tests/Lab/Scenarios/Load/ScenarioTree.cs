@@ -10,7 +10,7 @@ internal sealed class ScenarioTree
     public const uint FileMode = 0x1B6;
     private const uint DirectoryMode = 0x1FF;
 
-    private static readonly TimeSpan RoomMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SpaceMax = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<string, Nfs3Handle> _handles = [];
 
@@ -39,7 +39,7 @@ internal sealed class ScenarioTree
     private static async Task<Nfs3Handle> MakeAsync(string what, Func<NewObjectRes> make)
     {
         var made = make();
-        await Poll.UntilAsync(() => made.Status != Nfs3Status.NoSpace || (made = make()).Status != Nfs3Status.NoSpace, RoomMax);
+        await Poll.UntilAsync(() => made.Status != Nfs3Status.NoSpace || (made = make()).Status != Nfs3Status.NoSpace, SpaceMax);
         return made.Status == Nfs3Status.Ok ? made.Handle!.Value : throw new IOException($"{what}: {made.Status}");
     }
 }

@@ -108,7 +108,7 @@ public sealed class NodeSpaceTests
         {
             peers.Add(new NodePeer(peers.NewSlot(), Guid.Empty, node, options, TimeProvider.System, NullLogger.Instance)
             {
-                Room = new NodeRoom(told.Disk, told.SharedBytes, told.OwnBytes),
+                FreeSpace = new NodeFreeSpace(told.Disk, told.SharedBytes, told.OwnBytes),
                 Condition = told.IsAway
                     ? null
                     : new NodeCondition { Outcome = NodeOutcome.Ok, SliceBytes = told.KeptBytes, Full = told.SharedBytes + told.OwnBytes == 0 },

@@ -1,6 +1,6 @@
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Upkeep;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
@@ -18,7 +18,7 @@ public sealed class HistoryUpkeepTests
     private const uint Week = 7 * 86_400;
 
     private readonly ManualTime _time = new();
-    private readonly RecordedPast _past = new();
+    private readonly RecordedHistory _past = new();
     private Volume _volume = null!;
     private PatientStore _writers = null!;
     private HistoryUpkeep _upkeep = null!;
@@ -45,13 +45,13 @@ public sealed class HistoryUpkeepTests
         await _past.DeleteAsync(_volume, slice);
         SetAvailable(0);
 
-        var room = _writers.FindRoomAsync(SliceBytes).AsTask();
+        var space = _writers.FindSpaceAsync(SliceBytes).AsTask();
         await LookAsync();
         Assert.That(_volume.Slices.Stored, Is.Empty);
-        Assert.That(room.IsCompleted, Is.False, "The nodes have not reported the room yet.");
+        Assert.That(space.IsCompleted, Is.False, "The nodes have not reported the room yet.");
 
         SetAvailable(SliceBytes);
-        Assert.That(await EndAsync(room), Is.EqualTo(StoreOutcome.Ok));
+        Assert.That(await EndAsync(space), Is.EqualTo(StoreOutcome.Ok));
     }
 
     [Test]
@@ -122,7 +122,7 @@ public sealed class HistoryUpkeepTests
 
         // A tenth of the space is two slices, and the writer wants a third.
         SetAvailable(0);
-        var room = _writers.FindRoomAsync(SliceBytes).AsTask();
+        var space = _writers.FindSpaceAsync(SliceBytes).AsTask();
         for (var second = 0; second < 6; second++) await LookAsync();
         Assert.That(_volume.Slices.Stored, Is.EquivalentTo(slices[3..].Select(slice => slice.Id)));
         Assert.That(_writers.Space.AvailableBytes, Is.EqualTo(6L * SliceBytes));
@@ -130,7 +130,7 @@ public sealed class HistoryUpkeepTests
         SetAvailable(3L * SliceBytes);
         await LookAsync();
         Assert.That(_writers.Space.AvailableBytes, Is.EqualTo(6L * SliceBytes), "What has come counts once.");
-        Assert.That(await EndAsync(room), Is.EqualTo(StoreOutcome.Ok));
+        Assert.That(await EndAsync(space), Is.EqualTo(StoreOutcome.Ok));
     }
 
     [Test]
@@ -138,24 +138,24 @@ public sealed class HistoryUpkeepTests
     {
         await _past.DeleteAsync(_volume, await PutAsync());
         SetAvailable(4L * SliceBytes);
-        var room = _writers.FindRoomAsync(5L * SliceBytes).AsTask();
+        var space = _writers.FindSpaceAsync(5L * SliceBytes).AsTask();
         await LookAsync();
         Assert.That(_volume.Slices.Stored, Is.Empty);
 
         SetAvailable(5L * SliceBytes);
-        Assert.That(await EndAsync(room), Is.EqualTo(StoreOutcome.Ok));
+        Assert.That(await EndAsync(space), Is.EqualTo(StoreOutcome.Ok));
     }
 
     [Test]
-    public async Task A_volume_that_stays_full_says_so([Values] bool hasPast)
+    public async Task A_volume_that_stays_full_says_so([Values] bool hasHistory)
     {
         var slice = await PutAsync();
-        if (hasPast) await _past.DeleteAsync(_volume, slice);
+        if (hasHistory) await _past.DeleteAsync(_volume, slice);
         SetAvailable(0);
-        var room = _writers.FindRoomAsync(SliceBytes).AsTask();
+        var space = _writers.FindSpaceAsync(SliceBytes).AsTask();
         await LookAsync();
-        for (var second = 0; hasPast && second < FreedSpace.BackMax.TotalSeconds; second++) await LookAsync();
-        Assert.That(await EndAsync(room), Is.EqualTo(StoreOutcome.NoSpace));
+        for (var second = 0; hasHistory && second < FreedSpace.BackMax.TotalSeconds; second++) await LookAsync();
+        Assert.That(await EndAsync(space), Is.EqualTo(StoreOutcome.NoSpace));
     }
 
     [Test]
@@ -194,15 +194,15 @@ public sealed class HistoryUpkeepTests
     public async Task A_snapshot_holds_its_space_on_full_nodes_and_frees_it_when_it_is_deleted()
     {
         var slice = await PutAsync();
-        await _writers.ExecuteAsync(new NameMoment("kept", 0));
+        await _writers.ExecuteAsync(new CreateSnapshot("kept", 0));
         await _past.DeleteAsync(_volume, slice);
         SetAvailable(0);
-        var room = _writers.FindRoomAsync(SliceBytes).AsTask();
+        var space = _writers.FindSpaceAsync(SliceBytes).AsTask();
         await LookAsync();
-        Assert.That(await EndAsync(room), Is.EqualTo(StoreOutcome.NoSpace));
+        Assert.That(await EndAsync(space), Is.EqualTo(StoreOutcome.NoSpace));
         Assert.That(_volume.Slices.Stored, Does.Contain(slice.Id));
 
-        await _writers.ExecuteAsync(new ForgetName("kept"));
+        await _writers.ExecuteAsync(new DeleteSnapshot("kept"));
         await LookAsync();
         Assert.That(_volume.Slices.Stored, Is.Empty);
     }
@@ -210,7 +210,7 @@ public sealed class HistoryUpkeepTests
     [Test]
     public async Task A_snapshot_does_not_hold_what_is_written_right_after_it()
     {
-        await _writers.ExecuteAsync(new NameMoment("kept", 0));
+        await _writers.ExecuteAsync(new CreateSnapshot("kept", 0));
         await _past.DeleteAsync(_volume, await PutAsync());
         await LookAsync();
         Assert.That((Status.Bytes, Status.NamedBytes), Is.EqualTo(((long)SliceBytes, 0L)));
@@ -228,7 +228,7 @@ public sealed class HistoryUpkeepTests
     private void SetAvailable(long bytes) => _volume.Slices.Space = new StoreSpace(TotalBytes, bytes, bytes);
 
     private async Task KeepAsync(uint? windowSeconds) =>
-        await _writers.ExecuteAsync(new SetHistory(windowSeconds, new RowKinds([RecordedPast.Kind])));
+        await _writers.ExecuteAsync(new SetHistory(windowSeconds, new RowKinds([RecordedHistory.Kind])));
 
     private async Task<SliceRef> PutAsync()
     {
@@ -244,14 +244,14 @@ public sealed class HistoryUpkeepTests
         return _upkeep.LookAsync(default);
     }
 
-    private async Task<StoreOutcome> EndAsync(Task<StoreOutcome> room)
+    private async Task<StoreOutcome> EndAsync(Task<StoreOutcome> space)
     {
-        while (!room.IsCompleted)
+        while (!space.IsCompleted)
         {
             _time.Advance(TimeSpan.FromMilliseconds(100));
             await Task.Yield();
         }
 
-        return await room;
+        return await space;
     }
 }

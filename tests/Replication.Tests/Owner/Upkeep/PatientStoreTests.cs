@@ -1,5 +1,5 @@
 using Gateway.Replication.Owner.Upkeep;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 using Gateway.Replication.Tests.Store;
@@ -29,18 +29,18 @@ public sealed class PatientStoreTests
     {
         Assert.That(await _store.ExecuteAsync(new PutMutation()), Is.EqualTo(StoreOutcome.NoSpace));
         Assert.That((await _store.WriteSliceAsync(new byte[10])).Outcome, Is.EqualTo(StoreOutcome.NoSpace));
-        Assert.That(await _store.FindRoomAsync(10), Is.EqualTo(StoreOutcome.NoSpace));
+        Assert.That(await _store.FindSpaceAsync(10), Is.EqualTo(StoreOutcome.NoSpace));
     }
 
     [Test]
     public async Task Changes_wait_until_the_past_has_given_way()
     {
-        _store.Tell(isKept: true, canGive: true, pastBytes: 500);
+        _store.Tell(isKept: true, canGive: true, historyBytes: 500);
         Assert.That(_store.Space.AvailableBytes, Is.EqualTo(500));
         Assert.That(_store.Wanted.IsCompleted, Is.False);
         Task<StoreOutcome>[] waiting =
         [
-            _store.ExecuteAsync(new PutMutation()).AsTask(), _store.FindRoomAsync(10).AsTask(), WriteAsync(),
+            _store.ExecuteAsync(new PutMutation()).AsTask(), _store.FindSpaceAsync(10).AsTask(), WriteAsync(),
         ];
         await _store.Wanted;
         Assert.That(waiting.Any(task => task.IsCompleted), Is.False);
@@ -53,18 +53,18 @@ public sealed class PatientStoreTests
     [Test]
     public async Task Who_waits_long_is_to_come_again()
     {
-        _store.Tell(isKept: true, canGive: true, pastBytes: 500);
+        _store.Tell(isKept: true, canGive: true, historyBytes: 500);
         Task<StoreOutcome>[] waiting = [_store.ExecuteAsync(new PutMutation()).AsTask(), WriteAsync()];
         Assert.That(await EndAsync(Task.WhenAll(waiting)), Is.All.EqualTo(StoreOutcome.Unavailable));
 
-        _store.Tell(isKept: true, canGive: false, pastBytes: 0);
+        _store.Tell(isKept: true, canGive: false, historyBytes: 0);
         Assert.That(await WriteAsync(), Is.EqualTo(StoreOutcome.NoSpace));
     }
 
     [Test]
     public async Task Nothing_is_refused_because_of_an_old_look()
     {
-        _store.Tell(isKept: true, canGive: false, pastBytes: 0);
+        _store.Tell(isKept: true, canGive: false, historyBytes: 0);
         Assert.That(await WriteAsync(), Is.EqualTo(StoreOutcome.NoSpace));
 
         await _store.ExecuteAsync(new DeleteMutation());
@@ -75,7 +75,7 @@ public sealed class PatientStoreTests
 
         // Removals that go on do not keep it waiting.
         await _store.ExecuteAsync(new DeleteMutation());
-        _store.Tell(isKept: true, canGive: false, pastBytes: 0);
+        _store.Tell(isKept: true, canGive: false, historyBytes: 0);
         Assert.That(await EndAsync(waiting), Is.EqualTo(StoreOutcome.NoSpace));
     }
 

@@ -1,7 +1,7 @@
 using Gateway.Replication.Journal;
 using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 
@@ -14,7 +14,7 @@ public sealed class HistoryTests : IAsyncDisposable
     private static readonly VolumeStoreOptions Options = new() { RunBytes = 3000 };
 
     private readonly ManualTime _time = new();
-    private readonly RecordedPast _past = new();
+    private readonly RecordedHistory _past = new();
     private readonly string _directory = Directory.CreateTempSubdirectory("history-").FullName;
     private int _opened;
     private Volume _volume = null!;
@@ -58,7 +58,7 @@ public sealed class HistoryTests : IAsyncDisposable
         _past.Check(_volume.Store);
 
         _time.Advance(TimeSpan.FromSeconds(50));
-        await _volume.Execute(context => context.Put([RecordedPast.Kind, 9, 9], [1]));
+        await _volume.Execute(context => context.Put([RecordedHistory.Kind, 9, 9], [1]));
         await MoveAsync(keptSeconds: 55);
         Assert.That(_volume.Slices.Stored, Does.Contain(slice.Id), "The floor is before its end.");
         await MoveAsync(keptSeconds: 20);
@@ -215,7 +215,7 @@ public sealed class HistoryTests : IAsyncDisposable
         await ChangeForSecondsAsync(10, isAhead: true);
         for (var moment = 0; moment < moments; moment++)
         {
-            await _volume.Execute(context => context.Delete([RecordedPast.Kind, 200]));
+            await _volume.Execute(context => context.Delete([RecordedHistory.Kind, 200]));
             _time.Advance(TimeSpan.FromSeconds(1));
         }
 
@@ -226,7 +226,7 @@ public sealed class HistoryTests : IAsyncDisposable
         _past.Check(_volume.Store);
 
         _time.Advance(TimeSpan.FromDays(1));
-        await _volume.Execute(context => context.Delete([RecordedPast.Kind, 200]));
+        await _volume.Execute(context => context.Delete([RecordedHistory.Kind, 200]));
         await ChangeForSecondsAsync(3);
         _past.Check(_volume.Store);
     }
@@ -336,7 +336,7 @@ public sealed class HistoryTests : IAsyncDisposable
     }
 
     private async Task SetAsync(uint? windowSeconds) => Assert.That(
-        await _volume.Store.ExecuteAsync(new SetHistory(windowSeconds, new RowKinds([RecordedPast.Kind]))), Is.EqualTo(StoreOutcome.Ok));
+        await _volume.Store.ExecuteAsync(new SetHistory(windowSeconds, new RowKinds([RecordedHistory.Kind]))), Is.EqualTo(StoreOutcome.Ok));
 
     private Task MoveAsync(uint keptSeconds) => Upkeep().MoveAsync(keptSeconds);
 
@@ -346,7 +346,7 @@ public sealed class HistoryTests : IAsyncDisposable
     {
         using var present = _volume.Store.OpenSnapshot();
         if (!Moment.TryFindBefore(present, second + 1, out var moment)) return StoreOutcome.Pruned;
-        var outcome = _volume.Store.OpenPast(moment, out var view);
+        var outcome = _volume.Store.OpenHistory(moment, out var view);
         view?.Dispose();
         return outcome;
     }

@@ -1,7 +1,7 @@
 using Gateway.Replication.Journal;
 using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Rows;
-using Gateway.Replication.Rows.Past;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 
@@ -14,7 +14,7 @@ public sealed class RunThinningTests : IAsyncDisposable
     private static readonly string[] Names = ["first", "second", "third"];
 
     private readonly ManualTime _time = new();
-    private readonly RecordedPast _past = new();
+    private readonly RecordedHistory _past = new();
     private readonly string _directory = Directory.CreateTempSubdirectory("thinning-").FullName;
     private Volume _volume = null!;
     private HistoryUpkeep _upkeep = null!;
@@ -47,7 +47,7 @@ public sealed class RunThinningTests : IAsyncDisposable
         var runs = Runs;
         await _upkeep.ThinAsync(default);
         Assert.That(Runs.SelectMany(run => run.Slices), Is.EqualTo(runs.SelectMany(run => run.Slices)));
-        await _volume.Store.ExecuteAsync(new ForgetName(Names[1]));
+        await _volume.Store.ExecuteAsync(new DeleteSnapshot(Names[1]));
         await _upkeep.ThinAsync(default);
         Assert.That(Bytes, Is.LessThan(thinned));
         Assert.That((Read(Names[0]), Read(Names[2])), Is.EqualTo((named[0], named[2])));
@@ -58,7 +58,7 @@ public sealed class RunThinningTests : IAsyncDisposable
     {
         await FillAsync(isOnDisk: false);
         var run = Runs[0];
-        foreach (var name in Names) await _volume.Store.ExecuteAsync(new ForgetName(name));
+        foreach (var name in Names) await _volume.Store.ExecuteAsync(new DeleteSnapshot(name));
         await _upkeep.MoveAsync(keptSeconds: 0);
         var stored = _volume.Slices.Stored.Count;
         var slice = (await _volume.Store.WriteSliceAsync(new byte[1])).Slice;
@@ -83,7 +83,7 @@ public sealed class RunThinningTests : IAsyncDisposable
     {
         IRowStore rows = isOnDisk ? LmdbRowStore.Open(_directory, new LmdbOptions { MapBytes = 32 << 20 }) : new MemoryRowStore();
         await StartAsync(await Volume.StartAsync(new VolumeStoreOptions { RunBytes = 3000 }, rows: rows, time: _time));
-        await _volume.Store.ExecuteAsync(new SetHistory(1_000_000, new RowKinds([RecordedPast.Kind])));
+        await _volume.Store.ExecuteAsync(new SetHistory(1_000_000, new RowKinds([RecordedHistory.Kind])));
         var random = new Random(1);
         foreach (var name in Names)
         {
@@ -93,7 +93,7 @@ public sealed class RunThinningTests : IAsyncDisposable
                 await _past.ChangeAsync(_volume, random);
             }
 
-            await _volume.Store.ExecuteAsync(new NameMoment(name, 0));
+            await _volume.Store.ExecuteAsync(new CreateSnapshot(name, 0));
         }
 
         for (var second = 0; second < 100; second++)
@@ -128,13 +128,13 @@ public sealed class RunThinningTests : IAsyncDisposable
     private string Read(string name)
     {
         using var present = _volume.Store.OpenSnapshot();
-        var named = NamedMoment.Find(present, name)!;
-        Assert.That(_volume.Store.OpenPast(new Moment(0, named.Number, 0, named.Run), out var view), Is.EqualTo(StoreOutcome.Ok));
+        var named = Snapshot.Find(present, name)!;
+        Assert.That(_volume.Store.OpenHistory(new Moment(0, named.Number, 0, named.Run), out var view), Is.EqualTo(StoreOutcome.Ok));
         using (view)
         {
             var rows = new RowBatchWriter();
             using var cursor = view!.OpenCursor();
-            for (var more = cursor.Seek([RecordedPast.Kind]); more; more = cursor.MoveNext()) rows.Put(cursor.Key, cursor.Value);
+            for (var more = cursor.Seek([RecordedHistory.Kind]); more; more = cursor.MoveNext()) rows.Put(cursor.Key, cursor.Value);
             return Convert.ToHexString(rows.Written);
         }
     }

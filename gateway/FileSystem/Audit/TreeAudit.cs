@@ -1,0 +1,91 @@
+using Gateway.FileSystem.Opens;
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Audit;
+
+/// <summary>Tells a listener who did what in a volume. Thread-safe, except where the sequencer is named.</summary>
+/// <param name="listener">Null if nobody listens.</param>
+internal sealed class TreeAudit(IVolumeStore store, AuditListener? listener, TimeProvider clock)
+{
+    private const int DirectoriesMax = 1024;
+    private const int RecentMax = 8192;
+
+    /// <summary>Reads or writes of one file by one person are told once in this time.</summary>
+    private static readonly TimeSpan Repeat = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<ulong, string> _directories = [];
+    private readonly Use?[] _recent = listener is null ? [] : new Use?[RecentMax];
+    private ulong _epoch;
+
+    /// <summary>
+    /// Successes, refusals and unknown outcomes count. Programs cause other failures all the time, such as a missing name.
+    /// </summary>
+    public static bool Counts(FileStatus status) => status
+        is FileStatus.Ok or FileStatus.AccessDenied or FileStatus.NotPermitted or FileStatus.QuotaExceeded or FileStatus.NoSpace
+        or FileStatus.Unavailable;
+
+    /// <summary>Sequencer only. The paths are found here, because a moment later the directories may be gone.</summary>
+    public AuditEvent? Describe(MutationContext rows, in AuditSubject subject, in Caller caller, FileStatus status)
+    {
+        if (listener is null || !Counts(status)) return null;
+        if (_epoch != rows.Epoch || _directories.Count >= DirectoriesMax) ForgetPaths();
+
+        _epoch = rows.Epoch;
+        var to = subject.ToName is null ? default : PathOf(rows, subject.To.Number, subject.ToName);
+        return new AuditEvent(
+            subject.Kind, caller.Origin ?? Origin.Unknown, caller.Uid, PathOf(rows, subject.Inode.Number, subject.Name), to, status);
+    }
+
+    /// <summary>Sequencer only. A directory was renamed.</summary>
+    public void ForgetPaths() => _directories.Clear();
+
+    public void Tell(in AuditEvent audited) => listener?.OnAudit(audited);
+
+    /// <summary>Tells of a read or a write, unless the same was told a short time ago.</summary>
+    public void TellUse(AuditAction kind, InodeId inode, in Caller caller, FileStatus status)
+    {
+        if (listener is null || (kind == AuditAction.Read && !listener.WantsReads) || !Counts(status)) return;
+
+        // Two uses with the same slot only cause a repeated record.
+        var (origin, now) = (caller.Origin ?? Origin.Unknown, clock.GetTimestamp());
+        var key = (kind, inode.Number, caller.Uid, origin, status);
+        ref var last = ref _recent[key.GetHashCode() & (RecentMax - 1)];
+        if (last is { } known && known.Key == key && clock.GetElapsedTime(known.At, now) < Repeat) return;
+
+        last = new Use(key, now);
+        using var rows = store.OpenSnapshot();
+        listener.OnAudit(new AuditEvent(kind, origin, caller.Uid, new AuditPath(InodePath.Of(rows, inode.Number)), default, status));
+    }
+
+    /// <summary>Tells of an open that was denied, as the act that it was meant for.</summary>
+    public void TellDenied(OpenRequest request)
+    {
+        var kind = IntentOf(request);
+        if (listener is null || (kind == AuditAction.Read && !listener.WantsReads)) return;
+
+        using var rows = store.OpenSnapshot();
+        var path = request.Path.Aggregate(InodePath.Of(rows, request.Root.Number), (above, name) => InodePath.Join(above, name.Span));
+        var caller = request.Token.Caller;
+        listener.OnAudit(
+            new AuditEvent(kind, caller.Origin ?? Origin.Unknown, caller.Uid, new AuditPath(path), default, FileStatus.AccessDenied));
+    }
+
+    private static AuditAction IntentOf(OpenRequest request)
+    {
+        const AccessMask writing = AccessMask.WriteData | AccessMask.AppendData | AccessMask.GenericWrite | AccessMask.GenericAll;
+        if (request.Disposition == OpenDisposition.Create) return AuditAction.Create;
+        if ((request.Access & writing) != 0) return AuditAction.Write;
+        return (request.Access & AccessMask.Delete) != 0 ? AuditAction.Remove : AuditAction.Read;
+    }
+
+    private AuditPath PathOf(MutationContext rows, ulong number, byte[]? name)
+    {
+        if (name is null) return new AuditPath(InodePath.Of(rows, number));
+        if (!_directories.TryGetValue(number, out var directory)) _directories[number] = directory = InodePath.Of(rows, number);
+        return new AuditPath(directory, name);
+    }
+
+    private sealed record Use((AuditAction, ulong, uint, Origin, FileStatus) Key, long At);
+}

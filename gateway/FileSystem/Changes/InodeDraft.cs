@@ -1,0 +1,115 @@
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Changes;
+
+/// <summary>The properties of an inode that is to be made, without its name.</summary>
+internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
+{
+    private const ushort FileModeDefault = 0x180;
+    private const ushort DirectoryModeDefault = 0x1C0;
+    private const ushort LinkMode = 0x1FF;
+
+    /// <summary>The directory's default list; null when the directory has none, or the inode does not inherit it.</summary>
+    private PosixList? _inherited;
+
+    public InodeType Type => type;
+
+    public AttributeChanges Changes => changes;
+
+    public DeviceNumber Device { get; init; }
+
+    /// <summary>Only for symbolic links.</summary>
+    public byte[] Target { get; init; } = [];
+
+    public IReadOnlyList<ExtendedAttribute> ExtendedAttributes { get; init; } = [];
+
+    /// <summary>Name of a stream that is made with the inode; empty for none.</summary>
+    public byte[] Stream { get; init; } = [];
+
+    /// <summary>Self-relative. The attributes agree with it.</summary>
+    public byte[]? Descriptor { get; init; }
+
+    /// <summary>An inode without a mode of its own gets its permission bits from those of the directory.</summary>
+    public bool InheritsMode { get; init; }
+
+    /// <summary>The inode for a place in a directory.</summary>
+    public Inode In(MutationContext context, VolumeContext volume, ulong directory, in Inode parent, in Caller caller)
+    {
+        var clock = context.ClockNanoseconds;
+        if (Descriptor is null && type != InodeType.SymbolicLink) _inherited = volume.Access.DefaultOf(context, directory, parent);
+        var inode = new Inode
+        {
+            Type = type,
+            Generation = Inode.GenerationAt(clock),
+            Uid = changes.Uid ?? caller.Uid,
+            Gid = changes.Gid ?? ((parent.Mode & Permissions.SetGid) != 0 ? parent.Gid : caller.Gid),
+            Links = 1,
+            AccessTime = TimeOf(changes.AccessTime, clock),
+            ModifyTime = TimeOf(changes.ModifyTime, clock),
+            ChangeTime = clock,
+            BirthTime = TimeOf(changes.BirthTime, clock),
+            Dos = changes.Dos ?? DosAttributes.None,
+            QuotaDirectory = parent.QuotaDirectory,
+        };
+        inode.Mode = ModeOf(parent, caller, inode.Gid);
+        if (type == InodeType.SymbolicLink) inode.Size = inode.Used = Target.Length;
+        if (type == InodeType.Directory)
+        {
+            inode.Links = 2;
+            inode.Size = inode.Used = InodeSizes.DirectoryBytes;
+            inode.Parent = directory;
+            inode.NextCookie = FileSystemLimits.FirstEntryCookie;
+        }
+
+        if (type == InodeType.File && changes.Size is { } size) inode.Size = size;
+        if (type is InodeType.BlockDevice or InodeType.CharacterDevice) inode.Device = Device;
+        return inode;
+    }
+
+    /// <summary>Puts the rows of the inode. Its stream gets the next number.</summary>
+    public void Put(MutationContext context, ulong number, ref Inode inode)
+    {
+        if (Stream.Length > 0) StreamRows.Make(context, number, ref inode, number + 1, Stream);
+        AttributeRows.Put(context, number, ref inode, ExtendedAttributes);
+        if (Descriptor is not null) DescriptorRows.Put(context, number, ref inode, Descriptor);
+        if (_inherited is not null)
+            PosixListRows.Put(context, number, ref inode, PosixLists.OfChild(_inherited, inode.Mode, type == InodeType.Directory));
+        InodeRows.Put(context, number, inode);
+        if (type != InodeType.SymbolicLink) return;
+
+        Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
+        context.Put(RowKeys.One(key, RowKeys.TargetPrefix, number), Target);
+    }
+
+    private ushort ModeOf(in Inode parent, in Caller caller, uint gid)
+    {
+        if (type == InodeType.SymbolicLink) return LinkMode;
+
+        var mode = (ushort)((changes.Mode ?? ModeDefault(parent)) & Permissions.All);
+
+        // Only bits that the default list grants too (acl(5), object creation).
+        if (_inherited is not null) mode = (ushort)(mode & (_inherited.Mode | (Permissions.All & ~PosixList.ModeBits)));
+        if (type == InodeType.Directory)
+            return (ushort)(mode | (parent.Mode & Permissions.SetGid));
+
+        return caller.IsRoot || caller.IsMember(gid) ? mode : (ushort)(mode & ~Permissions.SetGid);
+    }
+
+    private uint ModeDefault(in Inode parent)
+    {
+        if (InheritsMode)
+            return ModeMapping.Inherited(_inherited is null ? parent.Mode : PosixList.ModeBits, type == InodeType.Directory);
+        return type == InodeType.Directory ? DirectoryModeDefault : FileModeDefault;
+    }
+
+    private static Int128 TimeOf(TimeChange change, long clock) =>
+        change.Kind == TimeChangeKind.ClientTime ? change.Time.Nanoseconds : clock;
+}
+
+internal static class InodeSizes
+{
+    /// <summary>The size of every directory: its entries are rows, which have no size of their own.</summary>
+    public const long DirectoryBytes = 4096;
+}

@@ -1,0 +1,70 @@
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows.History;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.History;
+
+/// <summary>Finds what was deleted in a directory, as far as the history reaches back. Thread-safe.</summary>
+internal sealed class DeletedNames(IVolumeStore store)
+{
+    /// <summary>Deleted directories that are looked through in one call.</summary>
+    private const int DirectoriesMax = 1000;
+
+    /// <summary>What was deleted last comes first. What was moved elsewhere is not among it.</summary>
+    public (FileStatus Status, IReadOnlyList<DeletedName> Names) List(InodeId directory, int countMax)
+    {
+        using var present = store.OpenSnapshot();
+        if (HistoryRow.Find(present) is not { } history) return (FileStatus.Stale, []);
+
+        var outcome = store.OpenHistory(new Moment(history.FloorSecond, history.Floor, 0, history.FloorRun), out var rows);
+        if (rows is null) return (StoreStatus.Of(outcome), []);
+
+        var found = new List<DeletedName>();
+        using (rows)
+        {
+            Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
+            var prefix = RowKeys.One(key, RowKeys.NamePrefix, directory.Number);
+            var past = (IHistoryView)rows;
+            var directories = DirectoriesMax;
+            foreach (var gone in past.FindGone(prefix, countMax))
+            {
+                var link = InodeRows.ReadLink(gone.Value);
+                var isMoved = InodeRows.TryGet(present, link.Inode, out var inode) && (inode.Flags & InodeFlags.IsUnnamed) == 0;
+                if (isMoved) continue;
+
+                var last = link.Type == InodeType.Directory ? FindEmptied(past, link.Inode, gone.Gone, ref directories) : gone.Gone;
+                if (!Moment.TryFindFirst(present, moment => moment.Number >= last, out var end)) continue;
+                var name = gone.Key.AsMemory(RowKeys.OneNumberBytes);
+                found.Add(new DeletedName(name, link.Type, SizeBefore(past, gone.Gone, link.Inode), end.Second));
+            }
+        }
+
+        return (FileStatus.Ok, found);
+    }
+
+    /// <summary>
+    /// The moment in which somebody began to empty a directory, which was deleted when nothing was left in it. The one before shows it
+    /// whole.
+    /// </summary>
+    private static uint FindEmptied(IHistoryView past, ulong directory, uint gone, ref int directories)
+    {
+        if (--directories < 0) return gone;
+
+        var first = gone;
+        foreach (var inode in DeletedRows.Read(past, directory, gone, 0).Inodes)
+            first = Math.Min(first, inode.IsEmptied ? FindEmptied(past, inode.Inode, inode.Gone, ref directories) : inode.Gone);
+        return first;
+    }
+
+    private static long SizeBefore(IHistoryView past, uint moment, ulong number)
+    {
+        Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
+        return past.TryGet(RowKeys.One(key, RowKeys.InodePrefix, number), moment - 1, out var row) ? Inode.Read(row).Size : 0;
+    }
+}
+
+/// <summary>A name that led to a file or directory.</summary>
+/// <param name="Second">
+/// When it was deleted, or when somebody began to empty the directory. At this time the past shows it as it was before.
+/// </param>
+public sealed record DeletedName(ReadOnlyMemory<byte> Name, InodeType Type, long Size, long Second);

@@ -1,0 +1,89 @@
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows;
+using Gateway.Replication.Rows.History;
+
+namespace Gateway.FileSystem.History;
+
+/// <summary>
+/// Finds the times that show a file as it was before each of its changes. Versions follow the name, because most programs save by making a
+/// new file and renaming it. Where no file had the name, they follow the file.
+/// </summary>
+internal sealed class FileVersions
+{
+    private const long NanosecondsPerSecond = 1_000_000_000;
+
+    private readonly HistoryTrees _trees;
+    private readonly IRowReader _present;
+    private readonly InodeId _file;
+    private readonly ulong _directory;
+
+    /// <summary>Null if it is not known.</summary>
+    private readonly byte[]? _name;
+
+    public FileVersions(HistoryTrees trees, IRowReader present, InodeId file)
+    {
+        (_trees, _present, _file) = (trees, present, file);
+        _name = NameRows.TryGetOwn(present, file.Number, out _directory, out var name) ? name : null;
+    }
+
+    /// <summary>
+    /// Newest first. Each version tells when it was made, so the one before it is found at that second. Null while old values are still
+    /// being loaded.
+    /// </summary>
+    public List<long>? List(long now, int countMax)
+    {
+        var found = new List<long>();
+        if (!InodeRows.TryGet(_present, _file, out var inode)) return found;
+
+        // A clock that went back may have given a change a time at which it was not there yet. The next one is tried then.
+        var (shown, time) = ((_file.Number, inode.ChangeTime), now + 1);
+        long? next = inode.ChangeTime / NanosecondsPerSecond;
+        for (var tries = 0; next is not null && tries < 2 * countMax && found.Count < countMax; tries++)
+        {
+            time = Math.Min(time - 1, next.Value);
+            using var rows = _trees.OpenRows(time, out var isIncomplete);
+            if (isIncomplete) return null;
+
+            var before = Find(rows);
+            next = before?.ChangeTime / NanosecondsPerSecond ?? FindRemoval(rows, time);
+            Add(before, time);
+        }
+
+        // Behind the window there are only moments with names.
+        foreach (var named in Snapshot.ReadAll(_present).Where(one => one.Second < time).Reverse().Take(countMax - found.Count))
+        {
+            using var rows = _trees.OpenRows(PointInTime.Of(named), out var isIncomplete);
+            if (isIncomplete) return null;
+            Add(Find(rows), named.Second);
+        }
+
+        return found;
+
+        void Add((ulong Inode, long ChangeTime)? version, long second)
+        {
+            if (version is null || version == shown) return;
+            found.Add(second);
+            shown = version.Value;
+        }
+    }
+
+    private (ulong Inode, long ChangeTime)? Find(IRowReader past)
+    {
+        var number = _name is not null && HistoryDirectory.Find(_present, past, _directory) is { } directory
+            && InodeRows.TryGetLink(past, directory, _name, out var link) && link.Type != InodeType.Directory
+                ? link.Inode
+                : _file.Number;
+        return InodeRows.TryGet(past, number, out var inode) ? (number, inode.ChangeTime) : null;
+    }
+
+    /// <summary>An earlier second at which the name may have been there. Null if it never was.</summary>
+    private long? FindRemoval(IRowReader past, long time)
+    {
+        if (_name is null || HistoryDirectory.Find(_present, past, _directory) is not { } directory) return null;
+        if (FormerNameRows.Find(_present, directory, _name) is not var (gone, _)) return null;
+        if (Moment.TryFindFirst(_present, moment => moment.Number >= gone, out var last) && last.Second < time) return last.Second;
+
+        // Only the last removal is recorded. An earlier one was a change of the directory.
+        return InodeRows.TryGet(past, directory, out var inode) ? inode.ChangeTime / NanosecondsPerSecond : null;
+    }
+}

@@ -1,0 +1,11 @@
+namespace Gateway.FileSystem;
+
+/// <summary>
+/// An inode of the volume: inode number (never reused within the volume) and the generation it was made with, so that a
+/// handle from before a restore to an older state does not reach a newer file.
+/// </summary>
+public readonly record struct InodeId(ulong Number, uint Generation)
+{
+    /// <summary>Inode number of the root directory.</summary>
+    public const ulong RootInode = 1;
+}

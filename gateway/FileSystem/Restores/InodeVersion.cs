@@ -1,0 +1,53 @@
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows;
+
+namespace Gateway.FileSystem.Restores;
+
+/// <summary>The attributes of an inode, with its extended attributes, its access list and its link target as rows.</summary>
+internal sealed record InodeVersion(Inode Inode, IReadOnlyList<(byte Kind, byte[] Value)> Rows)
+{
+    /// <summary>The flags that say which rows there are.</summary>
+    public const InodeFlags ListFlags = InodeFlags.HasDescriptor | InodeFlags.HasPosixLists;
+
+    private const int OwnerBits = 0x1C0;
+
+    public static IReadOnlyList<byte> Kinds { get; } = [RowKeys.ExtendedAttributesPrefix, RowKeys.DescriptorPrefix, RowKeys.TargetPrefix];
+
+    public int RowBytes => Rows.Sum(row => row.Value.Length);
+
+    /// <summary>Null if there is no such inode.</summary>
+    public static InodeVersion? Read(IRowReader rows, ulong number)
+    {
+        if (!InodeRows.TryGet(rows, number, out var inode)) return null;
+
+        var found = new List<(byte Kind, byte[] Value)>();
+        if (inode.ExtendedAttributeBytes != 0) Add(RowKeys.ExtendedAttributesPrefix);
+        if ((inode.Flags & ListFlags) != 0) Add(RowKeys.DescriptorPrefix);
+        if (inode.Type == InodeType.SymbolicLink) Add(RowKeys.TargetPrefix);
+        return new InodeVersion(inode, found);
+
+        void Add(byte kind)
+        {
+            if (rows.TryGet(RowKeys.One(kind, number), out var value)) found.Add((kind, value.ToArray()));
+        }
+    }
+
+    /// <summary>Empty if there is no row of the kind.</summary>
+    public ReadOnlySpan<byte> RowOf(byte kind) => Rows.FirstOrDefault(row => row.Kind == kind).Value;
+
+    public bool HasPermissionsOf(InodeVersion other) =>
+        (Inode.Mode, Inode.Uid, Inode.Gid) == (other.Inode.Mode, other.Inode.Uid, other.Inode.Gid)
+        && RowOf(RowKeys.DescriptorPrefix).SequenceEqual(other.RowOf(RowKeys.DescriptorPrefix));
+
+    /// <summary>The times of the last access and change do not count. The write time of a directory is compared by itself.</summary>
+    public bool HasAttributesOf(InodeVersion other) =>
+        HasPermissionsOf(other)
+        && (Inode.Dos, Inode.BirthTime) == (other.Inode.Dos, other.Inode.BirthTime)
+        && (Inode.IsDirectory || Inode.ModifyTime == other.Inode.ModifyTime)
+        && RowOf(RowKeys.ExtendedAttributesPrefix).SequenceEqual(other.RowOf(RowKeys.ExtendedAttributesPrefix));
+
+    /// <summary>The same inode, closed to everybody except its owner.</summary>
+    public InodeVersion Closed() => new(
+        Inode with { Mode = (ushort)(Inode.Mode & OwnerBits), Flags = Inode.Flags & ~ListFlags },
+        [.. Rows.Where(row => row.Kind != RowKeys.DescriptorPrefix)]);
+}

@@ -1,0 +1,186 @@
+using Gateway.Replication.Disks;
+
+namespace Gateway.Replication.Rows.History;
+
+/// <summary>
+/// A thread that moves full runs from the tables in the rows' file to files of their own, merges these, and drops what the history no
+/// longer reaches.
+/// </summary>
+/// <remarks>Any thread.</remarks>
+internal sealed class RunMover : IDisposable
+{
+    private readonly LmdbEnvironment _environment;
+    private readonly RunFiles _files;
+    private readonly RunMerge _merge;
+    private readonly object _gate = new();
+    private readonly Thread _thread;
+    private Exception? _failure;
+    private bool _isDue = true;
+    private bool _isWorking;
+    private bool _isClosing;
+
+    public RunMover(LmdbEnvironment environment, RunFiles files)
+    {
+        (_environment, _files) = (environment, files);
+        _merge = new RunMerge(files, TryGiveWay);
+        _thread = new Thread(Run) { IsBackground = true, Name = "history" };
+        _thread.Start();
+    }
+
+    /// <summary>To be called when a run is full and committed, and when less of the past is kept.</summary>
+    public void Wake()
+    {
+        lock (_gate)
+        {
+            _isDue = true;
+            Monitor.PulseAll(_gate);
+        }
+    }
+
+    /// <summary>Waits until a full run is in a file, unless the history does not reach back to it any more.</summary>
+    /// <exception cref="DiskException">The disk is full or failed.</exception>
+    /// <exception cref="LmdbException">The same.</exception>
+    public void WaitFor(uint run)
+    {
+        lock (_gate)
+        {
+            while (!_files.Has(run) && run >= FindFirst())
+            {
+                if (!_isDue && !_isWorking)
+                    throw _failure ?? new InvalidOperationException($"Run {run} is neither in the rows nor in a file.");
+                Monitor.Wait(_gate);
+            }
+        }
+    }
+
+    /// <summary>Deletes all files.</summary>
+    public void Clear()
+    {
+        lock (_gate)
+        {
+            while (_isWorking) Monitor.Wait(_gate);
+            _files.Replace(_files.All, null);
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isClosing = true;
+            Monitor.PulseAll(_gate);
+        }
+
+        _thread.Join();
+    }
+
+    private void Run()
+    {
+        while (WaitUntilDue())
+        {
+            Exception? failure = null;
+            try
+            {
+                Move();
+                DropOld();
+                while (TryMerge()) { }
+            }
+            catch (Exception e) when (e is DiskException or LmdbException or IOException)
+            {
+                // Whoever needs the place of a run gets to know it. The next run that is full is another attempt.
+                failure = e;
+            }
+
+            lock (_gate)
+            {
+                (_failure, _isWorking) = (failure, false);
+                Monitor.PulseAll(_gate);
+            }
+        }
+    }
+
+    private bool WaitUntilDue()
+    {
+        lock (_gate)
+        {
+            while (!_isDue && !_isClosing) Monitor.Wait(_gate);
+            _isDue = false;
+            _isWorking = !_isClosing;
+            return _isWorking;
+        }
+    }
+
+    // A run that is full does not wait for a long merge: the writer of the rows may need its place. False if the thread is to end.
+    private bool TryGiveWay(TimeSpan time)
+    {
+        lock (_gate)
+        {
+            if (!_isClosing && !_isDue) Monitor.Wait(_gate, time);
+            if (_isClosing) return false;
+            if (!_isDue) return true;
+            _isDue = false;
+        }
+
+        Move();
+        return true;
+    }
+
+    // Each run has a view of the rows of its own, so that no view is open for long.
+    private void Move()
+    {
+        while (TryMoveNext())
+        {
+            lock (_gate) Monitor.PulseAll(_gate);
+        }
+    }
+
+    private bool TryMoveNext()
+    {
+        using var rows = OpenRows();
+        var open = Moment.FindPresent(rows).Run;
+        var run = Math.Max(LmdbHistory.OldestTable(_environment, open), FirstOf(HistoryRow.Find(rows)));
+        while (run < open && (!rows.HasTable(run) || _files.Has(run))) run++;
+        if (run >= open) return false;
+
+        using var writer = new RunFileWriter(_files, "run.tmp");
+        using (var cursor = rows.OpenRun(run)!)
+        {
+            for (var more = cursor.Seek(default); more; more = cursor.MoveNext()) writer.Add(cursor.Key, cursor.Value);
+        }
+
+        _files.Replace([], writer.Finish(run, run));
+        return true;
+    }
+
+    private void DropOld()
+    {
+        var first = FindFirst();
+        _files.Replace([.. _files.All.Where(file => file.Last < first)], null);
+    }
+
+    // The first run that is needed.
+    private static uint FirstOf(HistoryRow? history) => history?.FirstRun ?? uint.MaxValue;
+
+    private uint FindFirst() => FirstOf(FindHistory());
+
+    private bool TryMerge()
+    {
+        HistoryRow history;
+        SnapshotTable named;
+        using (var rows = OpenRows())
+        {
+            if (HistoryRow.Find(rows) is not { } kept) return false;
+            (history, named) = (kept, SnapshotTable.Read(rows));
+        }
+
+        return _merge.TryRun(history, named);
+    }
+
+    private HistoryRow? FindHistory()
+    {
+        using var rows = OpenRows();
+        return HistoryRow.Find(rows);
+    }
+
+    private LmdbSnapshot OpenRows() => new(_environment, _environment.Enter(), _files);
+}

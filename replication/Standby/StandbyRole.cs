@@ -1,0 +1,139 @@
+using Gateway.Replication.Control;
+using Gateway.Replication.Owner;
+
+namespace Gateway.Replication.Standby;
+
+/// <summary>The decision to take a volume over.</summary>
+/// <param name="Cause">Not <see cref="TakeoverCause.None"/>.</param>
+/// <param name="Epoch">
+/// The epoch on which the decision is based. If the control record has another one by now, the decision is void.
+/// </param>
+/// <param name="Detected">How long it took to detect the cause.</param>
+internal sealed record TakeoverDecision(TakeoverCause Cause, ulong Epoch, TimeSpan Detected);
+
+/// <summary>
+/// The stage in which a gateway stands by. Keeps the rows level, decides when to try a takeover, and announces the gateway as a
+/// standby until this object is disposed.
+/// </summary>
+internal sealed class StandbyRole : IAsyncDisposable
+{
+    /// <summary>A standby is ready if it lacks at most this many entries, because they are fetched very quickly.</summary>
+    private const ulong ReadyBehindMax = 2000;
+
+    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RivalPause = TimeSpan.FromMilliseconds(50);
+
+    private readonly VolumeSite _site;
+    private readonly VolumeNews _news;
+    private readonly string _gateway;
+    private readonly Signal _signal;
+    private readonly Random _random;
+    private readonly Announcement _presence;
+    private TakeoverCause _cause;
+    private long _causeSince;
+    private double _luck;
+    private bool _tailEnded;
+
+    public StandbyRole(
+        VolumeSite site, VolumeNews news, IControlPlane control, VolumeLifecycleOptions options, Signal signal, Random random)
+    {
+        (_site, _news, _gateway, _signal, _random) = (site, news, options.Gateway, signal, random);
+        Tail = new VolumeTail(site, news, signal.Raise);
+
+        // A value under this key was left by an earlier process of this gateway, so it may always be removed.
+        _presence = new Announcement(
+            control, VolumeKeys.StandbyOf(site.Options.Volume, _gateway), PresenceJson(false),
+            options.PresenceTimeToLive, _ => true, site.Time);
+    }
+
+    public VolumeTail Tail { get; }
+
+    /// <summary>
+    /// Returns when this gateway should try a takeover. Also returns, without a cause, when the members of the volume have
+    /// changed and new links are needed.
+    /// </summary>
+    /// <param name="notBefore">Earliest time for the takeover, as a timestamp.</param>
+    public async Task<TakeoverDecision> RunAsync(long notBefore, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (Tail.Failure is { } failure) throw new IOException($"The rows cannot be kept level: {failure.Message}", failure);
+
+            // While this gateway must not take the volume over yet, it does not announce itself as ready. Otherwise the owner
+            // could hand the volume over, and nobody would serve it until the owner took it back.
+            var held = Held(notBefore);
+            _presence.Set(PresenceJson(IsReady && held == TimeSpan.Zero));
+            var view = View();
+            if (!_site.Follows(view.Record))
+                return new TakeoverDecision(TakeoverCause.None, view.Record.Epoch, TimeSpan.Zero);
+
+            var left = Left(view, notBefore);
+            if (left <= TimeSpan.Zero) return new TakeoverDecision(_cause, view.Record.Epoch, Detected(view));
+            var wait = left < LookAgain ? left : LookAgain;
+            await _signal.WaitAsync(held > TimeSpan.Zero && held < wait ? held : wait, cancellation);
+        }
+    }
+
+    /// <summary>Stops writing rows. The gateway is still announced as a standby, because it may be trying a takeover.</summary>
+    public async Task EndTailAsync()
+    {
+        if (_tailEnded) return;
+        _tailEnded = true;
+        await Tail.DisposeAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await EndTailAsync();
+        await _presence.DisposeAsync();
+    }
+
+    private bool IsReady => Tail.Accounts.Any(account => account is not null) && Tail.BehindEntries <= ReadyBehindMax;
+
+    private string PresenceJson(bool isReady) => ControlJson.Write(new StandbyPresence(_gateway, isReady));
+
+    private TakeoverView View() => new()
+    {
+        Gateway = _gateway,
+        Volume = _site.Options.Volume,
+        Record = _news.Record,
+        EpochAge = _news.EpochAge,
+        Accounts =
+        [
+            .. Tail.Accounts.OfType<NodeAccount>()
+                .Select(account => (_site.Time.GetElapsedTime(account.ReceivedAt), account)),
+        ],
+        Placement = _news.Placement?.Gateway,
+        Standbys = _news.Standbys,
+        VolumesOwned = _news.VolumesOwned,
+    };
+
+    // Returns the expected time until the takeover is tried.
+    private TimeSpan Left(TakeoverView view, long notBefore)
+    {
+        var cause = TakeoverRule.CauseOf(view);
+        var now = _site.Time.GetTimestamp();
+        if (cause != _cause) (_cause, _causeSince, _luck) = (cause, now, _random.NextDouble());
+        if (cause == TakeoverCause.None) return LookAgain;
+        if (TakeoverRule.IsRivalAtWork(view, _luck)) return RivalPause;
+
+        var left = TakeoverRule.PatienceOf(view, cause, _luck) - _site.Time.GetElapsedTime(_causeSince, now);
+        var held = Held(notBefore);
+        return left > held ? left : held;
+    }
+
+    private TimeSpan Held(long notBefore)
+    {
+        var now = _site.Time.GetTimestamp();
+        return notBefore > now ? _site.Time.GetElapsedTime(now, notBefore) : TimeSpan.Zero;
+    }
+
+    private TimeSpan Detected(TakeoverView view)
+    {
+        if (_cause != TakeoverCause.Silent) return _site.Time.GetElapsedTime(_causeSince);
+
+        var silence = TakeoverRule.SilenceOf(view.Record.LeaseMilliseconds);
+        return view.Accounts.Select(told => told.Account.SinceHeartbeat).Where(since => since >= silence).Min();
+    }
+}

@@ -1,0 +1,288 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.Replication.Control;
+using Gateway.Replication.Owner;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Replication.Standby;
+
+/// <summary>
+/// The whole life of one volume at one gateway: it stands by, takes the volume over, owns and serves it, and stands by again,
+/// until it is stopped. If the volume is lost, the server stops, but not the process.
+/// </summary>
+/// <remarks>Any thread. One loop does the work and calls the server, one call at a time.</remarks>
+[SuppressMessage("Maintainability", "CA1506", Justification = "The stages of a gateway's life with a volume meet here.")]
+public sealed class VolumeLifecycle : IAsyncDisposable
+{
+    private static readonly TimeSpan ControlPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan FailurePause = TimeSpan.FromSeconds(5);
+
+    private readonly VolumeLifecycleOptions _options;
+    private readonly IControlPlane _control;
+    private readonly IVolumeServer _server;
+    private readonly TimeProvider _time;
+    private readonly Random _random;
+    private readonly ILogger _logger;
+    private readonly VolumeSite _site;
+    private readonly Signal _signal;
+    private readonly CancellationTokenSource _stop = new();
+    private Task _running = Task.CompletedTask;
+    private VolumeNews? _news;
+    private OwnerRole? _ownerRole;
+    private volatile StandbyRole? _standby;
+    private volatile OwnedVolume? _owned;
+    private volatile TakeoverReport? _lastTakeover;
+    private volatile string _state = "starting";
+    private volatile string? _awaited;
+    private WaitNotice? _notice;
+    private ulong _gaveUpEpoch;
+    private bool _disposed;
+
+    /// <param name="options">Volume, nodes, and the name of this gateway.</param>
+    /// <param name="control">The control plane, shared with the other gateways.</param>
+    /// <param name="server">Started when this gateway becomes the owner, and stopped when it no longer is.</param>
+    /// <param name="time">Its timestamps must come from the boot-time clock, in nanoseconds (quorum-protocol.md §5.2).</param>
+    /// <param name="random">For pauses that keep gateways from trying a takeover at the same time. Only used by the loop.</param>
+    public VolumeLifecycle(
+        VolumeLifecycleOptions options, IControlPlane control, IVolumeServer server, TimeProvider time, Random random,
+        ILoggerFactory loggers)
+    {
+        options.Validate();
+        (_options, _control, _server, _time, _random) = (options, control, server, time, random);
+        _logger = loggers.CreateLogger<VolumeLifecycle>();
+        _site = new VolumeSite(options.Replication, control, time, loggers);
+        _signal = new Signal(time);
+    }
+
+    /// <inheritdoc cref="ReplicationOptions.VolumeId"/>
+    public Guid? VolumeId => _options.Replication.VolumeId;
+
+    /// <summary>The volume while this gateway owns it; else null.</summary>
+    public OwnedVolume? Owned => _owned;
+
+    public VolumeStatus Status => Read() with
+    {
+        Gateway = _options.Gateway,
+        Role = _owned is not null ? "owner" : _state,
+        Owner = _news?.Owner?.Gateway,
+        OwnerAddress = _news?.Owner?.Addresses is [var address, ..] ? address : null,
+        EpochAge = _news?.EpochAge ?? TimeSpan.Zero,
+        Wanted = _news?.Placement?.Gateway,
+        LastTakeover = _lastTakeover,
+        Waits = Waits() ?? "",
+    };
+
+    /// <summary>Starts the loop. If the control plane does not answer, the loop tries again.</summary>
+    public void Start()
+    {
+        _running = RunAsync();
+
+        // The reason of a failed attempt is left out here, because it was logged with the attempt.
+        _notice = new WaitNotice(
+            _options.Replication.Volume, () => Waits() is { } waits && waits != _awaited ? waits : null, _time, _logger);
+    }
+
+    /// <summary>Requests a move of the volume to a gateway that stands by, and waits until that gateway serves it.</summary>
+    /// <exception cref="ControlPlaneException">The control plane does not answer. The volume may move nevertheless.</exception>
+    public Task<MoveOutcome> MoveAsync(string gateway, CancellationToken cancellation) =>
+        new VolumeMove(_control, _options.Replication.Volume, _time).RunAsync(gateway, cancellation);
+
+    /// <summary>
+    /// For a drill: leaves the volume as if this process had crashed. Nothing is flushed, released or announced, and this
+    /// gateway waits before it tries to own the volume again, so that others can take it over. False when this gateway does not
+    /// own the volume.
+    /// </summary>
+    public bool TryAbandon()
+    {
+        if (_owned is null) return false;
+        _ownerRole!.Abandon();
+        return true;
+    }
+
+    /// <summary>Gives the volume up in good order if it is owned, and stops the loop.</summary>
+    public async Task StopAsync()
+    {
+        if (_disposed) return;
+        await _stop.CancelAsync();
+        await _running;
+    }
+
+    /// <summary>
+    /// Returns a row from this gateway's rows, which may be outdated; null when there is none. Only between
+    /// <see cref="StopAsync"/> and disposal.
+    /// </summary>
+    public byte[]? FindRow(ReadOnlySpan<byte> key)
+    {
+        if (_disposed || _site.Rows is not { } rows) return null;
+        using var snapshot = rows.OpenSnapshot();
+        return snapshot.TryGet(key, out var value) ? value.ToArray() : null;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_disposed) return;
+        await StopAsync();
+        _disposed = true;
+        if (_notice is not null) await _notice.DisposeAsync();
+        if (_news is not null) await _news.DisposeAsync();
+        await _site.DisposeAsync();
+        _stop.Dispose();
+    }
+
+    private async Task RunAsync()
+    {
+        await Task.Yield();
+        var notBefore = _time.GetTimestamp();
+        while (!_stop.IsCancellationRequested)
+        {
+            var pause = TimeSpan.Zero;
+            try
+            {
+                pause = await LiveOnceAsync(notBefore);
+            }
+            catch (OperationCanceledException) when (_stop.IsCancellationRequested)
+            {
+                // Stopped; the loop ends.
+            }
+            catch (ControlPlaneException failure)
+            {
+                StandbyLog.ControlAway(_logger, failure.Message);
+                (_awaited, pause) = ($"the control plane to answer: {failure.Message.TrimEnd('.')}", ControlPause);
+            }
+#pragma warning disable CA1031 // Any failure is logged, and the loop continues with rows that are opened again.
+            catch (Exception failure)
+#pragma warning restore CA1031
+            {
+                StandbyLog.Failed(_logger, _options.Replication.Volume, failure);
+                _site.DistrustRows();
+                (_awaited, pause) = (Takeover.NextTryAfter(failure.Message), FailurePause);
+            }
+
+            notBefore = _time.GetTimestamp() + (long)(pause.TotalSeconds * _time.TimestampFrequency);
+            _state = "waiting";
+            if (_news is null) await PauseAsync(pause);
+        }
+
+        _state = "stopped";
+    }
+
+    private async Task PauseAsync(TimeSpan pause)
+    {
+        try
+        {
+            await Task.Delay(pause, _time, _stop.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // Stopped; the loop ends.
+        }
+    }
+
+    // One cycle: stands by, takes the volume over, and owns it until it is lost or given up. Returns how long to wait before
+    // the next attempt.
+    private async Task<TimeSpan> LiveOnceAsync(long notBefore)
+    {
+        await OpenAsync();
+        Takeover takeover;
+        OwnedVolume? owned;
+        await using (var role = new StandbyRole(_site, _news!, _control, _options, _signal, _random))
+        {
+            takeover = await StandByAsync(role, notBefore);
+            if (!takeover.IsDue) return TimeSpan.Zero;
+
+            // The gateway stays announced as a standby during the takeover. After a hand-over, others wait only for a gateway
+            // that they see.
+            _state = "taking";
+            owned = await takeover.TryAsync(_stop.Token);
+        }
+
+        if (owned is null)
+        {
+            _awaited = takeover.Waits;
+            return takeover.Pause;
+        }
+
+        await using (owned)
+        {
+            try
+            {
+                _owned = owned;
+                if (owned.Epoch == _gaveUpEpoch + 1) _ownerRole!.TookBack();
+                var reason = await _ownerRole!.RunAsync(
+                    owned, () => _lastTakeover = takeover.Report(owned), _stop.Token);
+                _gaveUpEpoch = reason == ServerStop.HandOver ? owned.Epoch : 0;
+                _awaited = _ownerRole.Problem is { } problem ? Takeover.NextTryAfter(problem) : null;
+                var isFailure = reason == ServerStop.Abandoned
+                    || reason == ServerStop.Shutdown && !_stop.IsCancellationRequested;
+                if (reason != ServerStop.Broken) return isFailure ? FailurePause : TimeSpan.Zero;
+            }
+            finally
+            {
+                _owned = null;
+            }
+        }
+
+        _site.DistrustRows();
+        return FailurePause;
+    }
+
+    private async Task OpenAsync()
+    {
+        if (_news is null || _site.Rows is null || !_site.Follows(_news.Record)) await _site.OpenAsync(_stop.Token);
+        if (_news is not null) return;
+
+        var volume = _options.Replication.Volume;
+        _news = new VolumeNews(_control, volume, _site.Record, _time, _logger, _signal.Raise);
+        _ownerRole = new OwnerRole(_site, _news, _control, _server, _options, _signal, _logger);
+    }
+
+    private async Task<Takeover> StandByAsync(StandbyRole role, long notBefore)
+    {
+        StandbyLog.StandingBy(_logger, _options.Replication.Volume);
+        try
+        {
+            (_standby, _state) = (role, "standby");
+            return new Takeover(_site, await role.RunAsync(notBefore, _stop.Token), _awaited, _logger);
+        }
+        finally
+        {
+            _standby = null;
+            await role.EndTailAsync();
+        }
+    }
+
+    // Returns null while a gateway serves the volume, as far as is known here.
+    private string? Waits()
+    {
+        if (_stop.IsCancellationRequested) return null;
+        if (_owned is { LeaseValid: true }) return null;
+
+        var nodes = VolumeWait.ForNodes(_site.Peers);
+        if (_owned is not null) return nodes ?? "its nodes to answer, which are connected and silent";
+        if (_news?.Owner is { } owner && owner.Gateway != _options.Gateway) return null;
+        return nodes ?? _awaited ?? (_news is { Record: { Epoch: > 0 } record } && _state == "standby"
+            ? $"the lease to end of the gateway that had it last, {record.OwnerAddress}"
+            : "the control plane, and links to its nodes");
+    }
+
+    private VolumeStatus Read()
+    {
+        if (_owned is { } owned) return owned.Status;
+
+        var status = VolumeStatusView.Unowned(_options.Replication.Volume, _state, _site.Peers);
+        if (_standby is not { } standby) return status;
+
+        var accounts = standby.Tail.Accounts;
+        return status with
+        {
+            Nodes = [.. status.Nodes.Select(node => node with
+            {
+                CommitHint = accounts.FirstOrDefault(account => account?.Node == node.Node)?.CommitHint ?? 0,
+            })],
+            Epoch = _news!.Record.Epoch,
+            CommitIndex = standby.Tail.AppliedIndex + standby.Tail.BehindEntries,
+            AppliedIndex = standby.Tail.AppliedIndex,
+            BehindEntries = (long)standby.Tail.BehindEntries,
+            BehindMilliseconds = (long)standby.Tail.Behind.TotalMilliseconds,
+        };
+    }
+}

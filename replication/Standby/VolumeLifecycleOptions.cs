@@ -1,0 +1,39 @@
+using Gateway.Replication.Owner;
+
+namespace Gateway.Replication.Standby;
+
+/// <summary>Settings of a <see cref="VolumeLifecycle"/>.</summary>
+public sealed record VolumeLifecycleOptions
+{
+    /// <summary>Longest name of a gateway, in bytes of UTF-8.</summary>
+    public const int GatewayBytesMax = 64;
+
+    public required ReplicationOptions Replication { get; init; }
+
+    /// <summary>Name of this gateway. It must be unique in the cluster.</summary>
+    public required string Gateway { get; init; }
+
+    /// <summary>
+    /// The addresses at which clients find the volume while this gateway owns it. They are announced in the control plane.
+    /// </summary>
+    public IReadOnlyList<string> Addresses { get; init; } = [];
+
+    /// <summary>How long the control plane keeps this gateway's presences after its end, in whole seconds.</summary>
+    public TimeSpan PresenceTimeToLive { get; init; } = TimeSpan.FromSeconds(4);
+
+    /// <summary>
+    /// How long an owner continues without a valid owner lease if it cannot find out whether another gateway owns the volume.
+    /// </summary>
+    public TimeSpan LeaseLostAfter { get; init; } = TimeSpan.FromSeconds(6);
+
+    /// <summary>How long a server may take to finish running requests.</summary>
+    public TimeSpan ServerStopTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <exception cref="ArgumentException">A value is out of its bounds. The message names it.</exception>
+    public void Validate()
+    {
+        Replication.Validate();
+        if (Gateway.Length == 0 || Gateway.Contains('/') || System.Text.Encoding.UTF8.GetByteCount(Gateway) > GatewayBytesMax)
+            throw new ArgumentException($"'{Gateway}' is no name of a gateway.");
+    }
+}

@@ -1,0 +1,23 @@
+using Gateway.Replication.Rows.History;
+
+namespace Gateway.Replication.Store.History;
+
+/// <summary>Frees what the history does not reach any more: slices of files, and slices with old values.</summary>
+/// <param name="dead">Slices that no view needed when they were found. Later names do not need them either.</param>
+internal sealed class FreeHistory(IReadOnlyList<DeadSlice> dead) : SystemMutation
+{
+    public override void Execute(MutationContext context)
+    {
+        foreach (var one in dead)
+        {
+            // It may have been taken back from the past meanwhile.
+            var key = DeadSlice.Key(one.Death, one.Slice.Id);
+            if (!context.TryGet(key, out _)) continue;
+            context.Discard(one.Slice);
+            context.Delete(key);
+        }
+
+        var runs = SlicedRun.ReadAll(context, 0, HistoryRow.Find(context)?.FirstRun ?? uint.MaxValue);
+        foreach (var run in runs) run.Delete(context);
+    }
+}
