@@ -1,5 +1,5 @@
 # A cluster on one machine, to try things out and to copy from: three etcd, three nodes, two gateways, a client, Prometheus.
-# How to: docs/containers.md. Works with the plugin `docker compose` and with docker-compose 1.29.
+# How to: docs/start/containers.md. Works with the plugin `docker compose` and with docker-compose 1.29.
 #
 # One network, so that eth0 is sure to be the device of every container: the address of the volume "files", 172.30.77.50, goes to it on
 # the gateway that owns the volume. Addresses are fixed because clients, etcd and gateways know them.

@@ -1,5 +1,5 @@
 # kubectl apply -k container/kubernetes, after: openssl rand -hex 32 > container/kubernetes/secret
-# What readiness means here, and how to update: docs/containers.md.
+# What readiness means here, and how to update: docs/start/containers.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: nasgate

@@ -6,7 +6,7 @@ using Gateway.FileSystem.History;
 namespace Gateway.Settings;
 
 /// <summary>
-/// Times of the past as people write them (docs/commands.md): <c>2h</c> ago, <c>yesterday</c>, <c>20:10</c>, <c>2026-12-18 14:05</c>,
+/// Times of the past as people write them (values.md): <c>2h</c> ago, <c>yesterday</c>, <c>20:10</c>, <c>2026-12-18 14:05</c>,
 /// RFC 3339, or as in paths.
 /// </summary>
 internal static partial class PointInTimeText

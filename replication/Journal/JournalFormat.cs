@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Gateway.Replication.Journal;
 
 /// <summary>
-/// Layout of a segment file (docs/journal-format.md): a header block, the identifier table, and groups on 4 KiB boundaries. All numbers
+/// Layout of a segment file (journal-format.md): a header block, the identifier table, and groups on 4 KiB boundaries. All numbers
 /// are little-endian.
 /// </summary>
 internal static class JournalFormat

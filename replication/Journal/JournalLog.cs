@@ -5,7 +5,7 @@ namespace Gateway.Replication.Journal;
 
 /// <summary>
 /// The log as segment files: groups on 4 KiB boundaries, each with an identifier in the segment's table, data and
-/// identifier made durable by one flush (docs/journal-format.md).
+/// identifier made durable by one flush (journal-format.md).
 /// </summary>
 /// <remarks>
 /// Threading: one journal thread, except <see cref="PrepareSpare"/> and <see cref="FillAhead"/>, which belong to a background thread.

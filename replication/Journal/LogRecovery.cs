@@ -5,7 +5,7 @@ namespace Gateway.Replication.Journal;
 
 /// <summary>
 /// Reads the newest segment that tells what was before it, and those behind it, in the order they were written, and replays
-/// their groups into an index. See docs/journal-format.md for the rules.
+/// their groups into an index. See journal-format.md for the rules.
 /// </summary>
 internal sealed class LogRecovery
 {

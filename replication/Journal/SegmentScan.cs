@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Journal;
 
-/// <summary>Reads one segment from the medium and applies the recovery table of docs/journal-format.md to its groups.</summary>
+/// <summary>Reads one segment from the medium and applies the recovery table of journal-format.md to its groups.</summary>
 /// <remarks>
 /// A group with bad data is <em>torn</em>, and does not count, if it cannot have been acknowledged. For this, no later group may say
 /// that it was flushed. Also, its identifier must be missing, or some of its sectors must still be as they were before the group was

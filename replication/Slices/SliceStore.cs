@@ -7,7 +7,7 @@ public readonly record struct SliceStoreStatus(
     long Slices, long SliceBytes, int Damaged, long DamageFound, long DamageRepaired, long AvailableBytes, long CompactedBytes);
 
 /// <summary>
-/// The slices of one node, in append-only segment files (docs/journal-format.md), with an index in memory. One flush makes a group of
+/// The slices of one node, in append-only segment files (journal-format.md), with an index in memory. One flush makes a group of
 /// waiting slices durable.
 /// </summary>
 /// <remarks>

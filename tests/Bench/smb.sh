@@ -105,7 +105,7 @@ if [ "${GUEST:-no}" = yes ]; then
   "$here/smb-guest.sh" "$work" "$rounds" "$((megabytes / 4))" "$files" >>"$results"
 fi
 
-# "durable" is Samba with the work of three durable copies added, against Samba alone. The marks are those of docs/performance.md.
+# "durable" is Samba with the work of three durable copies added, against Samba alone. The marks are those of docs/reference/performance.md.
 awk -F'\t' -v type="$type" '
   function quantile(list, share, n, sorted, i, j, t, at) {
     n = split(list, sorted, " ")

@@ -1,5 +1,5 @@
 /*
- * The quorum journal (docs/quorum-protocol.md) as a small model: nodes that promise epochs and keep a log, owners that take
+ * The quorum journal (docs/internals/quorum-protocol.md) as a small model: nodes that promise epochs and keep a log, owners that take
  * an epoch, fence, adopt the best log, replicate and commit. An entry is its epoch: an epoch has one owner, who writes one
  * entry at an index, so (index, epoch) names it.
  *

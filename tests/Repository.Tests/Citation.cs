@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Gateway.Repository.Tests;
 
 /// <summary>
-/// References in prose and comments to the documents of this repository: <c>docs/failover.md</c>,
+/// References in prose and comments to the documents of this repository: <c>failover.md</c>,
 /// <c>quorum-protocol.md §6.2</c>, <c>I6</c> of the same page, <c>ADR 22</c>.
 /// </summary>
 internal static partial class Citation
@@ -14,7 +14,7 @@ internal static partial class Citation
 
     /// <summary>Those that lead nowhere, each with the reason.</summary>
     /// <param name="text">Of a file.</param>
-    /// <param name="folder">Where the file is, from the root: a page beside it may be cited by its name alone.</param>
+    /// <param name="folder">Where the file is, from the root: a page beside it or of the manual may be cited by its name alone.</param>
     public static IEnumerable<string> DeadIn(string text, string folder = "")
     {
         foreach (Match cited in Document().Matches(text))
@@ -35,12 +35,12 @@ internal static partial class Citation
     /// <summary>Numbers of invariants that the quorum protocol does not have.</summary>
     public static IEnumerable<string> UnknownInvariantsIn(string text) =>
         from Match cited in Invariant().Matches(text)
-        where !Pages["docs/quorum-protocol.md"].Invariants.Contains(cited.Value)
+        where !Pages["docs/internals/quorum-protocol.md"].Invariants.Contains(cited.Value)
         select $"{cited}: quorum-protocol.md has no such invariant";
 
     private static MarkdownPage? Find(string name, string folder)
     {
-        string[] places = [folder, "", "docs"];
+        string[] places = [folder, "", "docs", "docs/start", "docs/use", "docs/operate", "docs/reference", "docs/internals"];
         return places
             .Select(place => SourceTree.RelativePath(Path.GetFullPath(Path.Combine(SourceTree.Root, place, name))))
             .Select(Pages.GetValueOrDefault)

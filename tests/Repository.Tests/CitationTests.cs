@@ -28,8 +28,8 @@ public sealed class CitationTests
     }
 
     [TestCase("/// Fences a majority (quorum-protocol.md §6.2, §8).")]
-    [TestCase("// quorum-protocol.md §4 to §6 and docs/failover.md")]
-    [TestCase("# See docs/quorum-protocol.md.")]
+    [TestCase("// quorum-protocol.md §4 to §6 and docs/operate/failover.md")]
+    [TestCase("# See docs/internals/quorum-protocol.md.")]
     [TestCase("/// WRITE: RFC 1813 §99.1 and §99.2, MS-SMB2 §99, https://example.org/none.md")]
     [TestCase("// ADR 9")]
     public void Takes_what_exists(string comment) => Assert.That(Citation.DeadIn(comment), Is.Empty);

@@ -22,7 +22,7 @@ public sealed partial class DocumentationTests
     [Test]
     public void ArchitectureDescribesEverySourceFolder()
     {
-        var page = Path.Combine(SourceTree.Root, "docs/architecture.md");
+        var page = Path.Combine(SourceTree.Root, "docs/internals/architecture.md");
         Assert.That(page, Does.Exist);
         var text = File.ReadAllText(page);
         var missing = SourceFolders.Where(folder => !text.Contains($"`{folder}`", StringComparison.Ordinal));
@@ -34,7 +34,7 @@ public sealed partial class DocumentationTests
     [Test]
     public void ArchitectureNamesTypesThatExist()
     {
-        var text = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/architecture.md"));
+        var text = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/internals/architecture.md"));
         var paths = text[text.IndexOf("## Four paths", StringComparison.Ordinal)..text.IndexOf("## Folders", StringComparison.Ordinal)];
         var files = SourceTree.CSharp.Select(file => Path.GetFileNameWithoutExtension(file.Name)).ToHashSet();
         var named = TypeName.Matches(paths).Select(match => match.Groups[1].Value).Distinct().ToList();
@@ -47,7 +47,7 @@ public sealed partial class DocumentationTests
     [TestCase("LICENSE")]
     [TestCase("CONTRIBUTING.md")]
     [TestCase("CHANGELOG.md")]
-    [TestCase("docs/glossary.md")]
+    [TestCase("docs/reference/glossary.md")]
     public void RepositoryHas(string name) => Assert.That(Path.Combine(SourceTree.Root, name), Does.Exist);
 
     [Test]

@@ -5,7 +5,7 @@ using Gateway.Users;
 
 namespace Gateway.Cli.Calls;
 
-/// <summary>Makes options whose values have several spellings (docs/commands.md). The value of an absent one is null.</summary>
+/// <summary>Makes options whose values have several spellings (values.md). The value of an absent one is null.</summary>
 internal static class ValueOptions
 {
     public static Option<int?> Count(string name, string description) => Make<int?>(name, description, "COUNT", (text, result) =>

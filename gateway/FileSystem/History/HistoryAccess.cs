@@ -7,7 +7,7 @@ namespace Gateway.FileSystem.History;
 
 /// <summary>
 /// Who may do what with an inode of the past: those who were allowed to then, and are allowed to with all its <see cref="Successors"/>. So
-/// a file that is closed to somebody today is closed in the past too (docs/history.md).
+/// a file that is closed to somebody today is closed in the past too (history.md).
 /// </summary>
 /// <param name="trees">The volume.</param>
 /// <param name="folder">Null for the file system of a time.</param>

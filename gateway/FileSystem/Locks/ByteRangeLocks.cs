@@ -6,7 +6,7 @@ namespace Gateway.FileSystem.Locks;
 
 /// <summary>
 /// The byte-range locks and share reservations of a volume, for all protocols. Those of NLM are rows, so a granted lock is held after
-/// any restart or failover, without a grace period or reclaim (docs/failover.md). Those of opens are kept with the opens. The sequencer
+/// any restart or failover, without a grace period or reclaim (failover.md). Those of opens are kept with the opens. The sequencer
 /// grants both kinds and checks each against the other.
 /// </summary>
 /// <remarks>

@@ -5,7 +5,7 @@ using Gateway.Replication.Slices;
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// Keys of the file system's rows; the layout is in docs/file-system-rows.md. Numbers are big-endian so that they
+/// Keys of the file system's rows; the layout is in file-system-rows.md. Numbers are big-endian so that they
 /// sort.
 /// </summary>
 internal static class RowKeys

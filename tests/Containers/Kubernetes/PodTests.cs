@@ -3,7 +3,7 @@ using Gateway.Lab;
 
 namespace Gateway.Containers.Kubernetes;
 
-/// <summary>The pods of the manifests serve without a cluster, and the steps of docs/containers.md change them.</summary>
+/// <summary>The pods of the manifests serve without a cluster, and the steps of containers.md change them.</summary>
 [TestFixture]
 public sealed class PodTests
 {

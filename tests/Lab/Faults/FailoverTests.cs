@@ -7,7 +7,7 @@ namespace Gateway.Lab.Faults;
 
 /// <summary>
 /// The owner of the volume goes, in each way there is, under clients of NFS and of SMB that send until they are answered. The gaps
-/// that are printed are those of <c>docs/failover.md</c>; nothing is asserted of them but a generous bound.
+/// that are printed are those of <c>failover.md</c>; nothing is asserted of them but a generous bound.
 /// </summary>
 /// <remarks><c>NASGATE_FAILOVER_ROUNDS</c> is how often the owner goes in each way.</remarks>
 [TestFixture, Category("Faults")]

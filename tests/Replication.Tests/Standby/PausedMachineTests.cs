@@ -7,7 +7,7 @@ namespace Gateway.Replication.Tests.Standby;
 public sealed class PausedMachineTests
 {
     /// <summary>
-    /// With the owner lease, old data is returned until the lease ends by the clock that stood still. docs/failover.md
+    /// With the owner lease, old data is returned until the lease ends by the clock that stood still. failover.md
     /// describes this.
     /// </summary>
     [TestCase(false, StoreOutcome.Ok)]
