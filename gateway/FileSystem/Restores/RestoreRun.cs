@@ -1,7 +1,5 @@
 using Gateway.FileSystem.History;
-using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
-using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Restores;
 
@@ -11,6 +9,7 @@ internal sealed class RestoreRun(HistoryTrees trees, RestoreJob job)
     private const int BytesPerMutation = 1 << 20;
 
     private readonly RestoredOpens _opens = new(trees.Present);
+    private readonly RestoredQuotas _quotas = new(trees, job);
     private List<RestoreStep> _batch = [];
     private int _bytes;
 
@@ -33,7 +32,7 @@ internal sealed class RestoreRun(HistoryTrees trees, RestoreJob job)
     {
         var status = await ForEachStepAsync(step => TakeAsync(step, cancellation), cancellation);
         if (status == FileStatus.Ok) status = await CommitAsync(cancellation);
-        return status == FileStatus.Ok ? await HandOverQuotasAsync(cancellation) : status;
+        return status == FileStatus.Ok ? await _quotas.HandOverAsync(cancellation) : status;
     }
 
     private async Task<FileStatus> ForEachStepAsync(Func<RestoreStep, ValueTask<FileStatus>> take, CancellationToken cancellation)
@@ -60,39 +59,13 @@ internal sealed class RestoreRun(HistoryTrees trees, RestoreJob job)
 
         if (step is not RestoreStep.Commit)
         {
-            _batch.Add(step is RestoreStep.Unlink unlink ? WithFormerPath(unlink) : step);
+            _batch.Add(step is RestoreStep.Unlink unlink ? _quotas.WithFormerPath(unlink) : step);
             _bytes += step.Bytes;
             return FileStatus.Ok;
         }
 
         // A directory may move between quotas only when all accounts are nested as their directories are.
         return await Tree.Quotas.CountAsync(cancellation) ? FileStatus.Ok : FileStatus.Unavailable;
-    }
-
-    /// <summary>The path is that of the undo time, so a restore that is resumed finds the same one.</summary>
-    private RestoreStep.Unlink WithFormerPath(RestoreStep.Unlink step)
-    {
-        if (step.Present.Inode.Inode.QuotaDirectory != step.Present.Number) return step;
-
-        using var before = trees.OpenRows(job.Undo, out _);
-        var path = InodePath.Of(before, step.Present.Number);
-        return InodePath.IsWhole(path) ? step with { FormerPath = path } : step;
-    }
-
-    /// <summary>Comes last, when every directory has its final path.</summary>
-    private async Task<FileStatus> HandOverQuotasAsync(CancellationToken cancellation)
-    {
-        List<string> paths;
-        using (var rows = trees.Store.OpenSnapshot()) paths = WaitingQuotas.ListDue(rows, job.Path);
-        foreach (var path in paths)
-        {
-            if (!await Tree.Quotas.CountAsync(cancellation)) return FileStatus.Unavailable;
-
-            var outcome = await trees.Store.ExecuteAsync(new WaitingQuotas.Handover(path), cancellation);
-            if (outcome != StoreOutcome.Ok) return StoreStatus.Of(outcome);
-        }
-
-        return FileStatus.Ok;
     }
 
     private async Task<FileStatus> CommitAsync(CancellationToken cancellation)
