@@ -116,7 +116,7 @@ make_packages() {
   "$sources/pack" --out "$work/new"
 }
 
-make_packages_before() { "$root/pack" --from "file://$root" --ref "$release" --out "$work/old" && ls "$work/old"/*"+$release"_*.deb; }
+make_packages_before() { "$root/pack" --from "file://$root" --ref "$release" --out "$work/old" && ls "$work/old"/*"+$release"*_*.deb; }
 
 # shellcheck source=/dev/null
 . "$here/licences.sh"
