@@ -30,7 +30,7 @@ internal enum AuditAction
     Read,
 }
 
-/// <summary>Hears the acts of one volume.</summary>
+/// <summary>Receives the audit events of one volume.</summary>
 internal abstract class AuditListener
 {
     public abstract bool WantsReads { get; }

@@ -6,7 +6,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// Turns an empty file or directory into a symbolic link, or a symbolic link into an empty file. SMB clients do this to a
+/// Turns an empty file or directory into a symbolic link, or a symbolic link into an empty file. SMB clients do this to an
 /// inode that they have open (MS-FSA 2.1.5.10.37, FSCTL_SET_REPARSE_POINT).
 /// </summary>
 /// <param name="target">The target of the link; null to make a file.</param>

@@ -5,8 +5,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// Inodes whose last name was removed while they were open. Opens end with the process, but for persistent ones: whoever
-/// opens the volume next removes what is not open then.
+/// Inodes whose last name was removed while they were open. Only persistent opens outlive the process, so the next owner
+/// of the volume removes each of these inodes that is no longer open.
 /// </summary>
 /// <remarks>
 /// <code>

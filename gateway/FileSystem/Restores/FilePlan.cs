@@ -30,7 +30,7 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
         }
 
         changes.Files++;
-        changes.ComparePermissions(place, past, present?.Inode ?? scope.FindLatest(source));
+        changes.ComparePermissions(place, past, present?.Version ?? scope.FindLatest(source));
         var kept = present is not null && CanStay(present, source, past) ? present : null;
         if (present?.Number != source && MayHaveOtherLink(source, past))
         {
@@ -88,7 +88,7 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
         else
         {
             // The attributes come first, so that the name does not show the file with other permissions.
-            var isReset = !past.HasAttributesOf(kept.Inode);
+            var isReset = !past.HasAttributesOf(kept.Version);
             if (isReset) yield return new Reset(inode, past, kept.Streams);
             if (kept.Number != present?.Number) yield return Replace(place, inode, source, past, present);
             else if (isReset) changes.Add(RestoreChange.Changed, place);
@@ -104,7 +104,7 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     private bool CanStay(PresentInode present, ulong source, InodeVersion past)
     {
         var isAlone = present.Links == 1
-            || (present.Links <= past.Inode.Links && !_kept.Contains(present.Number) && past.HasAttributesOf(present.Inode));
+            || (present.Links <= past.Inode.Links && !_kept.Contains(present.Number) && past.HasAttributesOf(present.Version));
         return (present.Number == source || (isAlone && !scope.WasThere(present.Number))) && scope.HasContentOf(present, source, past);
     }
 
@@ -119,7 +119,7 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     {
         if (scope.Find(source) is not { Links: > 0 } other || !scope.HasContentOf(other, source, past)) return substitute;
         if (_intact.Has(source)) return other;
-        return substitute ?? (other.Links < past.Inode.Links && past.HasAttributesOf(other.Inode) ? other : null);
+        return substitute ?? (other.Links < past.Inode.Links && past.HasAttributesOf(other.Version) ? other : null);
     }
 
     private RestoredInode Keep(PresentInode present)

@@ -109,12 +109,12 @@ internal sealed class RestorePlan
     {
         var (inode, before) = (new RestoredInode(present.Number), _steps);
         var hasStreams = _scope.HasContentOf(present, source, past);
-        var hasAttributes = past.HasAttributesOf(present.Inode);
+        var hasAttributes = past.HasAttributesOf(present.Version);
         if (!hasStreams || !hasAttributes) Changes.Add(RestoreChange.Changed, place);
-        Changes.ComparePermissions(place, past, present.Inode);
+        Changes.ComparePermissions(place, past, present.Version);
 
         // Old files must not appear under the new permissions, nor new files under the old ones.
-        if (!past.HasPermissionsOf(present.Inode)) yield return new Reset(inode, past.Closed(), present.Streams);
+        if (!past.HasPermissionsOf(present.Version)) yield return new Reset(inode, past.Closed(), present.Streams);
         if (!hasStreams)
         {
             yield return new RemoveStreams(inode, present.Streams);
@@ -122,7 +122,7 @@ internal sealed class RestorePlan
         }
 
         yield return new Descend(Entries(place, inode, source));
-        if (_steps != before || !hasAttributes || present.Inode.Inode.ModifyTime != past.Inode.ModifyTime)
+        if (_steps != before || !hasAttributes || present.Version.Inode.ModifyTime != past.Inode.ModifyTime)
             yield return new Reset(inode, past, HistoryContent.StreamsOf(_scope.Past, source, past.Inode).Count);
     }
 

@@ -48,7 +48,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     public bool HasContentOf(PresentInode present, ulong source, InodeVersion then)
     {
         using var rows = store.OpenSnapshot();
-        return HistoryContent.AreEqual(past, source, then, rows, present.Number, present.Inode);
+        return HistoryContent.AreEqual(past, source, then, rows, present.Number, present.Version);
     }
 
     public IEnumerable<(byte[] Name, NameLink Link)> ListHistory(ulong directory) =>

@@ -16,7 +16,7 @@ internal abstract record RestoreStep(int Bytes)
 
     /// <summary>What it takes to remove an inode.</summary>
     protected static int BytesOf(PresentInode? inode) =>
-        inode is null ? 0 : InodeBytes + inode.Inode.RowBytes + inode.Streams * StreamBytes;
+        inode is null ? 0 : InodeBytes + inode.Version.RowBytes + inode.Streams * StreamBytes;
 
     /// <summary>Makes an inode without a name and without content.</summary>
     /// <param name="Inode">If it has a number, that of a deleted directory, which comes back.</param>
@@ -69,9 +69,9 @@ internal sealed class RestoredInode(ulong number = 0)
 }
 
 /// <summary>An inode as it is now, and how many streams it has.</summary>
-internal sealed record PresentInode(ulong Number, InodeVersion Inode, int Streams)
+internal sealed record PresentInode(ulong Number, InodeVersion Version, int Streams)
 {
-    public bool IsDirectory => Inode.Inode.IsDirectory;
+    public bool IsDirectory => Version.Inode.IsDirectory;
 
-    public uint Links => Inode.Inode.Links;
+    public uint Links => Version.Inode.Links;
 }

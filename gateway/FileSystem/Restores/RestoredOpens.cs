@@ -22,7 +22,7 @@ internal sealed class RestoredOpens(FileTree tree)
 
     /// <summary>Makes clients give up all their caches of inodes that will lose a name.</summary>
     public async ValueTask YieldAsync(IEnumerable<PresentInode> inodes, CancellationToken cancellation) => await Task.WhenAll(inodes
-        .Select(present => new InodeId(present.Number, present.Inode.Inode.Generation)).Where(Table.IsOpen)
+        .Select(present => new InodeId(present.Number, present.Version.Inode.Generation)).Where(Table.IsOpen)
         .Select(async inode =>
         {
             await Table.YieldAsync(inode, CachingUse.Write, cancellation);

@@ -11,7 +11,7 @@ internal sealed class RestoredQuotas(HistoryTrees trees, RestoreJob job)
     /// <summary>The path is that of the undo time, so a restore that is resumed finds the same one.</summary>
     public RestoreStep.Unlink WithFormerPath(RestoreStep.Unlink step)
     {
-        if (step.Present.Inode.Inode.QuotaDirectory != step.Present.Number) return step;
+        if (step.Present.Version.Inode.QuotaDirectory != step.Present.Number) return step;
 
         using var before = trees.OpenRows(job.Undo, out _);
         var path = InodePath.Of(before, step.Present.Number);

@@ -18,7 +18,7 @@ internal class InodeAccess(SidMap sids)
         if (!caller.IsUnbound && (inode.Flags & InodeFlags.HasPosixLists) != 0)
             return PosixListRows.Allows(rows, number, inode, caller, wanted);
 
-        // The permission bits of an inode with a descriptor grant no more than the descriptor, so most checks need not read it.
+        // Permission bits never grant more than the descriptor. If they allow the access, the descriptor need not be read.
         if (Permissions.Allow(inode, caller, wanted)) return true;
         return !caller.IsUnbound && HasDescriptor(inode) && (ModeMapping.Bits(Granted(rows, number, inode, caller)) & wanted) == wanted;
     }
