@@ -5,7 +5,7 @@ using Gateway.Replication.Checksums;
 namespace Gateway.Audit;
 
 /// <summary>
-/// One file of the trail and its index (administration.md, Who did what). Each block of records is a gzip member, so zcat reads the file.
+/// One file of the trail and its index (docs/operate/audit.md). Each block of records is a gzip member, so zcat reads the file.
 /// </summary>
 /// <remarks>One thread appends. Any may read meanwhile.</remarks>
 internal sealed class AuditFile(string path)

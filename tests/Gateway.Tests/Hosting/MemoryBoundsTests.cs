@@ -81,7 +81,7 @@ public sealed class MemoryBoundsTests
         string.Create(CultureInfo.InvariantCulture, $"| {bound.Holder} | {bound.BytesMax >> 20} |");
 
     private static IEnumerable<string> DocumentedRows() =>
-        File.ReadLines(Path.Join(Root(), "docs", "operations.md"))
+        File.ReadLines(Path.Join(Root(), "docs", "operate", "space.md"))
             .SkipWhile(line => line != "## Memory")
             .SkipWhile(line => line != "|---|---|")
             .Skip(1)

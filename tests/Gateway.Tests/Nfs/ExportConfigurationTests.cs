@@ -5,7 +5,7 @@ using Microsoft.Extensions.Configuration;
 
 namespace Gateway.Tests.Nfs;
 
-/// <summary>The exports section as docs/operations.md shows it.</summary>
+/// <summary>The exports section as docs/use/exports.md shows it.</summary>
 public sealed class ExportConfigurationTests
 {
     [Test]

@@ -8,7 +8,7 @@ namespace Gateway.Lab.Faults;
 [TestFixture, Category("Faults")]
 public sealed class SmbMemoryTests
 {
-    // docs/operations.md: what `nasgate up --memory 600M` is to stay below.
+    // docs/operate/space.md: what `nasgate up --memory 600M` is to stay below.
     private const long OwnBytesMax = 600L << 20;
 
     private const int PartBytes = 8 << 20;
