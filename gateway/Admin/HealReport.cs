@@ -21,6 +21,15 @@ internal sealed record HealReport
     /// checkpoints or to data that is being written.
     /// </summary>
     public required IReadOnlyList<OwedFileReport> Files { get; init; }
+
+    /// <summary>Joins the reports of several volumes.</summary>
+    public static HealReport Sum(List<HealReport> reports) => new()
+    {
+        OwedSlices = reports.Sum(report => report.OwedSlices),
+        OwedBytes = reports.Sum(report => report.OwedBytes),
+        Nodes = [.. reports.SelectMany(report => report.Nodes)],
+        Files = [.. reports.SelectMany(report => report.Files).Take(FilesMax)],
+    };
 }
 
 /// <summary>What one node lacks of a volume.</summary>

@@ -24,7 +24,7 @@ internal static class UserAdministration
         switch (request.Action)
         {
             case UserAction.List:
-                return [.. (await users.ListAsync(cancellation)).Select(Report)];
+                return [.. (await users.ListAsync(cancellation)).Select(UserReport.Of)];
             case UserAction.Add:
                 var added = new NewUser(request.Name, request.Password ?? "")
                 {
@@ -32,7 +32,7 @@ internal static class UserAdministration
                     Gid = request.Gid,
                     Groups = request.Groups,
                 };
-                return [Report(await users.AddAsync(added, cancellation))];
+                return [UserReport.Of(await users.AddAsync(added, cancellation))];
             case UserAction.SetPassword:
                 await users.SetPasswordAsync(request.Name, request.Password ?? "", cancellation);
                 return [];
@@ -46,6 +46,4 @@ internal static class UserAdministration
                 throw new UserException($"unknown action {request.Action}");
         }
     }
-
-    public static UserReport Report(UserRecord user) => new(user.Name, user.Uid, user.Gid, user.Groups, user.Disabled, user.Role);
 }

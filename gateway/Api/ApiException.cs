@@ -4,7 +4,8 @@ namespace Gateway.Api;
 
 /// <summary>An error of the API (RFC 9457).</summary>
 /// <param name="Hint">The next step, if there is one.</param>
-internal sealed record Problem(int Status, string Title, string Detail, string? Hint);
+/// <param name="Code">Null in the response of a gateway of an earlier version.</param>
+internal sealed record Problem(int Status, string Title, string Detail, string? Hint, ErrorCode? Code = null);
 
 /// <summary>Ends a request with a <see cref="Problem"/>.</summary>
 internal sealed class ApiException(int status, string detail, string? hint = null) : Exception(detail)
@@ -34,6 +35,20 @@ internal sealed class ApiException(int status, string detail, string? hint = nul
     public int Status => status;
 
     public string? Hint => hint;
+
+    /// <summary>Needs to be set only where the status does not imply it.</summary>
+    public ErrorCode Code { get; init; } = status switch
+    {
+        401 => ErrorCode.Unauthenticated,
+        403 => ErrorCode.PermissionDenied,
+        404 => ErrorCode.NotFound,
+        409 => ErrorCode.Conflict,
+        429 => ErrorCode.TooManyRequests,
+        < 500 => ErrorCode.Invalid,
+        502 or 503 => ErrorCode.Unavailable,
+        507 => ErrorCode.NoSpace,
+        _ => ErrorCode.Internal,
+    };
 
     public static ApiException Invalid(string detail) => new(400, detail);
 

@@ -3,6 +3,7 @@ using Gateway.Admin;
 using Gateway.Api.Access;
 using Gateway.Api.Transport;
 using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Settings;
 using Gateway.Sockets;
 using Microsoft.Extensions.Logging;
@@ -16,16 +17,23 @@ internal sealed class ApiParts : IAsyncDisposable
     private readonly ILoggerFactory _loggers;
     private HttpsEndpoint? _https;
 
-    public ApiParts(GatewayParts gateway, ConsoleCertificates certificates, ILoggerFactory loggers)
+    public ApiParts(GatewayOperations operations, ConsoleCertificates certificates, ILoggerFactory loggers)
     {
-        (Gateway, Certificates, _loggers) = (gateway, certificates, loggers);
+        var gateway = operations.Gateway;
+        (Operations, Certificates, _loggers) = (operations, certificates, loggers);
+        Unversioned = operations.Answers;
         Logons = new Logons(gateway);
         Peers = new Peers(gateway);
         Monitor = new GatewayMonitor(gateway, ListCertificates, loggers.CreateLogger<GatewayMonitor>());
         Server = new ApiServer(this, loggers.CreateLogger<ApiServer>());
     }
 
-    public GatewayParts Gateway { get; }
+    public GatewayOperations Operations { get; }
+
+    public GatewayParts Gateway => Operations.Gateway;
+
+    /// <summary>Answers the routes without a version.</summary>
+    public AdminEndpoint.IAnswers Unversioned { get; }
 
     public ConsoleCertificates Certificates { get; }
 
@@ -48,7 +56,7 @@ internal sealed class ApiParts : IAsyncDisposable
     /// <summary>Where other gateways find it. Those of a cluster on loopback are on this machine.</summary>
     public string? SharedAddress => IPAddress.IsLoopback(Gateway.Options.Listen) ? LocalAddress : NetworkAddress;
 
-    public IEnumerable<CertificateReport> ListCertificates() => [.. Gateway.Answers.ListCertificates(), .. Certificates.ListGiven()];
+    public IEnumerable<CertificateReport> ListCertificates() => [.. Operations.Answers.ListCertificates(), .. Certificates.ListGiven()];
 
     /// <summary>Opens HTTPS if the gateway listens beyond loopback.</summary>
     /// <exception cref="StartException">The port that was asked for cannot be used.</exception>

@@ -17,7 +17,7 @@ internal static partial class Problems
         if (error.Status != 416) http.Response.Headers.ContentRange = default;
         if (error.Status == 401) http.Response.Headers.WWWAuthenticate = "Bearer";
         if (error.Status is 429 or 503) http.Response.Headers.RetryAfter = "1";
-        var problem = new Problem(error.Status, ReasonPhrases.GetReasonPhrase(error.Status), error.Message, error.Hint);
+        var problem = new Problem(error.Status, ReasonPhrases.GetReasonPhrase(error.Status), error.Message, error.Hint, error.Code);
         return http.Response.WriteAsJsonAsync(problem, ApiJson.Options, "application/problem+json");
     }
 

@@ -1,6 +1,6 @@
 using Gateway.Admin;
-using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
+using Gateway.Operations;
 
 namespace Gateway.Cli;
 

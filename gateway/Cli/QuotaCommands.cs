@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.FileSystem.Quotas;
+using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli;

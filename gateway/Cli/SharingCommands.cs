@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Gateway.Api;
-using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Nfs.Exports;
+using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli;

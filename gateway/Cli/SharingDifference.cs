@@ -1,5 +1,5 @@
-using Gateway.Api.Resources;
 using Gateway.Cluster;
+using Gateway.Operations;
 using Gateway.Replication.Control;
 using Gateway.Settings;
 

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.FileSystem.History;
 using Gateway.Nfs.Exports;
+using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli;

@@ -1,4 +1,4 @@
-using Gateway.Api.Resources;
+using Gateway.Operations;
 using Spectre.Console;
 
 namespace Gateway.Cli;

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Diagnostics.CodeAnalysis;
 using Gateway.Admin;
-using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cluster;
+using Gateway.Operations;
 using Gateway.Replication.Control;
 using Gateway.Settings;
 using Gateway.Users;
@@ -49,7 +49,7 @@ internal sealed class UserCommands(Verbs verbs)
         await AskAsync(
             run,
             async () => UserTable.WriteAdded(run, await run.AskAsync<UserReport>($"POST users", user)),
-            async (users, _) => UserTable.WriteAdded(run, UserAdministration.Report(await users.AddAsync(user, run.Stop))));
+            async (users, _) => UserTable.WriteAdded(run, UserReport.Of(await users.AddAsync(user, run.Stop))));
     }
 
     // The user is read first, because callers who give up their own role cannot ask afterwards.
@@ -73,7 +73,7 @@ internal sealed class UserCommands(Verbs verbs)
         await AskAsync(
             run,
             async () => found = await run.AskAsync<List<UserReport>>($"GET users"),
-            async (users, _) => found = [.. (await users.ListAsync(run.Stop)).Select(UserAdministration.Report)]);
+            async (users, _) => found = [.. (await users.ListAsync(run.Stop)).Select(UserReport.Of)]);
         return found;
     }
 

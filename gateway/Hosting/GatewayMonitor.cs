@@ -97,7 +97,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
     {
         if (restore is null) return;
 
-        var text = FileRestores.DescribeResumed(volume, restore);
+        var text = InterruptedRestores.DescribeResumed(volume, restore);
         Events.Add(restore.Status == FileStatus.Ok ? Severity.Notice : Severity.Warning, text, new NamedPath(volume, restore.Path));
         Log.RestoreResumed(_logger, text);
     }

@@ -11,7 +11,7 @@ namespace Gateway.Hosting;
 
 /// <summary>The parts of a running gateway, for those that watch and administer it.</summary>
 internal sealed record GatewayParts(
-    ClusterSecret Secret, IControlPlane Control, UserDirectory Users, FileServer Server, GatewayVolumes Volumes, GatewayAnswers Answers,
+    ClusterSecret Secret, IControlPlane Control, UserDirectory Users, FileServer Server, GatewayVolumes Volumes,
     Administration Administration, KnownGateways Gateways, AuditTrail Audit, TimeProvider Time)
 {
     public GatewayOptions Options => Server.Options;

@@ -7,6 +7,7 @@ using Gateway.Api.Transport;
 using Gateway.Audit;
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
@@ -101,12 +102,11 @@ internal static class GatewayProcess
             await using var metricsEndpoint = options.Process.MetricsPort is { } metricsPort
                 ? await MetricsEndpoint.ListenAsync(new IPEndPoint(options.Listen, metricsPort), log.Factory)
                 : null;
-            using var answers = new GatewayAnswers(
-                secret, trust, volumes, server, users, new NodeRegistry(control, logger), time);
-            var parts = new GatewayParts(secret, control, users, server, volumes, answers, administration, gateways, audit, time);
-            await using var api = new ApiParts(parts, certificates, log.Factory);
+            var parts = new GatewayParts(secret, control, users, server, volumes, administration, gateways, audit, time);
+            using var operations = new GatewayOperations(parts, trust, new NodeRegistry(control, logger));
+            await using var api = new ApiParts(operations, certificates, log.Factory);
             answerApi = api.Server.HandleAsync;
-            answersFromStart.Begin(answers);
+            answersFromStart.Begin(api.Unversioned);
 
             // Disposed before the objects that answer its requests.
             await using var closesFirst = admin;

@@ -10,7 +10,7 @@ public sealed partial class LayeringTests
     private static readonly string[] GatewayFolders =
     [
         "FileSystem", "Sockets", "Users", "Audit", "Telemetry", "Nfs", "Smb", "Addresses", "Settings", "Cluster", "Drills", "Admin", "Alerts",
-        "Hosting", "Api", "Processes", "Cli",
+        "Hosting", "Operations", "Api", "Processes", "Cli",
     ];
 
     [TestCase("protocol")]

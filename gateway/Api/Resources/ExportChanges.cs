@@ -2,6 +2,7 @@ using System.Text.Json;
 using Gateway.Cluster;
 using Gateway.Hosting;
 using Gateway.Nfs.Exports;
+using Gateway.Operations;
 
 namespace Gateway.Api.Resources;
 

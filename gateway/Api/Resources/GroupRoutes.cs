@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.Operations;
 using Gateway.Users;
 
 namespace Gateway.Api.Resources;
@@ -58,8 +59,3 @@ internal static class GroupRoutes
         await call.ChangeAsync(known => known with { Groups = known.Groups.Remove(name) });
     }
 }
-
-internal sealed record GroupReport(string? Name, uint Gid, IReadOnlyList<string> Members);
-
-/// <param name="Gid">Null for one that no group has had.</param>
-internal sealed record NewGroup(string Name, uint? Gid = null);

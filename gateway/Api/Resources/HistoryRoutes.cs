@@ -1,6 +1,7 @@
 using Gateway.Admin;
 using Gateway.Api.Files;
 using Gateway.FileSystem.History;
+using Gateway.Operations;
 using Gateway.Users;
 using static Gateway.Api.Resources.VolumeRoutes;
 
@@ -56,6 +57,3 @@ internal static class HistoryRoutes
 }
 
 internal sealed record Window(long Seconds);
-
-/// <param name="Bytes">The content that only snapshots need.</param>
-internal sealed record SnapshotList(IReadOnlyList<SnapshotReport> Items, long Bytes);

@@ -1,13 +1,12 @@
 using Gateway.Api.Files;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
+using Gateway.Operations;
 using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>The quotas of a volume.</summary>
-/// <param name="IsCounting">Files that were there before a quota are still being added.</param>
-internal sealed record QuotaList(IReadOnlyList<QuotaReport> Items, bool IsCounting)
+internal static class QuotaLists
 {
     public static QuotaList Of(ApiCall call)
     {
@@ -27,8 +26,3 @@ internal sealed record QuotaList(IReadOnlyList<QuotaReport> Items, bool IsCounti
         return new QuotaList([.. shown], isCounting);
     }
 }
-
-/// <param name="GraceEnds">When a soft limit that is passed begins to bind.</param>
-/// <param name="IsMissing">The directory was removed. The next one of its path gets the quota.</param>
-internal sealed record QuotaReport(
-    QuotaKind Kind, string Name, long Bytes, long Files, QuotaLimits Limits, DateTimeOffset? GraceEnds, bool IsMissing = false);

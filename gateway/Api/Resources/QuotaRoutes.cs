@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using Gateway.Api.Files;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Quotas;
+using Gateway.Operations;
 using Gateway.Users;
 
 namespace Gateway.Api.Resources;
@@ -18,7 +19,7 @@ internal static class QuotaRoutes
     public static IEnumerable<Route> All =>
     [
         new Route("GET volumes/{volume}/quotas", Role.Viewer, "quota list", "The quotas, and what all users and groups use").AtOwner()
-            .Shows(QuotaList.Of),
+            .Shows(QuotaLists.Of),
         new Route(
             "PUT volumes/{volume}/quotas/{kind}?name", Role.Operator, "quota set", "Limit a directory, a user or a group. 0 is no limit")
             .AtOwner().Does<QuotaLimits>((call, limits) => ChangeAsync(call, _ => limits)),
@@ -99,12 +100,3 @@ internal static class QuotaRoutes
         return new AccountId(kind == "user" ? QuotaKind.User : QuotaKind.Group, id.Value);
     }
 }
-
-/// <summary>What is to change of the limits. What is null stays, and 0 is no limit.</summary>
-internal sealed record QuotaChange(long? SoftBytes = null, long? HardBytes = null, long? SoftFiles = null, long? HardFiles = null)
-{
-    public QuotaLimits ApplyTo(QuotaLimits old) =>
-        new(SoftBytes ?? old.SoftBytes, HardBytes ?? old.HardBytes, SoftFiles ?? old.SoftFiles, HardFiles ?? old.HardFiles);
-}
-
-internal sealed record QuotaChanged(QuotaLimits Limits, QuotaLimits Before);

@@ -4,6 +4,7 @@ using Gateway.Api.Files;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Restores;
 using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Settings;
 using Gateway.Users;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Settings;
 using Gateway.Users;
 

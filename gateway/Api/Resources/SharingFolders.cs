@@ -1,5 +1,6 @@
 using Gateway.Api.Transport;
 using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Api.Resources;

@@ -1,5 +1,6 @@
 using Gateway.Hosting;
 using Gateway.Nfs.Exports;
+using Gateway.Operations;
 using Gateway.Settings;
 using Gateway.Users;
 

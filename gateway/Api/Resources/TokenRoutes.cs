@@ -1,5 +1,6 @@
 using Gateway.Api.Access;
 using Gateway.Cluster;
+using Gateway.Operations;
 using Gateway.Users;
 
 namespace Gateway.Api.Resources;
@@ -41,5 +42,3 @@ internal static class TokenRoutes
         return new Session(wanted.Name, token.Role, token.Expires, call.Api.Logons.Tokens.Seal(identity));
     }
 }
-
-internal sealed record NewToken(string Name, Role Role, int Days = 90);

@@ -36,8 +36,8 @@ internal static class UpkeepRoutes
     {
         var (volume, mask) = (VolumeRoutes.Find(call).Name, new PathMask(call));
         var report = (call["path"].Length == 0
-            ? await call.Gateway.Answers.VerifyVolumeAsync(volume, call.Aborted)
-            : await call.Gateway.Answers.VerifyAsync(await FindPathAsync(call), call.Aborted)) ?? throw NothingAt(call);
+            ? await call.Api.Operations.Answers.VerifyVolumeAsync(volume, call.Aborted)
+            : await call.Api.Operations.Answers.VerifyAsync(await FindPathAsync(call), call.Aborted)) ?? throw NothingAt(call);
 
         // The recount of the quotas names paths, and belongs to no node.
         var differences = report.Differences.Select(one => !mask.ShowsAll && one.Node.Length == 0 && one.Problem.Contains('/')
@@ -50,8 +50,8 @@ internal static class UpkeepRoutes
     {
         var (volume, now, mask) = (VolumeRoutes.Find(call).Name, call.Read("now", false), new PathMask(call));
         var report = (call["path"].Length == 0
-            ? await call.Gateway.Answers.HealVolumeAsync(volume, now, call.Aborted)
-            : await call.Gateway.Answers.HealAsync(await FindPathAsync(call), now, call.Aborted)) ?? throw NothingAt(call);
+            ? await call.Api.Operations.Answers.HealVolumeAsync(volume, now, call.Aborted)
+            : await call.Api.Operations.Answers.HealAsync(await FindPathAsync(call), now, call.Aborted)) ?? throw NothingAt(call);
         var top = $"/{volume}";
         var files = report.Files.Select(file => file with { Path = top + mask.Apply(volume, file.Path[top.Length..]) });
         return report with { Files = [.. files] };

@@ -9,7 +9,7 @@ internal static class UserRoutes
     public static IEnumerable<Route> All =>
     [
         new Route("GET users", Role.Viewer, "user list", "The users")
-            .Answers(async call => (await call.Gateway.Users.ListAsync(call.Aborted)).Select(UserAdministration.Report).ToList()),
+            .Answers(async call => (await call.Gateway.Users.ListAsync(call.Aborted)).Select(UserReport.Of).ToList()),
         new Route("POST users", Role.Administrator, "user add", "Add a user").Answers<NewUser, UserReport>(AddAsync),
         new Route("PATCH users/{name}", Role.Administrator, "user set", "Change the password, role or groups of a user, or disable it")
             .Does<UserChange>(ChangeAsync),
@@ -20,7 +20,7 @@ internal static class UserRoutes
     private static async Task<UserReport> AddAsync(ApiCall call, NewUser user)
     {
         call.Subject = $"{UserName.ForLog(user.Name)}, {ApiJson.NameOf(user.Role)}";
-        return UserAdministration.Report(await call.Gateway.Users.AddAsync(user, call.Aborted));
+        return UserReport.Of(await call.Gateway.Users.AddAsync(user, call.Aborted));
     }
 
     private static Task ChangeAsync(ApiCall call, UserChange change)

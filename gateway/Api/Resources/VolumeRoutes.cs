@@ -1,4 +1,5 @@
 using Gateway.Admin;
+using Gateway.Operations;
 using Gateway.Settings;
 using Gateway.Users;
 
@@ -29,14 +30,14 @@ internal static class VolumeRoutes
     ];
 
     public static VolumeReport Find(ApiCall call) =>
-        call.Gateway.Answers.Status().Volumes.FirstOrDefault(volume => volume.Name == call["volume"])
+        call.Api.Operations.Answers.Status().Volumes.FirstOrDefault(volume => volume.Name == call["volume"])
         ?? throw ApiException.Missing("volume", call["volume"]);
 
     public static VolumeRequest Request(ApiCall call, VolumeAction action) => new() { Action = action, Volume = call["volume"] };
 
     public static async Task<VolumeAnswer> AskAsync(ApiCall call, VolumeRequest request)
     {
-        var answer = await call.Gateway.Answers.Volumes.TryAsync(request, call.Aborted);
+        var answer = await call.Api.Operations.Answers.Volumes.TryAsync(request, call.Aborted);
         ApiException.Require(answer.Problem);
         return answer;
     }
@@ -65,7 +66,7 @@ internal static class VolumeRoutes
             Cancels = change.Cancels,
             BytesPerSecond = change.BytesPerSecond,
         };
-        ApiException.Require(await call.Gateway.Answers.Nodes.DoAsync(request, call.Aborted));
+        ApiException.Require(await call.Api.Operations.Answers.Nodes.DoAsync(request, call.Aborted));
     }
 }
 
@@ -74,7 +75,3 @@ internal sealed record NewVolume(string Name, uint? Owner = null);
 
 /// <param name="To">The name of a gateway.</param>
 internal sealed record Move(string To);
-
-/// <inheritdoc cref="NodeChangeRequest"/>
-internal sealed record MemberChange(
-    string Joins = "", string? Address = null, bool Witness = false, string Leaves = "", bool Cancels = false, long? BytesPerSecond = null);

@@ -1,5 +1,5 @@
 using Gateway.Admin;
-using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Calls;
@@ -13,7 +13,7 @@ internal static class RemoteUpkeep
         return reports is [var only] ? only : VerifyReport.Sum(reports);
     }
 
-    public static async Task<HealReport> HealAsync(SavedLogin login, string? path, bool now, CancellationToken stop) => HealAnswers.Sum(
+    public static async Task<HealReport> HealAsync(SavedLogin login, string? path, bool now, CancellationToken stop) => HealReport.Sum(
         await AskAsync<HealReport>(login, path, (volume, inner) => $"POST volumes/{volume}/heal?path={inner}&now={now}", stop));
 
     private static async Task<List<T>> AskAsync<T>(

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Gateway.Api;
 using Gateway.Api.Resources;
 using Gateway.FileSystem.Quotas;
+using Gateway.Operations;
 using Gateway.Users;
 
 namespace Gateway.Tests.Api;

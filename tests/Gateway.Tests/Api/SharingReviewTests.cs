@@ -1,5 +1,5 @@
-using Gateway.Api.Resources;
 using Gateway.Nfs.Exports;
+using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Tests.Api;

@@ -1,5 +1,6 @@
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Replication;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Gateway.Admin;
 using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;

@@ -1,5 +1,6 @@
 using System.Text;
 using Gateway.Hosting;
+using Gateway.Operations;
 
 namespace Gateway.Tests.Hosting;
 

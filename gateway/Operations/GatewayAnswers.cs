@@ -1,11 +1,12 @@
 using Gateway.Admin;
 using Gateway.Cluster;
+using Gateway.Hosting;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Upkeep;
 using Gateway.Users;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>Answers the administration: the status of volumes and clients, rates, and changes.</summary>
 internal sealed class GatewayAnswers(

@@ -2,7 +2,7 @@ using Gateway.FileSystem.Names;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
 
-namespace Gateway.Api.Resources;
+namespace Gateway.Operations;
 
 /// <summary>What has become of a share or an export.</summary>
 /// <param name="Removed">Each restriction that it had before and has no more, for people.</param>

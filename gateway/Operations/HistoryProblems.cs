@@ -1,6 +1,6 @@
 using Gateway.FileSystem;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>What several requests about the past of a volume answer when they fail.</summary>
 internal static class HistoryProblems

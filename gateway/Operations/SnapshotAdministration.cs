@@ -4,7 +4,7 @@ using Gateway.FileSystem.History;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store.History;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>Takes, lists and deletes snapshots of volumes that are served here. Any thread.</summary>
 internal static class SnapshotAdministration

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>Reads paths as people enter them in commands: <c>/files/a/b</c>, or <c>a/b</c> within the volume.</summary>
 internal static class VolumePath

@@ -2,7 +2,7 @@ using Gateway.Admin;
 using Gateway.FileSystem;
 using Gateway.Replication.Owner;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>Answers requests about the past of volumes that are served here. Any thread.</summary>
 internal static class HistoryAdministration

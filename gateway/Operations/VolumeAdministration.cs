@@ -1,8 +1,9 @@
 using Gateway.Admin;
+using Gateway.Hosting;
 using Gateway.Replication.Control;
 using Gateway.Replication.Standby;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>Creates and deletes volumes, and moves them between gateways.</summary>
 /// <remarks>Any thread.</remarks>

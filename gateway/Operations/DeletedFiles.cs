@@ -4,7 +4,7 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Names;
 using Gateway.Replication.Owner;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>Says what was deleted in volumes that are served here. Any thread.</summary>
 internal static class DeletedFiles

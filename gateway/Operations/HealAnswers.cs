@@ -1,10 +1,11 @@
 using Gateway.Admin;
 using Gateway.FileSystem;
+using Gateway.Hosting;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Slices;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>Reports the owed slices of nodes by file, and copies them at once if asked to.</summary>
 internal sealed class HealAnswers(GatewayVolumes volumes, FileServer server)
@@ -25,7 +26,7 @@ internal sealed class HealAnswers(GatewayVolumes volumes, FileServer server)
                     reports.Add(await AnswerAsync(name, each, tree, [], null, now, cancellation));
             }
 
-            return reports.Count > 0 ? Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
+            return reports.Count > 0 ? HealReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
         }
 
         if (await OwnedPath.FindAsync(volumes, server, path, cancellation) is not var (volume, owned, files, names, collected)) return null;
@@ -73,12 +74,4 @@ internal sealed class HealAnswers(GatewayVolumes volumes, FileServer server)
             $"/{volume}{file.Path}", copies.Sum(copy => (long)copy.Slice.Length),
             [.. copies.Select(copy => copy.Node).Distinct().Order(StringComparer.Ordinal)]);
     }
-
-    public static HealReport Sum(List<HealReport> reports) => new()
-    {
-        OwedSlices = reports.Sum(report => report.OwedSlices),
-        OwedBytes = reports.Sum(report => report.OwedBytes),
-        Nodes = [.. reports.SelectMany(report => report.Nodes)],
-        Files = [.. reports.SelectMany(report => report.Files).Take(HealReport.FilesMax)],
-    };
 }

@@ -1,6 +1,6 @@
 using Gateway.Admin;
 
-namespace Gateway.Api.Resources;
+namespace Gateway.Operations;
 
 /// <summary>What is to change of the schedule of snapshots. What is null stays.</summary>
 internal sealed record ScheduleChange(ushort? Hourly = null, ushort? Daily = null, ushort? Weekly = null, ushort? Monthly = null)

@@ -1,8 +1,9 @@
 using Gateway.FileSystem;
+using Gateway.Hosting;
 using Gateway.Replication.Owner;
 using Gateway.Settings;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>A path that an administrator has entered, in a volume that this gateway owns.</summary>
 /// <param name="Tree">The files of the volume.</param>

@@ -1,6 +1,6 @@
 using Gateway.Replication.Owner;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>Refuses requests for volumes that other gateways own, and says which.</summary>
 internal static class OtherOwner

@@ -3,9 +3,10 @@ using Gateway.Admin;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Restores;
+using Gateway.Hosting;
 using Gateway.Replication.Owner;
 
-namespace Gateway.Hosting;
+namespace Gateway.Operations;
 
 /// <summary>Restores files of volumes that are served here. Any thread.</summary>
 internal static class FileRestores
@@ -28,22 +29,9 @@ internal static class FileRestores
             return (new RestoreResult(FileStatus.Stale), $"'{order.Snapshot}' is neither a time nor a snapshot");
 
         var done = await history.Restore.RunAsync(order, cancellation);
-        return (done, done.Status == FileStatus.Ok ? null : done.Undo == 0 ? Explain(done, order, volume) : DescribeEnd(done));
+        return (done, done.Status == FileStatus.Ok ? null
+            : done.Undo == 0 ? Explain(done, order, volume) : InterruptedRestores.DescribeEnd(done));
     }
-
-    /// <summary>For the events: how a restore has ended that had been interrupted.</summary>
-    public static string DescribeResumed(string volume, RestoreResult done) => done.Status == FileStatus.Ok
-        ? $"The interrupted restore of {done.Path} in {volume} is complete. To undo it, restore at {Format(done.Undo)}"
-        : $"In {volume}, {DescribeEnd(done)}";
-
-    private static string Format(long second) => Settings.PointInTimeText.Format(second);
-
-    private static string DescribeEnd(RestoreResult done) => $"the restore of {done.Path} " + done.Status switch
-    {
-        FileStatus.Unavailable => "was interrupted. It goes on when the volume is served again; see nasgate event list",
-        FileStatus.NoSpace => "stopped half-way, because the nodes are full. Free some space and run it again",
-        _ => "stopped half-way, because that time is no longer kept",
-    } + $". To undo it, restore at {Format(done.Undo)}";
 
     private static string ExplainMissing(RestoreResult done, RestoreOrder order)
     {

@@ -1,0 +1,22 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Restores;
+
+namespace Gateway.Hosting;
+
+/// <summary>Describes restores that did not finish in one run.</summary>
+internal static class InterruptedRestores
+{
+    /// <summary>For the events: how a restore has ended that had been interrupted.</summary>
+    public static string DescribeResumed(string volume, RestoreResult done) => done.Status == FileStatus.Ok
+        ? $"The interrupted restore of {done.Path} in {volume} is complete. To undo it, restore at {Format(done.Undo)}"
+        : $"In {volume}, {DescribeEnd(done)}";
+
+    private static string Format(long second) => Settings.PointInTimeText.Format(second);
+
+    public static string DescribeEnd(RestoreResult done) => $"the restore of {done.Path} " + done.Status switch
+    {
+        FileStatus.Unavailable => "was interrupted. It goes on when the volume is served again; see nasgate event list",
+        FileStatus.NoSpace => "stopped half-way, because the nodes are full. Free some space and run it again",
+        _ => "stopped half-way, because that time is no longer kept",
+    } + $". To undo it, restore at {Format(done.Undo)}";
+}
