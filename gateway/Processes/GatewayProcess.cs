@@ -2,7 +2,6 @@ using System.Net;
 using Gateway.Addresses;
 using Gateway.Admin;
 using Gateway.Api;
-using Gateway.Api.Access;
 using Gateway.Api.Transport;
 using Gateway.Audit;
 using Gateway.Cluster;
@@ -22,121 +21,63 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Processes;
 
-/// <summary><c>nasgate serve</c>, and the gateway half of <c>up</c>: takes and serves volumes until told to stop.</summary>
-internal static class GatewayProcess
+/// <summary><c>nasgate serve</c>, and the gateway half of <c>up</c>: takes over and serves volumes until told to stop.</summary>
+/// <remarks>Parts start in the order in which they are added here, and stop in reverse order (ADR 32).</remarks>
+internal sealed class GatewayProcess
 {
+    public const string LogCategory = "Gateway.Hosting.GatewayProcess";
+
+    private readonly ProcessHost _host;
+    private readonly GatewayOptions _options;
+    private readonly ClusterSecret _secret;
+    private readonly Part<LinkTrust> _trust;
+    private readonly TimeProvider _time;
+    private readonly ILoggerFactory _loggers;
+    private readonly ILogger _logger;
+    private volatile RequestDelegate? _answerApi;
+
+    private GatewayProcess(ProcessHost host, GatewayOptions options, ClusterSecret secret, Part<LinkTrust> trust)
+    {
+        (_host, _options, _secret, _trust) = (host, options, secret, trust);
+        (_time, _loggers, _logger) = (options.Process.Time, host.Loggers, host.Logger);
+    }
+
     public static async Task<int> RunAsync(GatewayOptions options, CancellationToken stop)
     {
         using var log = ProcessLog.Open(options.Process);
+        using var host = new ProcessHost(LogCategory, log.Factory, options.Process.Time);
         var secret = ClusterSecret.FromKey(SharedSecret.LoadOrCreate(options.Process.SecretFile));
-        await using var tls = options.Certificates is { } files
-            ? LinkCredentials.Open(files, LinkRole.Gateway, options.Id, secret.Cluster, BootTimeProvider.Instance, log.Factory)
+        var tls = options.Certificates is { } files
+            ? host.Add("link certificate", () => LinkCredentials.Open(
+                files, LinkRole.Gateway, options.Id, secret.Cluster, BootTimeProvider.Instance, log.Factory))
             : null;
-        var trust = tls is null ? new LinkTrust(secret) : new LinkTrust(tls);
-        return await RunAsync(options, [.. options.Nodes.Select(Address)], secret, trust, log, stop);
+        var trust = host.Add("link trust", () => tls is null ? new LinkTrust(secret) : new LinkTrust(tls.Value));
+        return await RunAsync(host, options, () => [.. options.Nodes.Select(Address)], secret, trust, stop);
     }
 
+    /// <summary>Adds the parts of a gateway after those that the host has, and runs it.</summary>
     /// <param name="options">The nodes in the options are ignored.</param>
-    /// <param name="nodes">How the nodes are reached; empty if the control plane knows them.</param>
+    /// <param name="nodes">Returns how the nodes are reached; empty if the control plane knows them.</param>
     /// <param name="trust">Checks the identity of the nodes.</param>
-    /// <param name="stop">Ends the process in good order.</param>
+    /// <param name="stop">Stops the process cleanly.</param>
     public static async Task<int> RunAsync(
+        ProcessHost host,
         GatewayOptions options,
-        IReadOnlyList<NodeAddress> nodes,
+        Func<IReadOnlyList<NodeAddress>> nodes,
         ClusterSecret secret,
-        LinkTrust trust,
-        ProcessLog log,
+        Part<LinkTrust> trust,
         CancellationToken stop)
     {
-        var time = options.Process.Time;
-        var began = time.GetTimestamp();
-        var logger = log.Factory.CreateLogger("Gateway.Hosting.GatewayProcess");
-        Log.Starting(logger, "gateway", options.Process.DataDirectory, $"{options.Listen}:{options.NfsPort}");
+        var began = options.Process.Time.GetTimestamp();
+        Log.Starting(host.Logger, "gateway", options.Process.DataDirectory, $"{options.Listen}:{options.NfsPort}");
+        var process = new GatewayProcess(host, options, secret, trust);
+        var early = process.AddEarlyParts();
+        var gateway = process.AddServers(early, nodes);
+        var api = process.AddAdministration(early, gateway);
+        process.AddService(gateway, api);
         try
         {
-            // Opened before anything is waited for. A gateway that waits for etcd is alive, and restarting it would not help.
-            await using var readiness = options.Addresses.ReadyPort is { } port
-                ? await ReadinessEndpoint.ListenAsync(new IPEndPoint(options.Listen, port), time, log.Factory)
-                : null;
-            using var cluster = ClusterControl.Open(
-                options.Control, options.Process.DataDirectory, secret.Cluster, time, log.Factory);
-            var answersFromStart = new AnswersFromStart(
-                () => cluster.Problem is { } problem ? $"the control plane to answer: {problem}" : null);
-            var certificates = new ConsoleCertificates(options, secret, time, logger);
-            RequestDelegate answerApi = http => Problems.WriteAsync(http, new ApiException(503, answersFromStart.Excuse));
-            await using var admin = await AdminEndpoint.ListenAsync(
-                options.HttpPort, answersFromStart, log.Factory, listen => TlsListening.IfAsked(listen, certificates),
-                http => answerApi(http));
-            await cluster.WaitAsync(stop);
-            var control = cluster.Plane;
-            var configured = options;
-
-            // A single gateway needs no address for others. It finds its own when it is asked.
-            if (options.Id is not null && options.Advertise is null && options.Listen.IsAny)
-                options = options with { Advertise = OwnAddress.Of(options) };
-            options = await SharingRecords.ApplyAsync(control, options, logger, stop);
-            var users = new UserDirectory(control, new UserSecrets(secret), time);
-            await using var watch = new UserWatch(control, users, time, logger);
-            await using var administration = new Administration(control, time, logger);
-            await using var gateways = new KnownGateways(control, options.Name, time, logger);
-            await using var audit = new AuditTrail(OpenAudit(options), options.Name, users.Known, time, logger)
-            {
-                RecordsReads = () => administration.Known.AuditsReads,
-            };
-            var roots = new VolumeRoots(control, options.RootOwner);
-            await using var server = new FileServer(options, secret, users, time, log.Factory) { Roots = roots, Audit = audit };
-            readiness?.AnswerBy(server.ServesAsync);
-            await using var sharing = new SharingWatch(control, configured, server, time, logger);
-            await using var addresses = new ServiceAddresses(
-                options.Addresses,
-                options.Name,
-                options.Listen,
-                new LinuxNetwork(),
-                server.Find,
-                time,
-                log.Factory.CreateLogger("Gateway.Addresses.ServiceAddresses"));
-            await using var volumes = new GatewayVolumes(
-                options, nodes, control, server, addresses, trust, time, log.Factory);
-            using var metrics = new VolumeMetrics(() => volumes.Lifecycles.Select(lifecycle => lifecycle.Lifecycle.Status), time);
-            using var certificateMetrics = new CertificateMetrics(() => trust.Certificate, time);
-            await using var metricsEndpoint = options.Process.MetricsPort is { } metricsPort
-                ? await MetricsEndpoint.ListenAsync(new IPEndPoint(options.Listen, metricsPort), log.Factory)
-                : null;
-            var parts = new GatewayParts(secret, control, users, server, volumes, administration, gateways, audit, time);
-            using var operations = new GatewayOperations(parts, trust, new NodeRegistry(control, logger));
-            await using var api = new ApiParts(operations, certificates, log.Factory);
-            answerApi = api.Server.HandleAsync;
-            answersFromStart.Begin(api.Unversioned);
-
-            // Disposed before the objects that answer its requests.
-            await using var closesFirst = admin;
-            if (options.Id is not null) await Rehearsal.RunAsync(options, secret, users, time, logger, stop);
-            ClientPorts.Try(options, logger);
-            await api.ListenAsync();
-            await using var announcement = Announce(api, logger);
-            volumes.Start();
-            if (options.Id is not null) await Console.Out.WriteLineAsync($"nasgate: ready, gateway {options.Id} stands by");
-            if (await volumes.FirstStart.WaitAsync(stop) is { } failure)
-                throw new StartException(failure.Message, failure);
-
-            Log.Serving(logger, (long)time.GetElapsedTime(began).TotalMilliseconds);
-            var password = options.MakesFirstUser ? await FirstUser.TryMakeAsync(users, options.RootOwner, stop) : null;
-
-            // Null if the volume has been lost again meanwhile.
-            if (await ReadyNote.TryMakeAsync(options, server, volumes, users.Known, password) is { } note)
-                await Console.Out.WriteLineAsync($"{note}\n\n{DescribeConsole(api, isFirstStart: password is not null)}");
-            await Task.Delay(Timeout.Infinite, stop).ContinueWith(
-                _ => { }, CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-            var stopping = time.GetTimestamp();
-            Log.Stopping(logger);
-            await volumes.StopAsync();
-            Log.Stopped(logger, (long)time.GetElapsedTime(stopping).TotalMilliseconds);
-            return ExitCode.Success;
-        }
-        catch (OperationCanceledException) when (stop.IsCancellationRequested)
-        {
-            // The process was stopped before it served, for example while it waited for a majority of the nodes.
-            return ExitCode.Success;
+            return await host.RunAsync(stopping => process.AnnounceAsync(api.Value, began, stopping), stop);
         }
         catch (Exception error) when (error is VolumeLostException or ControlPlaneException)
         {
@@ -144,44 +85,124 @@ internal static class GatewayProcess
         }
     }
 
-    // A gibibyte, or less of a small disk: the nodes may be on the same one.
+    // These ports open before anything is waited for. A gateway that waits for etcd is alive, and restarting it would not help.
+    private EarlyParts AddEarlyParts()
+    {
+        var readiness = _options.Addresses.ReadyPort is { } port
+            ? _host.Add("readiness port", _ => ReadinessEndpoint.ListenAsync(new IPEndPoint(_options.Listen, port), _time, _loggers))
+            : null;
+        var cluster = _host.Add("control plane", () => ClusterControl.Open(
+            _options.Control, _options.Process.DataDirectory, _secret.Cluster, _time, _loggers));
+        var answers = new AnswersFromStart(() => cluster.Value.Problem is { } problem ? $"the control plane to answer: {problem}" : null);
+        var certificates = _host.Add("console certificates", () => new ConsoleCertificates(_options, _secret, _time, _logger));
+        var admin = _host.Add("HTTP port", _ => AdminEndpoint.ListenAsync(
+            _options.HttpPort, answers, _loggers, listen => TlsListening.IfAsked(listen, certificates.Value),
+            http => _answerApi?.Invoke(http) ?? Problems.WriteAsync(http, new ApiException(503, answers.Excuse))));
+        _host.AddStep("wait for control plane", stop => _host.Lifetime.WaitForAsync("the control plane", cluster.Value.WaitAsync(stop)));
+        return new EarlyParts(readiness, cluster, certificates, admin, answers);
+    }
+
+    private Part<GatewayParts> AddServers(EarlyParts early, Func<IReadOnlyList<NodeAddress>> nodes)
+    {
+        var options = _host.Add("exports and shares", stop => SharingRecords.ApplyAsync(Control(), Advertised(_options), _logger, stop));
+        var users = _host.Add("users", () => new UserDirectory(Control(), new UserSecrets(_secret), _time));
+        _host.Add("user watch", () => new UserWatch(Control(), users.Value, _time, _logger));
+        var settings = _host.Add("cluster settings", () => new Administration(Control(), _time, _logger));
+        var gateways = _host.Add("known gateways", () => new KnownGateways(Control(), _options.Name, _time, _logger));
+        var audit = _host.Add("audit trail", () => new AuditTrail(OpenAudit(_options), _options.Name, users.Value.Known, _time, _logger)
+        {
+            RecordsReads = () => settings.Value.Known.AuditsReads,
+        });
+        var server = _host.Add("file server", () => new FileServer(options.Value, _secret, users.Value, _time, _loggers)
+        {
+            Roots = new VolumeRoots(Control(), _options.RootOwner),
+            Audit = audit.Value,
+        });
+        if (early.Readiness is { } readiness) _host.AddStep("readiness answers", () => readiness.Value.AnswerBy(server.Value.ServesAsync));
+        _host.Add("sharing watch", () => new SharingWatch(Control(), _options, server.Value, _time, _logger));
+        var addresses = _host.Add("service addresses", () => new ServiceAddresses(
+            _options.Addresses, _options.Name, _options.Listen, new LinuxNetwork(), server.Value.Find, _time,
+            _loggers.CreateLogger("Gateway.Addresses.ServiceAddresses")));
+        var volumes = _host.Add("volumes", () => new GatewayVolumes(
+            options.Value, nodes(), Control(), server.Value, addresses.Value, _trust.Value, _time, _loggers));
+        return _host.Add("gateway", () => new GatewayParts(
+            _secret, Control(), users.Value, server.Value, volumes.Value, settings.Value, gateways.Value, audit.Value, _time));
+
+        IControlPlane Control() => early.Cluster.Value.Plane;
+    }
+
+    private Part<ApiParts> AddAdministration(EarlyParts early, Part<GatewayParts> gateway)
+    {
+        _host.Add("volume metrics", () => new VolumeMetrics(
+            () => gateway.Value.Volumes.Lifecycles.Select(volume => volume.Lifecycle.Status), _time));
+        _host.Add("certificate metrics", () => new CertificateMetrics(() => _trust.Value.Certificate, _time));
+        if (_options.Process.MetricsPort is { } port)
+            _host.Add("metrics port", _ => MetricsEndpoint.ListenAsync(new IPEndPoint(_options.Listen, port), _loggers));
+        var operations = _host.Add("operations", () => new GatewayOperations(
+            gateway.Value, _trust.Value, new NodeRegistry(gateway.Value.Control, _logger)));
+        var api = _host.Add("API", () => new ApiParts(operations.Value, early.Certificates.Value, _loggers));
+
+        // The port was opened early, but must close before the parts that answer its requests.
+        _host.AddStep("HTTP requests", () =>
+        {
+            _answerApi = api.Value.Server.HandleAsync;
+            early.Answers.Begin(api.Value.Unversioned);
+        }).StopsBy(_ => early.Admin.Value.DisposeAsync().AsTask());
+        return api;
+    }
+
+    private void AddService(Part<GatewayParts> gateway, Part<ApiParts> api)
+    {
+        if (_options.Id is not null)
+            _host.AddStep("warm-up", stop => Rehearsal.RunAsync(gateway.Value.Options, _secret, gateway.Value.Users, _time, _logger, stop));
+        _host.AddStep("check client ports", () => ClientPorts.Try(gateway.Value.Options, _logger));
+        _host.AddStep("HTTPS port", _ => api.Value.ListenAsync());
+        if (_options.Id is { } id)
+        {
+            _host.Add("announcement", () => new GatewayAnnouncement(
+                gateway.Value.Control, id, gateway.Value.Options.ReachedAt.ToString(), _time, _logger, api.Value.SharedAddress));
+        }
+
+        // Keep this last: volumes are handed over first, while all other parts still run.
+        _host.AddStep("serve volumes", () => gateway.Value.Volumes.Start()).StopsBy(_ => gateway.Value.Volumes.StopAsync());
+    }
+
+    // A standby is usable without a volume, and may never get one.
+    private async Task AnnounceAsync(ApiParts api, long began, CancellationToken stop)
+    {
+        var (gateway, firstStart) = (api.Gateway, api.Gateway.Volumes.FirstStart.WaitAsync(stop));
+        if (_options.Id is null)
+        {
+            await _host.Lifetime.WaitForAsync("the nodes of a volume", firstStart);
+        }
+        else
+        {
+            await Console.Out.WriteLineAsync($"nasgate: ready, gateway {_options.Id} stands by");
+            _host.Lifetime.Ready();
+        }
+
+        if (await firstStart is { } failure) throw new StartException(failure.Message, failure);
+
+        Log.Serving(_logger, (long)_time.GetElapsedTime(began).TotalMilliseconds);
+        var password = _options.MakesFirstUser ? await FirstUser.TryMakeAsync(gateway.Users, _options.RootOwner, stop) : null;
+
+        // Null if the volume has been lost again in the meantime.
+        if (await ReadyNote.TryMakeAsync(gateway.Options, gateway.Server, gateway.Volumes, gateway.Users.Known, password) is { } note)
+            await Console.Out.WriteLineAsync($"{note}\n\n{ConsoleNote.Of(api, isFirstStart: password is not null)}");
+    }
+
+    // A single gateway advertises no address. It looks up its own when it is asked.
+    private static GatewayOptions Advertised(GatewayOptions options) =>
+        options is { Id: not null, Advertise: null, Listen.IsAny: true } ? options with { Advertise = OwnAddress.Of(options) } : options;
+
+    // 1 GiB, or less on a small disk, which the nodes may share.
     private static AuditStore OpenAudit(GatewayOptions options) =>
         new(options.AuditDirectory, Math.Clamp(new DriveInfo(options.Process.DataDirectory).TotalSize / 50, 2 << 20, 1 << 30));
 
-    private static GatewayAnnouncement? Announce(ApiParts api, ILogger logger)
-    {
-        var options = api.Gateway.Options;
-        return options.Id is null
-            ? null
-            : new GatewayAnnouncement(
-                api.Gateway.Control, options.Id, options.ReachedAt.ToString(), api.Gateway.Time, logger, api.SharedAddress);
-    }
-
-    private static string DescribeConsole(ApiParts api, bool isFirstStart)
-    {
-        var code = isFirstStart ? "#start=" + api.Logons.Links.Make(new Identity(IdentityKind.Machine, "start", Role.Administrator)) : "";
-        var network = api.NetworkAddress is { } address
-            ? $"\n  {address}/{code}\n  (its key has the SHA-256 {api.Certificates.Fingerprint})"
-            : "";
-        var how = isFirstStart
-            ? "The link works once, for an hour"
-            : $"{api.Gateway.Options.CommandOf("console")} prints a link that logs you on";
-        return $"{DescribeRemoteUse(api)}Open the console in a browser. {how}:\n  {api.LocalAddress}/{code}{network}";
-    }
-
-    // A server has no browser, and the link on loopback leads nowhere from another computer.
-    private static string DescribeRemoteUse(ApiParts api)
-    {
-        var options = api.Gateway.Options;
-        if (api.NetworkAddress is not null) return "";
-
-        var tunnel = "For a browser on another computer, run this there first: "
-            + $"ssh -L {options.HttpPort}:127.0.0.1:{options.HttpPort} {Dns.GetHostName()}\n";
-        return options.MayChooseNetwork && options.Https.Port != 0
-            ? $"{tunnel}Or serve the network: {options.CommandOf("setting network on")} && {options.CommandOf("console")}\n"
-            : tunnel;
-    }
-
     private static NodeAddress Address(NodeEndPoint node) =>
         new(node.Id, node.EndPoint.Address.ToString(), node.EndPoint.Port) { Witness = node.Witness };
+
+    private sealed record EarlyParts(
+        Part<ReadinessEndpoint>? Readiness, Part<ClusterControl> Cluster, Part<ConsoleCertificates> Certificates,
+        Part<AdminEndpoint> Admin, AnswersFromStart Answers);
 }

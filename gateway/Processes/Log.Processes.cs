@@ -19,4 +19,16 @@ internal static partial class Log
 
     [LoggerMessage(8, LogLevel.Critical, "The node's disk failed: {Reason}")]
     public static partial void NodeFailed(ILogger logger, string reason);
+
+    [LoggerMessage(40, LogLevel.Debug, "Starting part: {Part}")]
+    public static partial void StartingPart(ILogger logger, string part);
+
+    [LoggerMessage(41, LogLevel.Debug, "Stopping part: {Part}")]
+    public static partial void StoppingPart(ILogger logger, string part);
+
+    [LoggerMessage(42, LogLevel.Error, "A part of the process failed to stop.")]
+    public static partial void StopFailed(ILogger logger, Exception error);
+
+    [LoggerMessage(43, LogLevel.Warning, "Cannot notify systemd through NOTIFY_SOCKET: {Cause}")]
+    public static partial void NotNotified(ILogger logger, string cause);
 }

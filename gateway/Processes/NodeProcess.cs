@@ -16,36 +16,30 @@ internal static class NodeProcess
     public static async Task<int> RunAsync(NodeOptions options, CancellationToken stop)
     {
         using var log = ProcessLog.Open(options.Process);
-        var logger = log.Factory.CreateLogger("Gateway.Hosting.NodeProcess");
-        Log.Starting(logger, "node", options.Process.DataDirectory, options.Listen.ToString());
-        await using var tls = options.Certificates is { } files
-            ? LinkCredentials.Open(files, LinkRole.Node, options.Id, null, BootTimeProvider.Instance, log.Factory)
+        var (id, data, time, loggers) = (options.Id, options.Process.DataDirectory, BootTimeProvider.Instance, log.Factory);
+        using var host = new ProcessHost("Gateway.Hosting.NodeProcess", loggers, time);
+        Log.Starting(host.Logger, "node", data, options.Listen.ToString());
+
+        var tls = options.Certificates is { } files
+            ? host.Add("link certificate", () => LinkCredentials.Open(files, LinkRole.Node, id, null, time, loggers))
             : null;
-        var trust = tls is null
+        var trust = host.Add("link trust", () => tls is null
             ? new LinkTrust(ClusterSecret.FromKey(SharedSecret.LoadOrCreate(options.Process.SecretFile)))
-            : new LinkTrust(tls);
-        await using var node = new NodeHost(
-            options.Id, options.Process.DataDirectory, trust, isPrivate: false, BootTimeProvider.Instance, log.Factory);
-        var address = await node.ListenAsync(options.Listen);
-        using var metrics = new NodeMetrics(node.Copies, BootTimeProvider.Instance);
-        using var certificateMetrics = new CertificateMetrics(() => trust.Certificate, BootTimeProvider.Instance);
-        await using var metricsEndpoint = options.Process.MetricsPort is { } port
-            ? await MetricsEndpoint.ListenAsync(new IPEndPoint(options.Listen.Address, port), log.Factory)
-            : null;
-        using var control = options.Control.Etcd is null
-            ? null
-            : ClusterControl.Open(
-                options.Control, options.Process.DataDirectory, trust.Cluster, BootTimeProvider.Instance, log.Factory);
-        await using var registration = control is null
-            ? null
-            : new NodeRegistration(
-                control, options.Id, options.Advertise ?? new HostPort(address), options.Witness, BootTimeProvider.Instance, logger);
-        await Console.Out.WriteLineAsync($"nasgate: ready, node {options.Id} on {address}");
+            : new LinkTrust(tls.Value));
+        var node = host.Add("node", () => new NodeHost(id, data, trust.Value, isPrivate: false, time, loggers))
+            .FailsBy(node => node.Failed, Log.NodeFailed);
+        var address = host.Add("node port", _ => node.Value.ListenAsync(options.Listen));
+        host.Add("node metrics", () => new NodeMetrics(node.Value.Copies, time));
+        host.Add("certificate metrics", () => new CertificateMetrics(() => trust.Value.Certificate, time));
+        if (options.Process.MetricsPort is { } port)
+            host.Add("metrics port", _ => MetricsEndpoint.ListenAsync(new IPEndPoint(options.Listen.Address, port), loggers));
+        if (options.Control.Etcd is not null)
+        {
+            var control = host.Add("control plane", () => ClusterControl.Open(options.Control, data, trust.Value.Cluster, time, loggers));
+            host.Add("registration", () => new NodeRegistration(
+                control.Value, id, options.Advertise ?? new HostPort(address.Value), options.Witness, time, host.Logger));
+        }
 
-        var ended = Task.Delay(Timeout.Infinite, stop);
-        if (await Task.WhenAny(ended, node.Failed) == ended) return ExitCode.Success;
-
-        Log.NodeFailed(logger, (await node.Failed).Message);
-        return ExitCode.Failure;
+        return await host.RunAsync(_ => Console.Out.WriteLineAsync($"nasgate: ready, node {id} on {address.Value}"), stop);
     }
 }

@@ -18,37 +18,28 @@ internal static class UpProcess
     private const int OpeningsMax = 3;
 
     /// <param name="witness">Whether a new volume uses the last node as a witness.</param>
-    /// <param name="stop">Ends the process in good order.</param>
+    /// <param name="stop">Stops the process cleanly.</param>
     public static async Task<int> RunAsync(GatewayOptions options, int nodeCount, bool witness, CancellationToken stop)
     {
         using var log = ProcessLog.Open(options.Process);
+        var (time, loggers) = (options.Process.Time, log.Factory);
+        using var host = new ProcessHost(GatewayProcess.LogCategory, loggers, time);
         var secret = ClusterSecret.FromKey(SharedSecret.LoadOrCreate(options.Process.SecretFile));
-        var trust = new LinkTrust(secret);
-        var nodes = new List<NodeHost>();
-        try
-        {
-            var addresses = new List<NodeAddress>();
-            for (var number = 1; number <= nodeCount; number++)
-            {
-                var id = "node" + number.ToString(CultureInfo.InvariantCulture);
-                var directory = Path.Combine(options.Process.DataDirectory, id);
-                var node = new NodeHost(id, directory, trust, isPrivate: true, options.Process.Time, log.Factory);
-                nodes.Add(node);
-                addresses.Add(new NodeAddress(id, node) { Witness = witness && number == nodeCount });
-            }
+        var trust = host.Add("link trust", () => new LinkTrust(secret));
+        var nodes = Enumerable.Range(1, nodeCount).Select(number => "node" + number.ToString(CultureInfo.InvariantCulture))
+            .Select(id => (Id: id, Part: host.Add(id, () => new NodeHost(
+                id, Path.Combine(options.Process.DataDirectory, id), trust.Value, isPrivate: true, time, loggers))))
+            .ToList();
+        host.AddStep("open nodes", _ => Parallel.ForEachAsync(
+            nodes, new ParallelOptions { MaxDegreeOfParallelism = OpeningsMax }, (node, _) => new ValueTask(node.Part.Value.StartAsync())));
+        host.Add("node metrics", () => new NodeMetrics(() => nodes.SelectMany(node => node.Part.Value.Copies()), time));
 
-            await Parallel.ForEachAsync(
-                nodes, new ParallelOptions { MaxDegreeOfParallelism = OpeningsMax }, (node, _) => new ValueTask(node.StartAsync()));
-            using var metrics = new NodeMetrics(() => nodes.SelectMany(node => node.Copies()), options.Process.Time);
+        // The first password is shown only once, so it is created only when SMB is enabled. History is safe to enable, because
+        // there is no other gateway, and so none of an older version.
+        options = options with { MakesFirstUser = options.Smb.Port != 0, KeepsHistory = true };
+        return await GatewayProcess.RunAsync(host, options, Addresses, secret, trust, stop);
 
-            // The password is shown only once, so it waits for a start at which somebody can log on with it. And there is no other gateway,
-            // so none that does not know of a history.
-            options = options with { MakesFirstUser = options.Smb.Port != 0, KeepsHistory = true };
-            return await GatewayProcess.RunAsync(options, addresses, secret, trust, log, stop);
-        }
-        finally
-        {
-            foreach (var node in nodes) await node.DisposeAsync();
-        }
+        List<NodeAddress> Addresses() =>
+            [.. nodes.Select((node, at) => new NodeAddress(node.Id, node.Part.Value) { Witness = witness && at == nodeCount - 1 })];
     }
 }

@@ -21,6 +21,9 @@ make_deb() {
   install -D -m 644 -t "$tree/etc/nasgate" "$here"/{gateway,node}.json
   install -D -m 644 -t "$tree/usr/share/nasgate" "$here/nasgate.json"
   install -D -m 644 -t "$tree/lib/systemd/system" "$here"/*.service
+  # An older program (--ref) does not notify systemd, which would wait for it forever.
+  [ -e "$tree/usr/lib/nasgate/Microsoft.Extensions.Hosting.Systemd.dll" ] ||
+    sed -i 's/^Type=notify$/Type=exec/' "$tree"/lib/systemd/system/*.service
   install -D -m 644 "$root/packaging/completion.bash" "$tree/usr/share/bash-completion/completions/nasgate"
   install -D -m 644 "$here/lintian-overrides" "$tree/usr/share/lintian/overrides/nasgate"
   put_documents "$tree/usr/share/doc/nasgate"

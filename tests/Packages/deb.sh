@@ -88,8 +88,15 @@ start_roles() {
   inside systemctl stop nasgate
   sed -i -e 's|// "id"|"id"|' -e 's|// "listen": "10.0.0.1|"listen": "127.0.0.1|' "$debian/etc/nasgate/node.json"
   sed -i -e 's|// "nodes": .*|"nodes": "n1=127.0.0.1:7001",|' -e 's|"/var/lib/nasgate"|"/var/lib/nasgate/second"|' "$debian/etc/nasgate/gateway.json"
-  inside systemctl start nasgate-node nasgate-gateway
-  within 60 has_served "$debian/run/log.nasgate-gateway.service" 1
+  # The gateway comes first: its start must return although its node is missing.
+  inside systemctl start nasgate-gateway && has_served "$debian/run/log.nasgate-gateway.service" 0 &&
+    inside systemctl start nasgate-node && within 60 has_served "$debian/run/log.nasgate-gateway.service" 1
+}
+
+all_have_notified() {
+  local unit
+  for unit in nasgate nasgate-node nasgate-gateway; do grep -x READY=1 "$debian/run/notified.$unit.service" || return; done
+  grep -x STOPPING=1 "$debian/run/notified.nasgate.service"
 }
 
 # page_names COMMAND WORD: in the part of the manual page that is about the command.
@@ -150,5 +157,6 @@ test_deb() { # test_deb OLD_OR_NEW: what is installed first
   check 'deb: has a manual page of all commands' manual_is_true
   check 'deb: completes' completes
   check 'deb: runs a node and a gateway' start_roles
+  check 'deb: notifies systemd' all_have_notified
   check 'deb: goes and leaves the data' purge_deb
 }

@@ -1,0 +1,36 @@
+using System.Net;
+using Gateway.Api;
+using Gateway.Api.Access;
+using Gateway.Users;
+
+namespace Gateway.Processes;
+
+/// <summary>The end of the start-up text: how to open the console.</summary>
+internal static class ConsoleNote
+{
+    /// <param name="isFirstStart">Adds a link that logs its user in as an administrator.</param>
+    public static string Of(ApiParts api, bool isFirstStart)
+    {
+        var code = isFirstStart ? "#start=" + api.Logons.Links.Make(new Identity(IdentityKind.Machine, "start", Role.Administrator)) : "";
+        var network = api.NetworkAddress is { } address
+            ? $"\n  {address}/{code}\n  (its key has the SHA-256 {api.Certificates.Fingerprint})"
+            : "";
+        var how = isFirstStart
+            ? "The link works once and expires in an hour"
+            : $"{api.Gateway.Options.CommandOf("console")} prints a link that logs you in";
+        return $"{RemoteUse(api)}Open the console in a browser. {how}:\n  {api.LocalAddress}/{code}{network}";
+    }
+
+    // A server has no browser, and a loopback link does not work from another computer.
+    private static string RemoteUse(ApiParts api)
+    {
+        var options = api.Gateway.Options;
+        if (api.NetworkAddress is not null) return "";
+
+        var tunnel = "For a browser on another computer, run this there first: "
+            + $"ssh -L {options.HttpPort}:127.0.0.1:{options.HttpPort} {Dns.GetHostName()}\n";
+        return options.MayChooseNetwork && options.Https.Port != 0
+            ? $"{tunnel}Or serve the network: {options.CommandOf("setting network on")} && {options.CommandOf("console")}\n"
+            : tunnel;
+    }
+}
