@@ -12,7 +12,7 @@ public sealed partial class PartsTests
             .Select(line => line.Split('\t')),
     ];
 
-    /// <summary>Fixtures of promises run in <c>./test</c> itself, measurements when they are asked for.</summary>
+    /// <summary>Fixtures of promises run in <c>./test</c> itself.</summary>
     [Test]
     public void Every_fixture_that_runs_processes_is_a_part()
     {
@@ -21,7 +21,7 @@ public sealed partial class PartsTests
             where file.IsUnder("tests/Lab") || file.IsUnder("tests/Containers")
             let text = string.Join('\n', file.Lines)
             let fixture = Fixture().Match(text)
-            where fixture.Success && !Regex.IsMatch(fixture.Value, "Promise|Explicit")
+            where fixture.Success && !fixture.Value.Contains("Promise", StringComparison.Ordinal)
             select fixture.Groups["name"].Value;
 
         Assert.That(fixtures.Except(Parts.Select(part => part[0])), Is.Empty);

@@ -6,8 +6,9 @@ using Gateway.Lab.Scenarios.Network;
 namespace Gateway.Lab.Faults;
 
 /// <summary>
-/// The owner of the volume goes, in each way there is, under clients of NFS and of SMB that send until they are answered. The gaps
-/// that are printed are those of <c>failover.md</c>; nothing is asserted of them but a generous bound.
+/// The owner of the volume fails or stops, in every way, while NFS and SMB clients retry until they get a response. The printed gaps
+/// are those of <c>failover.md</c>. The tests assert what decides the gap: whether the standby had to detect the failure, or was
+/// handed the volume.
 /// </summary>
 /// <remarks><c>NASGATE_FAILOVER_ROUNDS</c> is how often the owner goes in each way.</remarks>
 [TestFixture, Category("Faults")]
@@ -16,9 +17,10 @@ public sealed class FailoverTests
     private const int ClientsOfEach = 2;
     private const int RoundsUnlessAsked = 2;
     private const int EnoughOperations = 20;
+    private const string Silent = "silent";
+    private const string Released = "released";
 
     private static readonly TimeSpan StepMax = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan GapMax = TimeSpan.FromSeconds(5);
 
     private static readonly int? RoundsAsked =
         int.TryParse(Environment.GetEnvironmentVariable("NASGATE_FAILOVER_ROUNDS"), CultureInfo.InvariantCulture, out var rounds) ? rounds : null;
@@ -78,30 +80,31 @@ public sealed class FailoverTests
     }
 
     [Test]
-    public Task Killed() => GoesAsync("SIGKILL", owner => owner.KillAsync());
+    public Task Killed() => GoesAsync("SIGKILL", Silent, owner => owner.KillAsync());
 
     /// <summary>It answers nothing when it goes on, and stands by.</summary>
     [Test]
-    public Task Hung() => GoesAsync("SIGSTOP", owner => Done(owner.Hang));
+    public Task Hung() => GoesAsync("SIGSTOP", Silent, owner => Done(owner.Hang));
 
     /// <summary>Clients reach it, and nobody else.</summary>
     [Test]
     public Task CutOffFromNodesAndControl() => GoesAsync(
         "cut off from nodes and etcd",
+        Silent,
         owner => Done(() => Cut(owner, _cluster.Nodes.Append(_cluster.Processes[0]).Select(other => other.Host))));
 
     [Test]
     public Task CutOffFromAll() => GoesAsync(
-        "cut off from all", owner => Done(() => Cut(owner, Enumerable.Range(1, ScenarioCluster.HostCount))));
+        "cut off from all", Silent, owner => Done(() => Cut(owner, Enumerable.Range(1, ScenarioCluster.HostCount))));
 
     [Test]
-    public Task StoppedInOrder() => GoesAsync("SIGTERM", owner => owner.TerminateAsync());
+    public Task StoppedInOrder() => GoesAsync("SIGTERM", Released, owner => owner.TerminateAsync());
 
     /// <summary>By its name the last: the volume is wanted there from now on, and goes back whenever it can.</summary>
     [Test]
-    public Task VolumeMoved() => GoesAsync("volume move", MoveAsync);
+    public Task VolumeMoved() => GoesAsync("volume move", Released, MoveAsync);
 
-    private async Task GoesAsync(string what, Func<ScenarioProcess, Task> go)
+    private async Task GoesAsync(string what, string cause, Func<ScenarioProcess, Task> go)
     {
         var nfs = new List<TimeSpan>();
         var smb = new List<TimeSpan>();
@@ -114,13 +117,14 @@ public sealed class FailoverTests
             await AcknowledgedAsync();
             nfs.Add(_nfs.Max(client => client.LongestGap));
             smb.Add(_smb.Max(client => client.LongestGap));
-            Assert.That((await _cluster.OwnerAsync()).Name, Is.Not.EqualTo(owner.Name));
+            var next = await _cluster.OwnerAsync();
+            Assert.That(next.Name, Is.Not.EqualTo(owner.Name));
+            Assert.That(await _cluster.TakeoverCauseAsync(next), Is.EqualTo(cause), () => _cluster.Tails);
             await _cluster.RecoverAsync(StepMax);
         }
 
         TestContext.Progress.WriteLine($"measured: {what}: NFS {Summary(nfs)}; SMB {Summary(smb)}");
         await CheckAsync();
-        Assert.That(nfs.Concat(smb).Max(), Is.LessThan(GapMax));
     }
 
     private async Task CheckAsync()

@@ -9,7 +9,8 @@ namespace Gateway.Lab.Scenarios;
 /// <param name="IsServing">It owns the volume and serves it.</param>
 /// <param name="IsStandby">It stands by.</param>
 /// <param name="IsCaughtUp">All nodes are up and have everything.</param>
-internal sealed record VolumeStanding(bool IsServing, bool IsStandby, bool IsCaughtUp);
+/// <param name="TakeoverCause">Why it took over in the current epoch; null if it has not.</param>
+internal sealed record VolumeStanding(bool IsServing, bool IsStandby, bool IsCaughtUp, string? TakeoverCause);
 
 /// <summary>Asks a gateway's administration, which is on the loopback device of its host.</summary>
 internal sealed class GatewayStatus : IDisposable
@@ -66,6 +67,13 @@ internal sealed class GatewayStatus : IDisposable
             role == "owner" && report.GetProperty("state").GetString() == "serving",
             role == "standby",
             report.GetProperty("owedSlices").GetInt64() == 0 && report.GetProperty("nodes").EnumerateArray().All(
-                node => node.GetProperty("state").GetString() == "up" && node.GetProperty("matchIndex").GetUInt64() >= committed));
+                node => node.GetProperty("state").GetString() == "up" && node.GetProperty("matchIndex").GetUInt64() >= committed),
+            TakeoverCause(report));
     }
+
+    private static string? TakeoverCause(JsonElement report) =>
+        report.TryGetProperty("lastTakeover", out var takeover) && takeover.ValueKind == JsonValueKind.Object
+        && takeover.GetProperty("epoch").GetUInt64() == report.GetProperty("epoch").GetUInt64()
+            ? takeover.GetProperty("cause").GetString()
+            : null;
 }

@@ -143,6 +143,15 @@ internal sealed class ScenarioCluster : IDisposable
         return owner ?? throw new TimeoutException($"Nobody serves the volume.\n{Tails}");
     }
 
+    /// <summary>Why the owner took the volume over, as its status reports it; null if it does not within a minute.</summary>
+    public async Task<string?> TakeoverCauseAsync(ScenarioProcess owner)
+    {
+        var status = _statuses[Gateways.ToList().IndexOf(owner)];
+        string? cause = null;
+        await Poll.UntilAsync(async () => (cause = (await status.VolumeAsync(Volume))?.TakeoverCause) is not null, StartMax);
+        return cause;
+    }
+
     private async Task<ScenarioProcess?> FindOwnerAsync()
     {
         for (var gateway = 0; gateway < GatewayCount; gateway++)

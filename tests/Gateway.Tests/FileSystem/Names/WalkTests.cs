@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
@@ -126,33 +125,24 @@ public sealed class WalkTests : TreeFixture
         Assert.That(await Tree.Paths.PathBelowAsync(Tree.Root, file), Is.Null);
     }
 
-    /// <summary>A lookup must not depend on the size of the directory. The limit is generous, because the machine may be busy.</summary>
-    [Test]
-    public async Task ALookupInALargeDirectoryCostsWhatItCostsInASmallOne()
+    /// <summary>A lookup that ignores case must not scan the directory, whether the name exists or not.</summary>
+    [TestCase("fILE00042", FileStatus.Ok)]
+    [TestCase("fILE00042x", FileStatus.NoEntry)]
+    public async Task ALookupInALargeDirectoryCostsWhatItCostsInASmallOne(string name, FileStatus expected)
     {
-        const int lookups = 20_000;
         var small = await MakeDirectoryAsync(Tree.Root, "small");
         var large = await MakeDirectoryAsync(Tree.Root, "large");
         for (var i = 0; i < 50; i++) await CreateAsync(small, $"File{i:D5}");
-        for (var i = 0; i < 50_000; i++) await CreateAsync(large, $"File{i:D5}");
+        for (var i = 0; i < 2000; i++) await CreateAsync(large, $"File{i:D5}");
 
-        await MeasureAsync(small, 50, lookups);
-        var few = await MeasureAsync(small, 50, lookups);
-        var many = await MeasureAsync(large, 50_000, lookups);
+        Assert.That(RowsRead(large), Is.Positive.And.EqualTo(RowsRead(small)));
 
-        Assert.That(many, Is.LessThan((10 * few) + TimeSpan.FromMilliseconds(500)));
-    }
-
-    private async Task<TimeSpan> MeasureAsync(InodeId directory, int files, int lookups)
-    {
-        var clock = Stopwatch.StartNew();
-        for (var i = 0; i < lookups; i++)
+        int RowsRead(InodeId directory)
         {
-            var walk = await WalkAsync(directory, $"fILE{i * 7919 % files:D5}");
-            if (walk.Status != FileStatus.Ok) Assert.Fail($"{i}: {walk.Status}");
+            using var rows = new CountedRows(Store.OpenSnapshot());
+            Assert.That(Tree.Paths.Find(rows, directory.Number, Bytes(name), NameMatch.IgnoreCase, out _, out _), Is.EqualTo(expected));
+            return rows.Reads;
         }
-
-        return clock.Elapsed;
     }
 
     private async Task<string> PathAsync(InodeId inode) => string.Join('/', Texts((await Tree.Paths.PathBelowAsync(Tree.Root, inode))!));

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.Intrinsics.X86;
 using Gateway.Protocol.Smb2.Cryptography;
 
@@ -46,20 +45,6 @@ public sealed class AesCmacTests
             chosen.Compute(message.AsSpan(0, head), message.AsSpan(head, length - head), two);
             Assert.That(two.SequenceEqual(one), $"{length} bytes in two parts");
         }
-    }
-
-    [Test]
-    [Explicit("a measurement")]
-    public void Speed()
-    {
-        var message = new byte[1 << 20];
-        using var cmac = new AesCmac(Key);
-        var tag = new byte[AesCmac.TagBytes];
-        for (var i = 0; i < 200; i++) cmac.Compute(message, tag);
-
-        var watch = Stopwatch.StartNew();
-        for (var i = 0; i < 1000; i++) cmac.Compute(message, tag);
-        TestContext.Out.WriteLine($"{1000 / watch.Elapsed.TotalSeconds * 1.048576:F0} MB/s");
     }
 
     private static IEnumerable<bool> Ways() => Aes.IsSupported ? [false, true] : [false];

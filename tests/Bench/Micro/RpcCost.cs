@@ -1,11 +1,10 @@
 using System.Diagnostics;
+using Gateway.Tests.Nfs.Rpc;
 
-namespace Gateway.Tests.Nfs.Rpc;
+namespace Gateway.Bench.Micro;
 
-/// <summary>Measures how fast the server is on loopback. It runs only when it is selected by name.</summary>
-[TestFixture]
-[Explicit("A measurement.")]
-internal sealed class RpcFloodTests
+/// <summary>Measures the RPC server on loopback.</summary>
+internal sealed class RpcCost
 {
     [TestCase(ProbeProgram.Null, 0, 1, 1)]
     [TestCase(ProbeProgram.Null, 0, 1, 16)]

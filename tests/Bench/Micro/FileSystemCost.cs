@@ -1,12 +1,11 @@
 using System.Diagnostics;
 using Gateway.FileSystem;
+using Gateway.Tests.FileSystem;
 
-namespace Gateway.Tests.FileSystem;
+namespace Gateway.Bench.Micro;
 
-/// <summary>Measures what the file system itself costs, with rows in memory. To be run by hand.</summary>
-[TestFixture]
-[Explicit("measures, and checks nothing")]
-public sealed class PerformanceTests : TreeFixture
+/// <summary>Measures what the file system itself costs, with rows in memory.</summary>
+public sealed class FileSystemCost : TreeFixture
 {
     private const int Count = 200_000;
 

@@ -1,10 +1,11 @@
 using System.Diagnostics;
 using Gateway.Audit;
 using Gateway.Tests.Api;
+using Gateway.Tests.Audit;
 
-namespace Gateway.Tests.Audit;
+namespace Gateway.Bench.Micro;
 
-[Explicit("A measurement: it writes ten million records.")]
+/// <summary>Measures searches in an audit trail of ten million records.</summary>
 public sealed class AuditSearchCost : ApiFixture
 {
     [TestCase("path=/team&did=remove")]

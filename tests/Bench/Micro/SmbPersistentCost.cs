@@ -1,17 +1,21 @@
 using System.Diagnostics;
+using Gateway.Lab;
+using Gateway.Lab.Faults;
 using Gateway.Protocol.Smb2;
 using Gateway.SmbClient;
 
-namespace Gateway.Lab.Faults;
+namespace Gateway.Bench.Micro;
 
-/// <summary>What persistent handles cost one client that waits for each answer: printed, not asserted.</summary>
-[TestFixture, Explicit("Measures.")]
+/// <summary>Measures what persistent handles cost a client that waits for each response. Needs root.</summary>
 public sealed class SmbPersistentCost
 {
     private const int Operations = 1000;
     private const int Runs = 3;
     private const uint ExclusiveAtOnce = 0x12;
     private const uint Unlock = 4;
+
+    [OneTimeSetUp]
+    public void BuildProgram() => HostCommand.Run(LabRun.Program, "--help");
 
     [Test]
     public async Task OfEachOperation()
