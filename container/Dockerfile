@@ -1,9 +1,9 @@
-# One image for all roles: `node`, `serve` and the commands that ask them. Needs BuildKit, which skips the stages nobody asks for.
+# One image for all roles: `node`, `serve` and the administration commands. Needs BuildKit, which skips unused stages.
 #
 #   docker build -f container/Dockerfile -t nasgate .
 #   docker build -f container/Dockerfile -t nasgate --build-arg PROGRAM=prebuilt .    # after: dotnet publish gateway -c Release -o artifacts/publish
 #
-# SDK and BASE name other images to build with and upon: BASE has the ASP.NET Core 10 runtime, and liblmdb0 or apt to get it.
+# SDK and BASE select other build and base images. BASE needs the ASP.NET Core 10 runtime, and liblmdb0 or apt to install it.
 ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
 ARG BASE=mcr.microsoft.com/dotnet/aspnet:10.0
 ARG PROGRAM=build
@@ -26,17 +26,17 @@ RUN ldconfig -p | grep -q 'liblmdb\.so\.0' \
   || { apt-get update && apt-get install -y --no-install-recommends liblmdb0 && rm -rf /var/lib/apt/lists/*; }
 COPY --from=program /publish/ /opt/nasgate/
 COPY container/health /usr/local/bin/nasgate-health
-# The same user as in the public images of .NET, by number, so that it is right on any base; its data is its own from the first start on.
+# The user of the official .NET images, given by number so that it works on any base image. It owns the data directory.
 RUN ln -s /opt/nasgate/nasgate /usr/local/bin/nasgate \
   && install -d -o 1654 -g 1654 -m 0700 /var/lib/nasgate
-# Nobody who mounts a volume is that user, so the root directories of volumes are the first user's of most Linux systems.
+# No client runs as that user, so the root directories of volumes belong to uid 1000, the first user on most Linux systems.
 ENV NASGATE_DATA=/var/lib/nasgate \
     NASGATE_OWNER=1000 \
     NASGATE_LOG_OUTPUT=stderr \
     NASGATE_SECRET_FILE=/run/secrets/nasgate
 USER 1654:1654
 VOLUME /var/lib/nasgate
-# NFS (with MOUNT, NLM and NSM), SMB, portmap, links of nodes, readiness, metrics.
+# NFS (with MOUNT, NLM and NSM), SMB, portmap, node links, HTTPS, readiness, metrics.
 EXPOSE 2049 445 111 7001 8443 9000 9464
 STOPSIGNAL SIGTERM
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s --retries=3 CMD ["nasgate-health"]

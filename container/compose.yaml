@@ -1,7 +1,7 @@
 # A cluster on one machine, to try things out and to copy from: three etcd, three nodes, two gateways, a client, Prometheus.
-# How to: docs/start/containers.md. Works with the plugin `docker compose` and with docker-compose 1.29.
+# Instructions: docs/start/containers.md. Works with the plugin `docker compose` and with docker-compose 1.29.
 #
-# One network, so that eth0 is sure to be the device of every container: the address of the volume "files", 172.30.77.50, goes to it on
+# One network, so that every container's device is eth0. The service address of the volume "files", 172.30.77.50, is added to it on
 # the gateway that owns the volume. Addresses are fixed because clients, etcd and gateways know them.
 x-image: &image
   image: ${NASGATE_IMAGE:-nasgate:latest}
@@ -32,7 +32,7 @@ x-node: &node
   stop_grace_period: 30s
   secrets: [nasgate]
 
-# Only who may change addresses can take that of a volume: the gateway becomes user 1654 by itself and keeps the two capabilities for that.
+# Taking a service address needs two capabilities. The gateway switches to user 1654 itself, so that it can keep them.
 x-gateway: &gateway
   <<: [*image, *careful]
   user: "0:0"
@@ -48,7 +48,7 @@ x-gateway: &gateway
     - nasgate
   command: [serve]
   stop_grace_period: 30s
-  # NFS, SMB and portmap at the ports that clients expect; one by one they are given to root only.
+  # NFS, SMB and portmap use their standard ports, which by default only root may bind.
   sysctls:
     net.ipv4.ip_unprivileged_port_start: "0"
   secrets: [nasgate]

@@ -1,4 +1,4 @@
-# What compose.yaml runs; the names of the metrics are in docs/reference/metrics.md.
+# Scrapes the services of compose.yaml. The metrics are listed in docs/reference/metrics.md.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s

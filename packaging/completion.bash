@@ -1,4 +1,4 @@
-# Completion for nasgate(1): the program says what can follow, and files are completed where it says nothing.
+# Completion for nasgate(1): the program suggests the next word; if it suggests none, file names are completed.
 _nasgate() {
   local line=${COMP_LINE:0:COMP_POINT}
   line=${line#*"$1"}

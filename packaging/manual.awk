@@ -1,4 +1,4 @@
-# Turns the help of one command into a part of its manual page. In lists, two spaces or more are between a name and what it means.
+# Turns the help of one command into a part of its manual page. In lists, two spaces or more separate a name from its description.
 function roff(text) {
   gsub(/\\/, "\\e", text)
   gsub(/-/, "\\-", text)

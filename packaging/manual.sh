@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# manual.sh PROGRAM VERSION: writes the manual page nasgate(1). Commands and their options are what the program's --help says of them.
+# manual.sh PROGRAM VERSION: writes the manual page nasgate(1). Commands and their options come from the program's --help.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 program=$1

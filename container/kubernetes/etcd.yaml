@@ -22,7 +22,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: etcd
 ---
-# Whoever reaches etcd without TLS and users can change what it holds.
+# Without TLS and authentication, any client that reaches etcd can change its data.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -58,7 +58,7 @@ spec:
         app.kubernetes.io/name: etcd
     spec:
       automountServiceAccountToken: false
-      # Variables of services (ETCD_…) look like settings.
+      # Service link variables (ETCD_…) would be read as settings.
       enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
@@ -93,7 +93,7 @@ spec:
           ports:
             - {name: client, containerPort: 2379}
             - {name: peer, containerPort: 2380}
-          # /health says no while there is no leader, which a restart does not mend.
+          # /health fails while there is no leader, which a restart does not fix.
           startupProbe:
             tcpSocket: {port: client}
             periodSeconds: 5

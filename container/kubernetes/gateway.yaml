@@ -1,4 +1,4 @@
-# Clients mount this one. A gateway is ready when it serves `files`: of two, the owner is, and the standby is not.
+# Clients mount this Service. A gateway is ready when it serves `files`: the owner is ready, the standby is not.
 apiVersion: v1
 kind: Service
 metadata:
@@ -10,11 +10,11 @@ spec:
     - {name: nfs, port: 2049, targetPort: nfs}
     - {name: smb, port: 445, targetPort: smb}
     - {name: portmap, port: 111, targetPort: portmap}
-    # Clients look for services, and say that they have restarted, by datagram.
+    # Clients use UDP for port mapper queries and NSM restart notifications.
     - {name: nfs-udp, port: 2049, targetPort: nfs-udp, protocol: UDP}
     - {name: portmap-udp, port: 111, targetPort: portmap-udp, protocol: UDP}
 ---
-# The pods by their names, ready or not.
+# DNS names for the pods, whether ready or not.
 apiVersion: v1
 kind: Service
 metadata:
@@ -28,7 +28,7 @@ spec:
     - {name: readiness, port: 9000}
     - {name: metrics, port: 9464}
 ---
-# Two gateways want no PodDisruptionBudget: only one of them is ever ready, so one that keeps "one available" would never let the owner go.
+# No PodDisruptionBudget: only one of the two gateways is ever ready, so "one available" would block every eviction of the owner.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -37,7 +37,7 @@ spec:
   serviceName: gateway
   replicas: 2
   podManagementPolicy: Parallel
-  # A rolling update would wait for a standby to be ready, which it becomes when it owns.
+  # A rolling update would wait for a standby to become ready, which happens only after a takeover.
   updateStrategy: {type: OnDelete}
   selector:
     matchLabels:
@@ -51,7 +51,7 @@ spec:
         prometheus.io/port: "9464"
     spec:
       automountServiceAccountToken: false
-      # Variables of services (NASGATE_PORT, …) look like settings.
+      # Service link variables (NASGATE_PORT, …) would be read as settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -60,7 +60,7 @@ spec:
         runAsGroup: 1654
         fsGroup: 1654
         seccompProfile: {type: RuntimeDefault}
-        # SMB and portmap at the ports that clients expect, without root.
+        # Lets SMB and portmap bind their standard ports without root.
         sysctls:
           - {name: net.ipv4.ip_unprivileged_port_start, value: "0"}
       affinity:
@@ -71,7 +71,7 @@ spec:
                 matchLabels:
                   app.kubernetes.io/name: gateway
       initContainers:
-        # The program refuses a secret that others could read; what a Secret mounts, the group can.
+        # Nasgate refuses a secret that others can read, and a mounted Secret is group-readable.
         - name: secret
           image: nasgate
           command: [install, -m, "0400", /run/given/secret, /run/nasgate/secret]
@@ -96,7 +96,7 @@ spec:
             - --ready-port=9000
             - --control=etcd=http://etcd-0.etcd:2379,http://etcd-1.etcd:2379,http://etcd-2.etcd:2379
             - --metrics-port=9464
-          # Not as an argument: what `kubectl exec` runs needs it too.
+          # A variable rather than an argument, because commands run by `kubectl exec` need it too.
           env:
             - {name: NASGATE_SECRET_FILE, value: /run/nasgate/secret}
             - name: POD_NAME
@@ -112,7 +112,7 @@ spec:
             - {name: readiness, containerPort: 9000}
             - {name: metrics, containerPort: 9464}
             - {name: console, containerPort: 8443}
-          # It answers from the start, whether etcd does or not.
+          # Responds from the start, even while etcd is unreachable.
           startupProbe:
             httpGet: {path: /live, port: readiness}
             periodSeconds: 5
@@ -122,7 +122,7 @@ spec:
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
-          # Of this volume, and not of any: a second gateway that served another one would be sent clients of this.
+          # Names the volume: otherwise a gateway that serves only another volume would receive this one's clients.
           readinessProbe:
             httpGet: {path: /ready/files, port: readiness}
             periodSeconds: 1
@@ -137,7 +137,7 @@ spec:
             - {name: secret, mountPath: /run/nasgate, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
-        # The rows are a cache of what the nodes have.
+        # The rows are a cache of the data on the nodes.
         - name: data
           emptyDir: {sizeLimit: 20Gi}
         - name: given

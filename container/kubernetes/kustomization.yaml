@@ -15,7 +15,7 @@ images:
 secretGenerator:
   - name: nasgate
     files: [secret]
-# Another secret is another cluster: its name must not change by itself.
+# A different secret means a different cluster, so the name must not change automatically.
 generatorOptions:
   disableNameSuffixHash: true
 labels:

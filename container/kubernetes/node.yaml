@@ -4,7 +4,7 @@ metadata:
   name: node
 spec:
   clusterIP: None
-  # A node that is not ready is asked all the same: gateways decide for themselves who answers.
+  # Nodes that are not ready are published too: gateways detect unreachable nodes themselves.
   publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: node
@@ -30,7 +30,7 @@ spec:
   serviceName: node
   replicas: 3
   podManagementPolicy: Parallel
-  # A node that is back is ready at once and level a while later: time for that, before the next one is taken.
+  # A restarted node is ready at once, but needs time to catch up before the next one restarts.
   minReadySeconds: 60
   selector:
     matchLabels:
@@ -44,7 +44,7 @@ spec:
         prometheus.io/port: "9464"
     spec:
       automountServiceAccountToken: false
-      # Variables of services (NASGATE_PORT, …) look like settings.
+      # Service link variables (NASGATE_PORT, …) would be read as settings.
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -62,7 +62,7 @@ spec:
                 matchLabels:
                   app.kubernetes.io/name: node
       initContainers:
-        # The program refuses a secret that others could read; what a Secret mounts, the group can.
+        # Nasgate refuses a secret that others can read, and a mounted Secret is group-readable.
         - name: secret
           image: nasgate
           command: [install, -m, "0400", /run/given/secret, /run/nasgate/secret]
@@ -84,7 +84,7 @@ spec:
             - --advertise=$(POD_NAME).node.$(POD_NAMESPACE).svc:7001
             - --control=etcd=http://etcd-0.etcd:2379,http://etcd-1.etcd:2379,http://etcd-2.etcd:2379
             - --metrics-port=9464
-          # Not as an argument: what `kubectl exec` runs needs it too.
+          # A variable rather than an argument, because commands run by `kubectl exec` need it too.
           env:
             - {name: NASGATE_SECRET_FILE, value: /run/nasgate/secret}
             - name: POD_NAME
@@ -96,7 +96,7 @@ spec:
           ports:
             - {name: links, containerPort: 7001}
             - {name: metrics, containerPort: 9464}
-          # At a start the journal is read before anybody is answered.
+          # At startup the node reads its journal before it responds.
           startupProbe:
             tcpSocket: {port: links}
             periodSeconds: 5

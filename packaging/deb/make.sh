@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# Makes the Debian package. Sourced by ./pack.
+# Builds the Debian package. Sourced by ./pack.
 
 make_deb() {
   local tree=$work/deb here=$root/packaging/deb architecture package

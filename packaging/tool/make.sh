@@ -1,9 +1,9 @@
 # shellcheck shell=bash disable=SC2154
-# Makes the .NET tool package. Sourced by ./pack.
+# Builds the .NET tool package. Sourced by ./pack.
 
 make_tool() {
   local tree=$work/tool here=$root/packaging/tool platform program lmdb
-  # Beside the program, the library is found before the system's.
+  # A library next to the program takes precedence over the system's.
   lmdb=$(PATH=$PATH:/sbin ldconfig -p | awk '$1 == "liblmdb.so.0" && !found++ { print $NF }')
   [ -n "$lmdb" ] || fail "a library that the package carries is missing; install it with: sudo apt-get install liblmdb0"
   platform=$(dotnet msbuild "$source/gateway" -getProperty:RuntimeIdentifier)

@@ -17,12 +17,12 @@ tests:
       - eval_time: 10m
         alertname: NobodyServes
         exp_alerts:
-          - {exp_labels: {volume: files}, exp_annotations: {summary: "clients of files wait: no gateway serves it"}}
-          - {exp_labels: {volume: more}, exp_annotations: {summary: "clients of more wait: no gateway serves it"}}
+          - {exp_labels: {volume: files}, exp_annotations: {summary: "clients of files are waiting: no gateway serves it"}}
+          - {exp_labels: {volume: more}, exp_annotations: {summary: "clients of more are waiting: no gateway serves it"}}
       - eval_time: 10m
         alertname: Unreachable
         exp_alerts:
-          - {exp_labels: {job: gateway, instance: a}, exp_annotations: {summary: "gateway a tells nothing"}}
+          - {exp_labels: {job: gateway, instance: a}, exp_annotations: {summary: "gateway a is unreachable"}}
       - {eval_time: 10m, alertname: EtcdHasNoLeader}
   - name: nobody has ever told anything
     interval: 5s
@@ -30,11 +30,11 @@ tests:
     alert_rule_test:
       - eval_time: 5m
         alertname: NobodyServes
-        exp_alerts: [{exp_annotations: {summary: "clients of every volume wait: no gateway serves it"}}]
+        exp_alerts: [{exp_annotations: {summary: "clients of every volume are waiting: no gateway serves it"}}]
       - eval_time: 5m
         alertname: Unreachable
         exp_alerts:
-          - {exp_labels: {job: gateway}, exp_annotations: {summary: "gateway  tells nothing"}}
+          - {exp_labels: {job: gateway}, exp_annotations: {summary: "gateway  is unreachable"}}
       - {eval_time: 5m, alertname: CertificateEnds}
   - name: nasgate up has neither nodes nor etcd to watch, under any name of its job
     interval: 5s
@@ -54,12 +54,12 @@ tests:
       - eval_time: 5m
         alertname: Unreachable
         exp_alerts:
-          - {exp_labels: {job: node}, exp_annotations: {summary: "node  tells nothing"}}
-          - {exp_labels: {job: etcd}, exp_annotations: {summary: "etcd  tells nothing"}}
+          - {exp_labels: {job: node}, exp_annotations: {summary: "node  is unreachable"}}
+          - {exp_labels: {job: etcd}, exp_annotations: {summary: "etcd  is unreachable"}}
       - eval_time: 5m
         alertname: EtcdHasNoLeader
         exp_alerts:
-          - {exp_annotations: {summary: "etcd knows no leader: volumes are served, and cannot change their owner"}}
+          - {exp_annotations: {summary: "etcd has no leader: volumes are served, but cannot fail over"}}
   - name: a volume that was deleted is missed by nobody, one that waits is
     interval: 5s
     input_series:
@@ -69,7 +69,7 @@ tests:
       - eval_time: 5m
         alertname: NobodyServes
         exp_alerts:
-          - {exp_labels: {volume: files}, exp_annotations: {summary: "clients of files wait: no gateway serves it"}}
+          - {exp_labels: {volume: files}, exp_annotations: {summary: "clients of files are waiting: no gateway serves it"}}
   - name: all gateways die after a volume was deleted
     interval: 5s
     input_series:
@@ -79,7 +79,7 @@ tests:
       - eval_time: 2h
         alertname: NobodyServes
         exp_alerts:
-          - {exp_labels: {volume: files}, exp_annotations: {summary: "clients of files wait: no gateway serves it"}}
+          - {exp_labels: {volume: files}, exp_annotations: {summary: "clients of files are waiting: no gateway serves it"}}
   - name: the owner changes while a node is away, owed content and full
     interval: 5s
     input_series:
@@ -94,13 +94,13 @@ tests:
     alert_rule_test:
       - eval_time: 5m5s
         alertname: NodeAway
-        exp_alerts: [{exp_labels: {volume: files, node: n1}, exp_annotations: {summary: "n1 is not up for files"}}]
+        exp_alerts: [{exp_labels: {volume: files, node: n1}, exp_annotations: {summary: "n1 is unavailable for files"}}]
       - eval_time: 60m5s
         alertname: Owed
-        exp_alerts: [{exp_labels: {volume: files, node: n1}, exp_annotations: {summary: "n1 does not come level with files"}}]
+        exp_alerts: [{exp_labels: {volume: files, node: n1}, exp_annotations: {summary: "n1 has not caught up with files"}}]
       - eval_time: 5m5s
         alertname: LittleRoom
-        exp_alerts: [{exp_labels: {volume: files}, exp_annotations: {summary: "files is more than nine tenths full"}}]
+        exp_alerts: [{exp_labels: {volume: files}, exp_annotations: {summary: "files is more than 90% full"}}]
   - name: damage that was found before the first question
     interval: 5s
     input_series:
@@ -111,5 +111,5 @@ tests:
         alertname: Damage
         exp_alerts:
           - exp_labels: {volume: files, node: n1}
-            exp_annotations: {summary: "content of files was damaged on n1, and is mended from the others"}
+            exp_annotations: {summary: "content of files was damaged on n1, and is being repaired from other replicas"}
       - {eval_time: 2h, alertname: Damage}
