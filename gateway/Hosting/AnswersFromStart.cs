@@ -3,8 +3,8 @@ using Gateway.Admin;
 namespace Gateway.Hosting;
 
 /// <summary>
-/// Answers the administration from the start of the process. Until the gateway has started, it only says what the process waits
-/// for.
+/// Answers administrative requests from the start of the process. Until the gateway has started, it only reports what the
+/// process is waiting for.
 /// </summary>
 /// <remarks>Any thread.</remarks>
 /// <param name="waits">Returns what the process waits for now; null for nothing.</param>
@@ -15,9 +15,9 @@ internal sealed class AnswersFromStart(Func<string?> waits) : AdminEndpoint.IAns
     private volatile AdminEndpoint.IAnswers? _answers;
 
     /// <exception cref="StartException">The gateway has not started yet.</exception>
-    private AdminEndpoint.IAnswers Now => _answers ?? throw new StartException(Excuse);
+    private AdminEndpoint.IAnswers Now => _answers ?? throw new StartException(Reason);
 
-    public string Excuse => $"{NotStarted}{(waits() is { } what ? $", it waits for {what}" : "")}";
+    public string Reason => $"{NotStarted}{(waits() is { } what ? $", it is waiting for {what}" : "")}";
 
     /// <summary>Passes all further requests to <paramref name="answers"/>.</summary>
     public void Begin(AdminEndpoint.IAnswers answers) => _answers = answers;

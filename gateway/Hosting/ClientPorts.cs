@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Hosting;
 
 /// <summary>
-/// The ports that a gateway opens only while it serves a volume. It tries them at its start, because then somebody reads the
-/// errors, and no client waits yet.
+/// The ports that a gateway opens only while it serves a volume. It tries them at its start, when the administrator sees the
+/// errors and no client is waiting yet.
 /// </summary>
 internal static class ClientPorts
 {

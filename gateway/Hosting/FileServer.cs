@@ -85,7 +85,7 @@ internal sealed class FileServer(
         _protocols?.Expire(ids);
     }
 
-    /// <summary>Describes for people who uses a volume that is served here; null for nobody.</summary>
+    /// <summary>Describes the clients that use a volume served here; null if there are none.</summary>
     public string? UsersOf(string volume)
     {
         if (_protocols is not { } protocols || Find(volume) is not { } tree) return null;
@@ -157,7 +157,7 @@ internal sealed class FileServer(
     }
 
     /// <summary>Listens on another address. Connections end, and their clients connect again.</summary>
-    /// <exception cref="StartException">A port cannot be used there. The server listens where it did.</exception>
+    /// <exception cref="StartException">A port cannot be used there. The server keeps its previous address.</exception>
     public async Task MoveAsync(IPAddress address)
     {
         await _gate.WaitAsync();
@@ -212,7 +212,7 @@ internal sealed class FileServer(
     }
 
     /// <summary>
-    /// Stops serving a volume. In good order, running requests end first and written data is made durable, within three seconds.
+    /// Stops serving a volume. In a clean stop, running requests end first and written data is made durable, within three seconds.
     /// Otherwise no more requests are answered, and data that is not durable is dropped.
     /// </summary>
     /// <returns>True if everything written is durable.</returns>
@@ -237,7 +237,7 @@ internal sealed class FileServer(
         }
     }
 
-    /// <summary>Stops serving all volumes, in good order.</summary>
+    /// <summary>Stops serving all volumes cleanly.</summary>
     public async Task StopAsync()
     {
         foreach (var volume in _volumes.Keys) await CloseAsync(volume, inGoodOrder: true);

@@ -5,12 +5,12 @@ using Gateway.Replication.Control;
 
 namespace Gateway.Hosting;
 
-/// <summary>Finds all that is wrong now, as this gateway sees it. For one thread.</summary>
+/// <summary>Evaluates the alert rules, as this gateway sees the cluster. Not thread-safe.</summary>
 internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<CertificateReport>> certificates)
 {
     private const int QuotasMax = 100;
 
-    /// <summary>For what costs more than a look into memory.</summary>
+    /// <summary>For checks that cost more than reading memory.</summary>
     private static readonly TimeSpan SlowPeriod = TimeSpan.FromSeconds(10);
 
     private readonly StatusAlerts _status = new();
@@ -34,7 +34,7 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         }
 
         var gone = gateway.Gateways.Others.Where(other => other.GoneSince is not null).Select(other => AlertRule.Unreachable.Raise(
-            other.Name, $"Gateway {other.Name} is gone", "Start it again. If it was removed on purpose, this ends after a day."));
+            other.Name, $"Gateway {other.Name} is gone", "Start it again. If it was removed on purpose, this alert expires after a day."));
         var now = gateway.Time.GetUtcNow();
         return [.. volumes.SelectMany(volume => _status.Find(volume, now)), .. gone, .. _control, .. _missing, .. _slow];
     }
@@ -69,12 +69,12 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         }
         catch (ControlPlaneException error) when (error.IsRefusal)
         {
-            var advice = $"Volumes are served, but cannot change their gateway. {error.Message}";
+            var advice = $"Volumes are served, but cannot fail over. {error.Message}";
             return [AlertRule.EtcdRefusesWrites.Raise("etcd", "etcd refuses writes", advice)];
         }
         catch (ControlPlaneException)
         {
-            const string advice = "Volumes are served, but cannot change their gateway. Start a majority of etcd's members.";
+            const string advice = "Volumes are served, but cannot fail over. Start a majority of etcd's members.";
             return [AlertRule.EtcdHasNoLeader.Raise("etcd", "etcd does not answer", advice)];
         }
     }

@@ -7,14 +7,14 @@ namespace Gateway.Hosting;
 // Log messages of hosting: event ids 1 to 99.
 internal static partial class Log
 {
-    [LoggerMessage(5, LogLevel.Warning, "Not everything written could be flushed before the end: {Status}.")]
+    [LoggerMessage(5, LogLevel.Warning, "Some written data could not be flushed before the volume was closed: {Status}.")]
     public static partial void FlushIncomplete(ILogger logger, string status);
 
     [LoggerMessage(
-        10, LogLevel.Warning, "FSCTL_SMBTORTURE is offered: clients can make this server behave as no server should. Only for tests.")]
+        10, LogLevel.Warning, "FSCTL_SMBTORTURE is enabled: clients can make this server violate the protocol. Use it only for tests.")]
     public static partial void OffersTestControls(ILogger logger);
 
-    [LoggerMessage(6, LogLevel.Warning, "This gateway stands by, and could not serve a volume as things are now: {Cause}")]
+    [LoggerMessage(6, LogLevel.Warning, "This standby gateway would currently fail to serve a volume: {Cause}")]
     public static partial void CouldNotServe(ILogger logger, string cause);
 
     [LoggerMessage(7, LogLevel.Critical, "The volume is no longer served: {Reason}.")]
@@ -22,47 +22,47 @@ internal static partial class Log
 
     [LoggerMessage(
         9, LogLevel.Warning,
-        "Node {Node} of volume {Volume} is {Role}, and stays so whatever the settings say; a change of members changes that.")]
+        "Node {Node} of volume {Volume} is {Role} and stays so, regardless of the settings. Only a membership change alters its role.")]
     public static partial void OtherRole(ILogger logger, string node, string volume, string role);
 
-    [LoggerMessage(11, LogLevel.Information, "Served for practice, in {Milliseconds} ms.")]
+    [LoggerMessage(11, LogLevel.Information, "Warm-up done in {Milliseconds} ms.")]
     public static partial void Rehearsed(ILogger logger, long milliseconds);
 
     [LoggerMessage(
         13, LogLevel.Warning,
-        "Client {Client} may not mount volume {Volume} here: gateway {Owner} serves it, at {Place}. `nasgate status` says what to mount.")]
+        "Client {Client} cannot mount volume {Volume} here: gateway {Owner} serves it at {Place}. See `nasgate status` for the address.")]
     public static partial void MountedElsewhere(ILogger logger, IPAddress client, string volume, string owner, string place);
 
-    [LoggerMessage(14, LogLevel.Information, "Volume {Volume} was deleted: it is not served any more, and its rows are removed.")]
+    [LoggerMessage(14, LogLevel.Information, "Volume {Volume} was deleted: it is no longer served, and its rows are removed.")]
     public static partial void VolumeDeleted(ILogger logger, string volume);
 
-    [LoggerMessage(15, LogLevel.Warning, "{Path} has rows that are not used any more, and cannot be removed: {Cause}")]
+    [LoggerMessage(15, LogLevel.Warning, "Cannot remove the unused rows in {Path}: {Cause}")]
     public static partial void RowsLeft(ILogger logger, string path, string cause);
 
-    [LoggerMessage(16, LogLevel.Information, "Node {Node} has deleted its copy of volume {Volume}, which was deleted.")]
+    [LoggerMessage(16, LogLevel.Information, "Node {Node} has removed its copy of the deleted volume {Volume}.")]
     public static partial void CopyGone(ILogger logger, string node, string volume);
 
-    [LoggerMessage(17, LogLevel.Warning, "What is left to do for volumes that were deleted waits for the control plane: {Cause}")]
+    [LoggerMessage(17, LogLevel.Warning, "Cleanup of deleted volumes is waiting for the control plane: {Cause}")]
     public static partial void DeletedNotRead(ILogger logger, string cause);
 
-    [LoggerMessage(18, LogLevel.Warning, "Volume {Volume} cannot be opened for now: {Cause}")]
+    [LoggerMessage(18, LogLevel.Warning, "Cannot open volume {Volume}, retrying: {Cause}")]
     public static partial void NotOpened(ILogger logger, string volume, string cause);
 
-    [LoggerMessage(20, LogLevel.Warning, "Volume {Volume} does not keep its past until its next start: {Status}")]
+    [LoggerMessage(20, LogLevel.Warning, "Volume {Volume} keeps no history until it is next started: {Status}")]
     public static partial void NoHistory(ILogger logger, string volume, FileStatus status);
 
-    [LoggerMessage(12, LogLevel.Warning, "The first takeover will take longer: it could not be practised. {Cause}")]
+    [LoggerMessage(12, LogLevel.Warning, "Warm-up failed, so the first takeover will take longer: {Cause}")]
     public static partial void NotRehearsed(ILogger logger, string cause);
 
     [LoggerMessage(
         19, LogLevel.Warning,
-        "The control plane has several users with one name: {Names}. The first of each counts, and the next change of a user removes the "
-        + "others.")]
+        "The control plane has duplicate user names: {Names}. The first user of each name is in effect. The next change to a user "
+        + "removes the others.")]
     public static partial void UsersRepeated(ILogger logger, string names);
 
     [LoggerMessage(29, LogLevel.Warning, "{Outcome}")]
     public static partial void RestoreResumed(ILogger logger, string outcome);
 
-    [LoggerMessage(21, LogLevel.Error, "Looking for alerts has failed.")]
+    [LoggerMessage(21, LogLevel.Error, "Failed to check for alerts.")]
     public static partial void MonitorFailed(ILogger logger, Exception error);
 }

@@ -2,7 +2,7 @@ using Gateway.Alerts;
 
 namespace Gateway.Hosting;
 
-/// <summary>Alerts for the shares and exports whose directory is not there, in the volumes that are served here.</summary>
+/// <summary>Alerts for the shares and exports whose directory is missing, in the volumes that are served here.</summary>
 internal static class MissingDirectories
 {
     private const int AlertsMax = 100;
@@ -13,11 +13,11 @@ internal static class MissingDirectories
            let folder = missing.Folder
            select AlertRule.DirectoryMissing.Raise(
                $"{folder.Kind}/{folder.Name}", $"The directory of {folder.Kind} {folder.Name} {missing.Problem}",
-               $"Clients cannot use it. {RemedyFor(folder)}, or name another directory: nasgate {folder.Kind} set"),
+               $"Clients cannot use it. {RemedyFor(folder)}, or choose another directory: nasgate {folder.Kind} set"),
     ];
 
     private static string RemedyFor(ServedFolder folder) =>
         folder.Directory.Split('/').SkipWhile(name => name != ".snapshots").ElementAtOrDefault(1) is { } snapshot
             ? $"Take the snapshot {snapshot} of {folder.Volume} again"
-            : $"Make or restore /{folder.Directory.Trim('/')} in {folder.Volume}";
+            : $"Create or restore /{folder.Directory.Trim('/')} in {folder.Volume}";
 }

@@ -5,10 +5,10 @@ using Gateway.Sockets;
 
 namespace Gateway.Hosting;
 
-/// <summary>Makes the shell commands with which clients mount exports and shares.</summary>
+/// <summary>Builds the shell commands with which clients mount exports and shares.</summary>
 internal static partial class MountCommand
 {
-    /// <summary>Mounts over NFS without a port mapper. This always works, but locks are only valid on each client alone.</summary>
+    /// <summary>Mounts over NFS without a port mapper. This always works, but locks are local to each client.</summary>
     public static string Nfs(HostPort place, string path)
     {
         var protocol = IsIPv6(place.Host) ? "tcp6" : "tcp";

@@ -36,14 +36,14 @@ internal sealed class ProcessLog : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new StartException($"the directory of --data, {options.DataDirectory}, cannot be used: {error.Message}", error);
+            throw new StartException($"cannot use the directory of --data, {options.DataDirectory}: {error.Message}", error);
         }
 
         var configuration = new LoggerConfiguration()
             .MinimumLevel.Is(LevelConvert.ToSerilogLevel(options.LogLevel))
             .MinimumLevel.Override("Microsoft", LogEventLevel.Warning)
 
-            // The part that needs a port reports in one line that it is in use.
+            // The host would log a stack trace for a failed start, which the command line reports in one line.
             .MinimumLevel.Override("Microsoft.Extensions.Hosting.Internal.Host", LogEventLevel.Fatal)
             .Enrich.FromLogContext()
             .WriteTo.File(
@@ -59,7 +59,7 @@ internal sealed class ProcessLog : IDisposable
         _logger.Dispose();
     }
 
-    // Scripts read the standard output of up, so nothing goes there unasked.
+    // Scripts read the standard output of up, so the log goes there only on request.
     private static LoggerConfiguration AddOutput(LoggerConfiguration configuration, LogOutput output)
     {
         if (output is LogOutput.Auto or LogOutput.Stderr && JournalFormatter.IsConnected)

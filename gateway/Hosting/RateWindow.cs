@@ -41,7 +41,7 @@ internal sealed class RateWindow : IDisposable
 
     public void Dispose() => _timer.Dispose();
 
-    // A counter falls when this gateway loses a volume. What it counted before still happened, so a fall counts as nothing.
+    // A counter drops when this gateway loses a volume. A drop counts as zero, not as a negative rate.
     private static long Rise(RateCounts[] all, Func<RateCounts, long> counter) =>
         all.Zip(all.Skip(1), (before, after) => Math.Max(counter(after) - counter(before), 0)).Sum();
 

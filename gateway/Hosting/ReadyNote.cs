@@ -45,7 +45,7 @@ internal sealed record ReadyNote
     /// <inheritdoc cref="GatewayOptions.CommandOf"/>
     public required Func<string, string> Command { get; init; }
 
-    /// <summary>Describes the first volume, or another one that is served here. Returns null if none is served any more.</summary>
+    /// <summary>Describes the first volume, or another one that is served here. Returns null if none is served.</summary>
     public static async Task<ReadyNote?> TryMakeAsync(
         GatewayOptions options, FileServer server, GatewayVolumes volumes, KnownUsers users, string? firstPassword)
     {
@@ -81,7 +81,7 @@ internal sealed record ReadyNote
         {
             note.AppendLine();
             var another = Command($"user passwd {FirstUser.Name}");
-            Append(note, $"SMB user {FirstUser.Name}, password {FirstPassword} (shown only now; {another} sets another)");
+            Append(note, $"SMB user {FirstUser.Name}, password {FirstPassword} (shown only now; change it with {another})");
         }
 
         if (IPAddress.IsLoopback(Nfs.Address))
@@ -98,11 +98,11 @@ internal sealed record ReadyNote
     {
         const uint OthersWrite = 2;
         const uint GroupWrites = 16;
-        if (root.HasDescriptor) return "Who may write at the top says its access control list.";
-        if ((root.Mode & OthersWrite) != 0) return "Everybody may write there.";
+        if (root.HasDescriptor) return "The ACL of the root directory decides who may write there.";
+        if ((root.Mode & OthersWrite) != 0) return "Everyone may write there.";
 
         var writers = WritersOf(root.Uid, (root.Mode & GroupWrites) == 0 ? null : root.Gid);
-        return $"{writers} may write there; root lets others, by chown or chmod of /mnt.";
+        return $"{writers} may write there. To allow others, run chown or chmod on /mnt as root.";
     }
 
     /// <summary>Names the owner, and the group if it may write too.</summary>
@@ -114,19 +114,19 @@ internal sealed record ReadyNote
     private void AppendNfs(StringBuilder note)
     {
         foreach (var path in Exports) Append(note, $"  {MountCommand.Nfs(Place, path)}");
-        if (Exports.Count == 0) Append(note, $"No client may mount it over NFS: the exports that are set name none.");
+        if (Exports.Count == 0) Append(note, $"It cannot be mounted over NFS, because it has no export.");
         note.AppendLine();
         if (Root is { } root) Append(note, $"{Writers(root)}");
         if (Exports.Count == 0) return;
 
         if (!HasPortmap)
         {
-            Append(note, $"Locks count on each client alone; between clients with rpcbind on this machine, or with --portmap.");
+            Append(note, $"Locks are local to each client. For locks between clients, run rpcbind on this machine or use --portmap.");
             return;
         }
 
         note.AppendLine();
-        Append(note, $"With locks that count between clients:");
+        Append(note, $"With locks between clients:");
         foreach (var path in Exports) Append(note, $"  {MountCommand.NfsWithLocks(Place, path)}");
     }
 
@@ -137,7 +137,7 @@ internal sealed record ReadyNote
         note.AppendLine();
         if (User is null)
         {
-            Append(note, $"SMB has no users yet. The first, on this machine:");
+            Append(note, $"SMB has no users yet. Add the first one on this machine:");
 
             // The user gets the uid of the root directory's owner, so that both protocols show the same person. Not needed for the
             // uid that the first user gets by default.

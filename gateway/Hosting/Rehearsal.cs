@@ -11,9 +11,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Gateway.Hosting;
 
 /// <summary>
-/// Lets a gateway serve once for practice before it stands by: an empty volume in memory, on unannounced ports of the loopback
-/// device, to a client of its own. A process that serves for the first time needs a third of a second to load types and bind calls.
-/// Without practice this would happen during a takeover, while clients wait.
+/// Warms up a gateway before it becomes a standby: it serves an empty volume in memory, on unannounced loopback
+/// ports, to its own client. A process that serves for the first time needs a third of a second to load types and bind calls.
+/// Without the warm-up this would happen during a takeover, while clients wait.
 /// </summary>
 internal static class Rehearsal
 {
@@ -22,7 +22,7 @@ internal static class Rehearsal
     private static readonly TimeSpan Writing = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan AnswerMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Only logs failures, because without practice only the first takeover takes longer.</summary>
+    /// <summary>Only logs failures, because a failed warm-up merely slows down the first takeover.</summary>
     /// <returns>True if the client could read what it had written.</returns>
     public static async Task<bool> RunAsync(
         GatewayOptions options, ClusterSecret secret, UserDirectory users, TimeProvider time, ILogger logger, CancellationToken stop)

@@ -7,14 +7,14 @@ using Gateway.Replication.Store;
 namespace Gateway.Hosting;
 
 /// <summary>Serves an owned volume: opens its files, and then leads clients to this gateway.</summary>
-/// <remarks>The volume's seat makes one call at a time.</remarks>
+/// <remarks>The volume's lifecycle makes one call at a time.</remarks>
 internal sealed class ServedVolume(string volume, FileServer server, IServiceAddress address) : IVolumeServer
 {
     private readonly TaskCompletionSource<Exception?> _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>
     /// Completes when the volume is served for the first time, or with a failure that the user must fix. Does not complete if the
-    /// volume was lost while it was opened, because the seat tries again then.
+    /// volume was lost while it was opened, because the lifecycle tries again then.
     /// </summary>
     public Task<Exception?> FirstStart => _first.Task;
 
@@ -36,7 +36,7 @@ internal sealed class ServedVolume(string volume, FileServer server, IServiceAdd
         }
     }
 
-    // If another gateway may have the address already, it is released first. In good order it is released last, because clients
+    // If another gateway may have the address already, it is released first. In a clean stop it is released last, because clients
     // still get answers through it.
     public async Task<bool> StopAsync(ServerStop reason, CancellationToken cancellation)
     {

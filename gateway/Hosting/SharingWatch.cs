@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Hosting;
 
 /// <summary>
-/// Follows the exports and shares of the control plane while the gateway serves. If the control plane has none any more, those of
+/// Follows the exports and shares of the control plane while the gateway serves. If the control plane no longer has any, those of
 /// the configuration are used again. A record that is unreadable or invalid changes nothing.
 /// </summary>
 internal sealed class SharingWatch : IAsyncDisposable

@@ -92,7 +92,7 @@ internal sealed class SmbPresence : IAsyncDisposable
         }
     }
 
-    /// <summary>Adds the shares of a further volume.</summary>
+    /// <summary>Adds the shares of another volume.</summary>
     public void Open(string volume, FileTree tree)
     {
         _volumes.Add(volume, tree);
@@ -154,7 +154,7 @@ internal sealed class SmbPresence : IAsyncDisposable
         }
         catch (StartException)
         {
-            // The port is in use or not allowed. Clients can be told another one.
+            // The port is in use or not allowed. Clients can be configured to use another one.
         }
 
         try
@@ -164,7 +164,7 @@ internal sealed class SmbPresence : IAsyncDisposable
         catch (StartException error)
         {
             throw new StartException(
-                $"{error.Message}. Port {SmbOptions.StandardPort} cannot be used either; --smb-port none does without SMB", error);
+                $"{error.Message}. Port {SmbOptions.StandardPort} cannot be used either; --smb-port none disables SMB", error);
         }
 
         ClientPort ListenAt(int port) =>

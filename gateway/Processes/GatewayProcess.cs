@@ -97,7 +97,7 @@ internal sealed class GatewayProcess
         var certificates = _host.Add("console certificates", () => new ConsoleCertificates(_options, _secret, _time, _logger));
         var admin = _host.Add("HTTP port", _ => AdminEndpoint.ListenAsync(
             _options.HttpPort, answers, _loggers, listen => TlsListening.IfAsked(listen, certificates.Value),
-            http => _answerApi?.Invoke(http) ?? Problems.WriteAsync(http, new ApiException(503, answers.Excuse))));
+            http => _answerApi?.Invoke(http) ?? Problems.WriteAsync(http, new ApiException(503, answers.Reason))));
         _host.AddStep("wait for control plane", stop => _host.Lifetime.WaitForAsync("the control plane", cluster.Value.WaitAsync(stop)));
         return new EarlyParts(readiness, cluster, certificates, admin, answers);
     }

@@ -63,7 +63,7 @@ public sealed class ReadyNoteTests
     [TestCase(1000u, 0x5FDu, "User 1000 and members of group 100 may write there")]
     [TestCase(0u, 0x5FDu, "Root and members of group 100 may write there")]
     [TestCase(1000u, 0x1EDu, "User 1000 alone may write there")]
-    [TestCase(0u, 0x3FFu, "Everybody may write there")]
+    [TestCase(0u, 0x3FFu, "Everyone may write there")]
     public void Who_may_write_is_said(uint uid, uint mode, string expected) =>
         Assert.That((Note with { Root = Root(uid, mode) }).ToString(), Does.Contain(expected));
 
