@@ -15,7 +15,7 @@ internal sealed record BenchOptions
         bench flush  --directory DIR
         bench idle   --target ... --pid PID [--rounds 5]
         bench degraded --target ... --pid PID --status URI [--rounds 5]
-        The first target is the product; ratios are to the others. --check: exit 1 when a mark is missed.
+        The first --target is Nasgate; ratios are to the others. --check: exit 1 when a performance target is missed.
         """;
 
     public string Command { get; private init; } = "";

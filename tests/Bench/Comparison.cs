@@ -41,7 +41,7 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, b
         return xid;
     }
 
-    /// <summary>Prints the table; returns how many marks were missed.</summary>
+    /// <summary>Prints the table; returns how many targets were missed.</summary>
     public int Print(TextWriter output)
     {
         var product = targets[0].Name;
@@ -49,7 +49,7 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, b
         var missed = 0;
         var header = $"| {"phase",-22} | {product,18} |";
         foreach (var peer in peers)
-            header += $" {peer,18} | {"ratio",7} | {"mark",-12} |";
+            header += $" {peer,18} | {"ratio",7} | {"target",-12} |";
         output.WriteLine(header);
         var rules = header.Split('|')[1..^1].Select(cell => new string('-', cell.Length));
         output.WriteLine("|" + string.Join("|", rules) + "|");
@@ -60,12 +60,12 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, b
             foreach (var peer in peers)
             {
                 var ratio = own / Median(peer, phase);
-                var mark = Mark.Of(peer, phase, isInMemory);
-                var met = mark is null ? "" : ratio >= mark ? "met" : "MISSED";
+                var least = TargetRatio.Of(peer, phase, isInMemory);
+                var met = least is null ? "" : ratio >= least ? "met" : "MISSED";
                 missed += met == "MISSED" ? 1 : 0;
-                var promise = mark is null ? "" : string.Create(CultureInfo.InvariantCulture, $"{mark:0.0#}x {met}");
+                var verdict = least is null ? "" : string.Create(CultureInfo.InvariantCulture, $"{least:0.0#}x {met}");
                 line += string.Create(
-                    CultureInfo.InvariantCulture, $" {Format(peer, phase),18} | {ratio,6:0.00}x | {promise,-12} |");
+                    CultureInfo.InvariantCulture, $" {Format(peer, phase),18} | {ratio,6:0.00}x | {verdict,-12} |");
             }
 
             output.WriteLine(line);

@@ -20,7 +20,7 @@ internal sealed class Degraded(Target target, int node, Uri status, int rounds)
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan LevelMax = TimeSpan.FromMinutes(10);
 
-    /// <summary>Returns false when a mark is missed.</summary>
+    /// <summary>Returns false when a target is missed.</summary>
     public async Task<bool> RunAsync(TextWriter output, uint firstXid)
     {
         using var load = new DurableLoad(target, firstXid);

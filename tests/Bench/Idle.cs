@@ -13,7 +13,7 @@ internal sealed class Idle(Target target, LoadSize size, int pid, int samples)
 
     private static readonly TimeSpan Sample = TimeSpan.FromSeconds(20);
 
-    /// <summary>Returns false when the mark is missed.</summary>
+    /// <summary>Returns false when the target is missed.</summary>
     public async Task<bool> RunAsync(TextWriter output, uint firstXid)
     {
         using (var share = target.Mount(firstXid)) new LoadRound(share, size, 1).Run();

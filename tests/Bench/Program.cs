@@ -37,7 +37,7 @@ static bool PrintFlush(string directory)
     return true;
 }
 
-// Returns how many marks were missed.
+// Returns how many targets were missed.
 static async Task<int> CompareAsync(BenchOptions options, uint xid)
 {
     var targets = options.Directory is null ? options.Targets : [.. options.Targets, BareServer.Start(options.Directory)];

@@ -22,7 +22,7 @@ internal sealed class SingleWrites(Target target, string directory, int rounds)
     private readonly byte[] _content = new byte[BlockBytes];
     private readonly Random _random = new(1);
 
-    /// <summary>Returns false when a mark is missed.</summary>
+    /// <summary>Returns false when a target is missed.</summary>
     public bool Run(TextWriter output, uint firstXid)
     {
         using var share = target.Mount(firstXid);

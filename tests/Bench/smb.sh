@@ -105,7 +105,7 @@ if [ "${GUEST:-no}" = yes ]; then
   "$here/smb-guest.sh" "$work" "$rounds" "$((megabytes / 4))" "$files" >>"$results"
 fi
 
-# "durable" is Samba with the work of three durable copies added, against Samba alone. The marks are those of docs/reference/performance.md.
+# "durable" is Samba with the work of three durable copies added, against Samba alone. Targets: docs/reference/performance.md.
 awk -F'\t' -v type="$type" '
   function quantile(list, share, n, sorted, i, j, t, at) {
     n = split(list, sorted, " ")
@@ -116,15 +116,15 @@ awk -F'\t' -v type="$type" '
   function spread(list) { return 50 * (quantile(list, 0.75) - quantile(list, 0.25)) / quantile(list, 0.5) }
   { value[$1, $2] = value[$1, $2] " " $3; unit[$1] = $4; if (!seen[$1]++) order[++count] = $1 }
   END {
-    printf "%-22s %8s %13s %13s %6s %7s %5s\n", "phase", "unit", "nasgate", "samba", "ratio", "durable", "mark"
+    printf "%-22s %8s %13s %13s %6s %7s %6s\n", "phase", "unit", "nasgate", "samba", "ratio", "durable", "target"
     for (i = 1; i <= count; i++) {
       phase = order[i]
       ours = quantile(value[phase, "nasgate"], 0.5); theirs = quantile(value[phase, "samba"], 0.5)
-      mark = phase ~ /get|read/ && phase !~ /small/ ? 0.8 : 0.5
-      if (phase ~ /^put/ && type == "tmpfs") mark = 0.8
-      if (phase ~ /^small/) mark = 1
+      target = phase ~ /get|read/ && phase !~ /small/ ? 0.8 : 0.5
+      if (phase ~ /^put/ && type == "tmpfs") target = 0.8
+      if (phase ~ /^small/) target = 1
       durable = (phase, "durable") in value ? sprintf("%.2f", quantile(value[phase, "durable"], 0.5) / theirs) : ""
-      printf "%-22s %8s %8.0f ±%2.0f%% %8.0f ±%2.0f%% %6.2f %7s %5.1f %s\n", phase, unit[phase], ours, spread(value[phase, "nasgate"]),
-        theirs, spread(value[phase, "samba"]), ours / theirs, durable, mark, (ours / theirs >= mark ? "met" : "MISSED")
+      printf "%-22s %8s %8.0f ±%2.0f%% %8.0f ±%2.0f%% %6.2f %7s %6.1f %s\n", phase, unit[phase], ours, spread(value[phase, "nasgate"]),
+        theirs, spread(value[phase, "samba"]), ours / theirs, durable, target, (ours / theirs >= target ? "met" : "MISSED")
     }
   }' "$results"

@@ -1,7 +1,7 @@
 namespace Gateway.Bench;
 
-/// <summary>What the product has promised: a ratio to a peer that a phase reaches.</summary>
-internal static class Mark
+/// <summary>The performance targets: the ratio to a peer that each phase must reach.</summary>
+internal static class TargetRatio
 {
     public const string GlusterName = "gluster3";
     public const string GaneshaName = "ganesha";
@@ -12,8 +12,8 @@ internal static class Mark
     /// <summary>The product without quotas, beside one with them.</summary>
     public const string UnlimitedName = "no quotas";
 
-    /// <summary>Least ratio to <paramref name="peer"/>, or null where nothing is promised.</summary>
-    /// <param name="isInMemory">The servers write to tmpfs. Only sequential writes have a mark there.</param>
+    /// <summary>Least ratio to <paramref name="peer"/>, or null if there is no target.</summary>
+    /// <param name="isInMemory">The servers write to tmpfs. Only sequential writes have a target there.</param>
     public static double? Of(string peer, Phase phase, bool isInMemory) =>
         !isInMemory ? OnDisk(peer, phase) : (peer, phase) is (GaneshaName, Phase.SequentialWrite) ? 0.6 : null;
 
