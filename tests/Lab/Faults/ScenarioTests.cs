@@ -9,7 +9,7 @@ namespace Gateway.Lab.Faults;
 
 /// <summary>
 /// Random faults on a cluster of real processes, while clients record what they are told; then every file's history must
-/// be one that a single file could have had. <c>fault-scenarios.md</c>.
+/// be one that a single file could have had. See <c>testing.md</c>.
 /// </summary>
 /// <remarks>
 /// <c>NASGATE_SCENARIO_SEED</c> is the seed of the first scenario, which is drawn otherwise; <c>NASGATE_SCENARIOS</c> is how many.
