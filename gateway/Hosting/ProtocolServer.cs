@@ -9,6 +9,7 @@ using Gateway.Nfs.AccessLists;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.Locks;
 using Gateway.Nfs.Rpc;
+using Gateway.Nfs.V3;
 using Gateway.Replication.Links;
 using Gateway.Settings;
 using Gateway.Smb;

@@ -1,6 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.Rpc;
+using Gateway.Nfs.V3;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.NfsAcl;
 using Gateway.Protocol.Wire;

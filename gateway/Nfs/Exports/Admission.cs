@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
+using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
@@ -8,7 +9,7 @@ namespace Gateway.Nfs.Exports;
 /// <summary>
 /// What one caller of a connection may do in one export, or why the caller may do nothing. Immutable. The connection remembers it.
 /// </summary>
-internal sealed class Admission
+internal sealed class Admission : IAdmission
 {
     private readonly VolumeExports? _rules;
     private readonly FileTree? _past;

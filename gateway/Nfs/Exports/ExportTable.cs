@@ -10,9 +10,6 @@ namespace Gateway.Nfs.Exports;
 /// <remarks>Any thread: volumes come and go while requests run.</remarks>
 internal sealed class ExportTable
 {
-    /// <summary>A connection of many users remembers this many of them; the others cost a little more.</summary>
-    public const int RememberedMax = 16;
-
     private readonly Lock _gate = new();
     private readonly Dictionary<string, OpenedVolume> _open = [];
 
@@ -219,9 +216,9 @@ internal sealed class ExportTable
     private static Admission Admit(VolumeExports volume, ulong exportId, RpcPeer peer, RpcCredentials credentials)
     {
         var remembered = peer.Admissions;
-        foreach (var admission in remembered)
+        foreach (var cached in remembered)
         {
-            if (admission.IsBy(volume, exportId, credentials)) return admission;
+            if (cached is Admission admission && admission.IsBy(volume, exportId, credentials)) return admission;
         }
 
         if (volume.Find(peer, exportId, out var export) is not { } client || !client.AcceptsPort(peer)) return Admission.Refused;
@@ -233,7 +230,9 @@ internal sealed class ExportTable
         peer.Admissions =
         [
             admitted,
-            .. remembered.Where(earlier => !earlier.IsFor(exportId, credentials) || earlier.Tree != volume.Tree).Take(RememberedMax - 1),
+            .. remembered
+                .Where(cached => cached is not Admission earlier || !earlier.IsFor(exportId, credentials) || earlier.Tree != volume.Tree)
+                .Take(RpcPeer.AdmissionsMax - 1),
         ];
         return admitted;
     }

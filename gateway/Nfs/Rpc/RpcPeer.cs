@@ -1,6 +1,5 @@
 using System.Net;
 using Gateway.FileSystem;
-using Gateway.Nfs.Exports;
 using Gateway.Sockets;
 
 namespace Gateway.Nfs.Rpc;
@@ -11,8 +10,11 @@ namespace Gateway.Nfs.Rpc;
 /// </remarks>
 internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool isDatagram = false)
 {
+    /// <summary>The most admissions that a connection caches. Further callers are checked again, which costs a little more.</summary>
+    public const int AdmissionsMax = 16;
+
     private volatile bool _closed;
-    private Admission[] _admissions = [];
+    private IAdmission[] _admissions = [];
     private long _firstCall;
     private long _lastCall;
     private long _calls;
@@ -37,20 +39,20 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
 
     public bool IsLoopback => IPAddress.IsLoopback(Address);
 
-    /// <summary>What the export rules said about callers of this connection. Replaced, never changed.</summary>
-    internal Admission[] Admissions
+    /// <summary>The cached admissions of this connection's callers. The array is replaced, never modified.</summary>
+    internal IAdmission[] Admissions
     {
         get => Volatile.Read(ref _admissions);
         set => Volatile.Write(ref _admissions, value);
     }
 
     /// <summary>
-    /// Whether it was let into the volume, as far as is remembered; a peer of more users than are remembered counts as one.
+    /// Whether the peer was admitted to the volume. Also true when the cache is full, because that admission may have been evicted.
     /// </summary>
     public bool HasUsed(FileTree volume)
     {
         var remembered = Admissions;
-        return remembered.Length >= ExportTable.RememberedMax
+        return remembered.Length >= AdmissionsMax
             || Array.Exists(remembered, admission => ReferenceEquals(admission.Tree, volume));
     }
 

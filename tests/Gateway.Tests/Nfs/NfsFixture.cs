@@ -2,6 +2,7 @@ using Gateway.FileSystem;
 using Gateway.Nfs;
 using Gateway.Nfs.AccessLists;
 using Gateway.Nfs.Exports;
+using Gateway.Nfs.V3;
 using Gateway.Protocol.Mount;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;

@@ -3,7 +3,7 @@ using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Nfs;
+namespace Gateway.Nfs.V3;
 
 /// <summary>SETATTR, REMOVE, RMDIR, RENAME and LINK: RFC 1813 §3.3.2, §3.3.12 to §3.3.15.</summary>
 internal sealed class Nfs3Removals(Nfs3Changes changes)

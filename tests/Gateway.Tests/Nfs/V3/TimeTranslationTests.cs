@@ -1,8 +1,8 @@
 using Gateway.FileSystem;
-using Gateway.Nfs;
+using Gateway.Nfs.V3;
 using Gateway.Protocol.Nfs3;
 
-namespace Gateway.Tests.Nfs;
+namespace Gateway.Tests.Nfs.V3;
 
 [TestFixture]
 internal sealed class TimeTranslationTests

@@ -5,7 +5,7 @@ using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Nfs;
+namespace Gateway.Nfs.V3;
 
 /// <summary>NFS version 3 (RFC 1813): one class per group of procedures.</summary>
 /// <remarks>
@@ -21,6 +21,7 @@ internal sealed class Nfs3Program : IRpcProgram
     private const int SmallReplyBytes = 512;
 
     private readonly TimeProvider _clock;
+    private readonly Nfs3Inspections _inspections;
     private readonly Nfs3Lookups _lookups;
     private readonly Nfs3Content _content;
     private readonly Nfs3Directories _directories;
@@ -31,6 +32,7 @@ internal sealed class Nfs3Program : IRpcProgram
     public Nfs3Program(ExportTable exports, TimeProvider clock)
     {
         _clock = clock;
+        _inspections = new Nfs3Inspections(exports);
         _lookups = new Nfs3Lookups(exports);
         _content = new Nfs3Content(exports);
         _directories = new Nfs3Directories(exports);
@@ -77,9 +79,9 @@ internal sealed class Nfs3Program : IRpcProgram
         return (Nfs3Procedure)call.Procedure switch
         {
             Nfs3Procedure.Null => new(RpcAcceptStatus.Success),
-            Nfs3Procedure.GetAttr => _lookups.GetAttrAsync(call),
+            Nfs3Procedure.GetAttr => _inspections.GetAttrAsync(call),
             Nfs3Procedure.Lookup => _lookups.LookupAsync(call),
-            Nfs3Procedure.Access => _lookups.AccessAsync(call),
+            Nfs3Procedure.Access => _inspections.AccessAsync(call),
             Nfs3Procedure.ReadLink => _lookups.ReadLinkAsync(call),
             Nfs3Procedure.Read => _content.ReadAsync(call),
             Nfs3Procedure.Write => _content.WriteAsync(call),

@@ -1,6 +1,6 @@
 using Gateway.Protocol.Nfs3;
 
-namespace Gateway.Tests.Nfs;
+namespace Gateway.Tests.Nfs.V3;
 
 /// <summary>READDIR and READDIRPLUS.</summary>
 public sealed class DirectoryProcedureTests : NfsFixture

@@ -1,7 +1,7 @@
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Tests.Nfs;
+namespace Gateway.Tests.Nfs.V3;
 
 /// <summary>
 /// A retransmission gets the first answer, before and after a restart; what only looks like one is executed.

@@ -2,7 +2,7 @@ using Gateway.FileSystem;
 using Gateway.Nfs.Exports;
 using Gateway.Protocol.Nfs3;
 
-namespace Gateway.Nfs;
+namespace Gateway.Nfs.V3;
 
 /// <summary>Translates between the terms of the file system and those of NFS.</summary>
 internal static class Nfs3Translation

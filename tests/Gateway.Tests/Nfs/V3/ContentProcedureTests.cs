@@ -1,6 +1,6 @@
 using Gateway.Protocol.Nfs3;
 
-namespace Gateway.Tests.Nfs;
+namespace Gateway.Tests.Nfs.V3;
 
 /// <summary>READ, WRITE, COMMIT, FSSTAT, FSINFO and PATHCONF.</summary>
 public sealed class ContentProcedureTests : NfsFixture

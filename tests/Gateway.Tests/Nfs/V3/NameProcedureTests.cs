@@ -1,7 +1,7 @@
 using System.Text;
 using Gateway.Protocol.Nfs3;
 
-namespace Gateway.Tests.Nfs;
+namespace Gateway.Tests.Nfs.V3;
 
 /// <summary>LOOKUP, READLINK, CREATE, MKDIR, SYMLINK, MKNOD, REMOVE, RMDIR, RENAME and LINK.</summary>
 public sealed class NameProcedureTests : NfsFixture

@@ -3,7 +3,7 @@ using Gateway.Nfs.Exports;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Nfs;
+namespace Gateway.Nfs.V3;
 
 /// <summary>The results of the procedures that change names or attributes, from what the file system says.</summary>
 internal static class ChangeReply

@@ -3,7 +3,7 @@ using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Nfs;
+namespace Gateway.Nfs.V3;
 
 /// <summary>CREATE, MKDIR, SYMLINK and MKNOD: RFC 1813 §3.3.8 to §3.3.11.</summary>
 internal sealed class Nfs3Creations(Nfs3Changes changes)

@@ -5,7 +5,7 @@ using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Nfs;
+namespace Gateway.Nfs.V3;
 
 /// <summary>
 /// The answer of one NFS request that must happen once, and the key by which a retransmission finds it.

@@ -1,7 +1,7 @@
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Tests.Nfs;
+namespace Gateway.Tests.Nfs.V3;
 
 /// <summary>NULL, GETATTR, SETATTR and ACCESS.</summary>
 public sealed class AttributeProcedureTests : NfsFixture

@@ -4,7 +4,7 @@ using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Nfs;
+namespace Gateway.Nfs.V3;
 
 /// <summary>FSSTAT, FSINFO and PATHCONF: RFC 1813 §3.3.18 to §3.3.20.</summary>
 internal sealed class Nfs3Statistics(ExportTable exports)

@@ -5,7 +5,7 @@ using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Nfs;
+namespace Gateway.Nfs.V3;
 
 /// <summary>READDIR and READDIRPLUS: RFC 1813 §3.3.16, §3.3.17.</summary>
 internal sealed class Nfs3Directories(ExportTable exports)

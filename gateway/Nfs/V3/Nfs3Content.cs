@@ -7,7 +7,7 @@ using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Nfs;
+namespace Gateway.Nfs.V3;
 
 /// <summary>READ, WRITE and COMMIT: RFC 1813 §3.3.6, §3.3.7, §3.3.21.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of two vocabularies.")]

@@ -5,7 +5,7 @@ using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
 
-namespace Gateway.Nfs;
+namespace Gateway.Nfs.V3;
 
 /// <summary>
 /// What all procedures have in common that change names or attributes: admission, exactly-once replies, answers.
