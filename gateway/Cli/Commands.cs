@@ -1,5 +1,9 @@
 using System.CommandLine;
+using Gateway.Cli.Accounts;
 using Gateway.Cli.Calls;
+using Gateway.Cli.Deployment;
+using Gateway.Cli.Files;
+using Gateway.Cli.Monitoring;
 using Gateway.Settings;
 
 namespace Gateway.Cli;
@@ -11,20 +15,20 @@ internal static class Commands
     {
         var common = new CommonSettings();
         var verbs = new Verbs(common, environment);
-        var (serving, asking) = (new ServingCommands(common, environment), new AskingCommands(common, verbs.Access));
-        var (login, sharing, clients) = (new LoginCommands(verbs, environment), new SharingCommands(verbs), new ClientCommands(verbs));
+        var (serving, status) = (new ServingCommands(common, environment), new StatusCommands(verbs));
+        var (sharing, clients) = (new SharingCommands(verbs), new ClientCommands(verbs));
         return new RootCommand("Nasgate: a shared drive that survives a dead machine")
         {
-            serving.Up(), new NodeCommands(verbs).Under(new NodeCommand(common, environment).Node()), serving.Serve(), serving.Check(verbs),
-            login.Link(), login.Login(), login.Logout(),
-            asking.Status(), TopCommand.Top(verbs), clients.Clients(), clients.Opens(), clients.Locks(),
-            EventCommands.Alert(verbs), EventCommands.Event(verbs), new AuditCommand(verbs).Audit(), asking.Verify(), asking.Heal(),
-            new UserCommands(verbs).User(), GroupCommands.Group(verbs), TokenCommands.Token(verbs),
+            serving.Up(), serving.Serve(), new NodeCommands(verbs).Under(new NodeCommand(common, environment).Node()), serving.Check(verbs),
+            new VolumeCommands(verbs, common, environment).Volume(), EventCommands.Gateways(verbs),
+            new ClusterCommands(common, environment).Cluster(), new DrillCommands(verbs).Drill(),
+            status.Status(), TopCommand.Top(verbs), status.Verify(), status.Heal(), clients.Clients(), clients.Opens(), clients.Locks(),
+            EventCommands.Alert(verbs), EventCommands.Event(verbs), new AuditCommand(verbs).Audit(), new SettingCommands(verbs).Setting(),
+            ConsoleCommand.Link(verbs), new LoginCommand(common, environment).Login(), LogoutCommand.Logout(common, environment),
+            new UserCommands(verbs).User(), new GroupCommands(verbs).Group(), new TokenCommands(verbs).Token(),
             sharing.Share(), sharing.Export(), new QuotaCommands(verbs).Quota(), new FileCommands(verbs).File(),
-            new HistoryCommands(verbs).Under(asking.History()), new RestoreCommand(verbs).Restore(), new SnapshotCommands(verbs).Snapshot(),
-            new DeletedCommand(verbs).Deleted(), new VolumeCommands(verbs, common, environment).Volume(asking),
-            EventCommands.Gateways(verbs),
-            new ClusterCommands(common, environment).Cluster(), new DrillCommands(verbs).Drill(), new SettingCommands(verbs).Setting(),
+            new HistoryCommands(verbs).History(), new SnapshotCommands(verbs).Snapshot(), new DeletedCommand(verbs).Deleted(),
+            new RestoreCommand(verbs).Restore(),
         };
     }
 }

@@ -3,10 +3,10 @@ using System.Runtime.InteropServices;
 namespace Gateway.Cli;
 
 /// <summary>Runs a command, and cancels it on Ctrl-C and SIGTERM.</summary>
-/// <remarks>The library of the command line could cancel it too, but does not say by which signal.</remarks>
+/// <remarks>System.CommandLine could cancel it too, but does not report which signal it received.</remarks>
 internal static class StopSignals
 {
-    /// <summary>Ending takes at most five seconds, and the rest is margin.</summary>
+    /// <summary>Stopping takes at most five seconds, and the rest is margin.</summary>
     private static readonly TimeSpan EndingMax = TimeSpan.FromSeconds(8);
 
     /// <returns>The command's exit code, or that of the signal if the command was cancelled or did not end in time.</returns>

@@ -4,17 +4,15 @@ using Gateway.Settings;
 
 namespace Gateway.Cli;
 
-/// <summary>Says what is wrong with a command line, by the names that its help uses.</summary>
+/// <summary>Describes what is wrong with a command line, using the names in its help.</summary>
 internal static class UsageMistake
 {
     private const int SuggestionsMax = 3;
 
-    /// <summary>Commands that people expect, and the one that does it here.</summary>
+    /// <summary>Commands that users expect from other programs, and their equivalents.</summary>
     private static readonly Dictionary<string, string> Elsewhere = new()
     {
         ["start"] = "up",
-        ["nodes"] = "status",
-        ["node list"] = "status",
         ["health"] = "status",
         ["mount"] = "volume mounts",
         ["log"] = "event list",
@@ -37,17 +35,17 @@ internal static class UsageMistake
 
         var prefix = string.Concat(path.Select(token => token.Value + " "));
         var meant = (Elsewhere.GetValueOrDefault(prefix + word)
-            ?? (Misspelling.Nearest(word, command.Subcommands.Select(below => below.Name)) is { } near ? prefix + near : null)) is { } one
+            ?? (Synonyms.Suggest(command, word) is { } near ? prefix + near : null)) is { } one
             ? [one]
             : PathsBelow(root).Where(other => other.Split(' ')[^1] == word).Take(SuggestionsMax).ToList();
-        return $"there is no command '{prefix}{word}'; " + (meant.Count > 0 ? $"did you mean '{string.Join("' or '", meant)}'?"
+        return $"unknown command '{prefix}{word}'; " + (meant.Count > 0 ? $"did you mean '{string.Join("' or '", meant)}'?"
             : command == root ? "see --help"
             : $"'{command.Name}' has {CommandsOf(command)}");
     }
 
     private static string? UnknownOption(ParseResult parse)
     {
-        // The parser takes an unknown option for an argument if the command has room for one.
+        // The parser takes an unknown option for an argument if the command accepts one.
         var unknown = parse.Tokens.Any(token => token.Type == TokenType.DoubleDash)
             ? null
             : parse.CommandResult.Tokens.Select(token => token.Value).Concat(parse.UnmatchedTokens)
@@ -65,7 +63,7 @@ internal static class UsageMistake
     {
         var (command, error) = (parse.CommandResult.Command, parse.Errors[0]);
         if (command.Action is null && command.Subcommands.Count > 0)
-            return command is RootCommand ? "name a command; see --help" : $"'{command.Name}' needs a command: {CommandsOf(command)}";
+            return command is RootCommand ? "specify a command; see --help" : $"'{command.Name}' needs a command: {CommandsOf(command)}";
 
         var missing = command.Arguments.FirstOrDefault(
             argument => argument.Arity.MinimumNumberOfValues > 0 && parse.GetResult(argument) is null or { Tokens.Count: 0 });

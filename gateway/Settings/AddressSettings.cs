@@ -8,23 +8,25 @@ using Gateway.Sockets;
 
 namespace Gateway.Settings;
 
-/// <summary>The settings that say how clients find the gateway that serves a volume.</summary>
+/// <summary>The settings that determine how clients find the gateway that serves a volume.</summary>
 internal sealed partial class AddressSettings
 {
     private const int AddressesMax = 64;
     private const string Form = "VOLUME[+VOLUME…]=IP/PREFIX@DEVICE,… with distinct addresses";
 
     private readonly Setting<IReadOnlyList<ServiceAddress>> _addresses = new(
-        "address", "addresses that go with volumes from gateway to gateway", Form, [], TryParse);
+        "address VOLUME[+VOLUME…]=IP/PREFIX@DEVICE,…", "service addresses, which move with their volumes between gateways", Form,
+        [], TryParse);
 
     private readonly Setting<string?> _onAcquire = new(
-        "on-acquire", "program that is run when a volume has come", "an executable file", null, TryParseProgram);
+        "on-acquire PROGRAM", "program to run when the gateway acquires a volume", "an executable file", null, TryParseProgram);
 
     private readonly Setting<string?> _onRelease = new(
-        "on-release", "program that is run when a volume has gone", "an executable file", null, TryParseProgram);
+        "on-release PROGRAM", "program to run when the gateway releases a volume", "an executable file", null, TryParseProgram);
 
     private readonly Setting<int?> _readyPort = new(
-        "ready-port", "TCP port of /ready and /live, for load balancers", "a port from 1 to 65535", null, SettingParsers.OptionalPort);
+        "ready-port PORT", "port of /ready, /ready/VOLUME and /live for load balancers, on the address of --listen",
+        "a port from 1 to 65535", null, SettingParsers.OptionalPort);
 
     public IEnumerable<Option> Options => [_addresses.Option, _onAcquire.Option, _onRelease.Option, _readyPort.Option];
 

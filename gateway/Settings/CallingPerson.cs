@@ -11,7 +11,7 @@ internal static partial class CallingPerson
     private const uint MadeUpFirst = 61184;
     private const uint MadeUpLast = 65535;
 
-    /// <summary>The user's uid; null when no person is known: in a service, in a container, or for root without sudo.</summary>
+    /// <summary>The user's uid; null when there is none: in a service, in a container, or for root without sudo.</summary>
     public static uint? Find(Func<string, string?> environment) => Find(GetEffectiveUser(), environment("SUDO_UID"));
 
     /// <param name="user">The effective uid of the process.</param>

@@ -12,40 +12,57 @@ internal sealed class CommonSettings
 {
     public const int DefaultHttpPort = 8080;
 
-    public Option<string?> Config { get; } = new("--config") { Description = "JSON file with further settings", HelpName = "FILE" };
+    public Option<string?> Config { get; } = new("--config") { Description = "JSON configuration file", HelpName = "FILE" };
+
+    public Option<bool> Json { get; } = new("--json") { Description = "print the result, and any failure, as JSON" };
+
+    /// <summary>For commands that start a server, and so have no result.</summary>
+    public Option<bool> StartJson { get; } = new("--json") { Description = "report a failure to start as JSON too" };
+
+    /// <summary>Lets a script pass <c>--data</c> to every command, even to those that need no data directory.</summary>
+    public Option<string> UnusedData { get; } = new("--data") { Description = "ignored by this command", HelpName = "DIR" };
 
     public Setting<string> Data { get; } = new(
-        "data", "directory everything lives under", "a directory", DefaultDataDirectory(), SettingParsers.Text);
+        "data DIR", "data directory", "a directory", DefaultDataDirectory(), SettingParsers.Text,
+        "/var/lib/nasgate for root, otherwise ~/.local/share/nasgate");
 
     public Setting<IPAddress> Listen { get; } = new(
-        "listen", "address clients reach; 0.0.0.0 serves the network", "an IP address", IPAddress.Loopback, SettingParsers.Address);
+        "listen ADDRESS", "IP address for clients; 0.0.0.0 serves the network over IPv4, :: over IPv4 and IPv6", "an IP address",
+        IPAddress.Loopback, SettingParsers.Address);
 
     public Setting<int> NfsPort { get; } = new(
-        "nfs-port", "TCP port of NFS, MOUNT, NLM and NSM", "a port from 1 to 65535", 2049, SettingParsers.Port);
+        "nfs-port PORT", "TCP port of NFS, MOUNT, NLM and NSM", "a port from 1 to 65535", 2049, SettingParsers.Port);
 
     public Setting<int> HttpPort { get; } = new(
-        "http-port", "TCP port of the administration, on loopback", "a port from 1 to 65535", DefaultHttpPort, SettingParsers.Port);
+        "http-port PORT", "port of the console, the API and commands, on loopback only", "a port from 1 to 65535", DefaultHttpPort,
+        SettingParsers.Port);
 
     public Setting<string> SecretFile { get; } = new(
-        "secret-file", "file with the secret that gateways and nodes share", "a file", DefaultSecretFile(), SettingParsers.Text);
+        "secret-file FILE", "secret with which gateways and nodes authenticate each other; created at the first start", "a file",
+        DefaultSecretFile(), SettingParsers.Text,
+        "DIR/secret for up; otherwise /etc/nasgate/secret for root and ~/.config/nasgate/secret for other users");
 
     public Setting<LogLevel> LogLevel { get; } = new(
-        "log-level", "least level that is logged", "trace, debug, information, warning or error",
+        "log-level LEVEL", "trace, debug, information, warning or error; the log files are in DIR/logs",
+        "trace, debug, information, warning or error",
         Microsoft.Extensions.Logging.LogLevel.Information, TryParseLevel);
 
     public Setting<LogOutput> LogOutput { get; } = new(
-        "log-output", "where the log goes beside its files; auto is stderr under systemd, and otherwise file",
+        "log-output OUTPUT",
+        "where the log goes besides its files: stderr, stdout, or file, which sends only warnings to standard error. "
+        + "auto is stderr under systemd, with the journal's priorities, and otherwise file",
         "auto, file, stderr or stdout", Settings.LogOutput.Auto, TryParseOutput);
 
     public Setting<int?> MetricsPort { get; } = new(
-        "metrics-port", "TCP port of /metrics, for Prometheus", "a port from 1 to 65535", null, SettingParsers.OptionalPort);
+        "metrics-port PORT", "port of /metrics for Prometheus, on the address of --listen", "a port from 1 to 65535", null,
+        SettingParsers.OptionalPort);
 
     public Setting<uint?> Owner { get; } = new(
-        "owner", "user whose the root directory of a new volume is: you, or 1000 where that is root or a service", "the number of a user",
-        null, TryParseUser);
+        "owner UID", "owner of the root directory of a new volume; existing volumes keep theirs", "a valid uid", null, TryParseUser,
+        "the calling user, also through sudo; 1000 for root or a service");
 
     public Setting<bool> Portmap { get; } = new(
-        "portmap", "answer portmap requests on port 111", "true or false", false, SettingParsers.Flag);
+        "portmap", "answer on port 111 instead of registering with rpcbind", "true or false", false, SettingParsers.Flag);
 
     /// <summary>The options at the end of the list of every command that starts a server.</summary>
     public IEnumerable<Option> ProcessOptions => [MetricsPort.Option, LogLevel.Option, LogOutput.Option, Config];

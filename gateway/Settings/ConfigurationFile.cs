@@ -5,14 +5,14 @@ using Microsoft.Extensions.Configuration;
 namespace Gateway.Settings;
 
 /// <summary>
-/// A configuration file, read as its author means it: a null value counts as absent, and 65534.0 counts as a whole number.
+/// Reads a configuration file leniently: a null value counts as absent, and 65534.0 counts as a whole number.
 /// </summary>
 internal static class ConfigurationFile
 {
     /// <exception cref="SettingException">The file cannot be read or is not JSON. The message says where.</exception>
     public static IConfiguration Read(string path)
     {
-        if (!File.Exists(path) && !Directory.Exists(path)) throw new SettingException($"there is no configuration file '{path}'");
+        if (!File.Exists(path) && !Directory.Exists(path)) throw new SettingException($"the configuration file '{path}' does not exist");
         try
         {
             return Parse(WrittenText.ReadFile(path));
@@ -34,10 +34,10 @@ internal static class ConfigurationFile
 
     private static IConfigurationRoot Parse(string text)
     {
-        if (string.IsNullOrWhiteSpace(text)) throw new JsonException("it is empty; { } says nothing");
+        if (string.IsNullOrWhiteSpace(text)) throw new JsonException("it is empty; write { } for no settings");
 
         using var document = JsonDocument.Parse(text, WrittenJson.Options);
-        if (document.RootElement.ValueKind != JsonValueKind.Object) throw new JsonException("it has to be one object: { … }");
+        if (document.RootElement.ValueKind != JsonValueKind.Object) throw new JsonException("it must be one object: { … }");
 
         using var plain = new MemoryStream();
         using (var writer = new Utf8JsonWriter(plain)) Write(writer, document.RootElement, "");

@@ -11,12 +11,13 @@ internal sealed class ControlSettings
     private const int MembersMax = 9;
 
     private readonly Setting<IReadOnlyList<Uri>> _control = new(
-        "control", "where the control plane is: embedded, or etcd's members", "etcd=https://host:port,host:port,…", [], TryParse);
+        "control PLANE", "control plane: embedded (in the data directory), or etcd=https://h1:2379,h2:2379,…",
+        "etcd=https://host:port,host:port,…", [], TryParse, Embedded);
 
-    private readonly Setting<string?> _authority = OfFile("control-ca", "certificates of the authorities that etcd's are checked by");
-    private readonly Setting<string?> _certificate = OfFile("control-cert", "certificate that is shown to etcd");
-    private readonly Setting<string?> _key = OfFile("control-key", "private key of the certificate");
-    private readonly Setting<string?> _credentials = OfFile("control-credentials", "user:password for etcd");
+    private readonly Setting<string?> _authority = OfFile("control-ca", "CA certificates that verify etcd's certificates");
+    private readonly Setting<string?> _certificate = OfFile("control-cert", "client certificate for etcd");
+    private readonly Setting<string?> _key = OfFile("control-key", "private key of --control-cert");
+    private readonly Setting<string?> _credentials = OfFile("control-credentials", "file with user:password for etcd; mode 0600");
 
     public IEnumerable<Option> Options =>
         [_control.Option, _authority.Option, _certificate.Option, _key.Option, _credentials.Option];
@@ -35,7 +36,7 @@ internal sealed class ControlSettings
                 : throw new SettingException("--control-… options need --control etcd=…");
         }
 
-        if ((certificate is null) != (key is null)) throw new SettingException("--control-cert and --control-key go together");
+        if ((certificate is null) != (key is null)) throw new SettingException("--control-cert and --control-key must be given together");
         if ((authority ?? certificate) is not null && members.Any(member => member.Scheme != Uri.UriSchemeHttps))
             throw new SettingException("--control: certificates need https://");
 
@@ -53,7 +54,7 @@ internal sealed class ControlSettings
     }
 
     private static Setting<string?> OfFile(string name, string description) =>
-        new(name, "file: " + description, "a file", null, TryParseFile);
+        new(name + " FILE", description, "a file", null, TryParseFile);
 
     private static bool TryParseFile(string text, out string? file)
     {

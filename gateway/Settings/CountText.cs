@@ -25,6 +25,6 @@ internal static class CountText
     public static string Format(long count, string noun) =>
         string.Create(CultureInfo.InvariantCulture, $"{count:N0} {noun}{(count == 1 ? "" : "s")}");
 
-    /// <summary>What to tell a person about a text that is not a count.</summary>
+    /// <summary>The error message for a text that is not a count.</summary>
     public static string MistakeIn(string text) => $"'{text}' is not a count: write 5000, 50k or 1.5M";
 }

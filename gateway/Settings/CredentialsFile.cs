@@ -19,7 +19,7 @@ internal static class CredentialsFile
             var colon = text.IndexOf(':', StringComparison.Ordinal);
             return colon > 0 && colon < text.Length - 1 && !text.Contains('\n', StringComparison.Ordinal)
                 ? new EtcdCredentials(text[..colon], text[(colon + 1)..])
-                : throw new StartException($"{path} must hold one line, user:password");
+                : throw new StartException($"{path} must contain one line, user:password");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or InvalidDataException)
         {

@@ -43,19 +43,19 @@ internal static partial class DurationText
         return true;
     }
 
-    /// <summary>What to tell a person about a text that is not a duration.</summary>
+    /// <summary>The error message for a text that is not a duration.</summary>
     public static string MistakeIn(string text) => IsAmbiguous(text)
         ? $"'{text}' is ambiguous: write min for minutes, or mo for months"
         : $"'{text}' is not a duration: write a number and a unit, such as 30min, 12h, 7d, 4w or 1y";
 
-    /// <summary>What to tell a person about a text that <see cref="TryParseWhole"/> refuses.</summary>
+    /// <summary>The error message for a text that <see cref="TryParseWhole"/> refuses.</summary>
     public static string MistakeInWhole(string text, string units) =>
         TryParse(text, out _) ? $"'{text}' is not a whole number of {units}" : MistakeIn(text);
 
     /// <summary>M means months to some programs, and minutes to others.</summary>
     public static bool IsAmbiguous(string text) => Form().Match(text.Trim()).Groups["unit"].Captures.Any(unit => unit.Value == "M");
 
-    /// <summary>In the largest unit that it has a whole number of.</summary>
+    /// <summary>Uses the largest unit that gives a whole number.</summary>
     public static string Format(TimeSpan duration)
     {
         if (duration.Ticks % TimeSpan.TicksPerDay == 0) return Count(duration.TotalDays, "day");

@@ -47,7 +47,7 @@ internal sealed record GatewayOptions
 
     public HttpsOptions Https { get; init; } = new();
 
-    /// <summary>Nobody has set <see cref="Listen"/>, so the console may.</summary>
+    /// <summary><see cref="Listen"/> is not set, so the console may change it.</summary>
     public bool MayChooseNetwork { get; init; }
 
     public string AuditDirectory => Path.Combine(Process.DataDirectory, "audit");
@@ -76,7 +76,7 @@ internal sealed record GatewayOptions
     /// <summary>Where clients reach NFS, as registered in the control plane.</summary>
     public HostPort ReachedAt => Advertise ?? new HostPort(new IPEndPoint(Listen, NfsPort));
 
-    /// <summary>The memory of the process, and what it is for.</summary>
+    /// <summary>The memory of the process, and how it is divided.</summary>
     public MemoryPlan Memory { get; init; } = MemoryPlan.Default;
 
     /// <summary>How many of the registered nodes a new volume uses.</summary>
@@ -94,7 +94,7 @@ internal sealed record GatewayOptions
     /// <summary>The first start creates a user, whose password is printed once.</summary>
     public bool MakesFirstUser { get; init; }
 
-    /// <summary>Volumes keep their past unless somebody has switched that off. All gateways must know of the history.</summary>
+    /// <summary>Volumes keep history unless it was disabled. All gateways must support history.</summary>
     public bool KeepsHistory { get; init; }
 
     /// <summary>The system chooses the ports, and they are not registered with portmap.</summary>

@@ -10,8 +10,8 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
     private readonly AddressSettings _addresses = new();
 
     private readonly Setting<MemoryPlan> _memory = new(
-        "memory", "memory of its own for caches and buffers: an eighth of what there is, and at least 600M", "a size from 600M, such as 2G",
-        MemoryPlan.Default, MemoryPlan.TryParse);
+        "memory SIZE", "memory for caches and buffers, at least 600M; 2G is 2 GiB", "a size from 600M, such as 2G", MemoryPlan.Default,
+        MemoryPlan.TryParse, "an eighth of the machine's or container's memory");
 
     /// <summary>The options, in the order of the help.</summary>
     public IEnumerable<Option> Options =>
@@ -36,7 +36,7 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
         Exports = ExportSettings.Read(sources.File, GatewayOptions.FirstVolume),
     };
 
-    /// <summary>The options of <c>up</c>. Without <c>--listen</c>, it listens where the console has said.</summary>
+    /// <summary>The options of <c>up</c>. Without <c>--listen</c>, the choice made in the console applies.</summary>
     public GatewayOptions ReadForUp(ParseResult parse, SettingSources sources)
     {
         var options = Read(parse, sources, []);

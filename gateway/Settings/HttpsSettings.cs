@@ -3,7 +3,7 @@ using System.CommandLine;
 namespace Gateway.Settings;
 
 /// <param name="Port">Null for the usual port, or any free one if that is in use. 0 for no HTTPS.</param>
-/// <param name="CertificateFile">PEM, with the chain. Null for the certificate that the gateway makes itself.</param>
+/// <param name="CertificateFile">PEM, with the chain. Null for the gateway's self-signed certificate.</param>
 /// <param name="KeyFile">Null if the key is in the file of the certificate.</param>
 internal sealed record HttpsOptions(int? Port = null, string? CertificateFile = null, string? KeyFile = null)
 {
@@ -14,13 +14,13 @@ internal sealed record HttpsOptions(int? Port = null, string? CertificateFile = 
 internal sealed class HttpsSettings
 {
     private readonly Setting<int?> _port = new(
-        "https-port", "TCP port of the console and the API when --listen is not loopback: 8443", "a port from 1 to 65535, or none", null,
-        SettingParsers.PortOrNone);
+        "https-port PORT", "port of the console and the API on the network, unless --listen is loopback; none disables it",
+        "a port from 1 to 65535, or none", null, SettingParsers.PortOrNone, $"{HttpsOptions.UsualPort}");
 
     private readonly Setting<string> _certificate = new(
-        "https-cert", "certificate of the console, with its chain, instead of a self-made one", "a PEM file", "", SettingParsers.Text);
+        "https-cert FILE", "PEM certificate of the console, with its chain", "a PEM file", "", SettingParsers.Text, "self-signed");
 
-    private readonly Setting<string> _key = new("https-key", "key of that certificate", "a PEM file", "", SettingParsers.Text);
+    private readonly Setting<string> _key = new("https-key FILE", "PEM private key of --https-cert", "a PEM file", "", SettingParsers.Text);
 
     public IEnumerable<Option> Options => [_port.Option, _certificate.Option, _key.Option];
 

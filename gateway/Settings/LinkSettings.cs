@@ -6,9 +6,9 @@ namespace Gateway.Settings;
 /// <summary>The settings of links between gateways and nodes.</summary>
 internal sealed class LinkSettings
 {
-    private readonly Setting<string> _certificate = OfFile("tls-cert", "certificate for links between gateways and nodes");
-    private readonly Setting<string> _key = OfFile("tls-key", "private key of the certificate");
-    private readonly Setting<string> _authorities = OfFile("tls-ca", "certificates of the cluster's authorities");
+    private readonly Setting<string> _certificate = OfFile("tls-cert", "PEM certificate for TLS between gateways and nodes");
+    private readonly Setting<string> _key = OfFile("tls-key", "PEM private key of --tls-cert");
+    private readonly Setting<string> _authorities = OfFile("tls-ca", "PEM certificates of the cluster's authorities");
 
     public IEnumerable<Option> Options => [_authorities.Option, _certificate.Option, _key.Option];
 
@@ -22,10 +22,10 @@ internal sealed class LinkSettings
         {
             0 => null,
             3 => new LinkFiles(Path.GetFullPath(files.Certificate), Path.GetFullPath(files.Key), Path.GetFullPath(files.Authorities)),
-            _ => throw new SettingException("--tls-ca, --tls-cert and --tls-key go together"),
+            _ => throw new SettingException("--tls-ca, --tls-cert and --tls-key must be given together"),
         };
     }
 
     private static Setting<string> OfFile(string name, string description) =>
-        new(name, "file: " + description, "a file", "", SettingParsers.Text);
+        new(name + " FILE", description, "a file", "", SettingParsers.Text);
 }

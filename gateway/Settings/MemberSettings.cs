@@ -7,17 +7,20 @@ namespace Gateway.Settings;
 internal sealed class MemberSettings
 {
     private readonly Setting<string?> _id = new(
-        "id", "name in the cluster", "a name of letters, digits, '.', '_' and '-'", null, SettingParsers.NodeId);
+        "id NAME", "the gateway's name in the cluster; required with etcd", "a name of letters, digits, '.', '_' and '-'", null,
+        SettingParsers.NodeId);
 
     private readonly Setting<int> _replicas = new(
-        "replicas", "how many of the registered nodes a new volume gets", "an odd number from 1 to 7", 3, SettingParsers.NodeCount);
+        "replicas COUNT", "with etcd: how many of the registered nodes a new volume uses", "an odd number from 1 to 7", 3,
+        SettingParsers.NodeCount);
 
     private readonly Setting<string?> _advertise = new(
-        "advertise", "where clients reach the gateway, if that is not where it listens", "address or name, with :port or without", null,
-        SettingParsers.HostAndMaybePort);
+        "advertise HOST[:PORT]", "where clients reach the gateway; without a port, that of --nfs-port",
+        "an address or name, with an optional :port", null, SettingParsers.HostAndMaybePort,
+        "--listen, or an address of this machine if that is 0.0.0.0 or ::");
 
     private readonly Setting<bool> _majorityReads = new(
-        "majority-reads", "confirm each read by a majority of the nodes, not by the clock", "true or false", false, SettingParsers.Flag);
+        "majority-reads", "confirm each read with a majority of nodes, not by the clock", "true or false", false, SettingParsers.Flag);
 
     public IEnumerable<Option> Options => [_id.Option, _replicas.Option, _advertise.Option, _majorityReads.Option];
 

@@ -3,8 +3,8 @@ using Gateway.Sockets;
 namespace Gateway.Settings;
 
 /// <summary>
-/// How a gateway divides its memory. Every use has a bound that fits into <see cref="LeastBytes"/>. Three quarters of what is given beyond
-/// that keep content that was read, and a quarter lets more clients transfer at the same time.
+/// How a gateway divides its memory. Every use has a bound that fits into <see cref="LeastBytes"/>. Of any memory beyond
+/// that, three quarters cache reads, and a quarter lets more clients transfer at the same time.
 /// </summary>
 /// <param name="Bytes">The memory of the process, without mapped files.</param>
 internal readonly record struct MemoryPlan(long Bytes)
@@ -13,7 +13,7 @@ internal readonly record struct MemoryPlan(long Bytes)
 
     private const long CachedBytesMin = 64 << 20;
 
-    /// <summary>An eighth of what the machine or the container has.</summary>
+    /// <summary>An eighth of the machine's or container's memory.</summary>
     public static MemoryPlan Default { get; } = new(Math.Max(LeastBytes, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8));
 
     private long MoreBytes => Bytes - LeastBytes;

@@ -1,39 +1,39 @@
 namespace Gateway.Settings;
 
-/// <summary>Finds the name that a person has probably meant.</summary>
+/// <summary>Finds the name that the user probably meant.</summary>
 internal static class Misspelling
 {
     private const int LettersMax = 64;
 
-    /// <summary>The name that is the fewest slips away, or the only one that begins with the word. Null if none is near.</summary>
+    /// <summary>The name that is the fewest edits away, or the only one that begins with the word. Null if none is near.</summary>
     public static string? Nearest(string word, IEnumerable<string> names)
     {
         var typed = Letters(word);
         if (typed.Length is 0 or > LettersMax) return null;
 
-        var all = names.Select(name => (Name: name, Slips: Distance(typed, Letters(name)))).OrderBy(one => one.Slips).ToList();
-        if (all is [var best, ..] && best.Slips <= (typed.Length + 1) / 3) return best.Name;
+        var all = names.Select(name => (Name: name, Edits: Distance(typed, Letters(name)))).OrderBy(one => one.Edits).ToList();
+        if (all is [var best, ..] && best.Edits <= (typed.Length + 1) / 3) return best.Name;
         return all.FindAll(one => Letters(one.Name).StartsWith(typed, StringComparison.Ordinal)) is [var only] ? only.Name : null;
     }
 
     private static string Letters(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
 
-    /// <summary>Damerau-Levenshtein: a slip is a letter that is added, lost, wrong, or swapped with its neighbour.</summary>
+    /// <summary>Damerau-Levenshtein: an edit inserts, deletes or replaces a letter, or swaps it with its neighbour.</summary>
     private static int Distance(string a, string b)
     {
-        var slips = new int[a.Length + 1, b.Length + 1];
+        var edits = new int[a.Length + 1, b.Length + 1];
         for (var i = 0; i <= a.Length; i++)
         {
             for (var j = 0; j <= b.Length; j++)
             {
-                slips[i, j] = i == 0 || j == 0
+                edits[i, j] = i == 0 || j == 0
                     ? i + j
-                    : Math.Min(Math.Min(slips[i - 1, j], slips[i, j - 1]) + 1, slips[i - 1, j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1));
+                    : Math.Min(Math.Min(edits[i - 1, j], edits[i, j - 1]) + 1, edits[i - 1, j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1));
                 if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
-                    slips[i, j] = Math.Min(slips[i, j], slips[i - 2, j - 2] + 1);
+                    edits[i, j] = Math.Min(edits[i, j], edits[i - 2, j - 2] + 1);
             }
         }
 
-        return slips[a.Length, b.Length];
+        return edits[a.Length, b.Length];
     }
 }

@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Gateway.Settings;
 
-/// <summary>Whether the console was told to serve the network. This counts only while <c>--listen</c> is not set.</summary>
+/// <summary>Whether serving the network was enabled in the console. This applies only while <c>--listen</c> is not set.</summary>
 internal static class NetworkChoice
 {
     public static IPAddress Read(string data) => AddressOf(File.Exists(FileIn(data)));

@@ -7,15 +7,15 @@ namespace Gateway.Settings;
 internal sealed class NodeSettings
 {
     private readonly Setting<int> _count = new(
-        "nodes", "how many backend nodes, an odd number", "an odd number from 1 to 7", 3, SettingParsers.NodeCount);
+        "nodes COUNT", "number of backend nodes: odd, up to 7", "an odd number from 1 to 7", 3, SettingParsers.NodeCount);
 
     private readonly Setting<bool> _witness = new(
-        "witness", "the last node is a witness: it votes, and keeps the journal but no content", "true or false", false,
+        "witness", "the last node is a witness: it votes and keeps the journal but no content", "true or false", false,
         SettingParsers.Flag);
 
     private readonly Setting<IReadOnlyList<NodeEndPoint>> _nodes = new(
-        "nodes",
-        "the backend nodes; /witness follows the address of one that votes, and keeps the journal but no content",
+        "nodes ID=ADDRESS:PORT[/witness],…",
+        "the backend nodes, required without etcd; a witness votes and keeps the journal but no content",
         "id=address:port,id=address:port/witness,… with distinct ids and addresses",
         [],
         SettingParsers.Nodes);
@@ -49,7 +49,7 @@ internal sealed class NodeSettings
         if (!QuorumRule.HasEnoughData(nodes, nodes - witnesses))
         {
             throw new SettingException(
-                $"{option}: {witnesses} of {nodes} nodes are too many witnesses; one of three, two of five or three of seven can be");
+                $"{option}: too many witnesses ({witnesses} of {nodes} nodes); the maximum is 1 of 3, 2 of 5 or 3 of 7");
         }
     }
 }

@@ -6,7 +6,7 @@ using Gateway.FileSystem.History;
 namespace Gateway.Settings;
 
 /// <summary>
-/// Times of the past as people write them (values.md): <c>2h</c> ago, <c>yesterday</c>, <c>20:10</c>, <c>2026-12-18 14:05</c>,
+/// Points in time as people write them (values.md): <c>2h</c> ago, <c>yesterday</c>, <c>20:10</c>, <c>2026-12-18 14:05</c>,
 /// RFC 3339, or as in paths.
 /// </summary>
 internal static partial class PointInTimeText
@@ -24,7 +24,7 @@ internal static partial class PointInTimeText
     public static bool TryParseUtc(string text, TimeProvider clock, out long second) =>
         Read(text, clock.GetUtcNow(), TimeZoneInfo.Utc, out second) is null;
 
-    /// <summary>What to tell a person about a text that <see cref="TryParse"/> refuses; null for any other.</summary>
+    /// <summary>The error message for a text that <see cref="TryParse"/> refuses; null for any other.</summary>
     public static string? MistakeIn(string text, TimeProvider clock) => Read(text, clock.GetUtcNow(), clock.LocalTimeZone, out _);
 
     /// <summary>In UTC, so that it is right on every machine.</summary>

@@ -1,10 +1,11 @@
 using System.CommandLine;
+using System.Net;
 
 namespace Gateway.Settings;
 
 /// <summary>
-/// One value that a user can set. The command line wins over the environment (<c>NASGATE_NFS_PORT</c>), which wins over the JSON file named
-/// by <c>--config</c> (<c>"nfsPort"</c>), which wins over the default.
+/// One value that a user can set. The command line overrides the environment (<c>NASGATE_NFS_PORT</c>), which overrides the JSON file named
+/// by <c>--config</c> (<c>"nfsPort"</c>), which overrides the default.
 /// </summary>
 internal sealed class Setting<T>
 {
@@ -13,15 +14,18 @@ internal sealed class Setting<T>
     private readonly T _default;
     private readonly TryParse _tryParse;
 
-    /// <param name="name">The name on the command line, without dashes: <c>nfs-port</c>.</param>
+    /// <param name="usage">The option's name without dashes and, unless it is a flag, its value's name: <c>nfs-port PORT</c>.</param>
     /// <param name="expected">The form of a valid value, for the one-line error: "a port from 1 to 65535".</param>
-    public Setting(string name, string description, string expected, T defaultValue, TryParse tryParse)
+    /// <param name="defaultText">The default for the help. Numbers, choices and addresses need none.</param>
+    public Setting(string usage, string description, string expected, T defaultValue, TryParse tryParse, string? defaultText = null)
     {
-        _name = name;
+        var words = usage.Split(' ');
+        _name = words[0];
         _expected = expected;
         _default = defaultValue;
         _tryParse = tryParse;
-        Option = new Option<string?>("--" + name) { Description = description, HelpName = expected };
+        defaultText ??= defaultValue is int or Enum or IPAddress ? $"{defaultValue}".ToLowerInvariant() : null;
+        Option = new SettingOption(_name, words.ElementAtOrDefault(1) ?? "true|false", description, defaultText);
         if (typeof(T) == typeof(bool)) Option.Arity = ArgumentArity.ZeroOrOne;
     }
 
@@ -45,7 +49,7 @@ internal sealed class Setting<T>
     public bool IsSet(ParseResult parse, SettingSources sources) =>
         FromCommandLine(parse) is not null || sources.Find(_name).Text is not null;
 
-    /// <summary>Whether the command line or the environment sets the value. Both win over the configuration file.</summary>
+    /// <summary>Whether the command line or the environment sets the value. Both override the configuration file.</summary>
     public bool IsGiven(ParseResult parse, SettingSources sources) =>
         FromCommandLine(parse) is not null || sources.FindInEnvironment(_name).Text is not null;
 
@@ -55,4 +59,7 @@ internal sealed class Setting<T>
 }
 
 /// <summary>A setting from the user is wrong. The program prints the message as one line and exits with code 2.</summary>
-internal sealed class SettingException(string message) : Exception(message);
+internal sealed class SettingException(string message, ErrorCode code = ErrorCode.Invalid) : Exception(message)
+{
+    public ErrorCode Code => code;
+}

@@ -109,7 +109,7 @@ internal static partial class SettingParsers
         return list.Count is >= 1 and <= NodesMax;
     }
 
-    // The runtime reads 1.2.3 as 1.2.0.3, as inet_aton does. A person who types it has forgotten a number.
+    // The runtime reads 1.2.3 as 1.2.0.3, as inet_aton does. From a user, it is a typo.
     private static bool IsWhole(IPAddress address, string text) =>
         address.AddressFamily != AddressFamily.InterNetwork || address.ToString() == text;
 

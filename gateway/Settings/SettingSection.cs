@@ -51,7 +51,7 @@ internal static partial class SettingSection
             if (property is null)
             {
                 var names = string.Join(", ", known.Select(one => Camel(one.Name)));
-                throw Wrong(value, $"there is no such setting, only {names}");
+                throw Wrong(value, $"unknown setting; the valid ones are {names}");
             }
 
             Check(value, property.PropertyType);

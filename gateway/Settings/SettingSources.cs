@@ -41,7 +41,7 @@ internal sealed class SettingSources
         return new SettingSources(environment, file);
     }
 
-    /// <summary>Finds a setting by its command-line name. The text is null when nobody set it.</summary>
+    /// <summary>Finds a setting by its command-line name. The text is null when it is not set.</summary>
     public (string? Text, string Source) Find(string name)
     {
         var found = FindInEnvironment(name);

@@ -28,7 +28,7 @@ internal static partial class ShareSettings
         ["notimemachine"] = share => share with { TimeMachine = false },
     };
 
-    /// <summary>The form of the setting's value, for the help.</summary>
+    /// <summary>The form of the setting's value, for error messages.</summary>
     public static string Form { get; } =
         $"NAME[=DIRECTORY{string.Concat(Switches.Keys.Select(option => $"[:{option}]"))}[:{HideOption}PATTERN]…],…";
 
@@ -77,14 +77,14 @@ internal static partial class ShareSettings
         foreach (var share in shares)
         {
             if (!NameForm().IsMatch(share.Name) || share.Name.Equals("IPC$", StringComparison.OrdinalIgnoreCase))
-                return $"'{share.Name}' is no name of a share";
+                return $"'{share.Name}' is not a valid share name";
             if (shares.Count(other => other.Name.Equals(share.Name, StringComparison.OrdinalIgnoreCase)) > 1)
                 return $"two shares are called '{share.Name}'";
-            if (share.Directory.Split('/').Contains("..")) return $"share '{share.Name}' leads out of the volume";
+            if (share.Directory.Split('/').Contains("..")) return $"share '{share.Name}' has a directory outside the volume";
             if (share is { Continuous: true, WriteBack: true })
-                return $"share '{share.Name}' cannot be both continuous and write-back: what a client was answered must be durable";
+                return $"share '{share.Name}' cannot be both continuous and write-back: acknowledged writes must be durable";
             if (share.Hide.Count > HiddenNames.PatternsMax || !share.Hide.All(HiddenNames.IsPattern))
-                return $"share '{share.Name}' hides what is no pattern of names, or too many";
+                return $"share '{share.Name}' has an invalid hide pattern, or more than {HiddenNames.PatternsMax}";
         }
 
         return null;
@@ -106,7 +106,7 @@ internal static partial class ShareSettings
         if (options.Contains("ro") && options.Contains("rw")) throw new SettingException("--options: give ro or rw, not both");
 
         return options.Where(option => option != "rw").Aggregate(new ShareOptions(), (share, option) =>
-            With(share, option) ?? throw new SettingException($"--options: '{option}' is not an option of a share; there are {Options}"));
+            With(share, option) ?? throw new SettingException($"--options: '{option}' is not a share option; use {Options}"));
     }
 
     public static bool TryParseOne(string text, out ShareOptions share)

@@ -15,7 +15,7 @@ internal static class SizeText
         return power > 0 && unit[1..] is "" or "b" or "i" or "ib" && NumberText.TryScale(number, 1L << (10 * power), out bytes);
     }
 
-    /// <summary>What to tell a person about a text that is not a size.</summary>
+    /// <summary>The error message for a text that is not a size.</summary>
     public static string MistakeIn(string text) => NumberText.IsAmbiguous(text)
         ? $"'{text}' is ambiguous: write thousands without a separator (1500G), and fractions with one or two digits (1.5G)"
         : $"'{text}' is not a size: write 500M, 50G or 1.5T";

@@ -40,7 +40,7 @@ internal sealed record ShareOptions
     /// <summary>Whether the share equals the one that a volume gets without any configuration.</summary>
     public bool IsDefault() => Comment.Length == 0 && GivesTheSameAs(Default(Volume));
 
-    /// <summary>Whether clients get the same from both shares. The comment does not count: it is for people.</summary>
+    /// <summary>Whether clients get the same from both shares. The comment is ignored.</summary>
     public bool GivesTheSameAs(ShareOptions other) =>
         this with { Comment = other.Comment, Hide = other.Hide } == other && Hide.SequenceEqual(other.Hide);
 

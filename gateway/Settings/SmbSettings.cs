@@ -7,31 +7,34 @@ namespace Gateway.Settings;
 internal sealed class SmbSettings
 {
     private readonly Setting<int?> _port = new(
-        "smb-port",
-        "TCP port of SMB: 445, or 4450 where that cannot be had; none for no SMB",
+        "smb-port PORT",
+        "TCP port of SMB; none disables SMB",
         "a port from 1 to 65535, or none",
         null,
-        SettingParsers.PortOrNone);
+        SettingParsers.PortOrNone,
+        $"{SmbOptions.StandardPort}, or {SmbOptions.SparePort} if that is not available");
 
     private readonly Setting<IReadOnlyList<ShareOptions>> _shares = new(
-        "shares",
-        "what is shared over SMB",
+        "shares NAME[=DIRECTORY[:OPTION…]],…",
+        $"the SMB shares. Options: {ShareSettings.Options}",
         ShareSettings.Form,
         ShareSettings.Default,
-        ShareSettings.TryParse);
+        ShareSettings.TryParse,
+        GatewayOptions.FirstVolume);
 
     private readonly Setting<EncryptionPolicy> _encryption = new(
-        "smb-encrypt",
-        "encrypt SMB as the client likes, with every client that can, or always",
+        "smb-encrypt MODE",
+        "SMB encryption: off (the client or the share decides), desired (with every client that supports it) or required",
         "off, desired or required",
         EncryptionPolicy.Off,
         TryParseEncryption);
 
     private readonly Setting<bool> _signingRequired = new(
-        "smb-signing", "whether every SMB request must be signed", "required or enabled", true, TryParseSigning);
+        "smb-signing MODE", "SMB signing: required, or enabled (the client decides)", "required or enabled", true, TryParseSigning,
+        "required");
 
     private readonly Setting<bool> _allowsAnonymousList = new(
-        "allow-anonymous-list", "who has no name may list the SMB shares", "true or false", false, SettingParsers.Flag);
+        "allow-anonymous-list", "anonymous clients may list the SMB shares", "true or false", false, SettingParsers.Flag);
 
     private readonly Setting<bool> _offersTestControls = new(
         "smb-test-fsctl", "answer FSCTL_SMBTORTURE; for test suites only", "true or false", false, SettingParsers.Flag);

@@ -31,7 +31,7 @@ internal static class WrittenText
         catch (DecoderFallbackException error)
         {
             var line = text[..Math.Clamp(error.Index, 0, text.Length)].Count((byte)'\n') + 1;
-            throw new InvalidDataException($"line {line} holds what is not {encoding.WebName.ToUpperInvariant()}: save it as UTF-8", error);
+            throw new InvalidDataException($"line {line} is not valid {encoding.WebName.ToUpperInvariant()}: save it as UTF-8", error);
         }
     }
 

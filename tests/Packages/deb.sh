@@ -131,7 +131,7 @@ manual_is_true() {
 completes() {
   # shellcheck disable=SC2016
   [ "$(inside bash -c '. /usr/share/bash-completion/completions/nasgate
-    COMP_LINE="nasgate volume c" COMP_POINT=16; _nasgate nasgate c volume; echo "${COMPREPLY[*]}"')" = create ]
+    COMP_LINE="nasgate volume r" COMP_POINT=16; _nasgate nasgate r volume; echo "${COMPREPLY[*]}"')" = remove ]
 }
 
 purge_deb() {

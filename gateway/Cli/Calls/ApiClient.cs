@@ -7,7 +7,7 @@ namespace Gateway.Cli.Calls;
 
 /// <summary>Calls the API. An operation is written as <c>$"DELETE users/{name}"</c>, and the values in it are escaped.</summary>
 /// <param name="place">Where the gateway is, for messages.</param>
-/// <param name="distrust">Says what it means if TLS fails.</param>
+/// <param name="distrust">Ends the message about a failed TLS handshake.</param>
 internal sealed class ApiClient(HttpClient http, string address, Func<string?> token, string place, string distrust) : IDisposable
 {
     /// <summary>True if a call has failed because nothing listens there.</summary>
@@ -26,7 +26,8 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
         (await OpenAsync(operation, body, stop)).Dispose();
 
     /// <param name="body">A stream is sent as it is, and anything else as JSON.</param>
-    /// <exception cref="StartException">No gateway answers, or it refuses. The message says why.</exception>
+    /// <exception cref="StartException">The gateway is unreachable.</exception>
+    /// <exception cref="OperationException">The gateway refused the call, or its key is not trusted.</exception>
     public async Task<HttpResponseMessage> OpenAsync(FormattableString operation, object? body, CancellationToken stop)
     {
         using var request = RequestOf(operation, body);
@@ -37,18 +38,23 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
 
             using (response)
             {
-                var problem = await ReadAsync<Problem>(response, stop);
-                throw new StartException(PlainText.Of(problem.Hint is null ? $"{problem.Detail}" : $"{problem.Detail}; {problem.Hint}"));
+                var (detail, hint, name) = await ReadAsync<Refusal>(response, stop);
+                throw new OperationException(CodeOf(name, response), PlainText.Of(hint is null ? $"{detail}" : $"{detail}; {hint}"));
             }
         }
         catch (HttpRequestException error)
         {
-            var isDistrusted = error.HttpRequestError == HttpRequestError.SecureConnectionError;
-            throw new StartException(isDistrusted ? $"what answers {place} {distrust}" : $"no gateway answers {place}", error);
+            throw error.HttpRequestError == HttpRequestError.SecureConnectionError
+                ? new OperationException(ErrorCode.Unauthenticated, $"the server {place} {distrust}")
+                : new StartException($"no gateway answers {place}", error);
         }
     }
 
     public void Dispose() => http.Dispose();
+
+    // An older gateway sends no code, and a newer one may send a code that this version does not know.
+    private static ErrorCode CodeOf(string? name, HttpResponseMessage response) =>
+        Enum.TryParse<ErrorCode>(name, ignoreCase: true, out var code) ? code : new ApiException((int)response.StatusCode, "").Code;
 
     private HttpRequestMessage RequestOf(FormattableString operation, object? body)
     {
@@ -56,9 +62,9 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
             [.. operation.GetArguments().Select(value => Uri.EscapeDataString(Convert.ToString(value, CultureInfo.InvariantCulture)!))];
         var words = string.Format(CultureInfo.InvariantCulture, operation.Format, values).Split(' ');
 
-        // Such a name would lead to another operation: from a snapshot to its volume.
+        // Such a name would select another operation: deleting the snapshot ".." would delete its volume.
         if (words[1].Split('?')[0].Split('/').FirstOrDefault(name => name is "" or "." or "..") is { } wrong)
-            throw new StartException($"'{wrong}' is no name");
+            throw OperationException.Invalid($"'{wrong}' is not a valid name");
 
         return new HttpRequestMessage(HttpMethod.Parse(words[0]), address + Route.Prefix + words[1])
         {
@@ -78,9 +84,12 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
         {
             return await response.Content.ReadFromJsonAsync<T>(ApiJson.Options, stop) ?? throw new JsonException();
         }
-        catch (JsonException error)
+        catch (JsonException)
         {
-            throw new StartException($"what answers {place} is no gateway", error);
+            throw new OperationException(ErrorCode.Unavailable, $"the server {place} is not a gateway");
         }
     }
+
+    /// <summary>The fields of a <see cref="Problem"/> that commands use.</summary>
+    private sealed record Refusal(string? Detail, string? Hint, string? Code);
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using Gateway.Admin;
 using Gateway.Api.Access;
 using Gateway.Api.Transport;
 using Gateway.Settings;
@@ -10,7 +9,7 @@ namespace Gateway.Cli.Calls;
 /// <summary>Finds the gateway of a command: that of <c>nasgate login</c>, or else the one on this machine.</summary>
 internal sealed class GatewayAccess(CommonSettings common, Func<string, string?> environment)
 {
-    /// <summary>Null if nobody is logged in, or if a setting names a gateway on this machine.</summary>
+    /// <summary>Null without a login, or if a setting selects a local gateway.</summary>
     public SavedLogin? FindLogin(ParseResult parse)
     {
         var sources = Sources(parse);
@@ -19,17 +18,17 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
         return isLocal ? null : SavedLogin.Read(SavedLogin.FileOf(environment));
     }
 
-    /// <summary>The port for requests that need no secret.</summary>
-    /// <exception cref="StartException">The command line names the data or the secret of another gateway than the one there.</exception>
+    /// <summary>The port for <see cref="UnversionedClient"/>.</summary>
+    /// <exception cref="StartException">The gateway on the port does not match <c>--data</c> or <c>--secret-file</c>.</exception>
     public async Task<int> FindPortAsync(ParseResult parse, CancellationToken stop)
     {
         if (parse.GetResult(common.Data.Option) is null && parse.GetResult(common.SecretFile.Option) is null)
             return common.HttpPort.Read(parse, Sources(parse));
 
         var (_, port, secret) = PlaceOf(parse);
-        return (await AdminClient.GetStatusAsync(port, stop)).ClusterId == secret.Cluster.ToString()
+        return (await UnversionedClient.GetStatusAsync(port, stop)).ClusterId == secret.Cluster.ToString()
             ? port
-            : throw new StartException($"the gateway on port {port} has another secret: name the --http-port of this one");
+            : throw new StartException($"the gateway on port {port} has another secret: specify the right --http-port");
     }
 
     public GatewayPlace PlaceOf(ParseResult parse) => GatewayPlace.Find(common, parse, environment);
@@ -44,17 +43,7 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
         return new ApiClient(
             ClusterKey.Connect(place.Secret), $"https://127.0.0.1:{place.HttpPort}", () => seal.SealBriefly(identity),
             $"on port {place.HttpPort} of this machine",
-            "has another secret: name --data or --http-port. If it runs an older version, restart it");
-    }
-
-    /// <summary>On this machine the status needs no secret.</summary>
-    public async Task<StatusReport> GetStatusAsync(ParseResult parse, CancellationToken stop)
-    {
-        using var api = FindLogin(parse)?.Open();
-        if (api is null) return await AdminClient.GetStatusAsync(await FindPortAsync(parse, stop), stop);
-
-        var status = await api.AskAsync<StatusReport>($"GET status", null, stop);
-        return status with { Volumes = await api.AskAsync<List<VolumeReport>>($"GET volumes", null, stop) };
+            "has another secret: specify --data or --http-port. If it runs an older version, restart it");
     }
 
     private SettingSources Sources(ParseResult parse) => SettingSources.Open(parse.GetValue(common.Config), environment);

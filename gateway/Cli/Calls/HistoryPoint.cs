@@ -7,9 +7,9 @@ namespace Gateway.Cli.Calls;
 /// <summary>The value of <c>--at</c>: the name of a snapshot, or a time.</summary>
 internal static class HistoryPoint
 {
-    /// <summary>The value as the API takes it. A snapshot wins over a time, because it may be called <c>10m</c> or <c>today</c>.</summary>
+    /// <summary>The value as the API takes it. A snapshot takes precedence: it may be named <c>10m</c> or <c>today</c>.</summary>
     /// <exception cref="SettingException">The text is not a time, and cannot be the name of a snapshot.</exception>
-    /// <exception cref="StartException">The text is not a time, and there is no snapshot of that name.</exception>
+    /// <exception cref="OperationException">The text is not a time, and no snapshot has that name.</exception>
     public static async Task<string> ForApiAsync(Invocation run, string text)
     {
         var mayBeName = SnapshotName.Check(text) is null;
@@ -22,6 +22,8 @@ internal static class HistoryPoint
         if (PointInTimeText.TryParse(text, TimeProvider.System, out var second)) return PointInTimeText.Format(second);
 
         var mistake = PointInTimeText.MistakeIn(text, TimeProvider.System);
-        throw mayBeName ? new StartException($"there is no snapshot '{text}', and {mistake}") : new SettingException($"--at: {mistake}");
+        throw mayBeName
+            ? new OperationException(ErrorCode.NotFound, $"snapshot '{text}' does not exist, and {mistake}")
+            : new SettingException($"--at: {mistake}");
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Gateway.Api.Transport;
+using Gateway.Cli.Printing;
 using Spectre.Console;
 
 namespace Gateway.Cli.Calls;
@@ -8,10 +9,19 @@ namespace Gateway.Cli.Calls;
 internal sealed class Invocation(Verbs verbs, ParseResult parse, CancellationToken stop) : IDisposable
 {
     private ApiClient? _api;
+    private bool? _isLocal;
 
     public ParseResult Parse => parse;
 
     public CancellationToken Stop => stop;
+
+    public GatewayAccess Access => verbs.Access;
+
+    /// <summary>True if the command uses the gateway on this machine, and not that of a login.</summary>
+    public bool IsLocal => _isLocal ??= Access.FindLogin(parse) is null;
+
+    /// <summary>The command printed a bad result, so its exit code is 1.</summary>
+    public bool HasFailed { get; set; }
 
     public ApiClient Api => _api ??= verbs.Access.Open(parse);
 
@@ -19,9 +29,9 @@ internal sealed class Invocation(Verbs verbs, ParseResult parse, CancellationTok
 
     public bool IsJson => Get(verbs.Json);
 
-    public static void WarnOfSilent(IReadOnlyList<string> gateways)
+    public static void WarnOfUnreachable(IReadOnlyList<string> gateways)
     {
-        if (gateways.Count > 0) Console.Error.WriteLine($"nasgate: this is incomplete; no answer from {string.Join(", ", gateways)}");
+        if (gateways.Count > 0) Console.Error.WriteLine($"nasgate: the list is incomplete: no response from {string.Join(", ", gateways)}");
     }
 
     public T Get<T>(Argument<T> argument) => parse.GetRequiredValue(argument);
@@ -32,15 +42,18 @@ internal sealed class Invocation(Verbs verbs, ParseResult parse, CancellationTok
 
     public Task SendAsync(FormattableString operation, object? body = null) => Api.SendAsync(operation, body, stop);
 
-    /// <summary>Prints an answer as JSON if that was asked for, and else a table.</summary>
+    /// <summary>Prints a result as JSON or as a table.</summary>
     /// <param name="titles">Separated by commas.</param>
     public void Print<T>(T answer, string titles, IEnumerable<object?[]> rows) =>
         Show(answer, console => console.Write(TextTable.Filled(titles, rows)));
 
-    /// <summary>Prints an answer as JSON if that was asked for, and otherwise some lines.</summary>
+    /// <summary>Prints one object, as JSON or with one line per field.</summary>
+    public void PrintFields<T>(T answer, params (string Name, object? Value)[] fields) => Report(answer, TextTable.FormatFields(fields));
+
+    /// <summary>Prints a result as JSON or as lines of text.</summary>
     public void Report<T>(T answer, params IEnumerable<string> lines) => Output.Write(IsJson, answer, lines);
 
-    /// <summary>Prints an answer as JSON if that was asked for, and otherwise lets <paramref name="write"/> print it.</summary>
+    /// <summary>Prints a result as JSON, or lets <paramref name="write"/> print it.</summary>
     public void Show<T>(T answer, Action<IAnsiConsole> write)
     {
         if (IsJson) Output.WriteJson(answer);
@@ -53,12 +66,12 @@ internal sealed class Invocation(Verbs verbs, ParseResult parse, CancellationTok
         Print(items, titles, items.Select(row));
     }
 
-    /// <summary>For a list from all gateways.</summary>
+    /// <summary>Prints a list that is collected from all gateways.</summary>
     public async Task GatherAsync<T>(FormattableString operation, string titles, Func<T, object?[]> row)
     {
         var all = await AskAsync<Gathered<T>>(operation);
         Print(all, titles, all.Items.Select(row));
-        WarnOfSilent(all.Silent);
+        WarnOfUnreachable(all.Silent);
     }
 
     public void Dispose() => _api?.Dispose();

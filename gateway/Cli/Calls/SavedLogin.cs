@@ -8,15 +8,15 @@ using Gateway.Settings;
 
 namespace Gateway.Cli.Calls;
 
-/// <summary>What <c>nasgate login</c> keeps.</summary>
-/// <param name="Fingerprint">Of the gateway's key. Null if the system's authorities vouch for it.</param>
+/// <summary>The session that <c>nasgate login</c> saves.</summary>
+/// <param name="Fingerprint">Of the gateway's key. Null if the system trusts its certificate.</param>
 internal sealed record SavedLogin(string Address, string? Fingerprint, string? Token)
 {
     public static string FileOf(Func<string, string?> environment) => environment("NASGATE_LOGIN") is { Length: > 0 } file
         ? Path.GetFullPath(file)
         : CommonSettings.FindInHome(Environment.SpecialFolder.ApplicationData, "nasgate/login.json");
 
-    /// <summary>Null if nobody is logged in.</summary>
+    /// <summary>Null if no login is saved.</summary>
     public static SavedLogin? Read(string file)
     {
         try
@@ -50,7 +50,7 @@ internal sealed record SavedLogin(string Address, string? Fingerprint, string? T
         };
         return new ApiClient(
             new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan }, Address, () => Token, $"at {Address}",
-            "does not have the key that you trust");
+            "does not have the trusted key");
     }
 
     // The generated method would print the token too.

@@ -5,7 +5,7 @@ using Gateway.Users;
 
 namespace Gateway.Cli.Calls;
 
-/// <summary>Makes options whose values have several spellings (values.md). The value of an absent one is null.</summary>
+/// <summary>Creates options whose values have several spellings (values.md). The value of an absent one is null.</summary>
 internal static class ValueOptions
 {
     public static Option<int?> Count(string name, string description) => Make<int?>(name, description, "COUNT", (text, result) =>
@@ -25,7 +25,7 @@ internal static class ValueOptions
         return option;
     }
 
-    /// <summary>An option for a time of the past, in seconds since 1970.</summary>
+    /// <summary>An option for a point in time, in seconds since 1970.</summary>
     public static Option<long?> Time(string name, string description) => Make<long?>(name, description, "TIME", (text, result) =>
         PointInTimeText.TryParse(text, TimeProvider.System, out var second)
             ? second

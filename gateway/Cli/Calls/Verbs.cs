@@ -3,12 +3,12 @@ using Gateway.Settings;
 
 namespace Gateway.Cli.Calls;
 
-/// <summary>Makes commands that call the API.</summary>
+/// <summary>Creates commands that call the API.</summary>
 internal sealed class Verbs(CommonSettings common, Func<string, string?> environment)
 {
     public GatewayAccess Access { get; } = new(common, environment);
 
-    public Option<bool> Json { get; } = Option<bool>("--json", "print JSON");
+    public Option<bool> Json => common.Json;
 
     public Option<string> Volume { get; } = new("--volume")
     {
@@ -22,7 +22,7 @@ internal sealed class Verbs(CommonSettings common, Func<string, string?> environ
 
     public static Argument<string> Argument(string name, string description) => new(name) { Description = description };
 
-    /// <param name="symbols">Its arguments, options and commands.</param>
+    /// <param name="symbols">Its arguments, options and subcommands.</param>
     public Command Make(string name, string description, Symbol[] symbols, Func<Invocation, Task> run)
     {
         var command = new Command(name, description);
@@ -33,16 +33,23 @@ internal sealed class Verbs(CommonSettings common, Func<string, string?> environ
         {
             using var invocation = new Invocation(this, parse, stop);
             await run(invocation);
+            return invocation.HasFailed ? ExitCode.Failure : ExitCode.Success;
         });
         return command;
     }
 
-    /// <summary>Makes a command that changes something and has no result. With <c>--json</c> it prints <c>{"done": true}</c>.</summary>
-    /// <inheritdoc cref="Make"/>
-    public Command Change(string name, string description, Symbol[] symbols, Func<Invocation, Task> run) =>
+    /// <summary>Creates a command that, given alone, does the same as its subcommand <paramref name="verb"/>.</summary>
+    public Command MakeWithDefault(
+        string name, string description, string verb, Symbol[] options, Func<Invocation, Task> run, params Command[] others) =>
+        Make(name, description, [.. options, Make(verb, description, options, run), .. others], run);
+
+    /// <summary>Creates a command that changes something and has no result. With <c>--json</c> it prints <c>{"done": true}</c>.</summary>
+    /// <param name="confirmation">The line that it prints otherwise; null for none.</param>
+    public Command Change(
+        string name, string description, Symbol[] symbols, Func<Invocation, Task> run, Func<Invocation, string>? confirmation = null) =>
         Make(name, description, [.. symbols, Json], async invocation =>
         {
             await run(invocation);
-            invocation.Report(new { Done = true });
+            invocation.Report(new { Done = true }, confirmation is null ? [] : [confirmation(invocation)]);
         });
 }

@@ -6,14 +6,14 @@ using Gateway.Settings;
 
 namespace Gateway.Cli.Checks;
 
-/// <summary>The command <c>check</c>. It takes the options of <c>up</c>, and is always about this machine.</summary>
+/// <summary>The command <c>check</c>. It takes the options of <c>up</c>, and always checks this machine.</summary>
 internal sealed class CheckCommand(Verbs verbs, GatewaySettings settings, Func<ParseResult, SettingSources> sources)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     public Command Check()
     {
-        var command = new Command("check", "Find what is wrong with this machine, before and after the start") { verbs.Json };
+        var command = new Command("check", "Check this machine for problems, before or after starting a gateway") { verbs.Json };
         foreach (var option in settings.Options) command.Add(option);
         command.SetAction(RunAsync);
         return command;
@@ -21,14 +21,15 @@ internal sealed class CheckCommand(Verbs verbs, GatewaySettings settings, Func<P
 
     private static object?[] Row(Finding one) => [one.Verdict, one.Topic, one.Help is null ? one.Text : $"{one.Text}  -> {one.Help}"];
 
+    // Detects any gateway on the port, whatever its secret and version.
     private static async Task<bool> RunsAsync(int port, CancellationToken stop)
     {
         try
         {
-            await AdminClient.GetStatusAsync(port, stop).WaitAsync(Patience, stop);
+            await UnversionedClient.GetStatusAsync(port, stop).WaitAsync(Patience, stop);
             return true;
         }
-        catch (Exception error) when (error is StartException or SettingException or TimeoutException)
+        catch (Exception error) when (Failure.IsOfCall(error) || error is SettingException or TimeoutException)
         {
             return error.Message.StartsWith(Hosting.AnswersFromStart.NotStarted, StringComparison.Ordinal);
         }
@@ -57,7 +58,7 @@ internal sealed class CheckCommand(Verbs verbs, GatewaySettings settings, Func<P
             return alerts.Select(alert => new Finding(Verdict.Warning, "alert", alert.Summary, alert.Advice)).Prepend(first)
                 .DistinctBy(one => one.Text);
         }
-        catch (StartException error)
+        catch (Exception error) when (Failure.IsOfCall(error))
         {
             return [new Finding(Verdict.Problem, "health", error.Message)];
         }

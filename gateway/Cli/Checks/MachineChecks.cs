@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Gateway.Cli.Printing;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Checks;
@@ -20,12 +21,12 @@ internal static partial class MachineChecks
         var planned = $"the gateway uses up to {StatusTables.Size(options.Memory.Bytes)} of {StatusTables.Size(memory)}";
         yield return memory >= options.Memory.Bytes
             ? new(Verdict.Ok, "memory", planned)
-            : new(Verdict.Problem, "memory", planned, "lower --memory, or give the machine more");
+            : new(Verdict.Problem, "memory", planned, "lower --memory, or add memory");
 
-        // A struct timex of zeros only asks.
+        // A zeroed struct timex only reads the state.
         yield return AdjTimeX(new byte[256]) is >= 0 and < ClockNotSynchronised
-            ? new(Verdict.Ok, "clock", "it is synchronised")
-            : new(Verdict.Warning, "clock", "it is not synchronised, so the times of files may be wrong", "sudo timedatectl set-ntp true");
+            ? new(Verdict.Ok, "clock", "synchronised")
+            : new(Verdict.Warning, "clock", "not synchronised, so file times may be wrong", "sudo timedatectl set-ntp true");
         yield return CheckDisk(options.Process.DataDirectory);
     }
 
@@ -36,19 +37,19 @@ internal static partial class MachineChecks
         if (!Directory.Exists(existing) || Access(existing, MayWriteAndEnter) != 0)
         {
             return new(
-                Verdict.Problem, "disk", $"you cannot make files in {existing}", "run this as the gateway's user, or name another --data");
+                Verdict.Problem, "disk", $"cannot create files in {existing}", "run this as the gateway's user, or use another --data");
         }
 
         var drive = new DriveInfo(existing);
         var space = $"{data} has {StatusTables.Size(drive.AvailableFreeSpace)} free";
         if (drive.DriveFormat is "tmpfs" or "ramfs" or "udev" || drive.DriveType == DriveType.Network)
-            return new(Verdict.Problem, "disk", $"{data} is in memory or on the network", "name a directory on a local disk by --data");
+            return new(Verdict.Problem, "disk", $"{data} is in memory or on the network", "set --data to a directory on a local disk");
 
         return drive.AvailableFreeSpace >= Math.Max(FreeSpaceMin, drive.TotalSize / 10)
             ? new(Verdict.Ok, "disk", space)
             : new(
                 drive.AvailableFreeSpace < FreeSpaceMin ? Verdict.Problem : Verdict.Warning,
-                "disk", space, "make room, or name another --data");
+                "disk", space, "free some space, or use another --data");
     }
 
     [LibraryImport("libc", EntryPoint = "adjtimex")]

@@ -10,7 +10,7 @@ namespace Gateway.Cli.Checks;
 /// <summary>Checks the ports of a gateway.</summary>
 internal static class PortChecks
 {
-    /// <summary>For a gateway that does not run yet.</summary>
+    /// <summary>For a gateway that is not running yet.</summary>
     public static IEnumerable<Finding> Run(GatewayOptions options)
     {
         yield return Try(PortUse.Administration, IPAddress.Loopback, options.HttpPort);
@@ -24,8 +24,8 @@ internal static class PortChecks
 
     public static Finding CheckPortmap(GatewayOptions options) =>
         options.Portmap || IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(one => one.Port == PortmapProtocol.Port)
-            ? new(Verdict.Ok, "rpcbind", "NFS clients have a port mapper to ask")
-            : new(Verdict.Warning, "rpcbind", "NFS locks count on each client alone", "sudo apt-get install rpcbind, or --portmap");
+            ? new(Verdict.Ok, "rpcbind", "a port mapper is available to NFS clients")
+            : new(Verdict.Warning, "rpcbind", "NFS locks are local to each client", "sudo apt-get install rpcbind, or --portmap");
 
     /// <param name="asked">Null if the gateway takes another port when the usual one is in use.</param>
     private static Finding Try(PortUse use, IPAddress address, int? asked, int usual = 0)

@@ -59,7 +59,7 @@ public sealed class ApiServerTests : ApiFixture
     public async Task A_name_of_dots_never_reaches_another_operation([Values("", ".", "..")] string name)
     {
         using var client = new ApiClient(new HttpClient(), $"http://127.0.0.1:{Options.HttpPort}", () => null, "", "");
-        await Assert.ThatAsync(() => client.SendAsync($"DELETE volumes/files/snapshots/{name}", null, default), Throws.Exception.Message.EndsWith("is no name"));
+        await Assert.ThatAsync(() => client.SendAsync($"DELETE volumes/files/snapshots/{name}", null, default), Throws.Exception.Message.EndsWith("is not a valid name"));
         Assert.That(await StatusAsync($"DELETE volumes/files/snapshots/{name}"), Is.EqualTo(404));
     }
 

@@ -49,7 +49,10 @@ public sealed class OpenApiTests
         var root = Commands.Root(_ => null);
         Assert.That(Routes.All.Where(route => route.Command.Length == 0).Select(route => route.Path), Is.EquivalentTo(["openapi.json", "volumes/{volume}/tickets"]));
         foreach (var route in Routes.All.Where(route => route.Command.Length > 0))
-            Assert.That(root.Parse(route.Command).CommandResult.Command.Name, Is.EqualTo(route.Command.Split(' ')[^1]));
+        {
+            var words = Synonyms.Resolve(root, [.. route.Command.Split(' '), "--help"]);
+            Assert.That(root.Parse(words).CommandResult.Command.Name, Is.EqualTo(words[^2]));
+        }
     }
 
     private static IEnumerable<JsonObject> Objects() => Below(JsonNode.Parse(OpenApi.Document));

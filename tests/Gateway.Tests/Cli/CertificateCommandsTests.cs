@@ -64,7 +64,7 @@ public sealed class CertificateCommandsTests
         await RunAsync(0, "cluster", "init", "--out", Made, "--nodes", "n1", "--gateways", "gw1");
         string[] node = ["node", "--id", "n1", "--data", Path.Combine(_directory, "n1"), "--listen", "127.0.0.1:1"];
         await RunAsync(2, [.. node, "--tls-ca", Path.Combine(Made, "ca.pem")]);
-        Assert.That(_output.ToString(), Does.Contain("go together"));
+        Assert.That(_output.ToString(), Does.Contain("must be given together"));
         await RunAsync(2, [.. node, .. FilesOf("gateway-gw1")]);
         Assert.That(_output.ToString(), Does.Contain("gateway/gw1, and this is"));
         Assert.That(Directory.Exists(Path.Combine(_directory, "n1", "volumes")), Is.False);

@@ -1,18 +1,14 @@
 using System.Text.Json.Nodes;
-using Gateway.Cli;
 using Gateway.Cluster;
 using Gateway.EtcdServer;
 using Gateway.Replication.Control;
-using Gateway.Tests.Api;
 
 namespace Gateway.Tests.Cli;
 
 /// <summary>The real command line on a running gateway.</summary>
 [NonParallelizable]
-public sealed class ChangingCommandsTests : ApiFixture
+public sealed class ChangingCommandsTests : CommandFixture
 {
-    private string _errors = "";
-
     [Test]
     public async Task A_quota_keeps_the_limits_that_are_not_named()
     {
@@ -23,7 +19,7 @@ public sealed class ChangingCommandsTests : ApiFixture
 
         await AskAsync("PUT volumes/files/quotas/user?name=7", new { hardFiles = 5 });
         Assert.That(await RunAsync("quota set user 7 --hard 500"), Is.EqualTo("user 7: hard limit 500 B, hard limit 5 files"), "PUT replaces");
-        Assert.That(_errors, Does.Contain("500 bytes").And.Contain("500G"));
+        Assert.That(Errors, Does.Contain("500 bytes").And.Contain("500G"));
     }
 
     [Test]
@@ -31,7 +27,7 @@ public sealed class ChangingCommandsTests : ApiFixture
     {
         await RunAsync("history on --keep 1y");
         Assert.That(await RunAsync("history on"), Does.Contain("365 days"));
-        Assert.That(await RunAsync("history on --keep 4w"), Does.EndWith("removed: the past between 28 days and 365 days ago"));
+        Assert.That(await RunAsync("history on --keep 4w"), Does.EndWith("removed: history between 28 days and 365 days ago"));
 
         await RunAsync("snapshot schedule --daily 7 --monthly 12");
         Assert.That(
@@ -65,12 +61,12 @@ public sealed class ChangingCommandsTests : ApiFixture
         nfs.SetAttributes(directory, new() { Mode = 0x1C0 });
 
         foreach (var line in new[] { "restore /team --at open --dry-run", "restore /team --at open" })
-            Assert.That(await RunAsync(line), Does.Contain("Owner, group, mode or ACL go back for 1 path:\n  /team\n"));
+            Assert.That(await RunAsync(line), Does.Contain("Owner, group, mode or ACL are reverted for 1 path:\n  /team\n"));
 
         await RunAsync("restore /files/team --at open", code: 1);
-        Assert.That(_errors, Does.Contain("there was no directory /files. Paths are case-sensitive"));
+        Assert.That(Errors, Does.Contain("there was no directory /files. Paths are case-sensitive"));
         await RunAsync("restore /new --at open", code: 1);
-        Assert.That(_errors, Does.Contain("/new did not exist at").And.Not.Contain("case-sensitive"));
+        Assert.That(Errors, Does.Contain("/new did not exist at").And.Not.Contain("case-sensitive"));
     }
 
     [Test]
@@ -82,10 +78,10 @@ public sealed class ChangingCommandsTests : ApiFixture
 
         var other = $"localhost:{FreePort.Find()}";
         await RunAsync($"setting mail {other}", code: 1);
-        Assert.That(_errors, Does.Contain("needs the password too"));
+        Assert.That(Errors, Does.Contain("needs the password too"));
         Assert.That(
             await RunAsync($"setting mail {other} --from n@example.org --to a@example.org --no-tls"),
-            Does.EndWith("removed: STARTTLS\nremoved: the log-on as nas"));
+            Does.EndWith("removed: STARTTLS\nremoved: authentication as nas"));
         await RunAsync("setting remove mail");
     }
 
@@ -105,15 +101,15 @@ public sealed class ChangingCommandsTests : ApiFixture
         await RunAsync("group add Staff --gid 500");
         await RunAsync("group add STAFF", code: 1);
         await RunAsync("user add ann --gid staff --groups 7,Staff --password-stdin", Password + " ");
-        Assert.That(_errors, Does.Contain("ends with a space"));
+        Assert.That(Errors, Does.Contain("ends with a space"));
         Assert.That(await RunAsync("user set ann --role viewer"), Does.EndWith("gid 500, groups 7,500, role viewer"));
         Assert.That(await RunAsync("user set ann --groups twin"), Does.EndWith("groups 602, role viewer\nremoved: membership of group 7"));
-        Assert.That(await RunAsync("user set ann --groups Twin"), Does.Contain("groups 601"));
+        Assert.That(await RunAsync("user set ann --groups Twin"), Does.Contain("groups 601").And.EndWith("membership of group twin (602)"));
 
         await RunAsync("user set ann --groups TWIN", code: 2);
-        Assert.That(_errors, Does.Contain("Twin or twin"));
+        Assert.That(Errors, Does.Contain("Twin or twin"));
         await RunAsync("user set ann --groups staf", code: 2);
-        Assert.That(_errors, Does.Contain("did you mean 'Staff'?"));
+        Assert.That(Errors, Does.Contain("did you mean 'Staff'?"));
     }
 
     [Test]
@@ -122,7 +118,7 @@ public sealed class ChangingCommandsTests : ApiFixture
         await RunAsync("group add first --gid 10000");
         await RunAsync("group delete FIRST");
         await RunAsync("user add bob --groups 10001 --password-stdin", Password);
-        await RunAsync("user delete bob");
+        Assert.That(await RunAsync("user delete bob"), Is.EqualTo("removed user bob"));
         Assert.That(await RunAsync("group add second"), Is.EqualTo("added second, gid 10002"));
     }
 
@@ -145,7 +141,7 @@ public sealed class ChangingCommandsTests : ApiFixture
         var other = Path.Combine(Options.Process.DataDirectory, "other-secret");
         SharedSecret.LoadOrCreate(other);
         await RunAsync($"{command} --secret-file {other}", code: 1);
-        Assert.That(_errors, Does.Contain("another secret"));
+        Assert.That(Errors, Does.Contain("another secret"));
     }
 
     // Earlier versions allowed groups that differ only by case.
@@ -153,28 +149,5 @@ public sealed class ChangingCommandsTests : ApiFixture
     {
         using var control = EmbeddedControlPlane.Open(ClusterControl.DirectoryIn(Options.Process.DataDirectory));
         control.CompareAndSetAsync(AdministrationRecord.Key, 0, """{"groups":{"Twin":601,"twin":602}}""", default).AsTask().GetAwaiter().GetResult();
-    }
-
-    private async Task<string> RunAsync(string line, string input = "", int code = 0)
-    {
-        var console = (Console.In, Console.Out, Console.Error);
-        using StringWriter output = new(), errors = new();
-        Console.SetIn(new StringReader(input));
-        Console.SetOut(output);
-        Console.SetError(errors);
-        try
-        {
-            var exit = await CommandLine.RunAsync(
-                [.. line.Split(' '), "--data", Options.Process.DataDirectory, "--http-port", $"{Options.HttpPort}"], _ => null);
-            Assert.That(exit, Is.EqualTo(code), $"{line}: {errors}");
-            _errors = errors.ToString();
-            return output.ToString().TrimEnd();
-        }
-        finally
-        {
-            Console.SetIn(console.In);
-            Console.SetOut(console.Out);
-            Console.SetError(console.Error);
-        }
     }
 }

@@ -1,4 +1,5 @@
 using Gateway.Cli;
+using Gateway.Cli.Deployment;
 using Gateway.Cluster;
 using Gateway.Replication.Control;
 using Gateway.Replication.Quorum;

@@ -180,13 +180,13 @@ public sealed class CommandLineTests
     [TestCase("verify --listen", "'verify' has no option --listen")]
     [TestCase("quota set user ann --hrad=5G", "'set' has no option --hrad; did you mean --hard?")]
     [TestCase("--json status", "--json must follow 'status'")]
-    [TestCase("usr list --json", "there is no command 'usr'; did you mean 'user'?")]
-    [TestCase("snapshot craete", "did you mean 'snapshot create'?")]
+    [TestCase("usr list --json", "unknown command 'usr'; did you mean 'user'?")]
+    [TestCase("snapshot craete", "did you mean 'snapshot add'?")]
     [TestCase("snapshot restore a", "did you mean 'restore'?")]
-    [TestCase("nodes", "did you mean 'status'?")]
-    [TestCase("node list", "did you mean 'status'?")]
-    [TestCase("group frobnicate", "'group' has list, add, remove")]
-    [TestCase("group", "'group' needs a command: list, add, remove")]
+    [TestCase("health", "did you mean 'status'?")]
+    [TestCase("setting mial", "did you mean 'setting set mail'?")]
+    [TestCase("group frobnicate", "'group' has add, list, show, remove")]
+    [TestCase("group", "'group' needs a command: add, list, show, remove")]
     [TestCase("user add a --uid x", "--uid: 'x' is not a whole number from 0 to 4294967295")]
     [TestCase("user set a --role viewer,operator", "--role: 'viewer,operator' is not one of none, viewer, operator, administrator")]
     [TestCase("token create a --role 7", "--role: '7' is not one of")]
@@ -203,13 +203,19 @@ public sealed class CommandLineTests
 
     [TestCase("user delete ann", "user remove ann")]
     [TestCase("quota add x", "quota set x")]
-    [TestCase("volume add rm", "volume create rm")]
-    [TestCase("token rm list", "token revoke list")]
+    [TestCase("volume create rm", "volume add rm")]
+    [TestCase("token rm list", "token remove list")]
+    [TestCase("setting network on", "setting set network on")]
+    [TestCase("setting remove mail", "setting remove mail")]
+    [TestCase("user show --json", "user list --json")]
+    [TestCase("user info --json ann", "user show --json ann")]
+    [TestCase("history list", "history")]
+    [TestCase("Nodes", "node list")]
     [TestCase("file rename a b", "file move a b")]
     [TestCase("volume rename a b", "volume rename a b")]
     [TestCase("Users ls", "user list")]
     [TestCase("snapshots --json", "snapshot list --json")]
-    [TestCase("client list", "clients")]
+    [TestCase("client list", "clients list")]
     [TestCase("nodes add n4", "node add n4")]
     [TestCase("help user add", "user add --help")]
     [TestCase("restore delete", "restore delete")]
@@ -237,7 +243,7 @@ public sealed class CommandLineTests
     [TestCase("{ \"nfsprot\": 1 }", "\"nfsprot\"; did you mean \"nfsPort\"?")]
     [TestCase("{ \"exports\": [ { \"path\": \"files\" } ] }", "files")]
     [TestCase("{ \"exports\": [ { \"path\": \"/a\" }, { \"path\": \"/a/\" } ] }", "twice")]
-    [TestCase("{ \"exports\": [ { \"path\": \"/a\", \"volume\": \"B/c\" } ] }", "no name of a volume")]
+    [TestCase("{ \"exports\": [ { \"path\": \"/a\", \"volume\": \"B/c\" } ] }", "not a valid volume name")]
     [TestCase("{ \"exports\": [ { \"path\": \"/a\", \"clients\": [ { \"match\": \"10.0.0.0/33\" } ] } ] }", "10.0.0.0/33")]
     [TestCase("{ \"exports\": [ { \"path\": \"/a\", \"clients\": [ { \"match\": \"*\", \"squash\": \"x\" } ] } ] }", "exports")]
     [TestCase("{ \"exports\": [ { \"path\": \"/a\", \"readOnly\": true } ] }", "exports[0].readOnly")]
@@ -310,9 +316,9 @@ public sealed class CommandLineTests
         await ExpectAsync([.. line.Split(' '), "--http-port", $"{port}"], 1, $"no gateway answers on port {port}");
     }
 
-    [TestCase("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nhi!\n", "is no gateway")]
+    [TestCase("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nhi!\n", "is not a gateway")]
     [TestCase("HTTP/1.1 500 No\r\nContent-Length: 0\r\n\r\n", "answered 500")]
-    [TestCase("HTTP/1.1 200 OK\r\nContent-Length: 400\r\n\r\n{ \"cl", "in the middle of its answer")]
+    [TestCase("HTTP/1.1 200 OK\r\nContent-Length: 400\r\n\r\n{ \"cl", "before the response was complete")]
     [TestCase("SSH-2.0-x\r\n", "no gateway answers")]
     [TestCase("", "no gateway answers")]
     public async Task What_is_no_gateway_is_told_apart(string answer, string says)
@@ -372,7 +378,7 @@ public sealed class CommandLineTests
         var exit = await CommandLine.RunAsync([.. arguments], name => _environment.GetValueOrDefault(name));
         var lines = _errors.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.That(exit, Is.EqualTo(code), _errors.ToString());
-        Assert.That(lines, Has.Length.EqualTo(1), _errors.ToString());
+        Assert.That(lines, Has.Length.EqualTo(arguments.Any(word => word.StartsWith("--json", StringComparison.Ordinal)) ? 2 : 1), _errors.ToString());
         Assert.That(lines[0], Does.StartWith("nasgate: ").And.Contain(says));
     }
 }

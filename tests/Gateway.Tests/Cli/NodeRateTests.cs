@@ -1,4 +1,4 @@
-using Gateway.Cli;
+using Gateway.Cli.Deployment;
 using Gateway.Settings;
 
 namespace Gateway.Tests.Cli;

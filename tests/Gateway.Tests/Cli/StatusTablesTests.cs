@@ -1,5 +1,5 @@
 using Gateway.Admin;
-using Gateway.Cli;
+using Gateway.Cli.Printing;
 using Gateway.Replication.Links.Tls;
 
 namespace Gateway.Tests.Cli;
@@ -34,7 +34,7 @@ public sealed class StatusTablesTests
         var lines = output.ToString().Split('\n').Select(line => line.TrimEnd());
         var nodes = lines.Where(line => line.StartsWith("node", StringComparison.Ordinal)).ToArray();
         Assert.That(nodes, Has.Length.EqualTo(4));
-        Assert.That(nodes[0], Does.EndWith("answered"));
+        Assert.That(nodes[0], Does.EndWith("replied"));
         Assert.That(nodes[1..], Is.All.EndsWith("ago"));
     }
 
@@ -56,9 +56,9 @@ public sealed class StatusTablesTests
             output.ToString().Split('\n').Where(line => line.StartsWith("certificate", StringComparison.Ordinal)),
             Is.EqualTo(new[]
             {
-                "certificate of gateway gw1 ends 2026-03-31 00:00:00Z, in 29 days",
-                "certificate of node n1 has ended 2026-02-28 12:00:00Z, as it was shown when the link was opened",
-                "certificate of node n3 ends 2026-03-03 12:00:00Z, in 2 days, as it was shown when the link was opened",
+                "certificate of gateway gw1 expires 2026-03-31 00:00:00Z, in 29 days",
+                "certificate of node n1 expired 2026-02-28 12:00:00Z, as presented when the link was opened",
+                "certificate of node n3 expires 2026-03-03 12:00:00Z, in 2 days, as presented when the link was opened",
             }));
     }
 
@@ -110,8 +110,8 @@ public sealed class StatusTablesTests
             Nodes = [node],
         };
         var text = Text(volume);
-        Assert.That(text, Does.Contain("not served, waits for a majority of its 3 nodes"));
-        Assert.That(text, Does.Contain("n2 is not reached (Cluster: the secrets of the two differ)"));
+        Assert.That(text, Does.Contain("not served, waiting for a majority of its 3 nodes"));
+        Assert.That(text, Does.Contain("n2 is unreachable (Cluster: the secrets of the two differ)"));
         Assert.That(text, Does.Not.Contain("mount "));
     }
 

@@ -1,5 +1,6 @@
 using Gateway.Admin;
-using Gateway.Cli;
+using Gateway.Cli.Deployment;
+using Gateway.Cli.Printing;
 
 namespace Gateway.Tests.Cli;
 
@@ -16,7 +17,7 @@ public sealed class VolumeTablesTests
         string[] expected =
         [
             "volume gateway state free size mounted at", "files gw1 serving 1.0 GiB 2.0 GiB 10.0.0.50:/files",
-            "more gw2 served 10.0.0.2:/more", "idle nobody serving",
+            "more gw2 served 10.0.0.2:/more", "idle none serving",
         ];
         Assert.That(Lines(output), Is.EqualTo(expected));
     }
@@ -35,8 +36,8 @@ public sealed class VolumeTablesTests
 
         string[] expected =
         [
-            "n1 lacks 1 slices of files, 1.0 MiB", "n2 lacks 2 slices of files, 2.0 MiB, which waits for it: it is down",
-            "/files/a: 2.0 MiB to n1, n2", "3.0 MiB are owed",
+            "n1 is missing 1 slices of files, 1.0 MiB", "n2 is missing 2 slices of files, 2.0 MiB; waiting for the node, which is down",
+            "/files/a: 2.0 MiB to n1, n2", "3.0 MiB to heal",
         ];
         Assert.That(Lines(output), Is.EqualTo(expected));
     }
@@ -50,7 +51,7 @@ public sealed class VolumeTablesTests
             Exports = ["/files"],
             Nodes = [Node("n1", "member"), Node("n4", "member"), Node("n5", "learner"), Node("w1", "witness")],
         };
-        Assert.That(NodeQuestions.WordOf(volume), Is.EqualTo("files is on n1, n4, w1 (witness); mounted at 10.0.0.50:/files"));
+        Assert.That(MembershipChange.Describe(volume), Is.EqualTo("files is on n1, n4, w1 (witness); mounted at 10.0.0.50:/files"));
     }
 
     [Test]
@@ -61,8 +62,8 @@ public sealed class VolumeTablesTests
         Assert.That(VolumeTables.PlaceOf(served with { Exports = [] }), Is.EqualTo(new[] { "gateway gw2 serves it" }));
 
         var waiting = Volume("more", "taking", null) with { Nodes = [Node("n1", "member"), Node("n2", "member") with { State = "down" }] };
-        Assert.That(VolumeTables.PlaceOf(waiting)[0], Does.StartWith("It waits for n2:"));
-        Assert.That(VolumeTables.PlaceOf(null).Single(), Does.StartWith("nasgate status says"));
+        Assert.That(VolumeTables.PlaceOf(waiting)[0], Does.StartWith("Waiting for n2:"));
+        Assert.That(VolumeTables.PlaceOf(null).Single(), Does.StartWith("nasgate status shows"));
     }
 
     private static string[] Lines(StringWriter output) =>

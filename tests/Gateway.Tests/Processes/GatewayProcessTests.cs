@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Gateway.Addresses;
-using Gateway.Cli;
+using Gateway.Cli.Calls;
 using Gateway.EtcdServer;
 using Gateway.Processes;
 using Gateway.Replication.Control.Etcd;
@@ -42,8 +42,8 @@ public sealed class GatewayProcessTests
         Assert.That(await StatusAsync(port, "/ready"), Is.EqualTo(HttpStatusCode.ServiceUnavailable));
         Assert.That(await StatusAsync(port, "/ready/files"), Is.EqualTo(HttpStatusCode.ServiceUnavailable));
         Assert.That(
-            () => AdminClient.GetStatusAsync(_httpPort, default),
-            Throws.TypeOf<StartException>().With.Message.StartsWith("the gateway has not started yet"));
+            () => UnversionedClient.GetStatusAsync(_httpPort, default),
+            Throws.TypeOf<OperationException>().With.Message.StartsWith("the gateway has not started yet"));
         Assert.That(running.IsCompleted, Is.False, "it still waits");
         await stop.CancelAsync();
         Assert.That(await running, Is.EqualTo(ExitCode.Success));

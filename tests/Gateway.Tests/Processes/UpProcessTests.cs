@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Gateway.Cli;
+using Gateway.Cli.Calls;
 using Gateway.EtcdServer;
 using Gateway.Nfs.Exports;
 using Gateway.NfsClient;
@@ -94,10 +95,10 @@ public sealed class UpProcessTests(string commit)
     {
         try
         {
-            var status = await AdminClient.GetStatusAsync(httpPort, default);
+            var status = await UnversionedClient.GetStatusAsync(httpPort, default);
             return status.Volumes is [var volume, ..] ? volume.Waits : "";
         }
-        catch (StartException starting)
+        catch (Exception starting) when (Failure.IsOfCall(starting))
         {
             return starting.Message;
         }

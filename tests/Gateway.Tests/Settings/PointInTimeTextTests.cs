@@ -1,4 +1,4 @@
-using Gateway.Cli;
+using Gateway.Cli.Files;
 using Gateway.Settings;
 
 namespace Gateway.Tests.Settings;

@@ -1,5 +1,6 @@
 using System.Text;
 using Gateway.Cli;
+using Gateway.Cli.Deployment;
 using Gateway.Cluster;
 using Gateway.Replication.Control;
 using Gateway.Settings;

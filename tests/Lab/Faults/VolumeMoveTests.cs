@@ -84,7 +84,7 @@ public sealed class VolumeMoveTests
 
         var awake = ownerSleeps ? 1 - owner : owner;
         await _gateways.KillNodeAsync(2);
-        Assert.That((await DeleteAsync(awake)).Output, Does.Contain("nothing is deleted"), "Nobody has typed its name.");
+        Assert.That((await DeleteAsync(awake)).Output, Does.Contain("nothing was deleted"), "Nobody has typed its name.");
         var refused = await DeleteAsync(awake, "--yes");
         Assert.That(refused.Code, Is.Not.Zero);
         Assert.That(refused.Output, Does.Contain("--force"));

@@ -36,7 +36,7 @@ public sealed class RestoreTests
 
         var restored = await nasgate.RunAsync("restore", "/work", "--at", before);
         Assert.That(restored.Code, Is.Zero, restored.Output);
-        Assert.That(restored.Output, Does.Contain("/work is as it was at ").And.Contain("Undo: nasgate restore /work --at 20"));
+        Assert.That(restored.Output, Does.Contain("Restored /work as of ").And.Contain("Undo: nasgate restore /work --at 20"));
         TestContext.Progress.WriteLine("measured: " + restored.Output.Split('\n')[0]);
 
         Compare("restored", "original");
@@ -87,7 +87,7 @@ public sealed class RestoreTests
         var got = client.Do(user, "get \".snapshots\\before upgrade\\plan\" got");
         Assert.That(got.Code, Is.Zero, got.Output);
         Assert.That(File.ReadAllText(client["got"]), Is.EqualTo("first"));
-        Assert.That(await RunAsync("snapshot", "list"), Does.Contain("before upgrade").And.Contain("all together"));
+        Assert.That(await RunAsync("snapshot", "list"), Does.Contain("before upgrade").And.Contain("total: "));
         await RunAsync("restore", "plan", "--at", "before upgrade");
         Assert.That(client.Do(user, "get plan got").Code, Is.Zero);
         Assert.That(File.ReadAllText(client["got"]), Is.EqualTo("first"));

@@ -18,7 +18,7 @@ public sealed class ChecksTests
     }
 
     [TestCase("/dev/shm/not/made", "in memory")]
-    [TestCase("/dev/null/below", "cannot make files")]
+    [TestCase("/dev/null/below", "cannot create files")]
     public void A_directory_that_keeps_nothing_is_a_problem(string data, string text) =>
         Assert.That(MachineChecks.Run(LocalGateway.Options(data)).Single(one => one.Verdict == Verdict.Problem).Text, Does.Contain(text));
 }

@@ -1,0 +1,24 @@
+using System.CommandLine;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
+
+namespace Gateway.Cli.Accounts;
+
+/// <summary>The command <c>console</c>.</summary>
+internal static class ConsoleCommand
+{
+    public static Command Link(Verbs verbs) =>
+        verbs.Make("console", "Print a link that opens the console without a password", [verbs.Json], RunAsync);
+
+    private static async Task RunAsync(Invocation run)
+    {
+        var link = await run.AskAsync<ConsoleLink>($"POST links");
+        run.Report(link, link.Urls);
+        Console.Error.WriteLine($"The link works once and expires in an hour. The gateway's key has the SHA-256 {link.Fingerprint}.");
+        if (link.Urls is not [var local]) return;
+
+        var port = new Uri(local).Port;
+        Console.Error.WriteLine(
+            $"To use it on another computer, first run there: ssh -L {port}:127.0.0.1:{port} {Environment.MachineName}");
+    }
+}

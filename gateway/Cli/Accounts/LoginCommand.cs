@@ -1,0 +1,60 @@
+using System.CommandLine;
+using Gateway.Api.Resources;
+using Gateway.Api.Transport;
+using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Accounts;
+
+/// <summary>The command <c>login</c>.</summary>
+internal sealed class LoginCommand(CommonSettings common, Func<string, string?> environment)
+{
+    private readonly Argument<string> _address = Verbs.Argument("URL", "address of any gateway, such as https://nas:8443");
+    private readonly Option<string> _user = Verbs.Option<string>("--user", "user to log in as; your local user name if omitted", "NAME");
+    private readonly Option<string> _fingerprint = Verbs.Option<string>("--fingerprint", "trust this key without asking", "SHA256");
+    private readonly Option<string> _data =
+        Verbs.Option<string>("--data", "trust the key of the cluster whose secret is in this data directory", "DIR");
+
+    private readonly Option<bool> _password = Verbs.Option<bool>("--password-stdin", "read the password from standard input");
+    private readonly Option<bool> _token = Verbs.Option<bool>("--token-stdin", "read a token from standard input instead");
+
+    public Command Login()
+    {
+        var command = new Command("login", "Log in to a gateway; later commands use it")
+        {
+            _address, _user, _fingerprint, _password, _token, _data, common.Json,
+        };
+        command.SetAction(LogInAsync);
+        return command;
+    }
+
+    private async Task LogInAsync(ParseResult parse, CancellationToken stop)
+    {
+        if (!Uri.TryCreate(parse.GetRequiredValue(_address), UriKind.Absolute, out var url) || url.Scheme != Uri.UriSchemeHttps)
+            throw new SettingException("the address must begin with https://");
+
+        var (file, address) = (SavedLogin.FileOf(environment), $"https://{url.Authority}");
+        var known = SavedLogin.Read(file) is { } earlier && earlier.Address == address ? earlier.Fingerprint : null;
+        var given = parse.GetValue(_fingerprint)?.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant();
+        var clusterKey = given is null ? ReadClusterKey(parse) : null;
+        var login = await KeyTrust.EstablishAsync(new SavedLogin(address, given ?? known, null), clusterKey, stop);
+        if (parse.GetValue(_token)) login = login with { Token = WrittenText.ReadLine(Console.In)?.Trim() ?? "" };
+
+        using var api = login.Open();
+        var session = login.Token is null
+            ? await api.AskAsync<Session>($"POST session", ReadLogon(parse), stop)
+            : await api.AskAsync<Session>($"GET session", null, stop);
+        (login with { Token = session.Token ?? login.Token }).Write(file);
+        Output.Write(
+            parse.GetValue(common.Json), new { Address = address, session.Name, session.Role, session.Expires },
+            $"Logged in to {address} as {session.Name} until {session.Expires:u}.");
+    }
+
+    private string? ReadClusterKey(ParseResult parse) => parse.GetValue(_data) is { } data
+        ? ClusterKey.FingerprintOf(GatewayPlace.FindSecret(common, parse, SettingSources.Open(null, environment), data))
+        : null;
+
+    private Logon ReadLogon(ParseResult parse) =>
+        new(parse.GetValue(_user) ?? Environment.UserName, UserInput.ReadPassword(parse.GetValue(_password), isNew: false));
+}

@@ -1,0 +1,40 @@
+using System.CommandLine;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
+using Gateway.Operations;
+
+namespace Gateway.Cli.Accounts;
+
+/// <summary>The commands under <c>token</c>.</summary>
+internal sealed class TokenCommands(Verbs verbs)
+{
+    private readonly Argument<string> _name = Verbs.Argument("NAME", "the token's name");
+
+    public Command Token() => new("token", "Manage the API tokens of scripts")
+    {
+        Add(),
+        verbs.Make("list", "List the tokens", [verbs.Json], run =>
+            run.ListAsync<Session>($"GET tokens", "name,role,expires", token => [token.Name, token.Role, token.Expires])),
+        verbs.Make("show", "Show a token's role and expiry", [_name, verbs.Json], async run =>
+        {
+            var token = (await run.AskAsync<List<Session>>($"GET tokens")).Find(one => one.Name == run.Get(_name))
+                ?? throw OperationException.NotFound("token", run.Get(_name));
+            run.PrintFields(token, ("name", token.Name), ("role", token.Role), ("expires", token.Expires));
+        }),
+        verbs.Change(
+            "remove", "Revoke a token", [_name], run => run.SendAsync($"DELETE tokens/{run.Get(_name)}"),
+            run => $"revoked token {run.Get(_name)}"),
+    };
+
+    private Command Add()
+    {
+        var role = ValueOptions.Role("viewer, operator or administrator");
+        role.Required = true;
+        var days = ValueOptions.Whole("--days", "days until the token expires", TimeSpan.FromDays(1), 90);
+        return verbs.Make("add", "Create a token and print it; it cannot be shown again", [_name, role, days, verbs.Json], async run =>
+        {
+            var token = await run.AskAsync<Session>($"POST tokens", new NewToken(run.Get(_name), run.Get(role)!.Value, run.Get(days)));
+            run.Report(token, token.Token!);
+        });
+    }
+}

@@ -1,0 +1,53 @@
+using Gateway.Admin;
+using Gateway.Cli.Calls;
+using Gateway.Cluster;
+using Gateway.Operations;
+using Gateway.Replication.Control;
+using Gateway.Users;
+
+namespace Gateway.Cli.Accounts;
+
+/// <summary>Reads and changes users through the API, or in the local gateway's files if it is not running.</summary>
+internal sealed class UserCalls(Invocation run)
+{
+    public Task<List<UserReport>> ListAsync() => AskAsync(
+        () => run.AskAsync<List<UserReport>>($"GET users"),
+        async (users, _) => [.. (await users.ListAsync(run.Stop)).Select(UserReport.Of)]);
+
+    public async Task<UserReport> GetAsync(string name) => (await ListAsync()).Find(user => UserName.Comparer.Equals(user.Name, name))
+        ?? throw OperationException.NotFound("user", UserName.ForLog(name));
+
+    public Task<UserReport> AddAsync(NewUser user) => AskAsync(
+        () => run.AskAsync<UserReport>($"POST users", user), async (users, _) => UserReport.Of(await users.AddAsync(user, run.Stop)));
+
+    public Task ChangeAsync(string name, UserChange change) =>
+        SendAsync(() => run.SendAsync($"PATCH users/{name}", change), (users, _) => users.ChangeAsync(name, change, run.Stop));
+
+    public Task RemoveAsync(string name) =>
+        SendAsync(() => run.SendAsync($"DELETE users/{name}"), (users, _) => users.RemoveAsync(name, run.Stop));
+
+    /// <summary>The gids of the groups that have a name.</summary>
+    public Task<IReadOnlyDictionary<string, uint>> ListGroupsAsync() => AskAsync<IReadOnlyDictionary<string, uint>>(
+        async () => (await run.AskAsync<List<GroupReport>>($"GET groups")).Where(group => group.Name is not null)
+            .ToDictionary(group => group.Name!, group => group.Gid),
+        async (_, control) => Administration.Read(await control.ReadAsync(AdministrationRecord.Key, run.Stop)).Groups);
+
+    private async Task<T> AskAsync<T>(Func<Task<T>> online, Func<UserDirectory, IControlPlane, Task<T>> offline)
+    {
+        T answer = default!;
+        await SendAsync(async () => answer = await online(), async (users, control) => answer = await offline(users, control));
+        return answer;
+    }
+
+    private async Task SendAsync(Func<Task> online, Func<UserDirectory, IControlPlane, ValueTask> offline)
+    {
+        try
+        {
+            await online();
+        }
+        catch (StartException error) when (ApiClient.IsAbsence(error) && run.IsLocal)
+        {
+            await OfflineUsers.UseAsync(run.Access.PlaceOf(run.Parse), offline);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+using Gateway.Cli.Printing;
+using Gateway.Settings;
+using Spectre.Console;
+
+namespace Gateway.Cli.Accounts;
+
+/// <summary>Reads a password from the terminal or from standard input.</summary>
+internal static class UserInput
+{
+    /// <exception cref="SettingException">There is no terminal or input to read from, or the two passwords differ.</exception>
+    public static string ReadPassword(bool fromInput, bool isNew = true)
+    {
+        if (fromInput) return ReadFromInput();
+        if (Console.IsInputRedirected)
+            throw new SettingException("cannot prompt for the password without a terminal: use --password-stdin");
+
+        var password = Terminal.OpenForPrompts().Prompt(new TextPrompt<string>("Password:").Secret(null));
+        if (!isNew) return password;
+
+        var again = Terminal.OpenForPrompts().Prompt(new TextPrompt<string>("Repeat password:").Secret(null));
+        return password == again ? password : throw new SettingException("the passwords do not match");
+    }
+
+    // A password may have spaces. But `echo secret | …` in cmd.exe adds one, and so does copying from a mail.
+    private static string ReadFromInput()
+    {
+        var password = WrittenText.ReadLine(Console.In) ?? throw new SettingException("--password-stdin: standard input is empty");
+        var end = password.TrimEnd() != password ? "ends" : password.TrimStart() != password ? "begins" : null;
+        if (end is not null) Console.Error.WriteLine($"nasgate: the password {end} with a space, which is part of it");
+        return password;
+    }
+}

@@ -1,0 +1,74 @@
+using System.Text;
+using Gateway.Admin;
+using Gateway.Operations;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Calls;
+
+/// <summary>
+/// Gets the reports of <c>status</c>, <c>verify</c> and <c>heal</c> from the API. A caller on the gateway's machine that has no
+/// credentials for it falls back to <see cref="UnversionedClient"/>.
+/// </summary>
+internal static class Reports
+{
+    /// <summary>After a login, the volumes as their owners see them; otherwise as the local gateway does.</summary>
+    public static async Task<StatusReport> GetStatusAsync(Invocation run) =>
+        await TryGetStatusAsync(run) ?? await UnversionedClient.GetStatusAsync(await FindPortAsync(run), run.Stop);
+
+    public static async Task<VerifyReport> VerifyAsync(Invocation run, string? path)
+    {
+        if (await TryGetStatusAsync(run) is not { } status)
+            return await UnversionedClient.VerifyAsync(await FindPortAsync(run), path, run.Stop);
+
+        var reports = await AskEachAsync<VerifyReport>(run, status, path, (volume, inner) => $"POST volumes/{volume}/verify?path={inner}");
+        return reports is [var only] ? only : VerifyReport.Sum(reports);
+    }
+
+    public static async Task<HealReport> HealAsync(Invocation run, string? path, bool now) => await TryGetStatusAsync(run) is { } status
+        ? HealReport.Sum(
+            await AskEachAsync<HealReport>(run, status, path, (volume, inner) => $"POST volumes/{volume}/heal?path={inner}&now={now}"))
+        : await UnversionedClient.HealAsync(await FindPortAsync(run), path, now, run.Stop);
+
+    private static Task<int> FindPortAsync(Invocation run) => run.Access.FindPortAsync(run.Parse, run.Stop);
+
+    /// <returns>Null if the secret is missing or unreadable, or the local gateway has another one or predates the API.</returns>
+    private static async Task<StatusReport?> TryGetStatusAsync(Invocation run)
+    {
+        try
+        {
+            var status = await run.AskAsync<StatusReport>($"GET status");
+            return run.IsLocal ? status : status with { Volumes = await run.AskAsync<List<VolumeReport>>($"GET volumes") };
+        }
+        catch (OperationException error) when (error.Code == ErrorCode.Unauthenticated && run.IsLocal)
+        {
+            return null;
+        }
+    }
+
+    // The API takes one volume at a time.
+    private static async Task<List<T>> AskEachAsync<T>(
+        Invocation run, StatusReport status, string? path, Func<string, string?, FormattableString> operation)
+    {
+        var all = status.Volumes.Select(volume => volume.Name).ToList();
+        if (path is not null)
+        {
+            var volume = VolumePath.VolumeOf(path, all.Contains) ?? GatewayOptions.FirstVolume;
+            var inner = "/" + string.Join('/', VolumePath.Of(path, volume).Select(Encoding.UTF8.GetString));
+            try
+            {
+                return [await run.AskAsync<T>(operation(volume, inner))];
+            }
+            catch (OperationException error) when (error.Code == ErrorCode.NotFound && run.IsLocal)
+            {
+                // The released exit code for a wrong path on the gateway's machine is 2.
+                throw new SettingException(error.Message, error.Code);
+            }
+        }
+
+        // A job that runs on every gateway's machine must not read each volume several times.
+        var owned = status.Volumes.Where(volume => volume.Role == "owner").Select(volume => volume.Name).ToList();
+        var reports = new List<T>();
+        foreach (var volume in run.IsLocal && owned.Count > 0 ? owned : all) reports.Add(await run.AskAsync<T>(operation(volume, null)));
+        return reports;
+    }
+}

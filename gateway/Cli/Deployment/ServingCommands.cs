@@ -1,0 +1,82 @@
+using System.CommandLine;
+using Gateway.Cli.Calls;
+using Gateway.Cli.Checks;
+using Gateway.Processes;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Deployment;
+
+/// <summary>The commands that start a gateway and run until they are stopped: <c>up</c> and <c>serve</c>.</summary>
+internal sealed class ServingCommands(CommonSettings common, Func<string, string?> environment)
+{
+    private readonly MemberSettings _member = new();
+    private readonly NodeSettings _nodes = new();
+    private readonly GatewaySettings _gateway = new(common, environment);
+    private readonly ControlSettings _control = new();
+    private readonly LinkSettings _links = new();
+
+    public Command Up()
+    {
+        var command = GatewayCommand("up", "Start a gateway and its backend nodes in this process");
+        foreach (var option in _nodes.OwnOptions) command.Options.Add(option);
+        command.SetAction((parse, stop) =>
+        {
+            var sources = Sources(parse);
+            var options = _gateway.ReadForUp(parse, sources);
+            var (count, witness) = _nodes.ReadOwn(parse, sources);
+            return UpProcess.RunAsync(WithPlace(WithOwnSecret(options, parse, sources)), count, witness, stop);
+        });
+        return command;
+    }
+
+    public Command Serve()
+    {
+        var command = GatewayCommand("serve", "Start a gateway for backend nodes that run elsewhere");
+        foreach (var option in _nodes.ElsewhereOptions) command.Options.Add(option);
+        foreach (var option in (Option[])[.. _member.Options, .. _control.Options, .. _links.Options]) command.Options.Add(option);
+        command.SetAction((parse, stop) =>
+        {
+            var sources = Sources(parse);
+            var given = _gateway.Read(parse, sources, _nodes.ReadElsewhere(parse, sources));
+            var options = _member.Read(given, parse, sources) with
+            {
+                Control = _control.Read(parse, sources),
+                Certificates = _links.Read(parse, sources),
+            };
+            if (options.Control.Etcd is not null && options.Id is null)
+                throw new SettingException("--id is required with --control etcd=…");
+            if (options.Control.Etcd is null && options.Nodes.Count == 0)
+                throw new SettingException("--nodes is required: id=address:port,…");
+
+            return GatewayProcess.RunAsync(WithPlace(options), stop);
+        });
+        return command;
+    }
+
+    public Command Check(Verbs verbs) => new CheckCommand(verbs, _gateway, Sources).Check();
+
+    private StartingCommand GatewayCommand(string name, string description)
+    {
+        var command = new StartingCommand(name, description);
+        foreach (var option in _gateway.Options.Append(common.StartJson)) command.Options.Add(option);
+        return command;
+    }
+
+    // Everything that `up` creates is in one directory, so that it can be moved as a whole. The secret is there too, unless the
+    // user names another file.
+    private GatewayOptions WithOwnSecret(GatewayOptions options, ParseResult parse, SettingSources sources) =>
+        common.SecretFile.IsSet(parse, sources)
+            ? options
+            : options with
+            {
+                Process = options.Process with { SecretFile = CommonSettings.OwnSecretFile(options.Process.DataDirectory) },
+            };
+
+    private GatewayOptions WithPlace(GatewayOptions options) => options with
+    {
+        Program = environment("NASGATE_COMMAND") ?? options.Program,
+        PlaceArguments = GatewayPlace.ArgumentsOf(options.Process, options.HttpPort),
+    };
+
+    private SettingSources Sources(ParseResult parse) => SettingSources.Open(parse.GetValue(common.Config), environment);
+}

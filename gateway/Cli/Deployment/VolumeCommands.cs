@@ -1,0 +1,78 @@
+using System.CommandLine;
+using System.Globalization;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
+using Gateway.FileSystem;
+using Gateway.Hosting;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Deployment;
+
+/// <summary>The commands under <c>volume</c>.</summary>
+internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<string, string?> environment)
+{
+    private readonly Argument<string> _volume = new("NAME") { Description = "the volume's name" };
+    private readonly Option<string> _to = new("--to") { Description = "the gateway's name", HelpName = "GATEWAY", Required = true };
+
+    private readonly Option<bool> _yes = new("--yes") { Description = "do not ask for confirmation" };
+    private readonly Option<bool> _force = new("--force") { Description = "delete it even if clients use it or its owner is unreachable" };
+
+    public Command Volume() => new("volume", "Manage volumes")
+    {
+        verbs.Make("add", "Create a volume, with an export and a share of its name", [_volume, common.Owner.Option, verbs.Json], AddAsync),
+        verbs.Make("list", "List the volumes with their gateways, space and mount addresses", [verbs.Json], ListAsync),
+        verbs.Make("show", "Show a volume and its nodes", [_volume, verbs.Json], ShowAsync),
+        verbs.Make("remove", "Delete a volume and all its files, on all nodes", [_volume, _yes, _force, verbs.Json], RemoveAsync),
+        verbs.Make("move", "Move a volume to another gateway while clients keep working", [_volume, _to, verbs.Json], MoveAsync),
+        verbs.Make("mounts", "Show how to mount a volume on each operating system", [_volume, verbs.Json], run => run.ListAsync<MountLine>(
+            $"GET volumes/{run.Get(_volume)}/mounts", "system,protocol,command", mount => [mount.System, mount.Protocol, mount.Line])),
+    };
+
+    private static async Task ListAsync(Invocation run)
+    {
+        var volumes = (await Reports.GetStatusAsync(run)).Volumes;
+        run.Show(volumes, console => VolumeTables.Write(console, volumes));
+    }
+
+    private async Task ShowAsync(Invocation run)
+    {
+        var volume = (await Reports.GetStatusAsync(run)).Volumes.FirstOrDefault(one => one.Name == run.Get(_volume))
+            ?? throw OperationException.NotFound("volume", run.Get(_volume));
+        run.Show(volume, console => StatusTables.Write(console, volume));
+    }
+
+    private async Task AddAsync(Invocation run)
+    {
+        var volume = run.Get(_volume);
+        var owner = common.ReadOwner(run.Parse, SettingSources.Open(run.Get(common.Config), environment), environment);
+        await run.SendAsync($"POST volumes", new NewVolume(volume, owner));
+        if (!run.IsJson) Console.Out.WriteLine($"Created volume {volume}. {ReadyNote.WritersOf(owner, TeamGroup.Gid)} may write there.");
+        var report = await NewVolumeWatch.FollowNewAsync(run, volume);
+        run.Report(new { Name = volume, Owner = owner, Status = report }, VolumeTables.PlaceOf(report));
+    }
+
+    private async Task MoveAsync(Invocation run)
+    {
+        var (gateway, volume, began) = (run.Get(_to)!, run.Get(_volume), TimeProvider.System.GetTimestamp());
+        await run.SendAsync($"POST volumes/{volume}/move", new Move(gateway));
+        var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
+        run.Report(
+            new { Gateway = gateway, Seconds = seconds },
+            string.Create(CultureInfo.InvariantCulture, $"{gateway} serves {volume} after {seconds:0.00} s"));
+    }
+
+    private async Task RemoveAsync(Invocation run)
+    {
+        var volume = run.Get(_volume);
+        if (!run.Get(_yes))
+        {
+            var question = run.IsJson ? Console.Error : Console.Out;
+            question.Write($"This deletes the volume {volume} with all its files, on all nodes. Type its name to confirm: ");
+            if (Console.In.ReadLine()?.Trim() != volume) throw new SettingException("the name does not match: nothing was deleted");
+        }
+
+        await run.SendAsync($"DELETE volumes/{volume}?force={run.Get(_force)}");
+        run.Report(new { Done = true }, $"Deleted volume {volume}. Nodes that are offline free its space when they return.");
+    }
+}

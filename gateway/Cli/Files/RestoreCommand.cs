@@ -1,0 +1,91 @@
+using System.CommandLine;
+using System.Globalization;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Files;
+
+/// <summary>The command <c>restore</c>.</summary>
+internal sealed class RestoreCommand(Verbs verbs)
+{
+    private const int PermissionPathsMax = 10;
+
+    private readonly Argument<string> _path = new("PATH") { Description = "a file or directory, from the root of the volume; / for all" };
+    private readonly Option<string?> _to = new("--to")
+    {
+        Description = "restore a copy to this path instead of replacing the current version",
+        HelpName = "PATH",
+    };
+
+    private readonly Option<string> _at = new("--at")
+    {
+        Description = "a snapshot, or a time: 2h (ago), \"2026-12-18 14:05\" (local time), 2026-12-18T14:05:00Z",
+        HelpName = "TIME",
+        Required = true,
+    };
+
+    private readonly Option<bool> _dryRun = Verbs.Option<bool>("--dry-run", "show what would change, and change nothing");
+
+    public Command Restore() => verbs.Make(
+        "restore", "Restore a file, a directory or a volume to a point in time",
+        [_path, _at, _to, _dryRun, verbs.Volume, verbs.Json], RunAsync);
+
+    /// <summary>Quotes a text as one word for a shell.</summary>
+    internal static string Quote(string text) =>
+        text.All(one => char.IsAsciiLetterOrDigit(one) || "/._-+,:@%".Contains(one))
+            ? text
+            : $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
+
+    private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+
+    private static IEnumerable<string> Summarize(RestoreDifference difference, string lead)
+    {
+        var moved = difference.Moved > 0 ? Text($", {difference.Moved:N0} moved back") : "";
+        yield return Text($"{lead}: {difference.Added:N0} added, {difference.Changed:N0} changed, {difference.Removed:N0} removed{moved}.");
+        if (difference.SplitFiles > 0)
+            yield return Text($"Files that are detached from their hard links outside the path: {difference.SplitFiles:N0}.");
+        if (difference is not { Permissions: > 0, PermissionPaths: { } paths }) yield break;
+
+        yield return $"Owner, group, mode or ACL are reverted for {CountText.Format(difference.Permissions, "path")}:";
+        foreach (var path in paths.Take(PermissionPathsMax)) yield return $"  {PlainText.Of(path)}";
+        var rest = difference.Permissions - Math.Min(paths.Count, PermissionPathsMax);
+        if (rest > 0) yield return Text($"  and {rest:N0} more");
+        yield return "Users who gain access this way can also read the history there, including deleted files.";
+    }
+
+    private static async Task PreviewAsync(Invocation run, Restore restore)
+    {
+        var found = await run.AskAsync<RestoreDifference>($"POST volumes/{run.Volume}/restore/preview", restore);
+        var lines = found.Paths.OrderBy(one => one.Change)
+            .Select(one => $"{one.Change.ToString().ToLowerInvariant(),-8} {PlainText.Of(one.Path)}").ToList();
+        var rest = found.Added + found.Changed + found.Removed + found.Moved - found.Paths.Count;
+        if (rest > 0) lines.Add(Text($"and {rest:N0} more"));
+        run.Report(found, [.. lines, .. Summarize(found, Text($"Dry run of a restore to {found.At:u}"))]);
+    }
+
+    private static async Task RestoreAsync(Invocation run, Restore restore)
+    {
+        var (path, began) = (restore.Path, TimeProvider.System.GetTimestamp());
+        var done = await run.AskAsync<Restored>($"POST volumes/{run.Volume}/restore", restore);
+        var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
+        var what = restore.To is null ? $"Restored {path}" : $"Restored {path} to {restore.To}";
+        List<string> lines = [Text($"{what} as of {done.At:u} ({CountText.Format(done.Files, "file")}, {seconds:0.0} s).")];
+        if (restore.To is null)
+        {
+            var where = run.Volume == GatewayOptions.FirstVolume ? "" : $" --volume {run.Volume}";
+            if (done.Difference is { } difference) lines.AddRange(Summarize(difference, "Files and directories"));
+            lines.Add(done.Difference is { Replaces: false }
+                ? $"Undo: nasgate file remove {Quote(path)} --recursive{where}"
+                : $"Undo: nasgate restore {Quote(path)} --at {PointInTimeText.Format(done.Undo.ToUnixTimeSeconds())}{where}");
+        }
+
+        run.Report(done, lines);
+    }
+
+    private async Task RunAsync(Invocation run)
+    {
+        var restore = new Restore(run.Get(_path), await HistoryPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_to));
+        await (run.Get(_dryRun) ? PreviewAsync(run, restore) : RestoreAsync(run, restore));
+    }
+}

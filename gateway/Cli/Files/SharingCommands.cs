@@ -1,0 +1,174 @@
+using System.CommandLine;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Gateway.Api;
+using Gateway.Cli.Calls;
+using Gateway.Nfs.Exports;
+using Gateway.Operations;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Files;
+
+/// <summary>The commands under <c>share</c> and <c>export</c>. A change sends only the values that were given.</summary>
+internal sealed class SharingCommands(Verbs verbs)
+{
+    private readonly Option<string> _volume =
+        Verbs.Option<string>("--volume", $"the volume's name; when adding, the default is {GatewayOptions.FirstVolume}", "NAME");
+
+    private readonly Option<string> _directory =
+        Verbs.Option<string>("--directory", "directory in the volume; when adding, the default is /", "PATH");
+
+    private readonly Argument<string> _name = Verbs.Argument("NAME", "the share's name");
+    private readonly Option<string> _comment = Verbs.Option<string>("--comment", "description shown to clients", "TEXT");
+
+    private readonly Option<string> _options =
+        Verbs.Option<string>("--options", $"all its options, such as ro:encrypt, or '' for none: {ShareSettings.Options}", "OPTION:…");
+
+    private readonly Argument<string> _path = Verbs.Argument("PATH", "the path that clients mount, such as /files");
+    private readonly Option<bool> _noClients = Verbs.Option<bool>("--no-clients", "remove all clients, so that none can mount it");
+
+    private readonly Option<string[]> _clients = Verbs.Option<string[]>(
+        "--client", $"allowed clients; repeatable, and replaces the current list. Options: {ExportClientText.Options}", "RANGE,OPTION,…");
+
+    public Command Share()
+    {
+        Symbol[] symbols = [_name, _volume, _directory, _comment, _options, verbs.Json];
+        return new Command("share", "Manage SMB shares")
+        {
+            verbs.Make("add", "Add a share", symbols, run => SetShareAsync(run, mayExist: false)),
+            verbs.Make("list", "List the shares", [verbs.Json], run => run.ListAsync<ShareOptions>(
+                $"GET shares", "name,volume,directory,options,comment",
+                share => [share.Name, share.Volume, "/" + share.Directory, ShareSettings.OptionsOf(share), share.Comment])),
+            verbs.Make("show", "Show a share", [_name, verbs.Json], async run =>
+            {
+                var share = (await run.AskAsync<List<ShareOptions>>($"GET shares")).Find(one => one.IsNamed(run.Get(_name)))
+                    ?? throw OperationException.NotFound("share", run.Get(_name));
+                run.Report(share, Describe(share));
+            }),
+            verbs.Make("set", "Change a share, or add it if it does not exist", symbols, run => SetShareAsync(run, mayExist: true)),
+            verbs.Change(
+                "remove", "Remove a share; its files are kept", [_name], run => run.SendAsync($"DELETE shares/{run.Get(_name)}"),
+                run => $"removed share {run.Get(_name)}"),
+        };
+    }
+
+    public Command Export()
+    {
+        Symbol[] symbols = [_path, _volume, _directory, _clients, _noClients, verbs.Json];
+        return new Command("export", "Manage NFS exports")
+        {
+            verbs.Make("add", "Add an export", symbols, run => SetExportAsync(run, mayExist: false)),
+            verbs.Make("list", "List the exports", [verbs.Json], run => run.ListAsync<ExportOptions>(
+                $"GET exports", "path,volume,directory,clients", one => [one.Path, one.Volume, "/" + one.Directory, ClientsOf(one)])),
+            verbs.Make("show", "Show an export", [_path, verbs.Json], async run =>
+            {
+                var export = (await run.AskAsync<List<ExportOptions>>($"GET exports")).Find(one => one.IsAt(run.Get(_path)))
+                    ?? throw OperationException.NotFound("export", run.Get(_path));
+                run.Report(export, Describe(export));
+            }),
+            verbs.Make("set", "Change an export, or add it if it does not exist", symbols, run => SetExportAsync(run, mayExist: true)),
+            verbs.Change(
+                "remove", "Remove an export; its files are kept", [_path], run => run.SendAsync($"DELETE exports?path={run.Get(_path)}"),
+                run => $"removed export {run.Get(_path)}"),
+        };
+    }
+
+    private static string ClientsOf(ExportOptions export) =>
+        export.Clients.Count == 0 ? "nobody" : string.Join(' ', export.Clients.Select(ExportClientText.Format));
+
+    private static string[] Describe(ShareOptions share) =>
+    [
+        $"share {share.Name}: directory /{share.Directory} of the volume {share.Volume}",
+        $"options: {(ShareSettings.OptionsOf(share) is { Length: > 0 } all ? all : "none")}",
+        $"comment: {(share.Comment.Length > 0 ? share.Comment : "none")}",
+    ];
+
+    private static string[] Describe(ExportOptions export) =>
+        [$"export {export.Path}: directory /{export.Directory} of the volume {export.Volume}", $"clients: {ClientsOf(export)}"];
+
+    private static void Report<T>(Invocation run, SharingChange<T> change, params IEnumerable<string> result)
+    {
+        run.Report(change, result.Concat(change.Removed.Select(restriction => $"removed: {restriction}")));
+        foreach (var warning in change.Warnings) Console.Error.WriteLine(PlainText.Of($"nasgate: warning: {warning}"));
+    }
+
+    private static void NoteAdded(string kind, string name) =>
+        Console.Error.WriteLine(PlainText.Of($"nasgate: the {kind} {name} did not exist and was added"));
+
+    /// <summary>Under a mistyped name, <c>set</c> would serve the whole volume to clients that should get only one directory.</summary>
+    /// <param name="confined">The shares or exports that serve only a subdirectory.</param>
+    private static void RefuseTypo(string kind, string name, JsonObject fields, IEnumerable<string> confined)
+    {
+        if (fields.ContainsKey("directory") || fields.ContainsKey("volume")) return;
+
+        // Names that differ only in digits are a numbered series, not typos.
+        var others = confined.Where(other => !other.Where(char.IsLetter).SequenceEqual(name.Where(char.IsLetter)));
+        if (Misspelling.Nearest(name, others) is { } meant)
+        {
+            throw new SettingException(
+                $"{kind} {name} does not exist; did you mean {meant}? --directory / adds it for the whole volume", ErrorCode.NotFound);
+        }
+    }
+
+    private async Task SetShareAsync(Invocation run, bool mayExist)
+    {
+        var (name, fields) = (run.Get(_name), new JsonObject());
+        if (run.Get(_options) is { } options)
+        {
+            fields = JsonSerializer.SerializeToNode(ShareSettings.ReadOptions(options), ApiJson.Options)!.AsObject();
+            foreach (var other in (string[])["volume", "directory", "comment"]) fields.Remove(other);
+        }
+
+        fields["name"] = name;
+        AddPlace(run, fields);
+        if (run.Get(_comment) is { } comment) fields["comment"] = comment;
+
+        var shares = mayExist ? await run.AskAsync<List<ShareOptions>>($"GET shares") : [];
+        var exists = shares.Exists(share => share.IsNamed(name));
+        if (!exists) RefuseTypo("share", name, fields, shares.Where(share => share.Directory.Length > 0).Select(share => share.Name));
+        var change = exists
+            ? await run.AskAsync<SharingChange<ShareOptions>>($"PATCH shares/{name}", fields)
+            : await run.AskAsync<SharingChange<ShareOptions>>($"POST shares", fields);
+        Report(run, change, Describe(change.Result));
+        if (mayExist && !exists) NoteAdded("share", name);
+    }
+
+    private async Task SetExportAsync(Invocation run, bool mayExist)
+    {
+        var path = run.Get(_path);
+        var fields = new JsonObject { ["path"] = path };
+        AddPlace(run, fields);
+        if (ReadClients(run) is { } clients) fields["clients"] = JsonSerializer.SerializeToNode(clients, ApiJson.Options);
+
+        var exports = mayExist ? await run.AskAsync<List<ExportOptions>>($"GET exports") : [];
+        var exists = exports.Exists(export => export.IsAt(path));
+        if (!exists) RefuseTypo("export", path, fields, exports.Where(export => export.Directory.Length > 0).Select(export => export.Path));
+        var change = exists
+            ? await run.AskAsync<SharingChange<ExportOptions>>($"PATCH exports?path={path}", fields)
+            : await run.AskAsync<SharingChange<ExportOptions>>($"POST exports", fields);
+        Report(run, change, Describe(change.Result));
+        if (mayExist && !exists) NoteAdded("export", path);
+    }
+
+    // An empty value is usually an unset variable of a script. It must not move anything.
+    private void AddPlace(Invocation run, JsonObject fields)
+    {
+        if (run.Get(_volume) is { Length: > 0 } volume) fields["volume"] = volume;
+        if (run.Get(_directory) is { Length: > 0 } directory) fields["directory"] = directory;
+    }
+
+    /// <summary>Null if the clients are to stay as they are.</summary>
+    private List<ExportClientOptions>? ReadClients(Invocation run)
+    {
+        var texts = run.Get(_clients) ?? [];
+        if (run.Get(_noClients)) return texts.Length == 0 ? [] : throw new SettingException("give --client or --no-clients, not both");
+        try
+        {
+            return texts.Length == 0 ? null : [.. texts.SelectMany(ExportClientText.Read)];
+        }
+        catch (ExportException error)
+        {
+            throw new SettingException($"--client: {error.Message}");
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System.CommandLine;
+using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
+using Gateway.FileSystem.History;
+using Gateway.Nfs.Exports;
+using Gateway.Operations;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Files;
+
+/// <summary>The commands under <c>snapshot</c>.</summary>
+internal sealed class SnapshotCommands(Verbs verbs)
+{
+    private readonly Argument<string> _name = new("NAME") { Description = "the snapshot's name" };
+    private readonly Argument<string?> _newName = new("NAME")
+    {
+        Description = "the snapshot's name; if omitted, one is built from the current time",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+
+    public Command Snapshot() => new("snapshot", "Manage snapshots, which are kept regardless of the history's retention")
+    {
+        Add(), List(), Show(), Remove(), new ScheduleCommand(verbs).Schedule(),
+    };
+
+    private Command Add() => verbs.Make("add", "Take a snapshot", [_newName, verbs.Volume, verbs.Json], async run =>
+    {
+        var name = run.Parse.GetValue(_newName) ?? $"at-{TimeName.Format(TimeProvider.System.GetUtcNow().ToUnixTimeSeconds())}";
+        if (SnapshotName.Check(name) is { } problem) throw OperationException.Invalid(problem);
+
+        await run.SendAsync($"PUT volumes/{run.Volume}/snapshots/{name}");
+        run.Report(new { Name = name }, $"created snapshot {name}: ls {RestoreCommand.Quote($".snapshots/{name}")}");
+    });
+
+    private Command List() => verbs.Make("list", "List the snapshots and their exclusive space", [verbs.Volume, verbs.Json], async run =>
+    {
+        var snapshots = await run.AskAsync<SnapshotList>($"GET volumes/{run.Volume}/snapshots");
+        run.Show(snapshots, console => SnapshotTables.Write(console, snapshots));
+    });
+
+    private Command Show() => verbs.Make("show", "Show a snapshot", [_name, verbs.Volume, verbs.Json], async run =>
+    {
+        var snapshots = await run.AskAsync<SnapshotList>($"GET volumes/{run.Volume}/snapshots");
+        var one = snapshots.Items.FirstOrDefault(snapshot => snapshot.Name.Equals(run.Get(_name), StringComparison.OrdinalIgnoreCase))
+            ?? throw OperationException.NotFound("snapshot", run.Get(_name));
+        run.PrintFields(
+            one, ("name", one.Name), ("created", one.Made), ("would free", StatusTables.Size(one.Bytes)),
+            ("path", $"/.snapshots/{one.Name}"));
+    });
+
+    private Command Remove() => verbs.Make("remove", "Delete a snapshot", [_name, verbs.Volume, verbs.Json], async run =>
+    {
+        var name = run.Get(_name);
+        var users = await FindUsersAsync(run, name);
+        await run.SendAsync($"DELETE volumes/{run.Volume}/snapshots/{name}");
+        run.Report(new { Done = true }, $"deleted snapshot {name}");
+
+        // Only a warning: backup scripts recreate the snapshot behind a permanent export.
+        foreach (var user in users)
+            Console.Error.WriteLine(PlainText.Of($"nasgate: warning: the {user} served it, and is unusable until {name} is taken again"));
+    });
+
+    private static async Task<List<string>> FindUsersAsync(Invocation run, string snapshot)
+    {
+        bool Serves(string volume, string directory) =>
+            volume == run.Volume && $"/{directory}/".Contains($"/.snapshots/{snapshot}/", StringComparison.Ordinal);
+
+        var shares = await run.AskAsync<List<ShareOptions>>($"GET shares");
+        var exports = await run.AskAsync<List<ExportOptions>>($"GET exports");
+        return
+        [
+            .. shares.Where(share => Serves(share.Volume, share.Directory)).Select(share => $"share {share.Name}"),
+            .. exports.Where(export => Serves(export.Volume, export.Directory)).Select(export => $"export {export.Path}"),
+        ];
+    }
+}

@@ -1,0 +1,70 @@
+using System.CommandLine;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
+
+namespace Gateway.Cli.Monitoring;
+
+/// <summary>The commands under <c>setting</c>.</summary>
+internal sealed class SettingCommands(Verbs verbs)
+{
+    public Command Setting()
+    {
+        var any = Verbs.Argument("NAME", "mail, webhook, syslog, audit-reads or network");
+        var name = Verbs.Argument("NAME", "mail, webhook or syslog");
+        return new Command("setting", "Manage the settings that change at run time")
+        {
+            verbs.Make("list", "List the settings", [verbs.Json], ListAsync),
+            verbs.Make("show", "Show a setting, without its secrets", [any, verbs.Json], run => ShowAsync(run, run.Get(any))),
+            new Command("set", "Change a setting")
+            {
+                new MailCommand(verbs).Make(),
+                new WebhookCommand(verbs).Make(),
+                new SyslogCommand(verbs).Make(),
+                Switch("audit-reads", "Record reads in the audit trail too"),
+                Switch("network", "Make nasgate up serve the network (on) or only this machine (off)"),
+            },
+            verbs.Change(
+                "remove", "Turn mail, the webhook or syslog off", [name], run => run.SendAsync($"DELETE settings/{run.Get(name)}"),
+                run => $"{run.Get(name)} is off"),
+        };
+    }
+
+    private static async Task ListAsync(Invocation run)
+    {
+        var all = await run.AskAsync<SettingsReport>($"GET settings");
+        run.Print(
+            all, "setting,value",
+            [
+                ["mail", all.Mail is { } mail ? $"to {mail.To} via {mail.Server}" : "off"],
+                ["webhook", all.WebhookHost ?? "off"],
+                ["syslog", all.Syslog?.Server ?? "off"],
+                ["audit-reads", all.AuditsReads ? "on" : "off"],
+                ["network", all.ServesNetwork ? "on" : "off"],
+            ]);
+    }
+
+    private static async Task ShowAsync(Invocation run, string name)
+    {
+        var all = await run.AskAsync<SettingsReport>($"GET settings");
+        var (isOn, value, lines) = name switch
+        {
+            "mail" => (all.Mail is not null, all.Mail, all.Mail is { } mail ? MailCommand.Describe(null, mail) : []),
+            "syslog" => (all.Syslog is not null, all.Syslog, all.Syslog is { } syslog ? SyslogCommand.Describe(null, syslog) : []),
+            "webhook" when all.WebhookHost is not null =>
+                (true, new { Host = all.WebhookHost, Format = all.WebhookFormat }, [WebhookCommand.Describe(all)]),
+            "webhook" => Plain(false),
+            "audit-reads" => Plain(all.AuditsReads),
+            "network" => Plain(all.ServesNetwork),
+            _ => throw OperationException.NotFound("setting", name),
+        };
+        run.Report(new { Name = name, On = isOn, Value = value }, lines.Prepend($"{name} is {(isOn ? "on" : "off")}"));
+
+        static (bool, object?, IEnumerable<string>) Plain(bool isOn) => (isOn, null, []);
+    }
+
+    private Command Switch(string name, string description)
+    {
+        var state = Verbs.Argument("STATE", "on or off").AcceptOnlyFromAmong("on", "off");
+        return verbs.Change(name, description, [state], run => run.SendAsync($"PUT settings/{name}", new Switch(run.Get(state) == "on")));
+    }
+}

@@ -1,0 +1,18 @@
+using Gateway.Operations;
+using Spectre.Console;
+
+namespace Gateway.Cli.Printing;
+
+/// <summary>Prints snapshots as a table.</summary>
+internal static class SnapshotTables
+{
+    public static void Write(IAnsiConsole console, SnapshotList answer)
+    {
+        var table = TextTable.Of("name", "created", "would free");
+        foreach (var one in answer.Items) table.AddRow(Markup.Escape(one.Name), $"{one.Made:u}", StatusTables.Size(one.Bytes));
+        console.Write(table);
+
+        // Content that several snapshots share counts only in the total.
+        console.MarkupLineInterpolated($"total: {StatusTables.Size(answer.Bytes)}");
+    }
+}

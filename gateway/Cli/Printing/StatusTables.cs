@@ -1,0 +1,153 @@
+using System.Globalization;
+using Gateway.Admin;
+using Gateway.Hosting;
+using Gateway.Sockets;
+using Spectre.Console;
+
+namespace Gateway.Cli.Printing;
+
+/// <summary>Prints the status as text.</summary>
+internal static class StatusTables
+{
+    private const int NfsPort = 2049;
+
+    public static void Write(IAnsiConsole console, StatusReport report)
+    {
+        console.MarkupLineInterpolated($"cluster {report.ClusterId}, up {TimeSpan.FromSeconds((long)report.UptimeSeconds):g}");
+        foreach (var certificate in report.Certificates) Write(console, certificate);
+        foreach (var volume in report.Volumes) Write(console, volume);
+        console.MarkupLineInterpolated(
+            $"clients: {report.Clients.Connections} connections, {report.Clients.Mounts.Count} mounts");
+        console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
+            $"rates:   {report.Rates.Requests:N0} requests/s");
+        console.MarkupLineInterpolated(
+            $"         read {Size(report.Rates.ReadBytes)}/s, written {Size(report.Rates.WrittenBytes)}/s");
+    }
+
+    /// <summary>
+    /// What clients mount, as mount(8) takes it: <c>10.0.0.50:/files</c>. Null if the address or the exports are unknown.
+    /// </summary>
+    public static string? MountPlace(VolumeReport volume)
+    {
+        if (!HostPort.TryParse(volume.Address ?? "", out var place) || volume.Exports.Count == 0) return null;
+
+        var host = place.Host.Contains(':', StringComparison.Ordinal) ? $"[{place.Host}]" : place.Host;
+        var port = place.Port == NfsPort
+            ? ""
+            : string.Create(CultureInfo.InvariantCulture, $" with port={place.Port},mountport={place.Port}");
+        return string.Join(", ", volume.Exports.Select(path => $"{host}:{path}")) + port;
+    }
+
+    /// <summary>Complete mount commands, one for each export. Empty while no gateway serves the volume.</summary>
+    public static IReadOnlyList<string> MountCommands(VolumeReport volume) =>
+        volume.Waits.Length == 0 && HostPort.TryParse(volume.Address ?? "", out var place)
+            ? [.. volume.Exports.Select(path => MountCommand.Nfs(place, path))]
+            : [];
+
+    // Prints only certificates that expire soon or have expired.
+    private static void Write(IAnsiConsole console, CertificateReport certificate)
+    {
+        var days = (long)(certificate.SecondsLeft / TimeSpan.SecondsPerDay);
+        var when = string.Create(CultureInfo.InvariantCulture, $"{certificate.Expires:u}, in {days} days");
+        var seen = certificate.Role == "node" ? ", as presented when the link was opened" : "";
+        switch (certificate.State)
+        {
+            case "ending":
+                console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
+                    $"[yellow]certificate of {certificate.Role} {certificate.Name} expires {when}[/]{seen}");
+                break;
+            case "ended":
+                console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
+                    $"[red]certificate of {certificate.Role} {certificate.Name} expired {certificate.Expires:u}[/]{seen}");
+                break;
+        }
+    }
+
+    public static void Write(IAnsiConsole console, VolumeReport volume)
+    {
+        console.MarkupLineInterpolated(
+            $"volume {volume.Name}: {volume.State}, epoch {volume.Epoch}");
+        var isHere = volume.Role == "owner";
+        if (!isHere && volume.Owner is { } owner)
+            console.MarkupLineInterpolated($"  gateway {owner} serves it; this one is a standby, {volume.BehindEntries} entries behind");
+        if (volume.Waits.Length > 0) console.MarkupLineInterpolated($"  [red]not served[/], waiting for {volume.Waits}");
+        foreach (var command in MountCommands(volume)) console.MarkupLineInterpolated($"  {command}");
+        if (volume.LastTakeover is { } takeover)
+        {
+            console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
+                $"  last takeover {takeover.ServedAt:u} ({takeover.Cause}), {takeover.TotalMilliseconds} ms");
+        }
+
+        if (isHere) WriteOwned(console, volume);
+        WriteNodes(console, volume, isHere);
+        foreach (var node in volume.Nodes.Where(node => !volume.Waits.Contains(node.Problem, StringComparison.Ordinal)))
+            console.MarkupLineInterpolated($"{node.Id} is unreachable ({node.Problem})");
+    }
+
+    // Prints what only the owner knows. For a standby these values would look like an empty volume.
+    private static void WriteOwned(IAnsiConsole console, VolumeReport volume)
+    {
+        console.MarkupLineInterpolated(
+            $"  committed {volume.CommittedIndex}, applied {volume.AppliedIndex}, checkpoint {volume.CheckpointIndex}");
+        console.MarkupLineInterpolated(
+            $"  {Size(volume.AvailableBytes)} of {Size(volume.TotalBytes)} available, {volume.OwedSlices} owed slices");
+        console.MarkupLineInterpolated($"  damage found {volume.DamageFound}, repaired {volume.DamageRepaired}");
+
+        if (volume.SpilledSlices > 0)
+        {
+            console.MarkupLineInterpolated(
+                $"  [yellow]{volume.SpilledSlices} slices ({Size(volume.SpilledBytes)}) are in the journal[/]: {volume.SpillReason}");
+        }
+
+        if (volume.History is { } history)
+        {
+            var why = history.IsShortened ? "; shortened because the nodes were nearly full" : "";
+            console.MarkupLineInterpolated($"  history: every second since {history.Since:u}, {Size(history.Bytes)}{why}");
+            if (history.Snapshots > 0) console.MarkupLineInterpolated($"  snapshots: {history.Snapshots}, {Size(history.SnapshotBytes)}");
+        }
+
+        if (volume.ClockStep is { } step)
+            console.MarkupLineInterpolated($"  [yellow]the clock went back by {TimeSpan.FromSeconds(step.Seconds):g} at {step.At:u}[/]");
+        if (volume.Change is { } change) Write(console, change);
+    }
+
+    private static void WriteNodes(IAnsiConsole console, VolumeReport volume, bool isHere)
+    {
+        // Eight columns fit on a terminal with 80 characters.
+        var table = TextTable.Of("node", "state", "address", "durable", "committed", "owed", "free", "replied");
+        foreach (var node in volume.Nodes)
+        {
+            table.AddRow(
+                Markup.Escape(node.Role == "member" ? node.Id : $"{node.Id} ({node.Role})"),
+                node.State == "up" ? "[green]up[/]" : $"[red]{node.State}[/]",
+                Markup.Escape(node.Address),
+                isHere ? Number(node.MatchIndex) : "",
+                Number(node.CommittedIndex),
+                isHere ? Number(node.OwedSlices) : "",
+                isHere ? Size(node.AvailableBytes) : "",
+                isHere ? node.LastAnswerSeconds.ToString("0.0 's ago'", CultureInfo.InvariantCulture) : "");
+        }
+
+        console.WriteLine();
+        console.Write(table);
+        console.WriteLine();
+    }
+
+    private static void Write(IAnsiConsole console, ChangeReport change)
+    {
+        console.MarkupLineInterpolated($"  changing to {string.Join(", ", change.Members)}: {change.Phase}");
+        var left = change.SecondsLeft is { } seconds ? $", about {TimeSpan.FromSeconds(seconds):g} left" : "";
+        console.MarkupLineInterpolated($"  {Size(change.BytesLeft)} to copy at {Size(change.BytesPerSecond)}/s{left}");
+        if (change.Reason.Length != 0) console.MarkupLineInterpolated($"  waiting: {change.Reason}");
+    }
+
+    private static string Number(IFormattable number) => number.ToString(null, CultureInfo.InvariantCulture);
+
+    public static string Size(double bytes)
+    {
+        string[] units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
+        var unit = 0;
+        for (; bytes >= 1024 && unit < units.Length - 1; unit++) bytes /= 1024;
+        return bytes.ToString(unit == 0 ? "0" : "0.0", CultureInfo.InvariantCulture) + " " + units[unit];
+    }
+}

@@ -1,0 +1,109 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Gateway.Admin;
+using Gateway.Cluster;
+
+namespace Gateway.Tests.Cli;
+
+/// <summary><c>show</c>, the reports, logins, and failures as JSON.</summary>
+[NonParallelizable]
+public sealed class ReadingCommandsTests : CommandFixture
+{
+    [TestCase("user add Ann --uid 1500 --password-stdin", "user show ann", "uid", "1500")]
+    [TestCase("group add Staff --gid 500", "group show staff", "gid", "500")]
+    [TestCase("group add crew --gid 501", "group show 501", "name", "crew")]
+    [TestCase("token add backup --role viewer", "token show backup", "role", "viewer")]
+    [TestCase("share add Team --comment ours", "share show team", "comment", "ours")]
+    [TestCase("export add /team --client 10.0.0.1", "export show /team/", "path", "/team")]
+    [TestCase("quota set user 0 --hard 1G", "quota show user 0", "name", "root")]
+    [TestCase("quota set directory / --hard 1T", "quota show directory /", "kind", "directory")]
+    [TestCase("snapshot add first", "snapshot show first", "name", "first")]
+    [TestCase("setting set audit-reads on", "setting show audit-reads", "on", "true")]
+    public async Task Show_finds_one_object(string change, string show, string field, string value)
+    {
+        await RunAsync("history on");
+        await RunAsync(change, Password);
+        Assert.That($"{JsonNode.Parse(await RunAsync($"{show} --json"))![field]}", Is.EqualTo(value));
+        Assert.That(await RunAsync(show), Does.Contain(value == "true" ? "is on" : value));
+    }
+
+    [Test]
+    public async Task Nodes_are_listed_with_their_volumes()
+    {
+        var member = JsonNode.Parse(await RunAsync("nodes --json"))!.AsArray().Single()!;
+        Assert.That($"{member["volume"]} {member["node"]!["id"]}", Is.EqualTo("files node1"));
+        Assert.That(await RunAsync("node show node1 --volume files"), Does.Match("volume: +files").And.Match("role: +member"));
+    }
+
+    [TestCase("user show none", "notFound", 1)]
+    [TestCase("group show none", "notFound", 1)]
+    [TestCase("token show none", "notFound", 1)]
+    [TestCase("share show none", "notFound", 1)]
+    [TestCase("export show /none", "notFound", 1)]
+    [TestCase("quota show user none", "notFound", 1)]
+    [TestCase("snapshot show none", "notFound", 1)]
+    [TestCase("setting show none", "notFound", 1)]
+    [TestCase("volume show none", "notFound", 1)]
+    [TestCase("node show none", "notFound", 1)]
+    [TestCase("file get /none", "notFound", 1)]
+    [TestCase("verify /files/none", "notFound", 2)]
+    [TestCase("user set nas --groups none", "notFound", 2)]
+    [TestCase("group add 12", "invalid", 1)]
+    [TestCase("user add", "invalid", 2)]
+    public async Task A_failure_ends_with_its_code(string line, string code, int exitCode)
+    {
+        Assert.That(await RunAsync($"{line} --json", code: exitCode), Is.Empty);
+        var lines = Errors.TrimEnd().Split('\n');
+        var failure = JsonNode.Parse(lines[1])!;
+        Assert.That($"{failure["code"]} {failure["exitCode"]} nasgate: {failure["detail"]}", Is.EqualTo($"{code} {exitCode} {lines[0]}"));
+
+        await RunAsync($"{line} --json=false", code: exitCode);
+        Assert.That(Errors, Is.EqualTo(lines[0] + "\n"));
+    }
+
+    [Test]
+    public async Task The_status_has_its_released_form()
+    {
+        var printed = await RunAsync("status --json");
+        var type = StatusJson.Default.StatusReport;
+        Assert.That(JsonSerializer.Serialize(JsonSerializer.Deserialize(printed, type)!, type), Is.EqualTo(printed));
+    }
+
+    // Only the API writes an audit record.
+    [Test]
+    public async Task With_the_secret_reports_come_from_the_API([Values("verify", "heal")] string command)
+    {
+        await RunAsync(command);
+        await UntilAsync(async () => (await RunAsync("audit --did administer")).Contains($"volumes/files/{command}"));
+    }
+
+    [Test]
+    public async Task Without_credentials_reports_come_from_the_loopback_port([Values("missing", "damaged", "foreign")] string secret)
+    {
+        var file = Path.Combine(Options.Process.DataDirectory, secret);
+        if (secret != "missing") SharedSecret.LoadOrCreate(file);
+        if (secret == "damaged") await File.WriteAllTextAsync(file, "x");
+        Task<string> RunWithoutAsync(string line, int code = 0) =>
+            RunAsync($"{line} --http-port {Options.HttpPort}", name => name == "NASGATE_SECRET_FILE" ? file : null, code: code);
+
+        Assert.That(await RunWithoutAsync("status"), Does.Contain("volume files: "));
+        Assert.That(await RunWithoutAsync("verify /files"), Does.EndWith("clean"));
+        Assert.That(await RunWithoutAsync("heal"), Is.EqualTo("nothing to heal"));
+        await RunWithoutAsync("user list --json", code: 1);
+        Assert.That(Errors, Does.Contain("\"code\":\"unauthenticated\""));
+    }
+
+    [Test]
+    public async Task A_login_trusts_the_key_of_a_data_directory_and_never_prints_its_token()
+    {
+        var (data, token) = (Options.Process.DataDirectory, await RunAsync("token add login --role viewer"));
+        Func<string, string?> environment = name => name == "NASGATE_LOGIN" ? Path.Combine(data, "login.json") : null;
+        var login = $"login https://127.0.0.1:{Options.HttpPort} --token-stdin --json --data {data}";
+
+        await RunAsync($"{login} --fingerprint 00", environment, token, code: 1);
+        Assert.That(await RunAsync(login, environment, token), Does.Contain("\"role\": \"viewer\"").And.Not.Contain(token));
+        Assert.That(await RunAsync("status", environment), Does.Contain("volume files: "));
+        Assert.That((bool)JsonNode.Parse(await RunAsync($"logout --json --data {data}", environment))!["done"]!);
+        Assert.That(await RunAsync("logout", environment), Is.EqualTo("Not logged in."));
+    }
+}
