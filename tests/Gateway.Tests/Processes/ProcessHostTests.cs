@@ -155,11 +155,23 @@ public sealed class ProcessHostTests : IDisposable
     {
         File.Delete(Path.Combine(_directory, "notify"));
         Add("a");
-        var running = RunWaitingAsync(Task.CompletedTask);
+
+        Assert.That(await _host.RunAsync(_ => _stop.CancelAsync(), _stop.Token), Is.EqualTo(ExitCode.Success));
+        Assert.That(Calls(), Is.EqualTo("+a -a"));
+    }
+
+    [Test]
+    public async Task The_caller_can_install_signal_handlers_while_the_parts_start()
+    {
+        using var hasReturned = new ManualResetEventSlim();
+        _host.AddStep("slow", () => _calls.Add(hasReturned.Wait(TimeSpan.FromSeconds(30)) ? "returned" : "blocked"));
+        var running = RunAsync();
+        hasReturned.Set();
+        await _systemd.ReceiveReadyAsync();
 
         await _stop.CancelAsync();
-        Assert.That(await running, Is.EqualTo(ExitCode.Success));
-        Assert.That(Calls(), Is.EqualTo("+a +later announce -later -a"));
+        await running;
+        Assert.That(Calls(), Is.EqualTo("returned announce"));
     }
 
     private static void Throw(Exception error) => throw error;
