@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.InteropServices;
-using Gateway.Replication.Disks;
 
 namespace Gateway.Replication;
 
@@ -17,10 +15,7 @@ internal sealed unsafe class WakeUp
     public void Wake(int threads = 1)
     {
         Interlocked.Add(ref _due[0], threads);
-        fixed (int* due = _due)
-        {
-            if (Libc.Futex(due, Libc.FutexWake, threads, null) < 0) throw Failure();
-        }
+        fixed (int* due = _due) Futex.Wake(due, threads);
     }
 
     public void Sleep()
@@ -43,23 +38,16 @@ internal sealed unsafe class WakeUp
             var left = longest - Stopwatch.GetElapsedTime(began);
             if (left <= TimeSpan.Zero) return false;
 
-            var span = new Libc.Duration(left);
+            var span = new Futex.Duration(left);
             SleepWhileNoneIsDue(&span);
         }
 
         return true;
     }
 
-    private static InvalidOperationException Failure() =>
-        new($"futex for a sleeping thread failed: {Marshal.GetPInvokeErrorMessage(Marshal.GetLastPInvokeError())}");
-
-    private void SleepWhileNoneIsDue(Libc.Duration* longest)
+    private void SleepWhileNoneIsDue(Futex.Duration* longest)
     {
-        fixed (int* due = _due)
-        {
-            if (Libc.Futex(due, Libc.FutexWait, 0, longest) == 0) return;
-            if (Marshal.GetLastPInvokeError() is not (Libc.WouldBlock or Libc.Interrupted or Libc.TimedOut)) throw Failure();
-        }
+        fixed (int* due = _due) Futex.WaitWhileZero(due, longest);
     }
 
     private bool TryTake()

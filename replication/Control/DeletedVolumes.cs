@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Gateway.Replication.Quorum;
-using Gateway.Replication.Standby;
 
 namespace Gateway.Replication.Control;
 

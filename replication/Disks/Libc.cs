@@ -16,7 +16,6 @@ internal static unsafe partial class Libc
     public const int InvalidArgument = 22;
     public const int NoSpace = 28;
     public const int NotSupported = 95;
-    public const int TimedOut = 110;
     public const int QuotaExceeded = 122;
 
     public const int ReadOnly = 0;
@@ -26,10 +25,6 @@ internal static unsafe partial class Libc
 
     /// <summary>RWF_NOWAIT: what is not in the page cache is left out.</summary>
     public const int NoWait = 8;
-
-    /// <summary>FUTEX_WAIT_PRIVATE and FUTEX_WAKE_PRIVATE.</summary>
-    public const int FutexWait = 128;
-    public const int FutexWake = 129;
 
     public const int LockExclusive = 2;
     public const int LockNone = 8;
@@ -54,15 +49,6 @@ internal static unsafe partial class Libc
 
     private static readonly bool IsArm =
         RuntimeInformation.ProcessArchitecture is Architecture.Arm64 or Architecture.Arm;
-
-    /// <summary>The C library has no function for this system call.</summary>
-    private static readonly long FutexCall = RuntimeInformation.ProcessArchitecture switch
-    {
-        Architecture.X64 => 202,
-        Architecture.Ppc64le => 221,
-        Architecture.S390x => 238,
-        _ => 98,
-    };
 
     /// <summary>O_DIRECT and O_DIRECTORY have swapped values on ARM.</summary>
     public static int Direct => IsArm ? 0x10000 : 0x4000;
@@ -120,19 +106,6 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
     public static partial int Control(SafeFileHandle file, nuint request, long* argument);
-
-    public static long Futex(int* word, int operation, int value, Duration* longest) =>
-        SystemCall(FutexCall, word, operation, value, longest);
-
-    [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
-    private static partial long SystemCall(long number, int* word, long operation, long value, Duration* longest);
-
-    /// <summary>struct timespec of 64-bit Linux.</summary>
-    public readonly struct Duration(TimeSpan time)
-    {
-        public readonly long Seconds = time.Ticks / TimeSpan.TicksPerSecond;
-        public readonly long Nanoseconds = time.Ticks % TimeSpan.TicksPerSecond * TimeSpan.NanosecondsPerTick;
-    }
 
     /// <summary>struct iovec.</summary>
     public struct IoVector

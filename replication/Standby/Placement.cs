@@ -1,30 +1,5 @@
 namespace Gateway.Replication.Standby;
 
-/// <summary>
-/// Keys and values in the control plane that say which gateways serve volumes. They help to decide who should try to own a
-/// volume, but give no right.
-/// </summary>
-internal static class VolumeKeys
-{
-    /// <summary>Prefix of the keys that disappear when their gateway is gone.</summary>
-    public const string Alive = "alive/";
-
-    private const string Owners = Alive + "volumes/";
-
-    /// <summary>Key of the gateway that is wanted to own the volume: <see cref="Placement"/>.</summary>
-    public static string PlacementOf(string volume) => $"placement/{volume}";
-
-    /// <summary>Key of the gateway that serves the volume: <see cref="OwnerPresence"/>.</summary>
-    public static string OwnerOf(string volume) => Owners + volume;
-
-    /// <summary>Key of a gateway that stands by for the volume: <see cref="StandbyPresence"/>.</summary>
-    public static string StandbyOf(string volume, string gateway) => StandbysOf(volume) + gateway;
-
-    public static string StandbysOf(string volume) => $"{Alive}standbys/{volume}/";
-
-    public static bool IsOwner(string key) => key.StartsWith(Owners, StringComparison.Ordinal);
-}
-
 /// <summary>The gateway that is wanted to own a volume. While it is not there, other gateways serve the volume.</summary>
 internal sealed record Placement(string Gateway);
 

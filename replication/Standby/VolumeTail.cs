@@ -1,6 +1,7 @@
 using Gateway.Replication.Journal;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Peers;
+using Gateway.Replication.Owner.Recovery;
 using Gateway.Replication.Quorum;
 using Microsoft.Extensions.Logging;
 

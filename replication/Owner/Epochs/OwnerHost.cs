@@ -21,7 +21,7 @@ namespace Gateway.Replication.Owner.Epochs;
 /// or the end by fencing. Each epoch has an object of its own.
 /// </para>
 /// </remarks>
-internal sealed partial class OwnerHost : IJournal, IAsyncDisposable
+internal sealed partial class OwnerHost : IJournal, IJournalReceiver, IAsyncDisposable
 {
     private readonly OwnerCore _core;
     private readonly VolumePeers _peers;

@@ -1,5 +1,4 @@
 using Gateway.Replication.Links;
-using Gateway.Replication.Owner.Epochs;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Wire;
 using Microsoft.Extensions.Logging;
@@ -129,7 +128,7 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
     /// <summary>Sets the receiver of journal replies.</summary>
     /// <param name="owner">The owner of the volume in this process; null for none.</param>
     /// <param name="member">The number of this node in the owner's core.</param>
-    public void Follow(OwnerHost? owner, int member = -1) =>
+    public void Follow(IJournalReceiver? owner, int member = -1) =>
         _following = owner is null ? null : new Following(owner, member);
 
     /// <summary>Sends a journal request of the owner. The request is lost if the link is down.</summary>
@@ -184,5 +183,5 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
         following?.Owner.LinkChanged(following.Member);
     }
 
-    private sealed record Following(OwnerHost Owner, int Member);
+    private sealed record Following(IJournalReceiver Owner, int Member);
 }

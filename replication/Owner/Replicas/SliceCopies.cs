@@ -7,6 +7,9 @@ namespace Gateway.Replication.Owner.Replicas;
 /// <summary>Finds out which slices a node has on its disk.</summary>
 internal static class SliceCopies
 {
+    // A node reads all slices of a request before it replies.
+    private const int BytesPerRequest = 32 << 20;
+
     private static readonly TimeSpan ArrivalPause = TimeSpan.FromSeconds(1);
 
     /// <summary>A disk that is nearly full may need seconds for one slice.</summary>
@@ -29,5 +32,23 @@ internal static class SliceCopies
         }
 
         return copies;
+    }
+
+    /// <summary>Divides the slices into groups that a node can read in one request.</summary>
+    public static IEnumerable<SliceRef[]> Pieces(SliceRef[] slices)
+    {
+        var (start, bytes) = (0, 0);
+        for (var at = 0; at < slices.Length; at++)
+        {
+            if (bytes != 0 && bytes + slices[at].Length > BytesPerRequest)
+            {
+                yield return slices[start..at];
+                (start, bytes) = (at, 0);
+            }
+
+            bytes += slices[at].Length;
+        }
+
+        if (start < slices.Length) yield return slices[start..];
     }
 }

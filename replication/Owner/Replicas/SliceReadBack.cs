@@ -1,5 +1,4 @@
 using Gateway.Replication.Owner.Peers;
-using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
@@ -20,7 +19,7 @@ internal sealed class SliceReadBack(VolumeEpoch volume, VolumePeers peers, OwedS
         var (nodes, placement) = peers.SliceNodes;
         var asked = Array.FindAll(slices, slice => placement.IsDurable(
             node => nodes.Any(peer => peer.Node == node && peer.IsUp && !owed.Owes(peer, slice.Id))));
-        foreach (var piece in Verify.Pieces(asked))
+        foreach (var piece in SliceCopies.Pieces(asked))
         {
             await rate.PaceAsync(piece.Sum(slice => (long)slice.Length), cancellation);
             var ids = Array.ConvertAll(piece, slice => slice.Id);

@@ -2,7 +2,6 @@ using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Recovery;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
-using Gateway.Replication.Standby;
 using Gateway.Replication.Store;
 
 namespace Gateway.Replication.Owner.Upkeep;

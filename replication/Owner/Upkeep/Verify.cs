@@ -44,9 +44,6 @@ internal sealed class Verify(
 {
     private const int SlicesPerRequest = 64;
 
-    // A node reads all slices of a request before it answers.
-    private const int BytesPerRequest = 32 << 20;
-
     private readonly Differences _differences = new();
     private long _slices;
     private long _spilled;
@@ -90,7 +87,7 @@ internal sealed class Verify(
     {
         foreach (var batch in slices.Chunk(SlicesPerRequest))
         {
-            foreach (var piece in Pieces(batch)) await CompareSlicesAsync(piece, cancellation);
+            foreach (var piece in SliceCopies.Pieces(batch)) await CompareSlicesAsync(piece, cancellation);
         }
     }
 
@@ -105,7 +102,7 @@ internal sealed class Verify(
             using (var snapshot = store.OpenSnapshot()) count = SystemRows.ReadLiveSlices(snapshot, last, batch);
             if (count == 0) return;
             last = batch[count - 1].Id;
-            foreach (var piece in Pieces(batch[..count])) await CompareSlicesAsync(piece, cancellation);
+            foreach (var piece in SliceCopies.Pieces(batch[..count])) await CompareSlicesAsync(piece, cancellation);
         }
     }
 
@@ -140,24 +137,6 @@ internal sealed class Verify(
             if (!SpilledRows.AreIntact(snapshot, slice))
                 _differences.Note("rows", $"slice {slice.Id}", "is spilled, and its rows are damaged");
         }
-    }
-
-    /// <summary>Divides the slices into groups that a node can read in one request.</summary>
-    internal static IEnumerable<SliceRef[]> Pieces(SliceRef[] slices)
-    {
-        var (start, bytes) = (0, 0);
-        for (var at = 0; at < slices.Length; at++)
-        {
-            if (bytes != 0 && bytes + slices[at].Length > BytesPerRequest)
-            {
-                yield return slices[start..at];
-                (start, bytes) = (at, 0);
-            }
-
-            bytes += slices[at].Length;
-        }
-
-        if (start < slices.Length) yield return slices[start..];
     }
 
     private void Compare(NodePeer peer, SliceRef slice, SliceCopy copy)

@@ -1,10 +1,9 @@
 using Gateway.Replication.Owner.Peers;
-using Gateway.Replication.Owner.Recovery;
 using Gateway.Replication.Quorum;
 
-namespace Gateway.Replication.Standby;
+namespace Gateway.Replication.Owner.Recovery;
 
-/// <summary>Reads the committed entries of a node for a standby, without an epoch (quorum-protocol.md §7).</summary>
+/// <summary>Reads the committed entries of a node without an epoch, as a standby does (quorum-protocol.md §7).</summary>
 internal sealed class TailReading(VolumeRecord record, TimeProvider time) : IJournalReading
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);

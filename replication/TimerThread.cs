@@ -1,6 +1,7 @@
 using System.Diagnostics;
+using Gateway.Replication.Timers;
 
-namespace Gateway.Replication.Timers;
+namespace Gateway.Replication;
 
 /// <summary>Fires the timers of the process on the <see cref="Workers"/>, and sleeps while none is due (ADR 26).</summary>
 internal static class TimerThread
