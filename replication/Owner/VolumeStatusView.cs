@@ -98,7 +98,7 @@ internal sealed class VolumeStatusView(
         get
         {
             if (work.Slices.Spilled.Slices == 0) return "";
-            var reasons = peers.Data.Select(DescribeDebt).Where(reason => reason.Length != 0).ToList();
+            var reasons = peers.Layout.DataNodes.Select(DescribeDebt).Where(reason => reason.Length != 0).ToList();
             return reasons.Count != 0 ? string.Join(", ", reasons) : "the copies on the nodes are being read back";
         }
     }

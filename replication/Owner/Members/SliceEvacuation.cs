@@ -60,7 +60,7 @@ internal sealed class SliceEvacuation(
         }
 
         // Enough new members have all earlier slices. Later slices were written to W of the new members from the start.
-        _isDone = peers.Placement.IsOnNewMembers(IsCaughtUp);
+        _isDone = peers.Layout.IsEvacuated(IsCaughtUp);
         Reason = _isDone ? "" : string.Join(", ", Joining().Where(peer => !IsCaughtUp(peer.Node)).Select(Describe));
     }
 
@@ -70,7 +70,11 @@ internal sealed class SliceEvacuation(
     {
         foreach (var peer in Joining())
         {
-            foreach (var slice in slices.Written.UpTo(_last)) owed.Add(peer, slice);
+            foreach (var slice in slices.Written.UpTo(_last))
+            {
+                if (peers.Layout.NodesOf(slice.Id).Contains(peer)) owed.Add(peer, slice);
+            }
+
             _comparedBefore[peer] = work.Heal.ComparisonsOf(peer).Begun;
             work.Heal.Compare(peer);
         }
@@ -95,7 +99,7 @@ internal sealed class SliceEvacuation(
     {
         var record = peers.Record;
         if (record.NewMembers is not { } members) return [];
-        return peers.Data.Where(peer => members.Any(member => member.NodeId == peer.Node));
+        return peers.Layout.DataNodes.Where(peer => members.Any(member => member.NodeId == peer.Node));
     }
 
     private void MeasureRate()

@@ -8,14 +8,14 @@ namespace Gateway.Replication.Owner.Peers;
 /// </summary>
 /// <remarks>
 /// Any thread may read it; only one changes it. The list always shows the present nodes. To use the same nodes twice, take
-/// <see cref="All"/> or <see cref="Data"/> once: the lists that they return never change.
+/// <see cref="All"/> or <see cref="Layout"/> once: what they return never changes.
 /// </remarks>
 internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
 {
     private volatile View _view;
     private int _slots;
 
-    public VolumePeers(VolumeRecord record) => _view = new View(record, [], []);
+    public VolumePeers(VolumeRecord record) => _view = new View(record, [], new SliceLayout(record, []));
 
     /// <summary>For a volume that is not known yet.</summary>
     public static VolumePeers None => new(new VolumeRecord
@@ -32,38 +32,14 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
     /// <summary>All nodes at the moment.</summary>
     public IReadOnlyList<NodePeer> All => _view.All;
 
-    /// <summary>The nodes that take slices at the moment.</summary>
-    public IReadOnlyList<NodePeer> Data => _view.Data;
+    /// <summary>Which nodes store which slices at the moment.</summary>
+    public SliceLayout Layout => _view.Layout;
 
     /// <summary>The members at the moment: all nodes except learners.</summary>
     public IEnumerable<NodePeer> Voters => _view.All.Where(peer => !peer.IsLearner);
 
     /// <summary>The control record whose members are in use.</summary>
     public VolumeRecord Record => _view.Record;
-
-    /// <summary>Decides which nodes are enough to make a slice durable.</summary>
-    public SlicePlacement Placement => _view.Placement;
-
-    /// <summary><see cref="Data"/> and <see cref="Placement"/> of the same moment.</summary>
-    public (IReadOnlyList<NodePeer> Data, SlicePlacement Placement) SliceNodes
-    {
-        get
-        {
-            var view = _view;
-            return (view.Data, view.Placement);
-        }
-    }
-
-    /// <summary>False when slices of file content would be spilled at the moment.</summary>
-    public bool HaveEnoughForSlices
-    {
-        get
-        {
-            var view = _view;
-            return !view.Placement.HasWitness || view.Placement.IsDurable(
-                node => view.Data.Any(peer => peer.Node == node && peer.IsUp && !peer.IsOverdue));
-        }
-    }
 
     public int Count => _view.All.Length;
 
@@ -78,7 +54,7 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
     public void Add(NodePeer peer)
     {
         var view = _view;
-        _view = new View(view.Record, [.. view.All, peer], view.Data);
+        _view = new View(view.Record, [.. view.All, peer], view.Layout);
     }
 
     /// <summary>Uses the members of a record from now on. All of them must have been added before.</summary>
@@ -94,15 +70,15 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
 
         Invariant.Holds(
             members.Keys.All(node => all.Any(peer => peer.Node == node)), "A member of the volume has no link.");
-        _view = new View(record, all, [.. all.Where(peer => !peer.IsLearner && !peer.IsWitness)]);
+        _view = new View(record, all, new SliceLayout(record, all));
     }
 
     /// <summary>Closes the links to a node that is not a member.</summary>
     public async Task RemoveAsync(NodePeer peer)
     {
         var view = _view;
-        _view = new View(
-            view.Record, [.. view.All.Where(other => other != peer)], [.. view.Data.Where(other => other != peer)]);
+        var layout = new SliceLayout(view.Record, view.Layout.DataNodes.Remove(peer));
+        _view = new View(view.Record, [.. view.All.Where(other => other != peer)], layout);
         await peer.DisposeAsync();
     }
 
@@ -115,8 +91,5 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
         foreach (var peer in _view.All) await peer.DisposeAsync();
     }
 
-    private sealed record View(VolumeRecord Record, NodePeer[] All, IReadOnlyList<NodePeer> Data)
-    {
-        public SlicePlacement Placement { get; } = new(Record);
-    }
+    private sealed record View(VolumeRecord Record, NodePeer[] All, SliceLayout Layout);
 }

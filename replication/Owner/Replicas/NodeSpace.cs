@@ -14,7 +14,7 @@ internal static class NodeSpace
     /// <summary>Null while too few nodes have reported. Also sets <see cref="NodePeer.AvailableBytes"/> of each node.</summary>
     public static StoreSpace? Decide(VolumePeers peers, OwedSlices owed)
     {
-        var (data, placement) = peers.SliceNodes;
+        var data = peers.Layout.ForNewSlices;
         var demands = DemandsOf(peers, data, owed);
         var known = new List<Share>();
         foreach (var peer in peers)
@@ -27,11 +27,11 @@ internal static class NodeSpace
 
         known.Sort((left, right) => right.AvailableBytes.CompareTo(left.AvailableBytes));
         var onData = known.FindAll(share => data.Contains(share.Peer));
-        var slices = Best(onData, placement.IsDurable);
-        if (placement.HasWitness)
+        var slices = Best(onData, data.IsDurable);
+        if (data.HasWitness)
         {
             // A spilled slice needs only one data node.
-            slices ??= Best(onData, holds => data.Any(peer => holds(peer.Node)));
+            slices ??= Best(onData, holds => data.Peers.Any(peer => holds(peer.Node)));
             var journal = Best(known.FindAll(share => !share.Peer.IsLearner), peers.Record.IsHeldByMajorities);
             if (slices is null || journal is null) return null;
             slices = slices with { AvailableBytes = Math.Min(slices.AvailableBytes, journal.AvailableBytes) };
@@ -46,15 +46,14 @@ internal static class NodeSpace
     /// Includes nodes that are down: they get their copies later. While slices are spilled, every member that is up writes the
     /// content once more, as part of the journal.
     /// </summary>
-    private static Dictionary<NodePeer, NodeDemand> DemandsOf(
-        VolumePeers peers, IReadOnlyList<NodePeer> data, OwedSlices owed)
+    private static Dictionary<NodePeer, NodeDemand> DemandsOf(VolumePeers peers, SliceNodes data, OwedSlices owed)
     {
-        var rides = !peers.HaveEnoughForSlices;
+        var spills = peers.Layout.WouldSpill;
         var demands = new Dictionary<NodePeer, NodeDemand>();
         foreach (var peer in peers)
         {
             if (peer.FreeSpace is not { } space) continue;
-            var copies = (data.Contains(peer) ? 1 : 0) + (rides && peer.IsUp && !peer.IsLearner ? 1 : 0);
+            var copies = (data.Contains(peer) ? 1 : 0) + (spills && peer.IsUp && !peer.IsLearner ? 1 : 0);
             demands.Add(peer, new NodeDemand(peer.Node, space, copies)
             {
                 KeptBytes = peer.Condition?.SliceBytes ?? 0,

@@ -11,16 +11,16 @@ internal sealed class ReplicaCheck(VolumeEpoch volume, VolumePeers peers)
     /// <inheritdoc cref="ISliceStorage.VerifySliceAsync"/>
     public async ValueTask<StoreOutcome> VerifyAsync(SliceRef slice, CancellationToken cancellation)
     {
-        var (nodes, placement) = peers.SliceNodes;
-        var copies = await Task.WhenAll(nodes.Select(peer =>
+        var nodes = peers.Layout.NodesOf(slice.Id);
+        var copies = await Task.WhenAll(nodes.Peers.Select(peer =>
             peer.VerifySlicesAsync(volume.Volume, [slice.Id], cancellation)));
         var good = new SliceCopy(NodeOutcome.Ok, slice.Length, slice.Crc32C);
-        var answers = nodes.Zip(copies).ToDictionary(answer => answer.First.Node, answer => answer.Second);
-        if (placement.IsDurable(node => answers.GetValueOrDefault(node) is [var one] && one == good))
+        var answers = nodes.Peers.Zip(copies).ToDictionary(answer => answer.First.Node, answer => answer.Second);
+        if (nodes.IsDurable(node => answers.GetValueOrDefault(node) is [var one] && one == good))
             return StoreOutcome.Ok;
 
         // The slice may still be durable if the nodes that did not answer have good copies.
-        return placement.IsDurable(node => answers.GetValueOrDefault(node) is not [var one] || one == good)
+        return nodes.IsDurable(node => answers.GetValueOrDefault(node) is not [var one] || one == good)
             ? StoreOutcome.Unavailable
             : StoreOutcome.Damaged;
     }

@@ -1,5 +1,4 @@
 using Gateway.Replication.Owner.Peers;
-using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
 
@@ -26,7 +25,7 @@ internal enum ReplicaWriteState
     Spillable,
 }
 
-/// <summary>Writes one slice to all nodes.</summary>
+/// <summary>Writes one slice to all its nodes.</summary>
 /// <remarks>
 /// Any thread; one lock. The buffer is kept until no link reads it. Once the write is finished and the slice is durable or
 /// spilled, every node that turns out not to have the slice is owed it.
@@ -36,8 +35,7 @@ internal sealed class ReplicaWrite
     private readonly VolumeEpoch _volume;
     private readonly SliceRef _slice;
     private readonly SliceBuffer _buffer;
-    private readonly IReadOnlyList<NodePeer> _peers;
-    private readonly SlicePlacement _placement;
+    private readonly SliceNodes _nodes;
     private readonly OwedSlices _owed;
     private readonly Lock _gate = new();
     private readonly Stage[] _stages;
@@ -45,16 +43,10 @@ internal sealed class ReplicaWrite
     private bool _finished;
     private bool _spilled;
 
-    public ReplicaWrite(
-        VolumeEpoch volume,
-        SliceRef slice,
-        SliceBuffer buffer,
-        IReadOnlyList<NodePeer> peers,
-        SlicePlacement placement,
-        OwedSlices owed)
+    public ReplicaWrite(VolumeEpoch volume, SliceRef slice, SliceBuffer buffer, SliceNodes nodes, OwedSlices owed)
     {
-        (_volume, _slice, _buffer, _peers, _placement, _owed) = (volume, slice, buffer, peers, placement, owed);
-        _stages = new Stage[peers.Count];
+        (_volume, _slice, _buffer, _nodes, _owed) = (volume, slice, buffer, nodes, owed);
+        _stages = new Stage[nodes.Peers.Length];
     }
 
     private enum Stage : byte
@@ -73,7 +65,7 @@ internal sealed class ReplicaWrite
     public Task<ReplicaWriteState> SendAsync()
     {
         TaskCompletionSource<ReplicaWriteState> decided;
-        Span<bool> send = stackalloc bool[_peers.Count];
+        Span<bool> send = stackalloc bool[_stages.Length];
         lock (_gate)
         {
             if (_decided.Task.IsCompleted) _decided = NewDecision();
@@ -104,7 +96,7 @@ internal sealed class ReplicaWrite
         {
             for (var slot = 0; slot < _stages.Length; slot++)
             {
-                if (_stages[slot] == Stage.Sent) _peers[slot].IsOverdue = true;
+                if (_stages[slot] == Stage.Sent) _nodes.Peers[slot].IsOverdue = true;
             }
 
             Decide();
@@ -136,13 +128,13 @@ internal sealed class ReplicaWrite
 
     private async Task SendAsync(int slot)
     {
-        var peer = _peers[slot];
+        var peer = _nodes.Peers[slot];
         var stage = Stage.Failed;
         var isSent = peer.IsUp && peer.Stragglers.TryTake(_slice.Length);
         if (isSent)
         {
             var request = new WriteSliceRequest(_volume.Volume, _volume.Epoch, _slice, Replace: false);
-            var keeper = SliceOrder.Keeper(_peers, _slice.Id);
+            var keeper = _nodes.Keeper(_slice.Id);
             var payload = _buffer.Share() with { IsSpare = keeper is not null && peer != keeper };
             var answer = await peer.Slices.WriteSliceAsync(request, payload, CancellationToken.None);
             if (answer.Answered) peer.IsOverdue = false;
@@ -173,31 +165,31 @@ internal sealed class ReplicaWrite
     }
 
     private bool MayBecomeDurable(int slot) => _stages[slot] == Stage.Durable
-        || _stages[slot] == Stage.Sent && !(_placement.HasWitness && _peers[slot].IsOverdue);
+        || _stages[slot] == Stage.Sent && !(_nodes.HasWitness && _nodes.Peers[slot].IsOverdue);
 
     // With a witness, a single copy is enough. So the nodes that have not answered yet are waited for.
     private void DecideShort()
     {
-        if (_placement.HasWitness && Array.IndexOf(_stages, Stage.Durable) >= 0)
+        if (_nodes.HasWitness && Array.IndexOf(_stages, Stage.Durable) >= 0)
             _decided.TrySetResult(ReplicaWriteState.Spillable);
-        else if (!_placement.HasWitness || Array.IndexOf(_stages, Stage.Sent) < 0)
+        else if (!_nodes.HasWitness || Array.IndexOf(_stages, Stage.Sent) < 0)
             _decided.TrySetResult(ReplicaWriteState.Short);
     }
 
     private void OweUnless(int slot)
     {
         if (_stages[slot] is Stage.Durable or Stage.Sent) return;
-        if (_spilled || AreEnough(other => _stages[other] == Stage.Durable)) _owed.Add(_peers[slot], _slice);
+        if (_spilled || AreEnough(other => _stages[other] == Stage.Durable)) _owed.Add(_nodes.Peers[slot], _slice);
     }
 
     // W of the members are needed, and also W of the new members during a change.
     private bool AreEnough(Func<int, bool> counts)
     {
-        return _placement.IsDurable(node =>
+        return _nodes.IsDurable(node =>
         {
             for (var slot = 0; slot < _stages.Length; slot++)
             {
-                if (_peers[slot].Node == node) return counts(slot);
+                if (_nodes.Peers[slot].Node == node) return counts(slot);
             }
 
             return false;

@@ -56,7 +56,7 @@ internal sealed class SliceClient : ISliceStorage
 
     public StoreSpace Space => _space.Current;
 
-    public bool HasEnoughNodes => _peers.HaveEnoughForSlices;
+    public bool HasEnoughNodes => !_peers.Layout.WouldSpill;
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
         ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation) =>

@@ -41,7 +41,8 @@ internal sealed class SliceDiscards(
             // A node that hangs must not delay later discards for long. Its inventory is compared when it comes back.
             using var timeout = new CancellationTokenSource(Timeout, time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-            await Task.WhenAll(peers.Data.Select(peer => peer.DiscardAsync(volume, due, either.Token)));
+            await Task.WhenAll(peers.Layout.Group(due).SelectMany(
+                group => group.Nodes.Peers.Select(peer => peer.DiscardAsync(volume, group.Slices, either.Token))));
         }
     }
 

@@ -65,18 +65,18 @@ internal sealed class SliceFetch(
     }
 
     /// <summary>The node that keeps the slice in memory, however busy it is; null when none is up.</summary>
-    public NodePeer? Preferred(SliceId slice) => SliceOrder.Keeper(peers.Data, slice) ?? Nearest(slice, null);
+    public NodePeer? Preferred(SliceId slice) => peers.Layout.NodesOf(slice).Keeper(slice) ?? Nearest(slice, null);
 
     /// <summary>The node that is asked first; null when none is up.</summary>
     private NodePeer? Nearest(SliceId slice, NodePeer? except)
     {
-        var nodes = peers.Data;
+        var nodes = peers.Layout.NodesOf(slice);
         var best = BestTicks(nodes);
         NodePeer? nearest = null;
         var least = (int.MaxValue, int.MaxValue);
-        for (var at = 0; at < nodes.Count; at++)
+        for (var at = 0; at < nodes.Peers.Length; at++)
         {
-            var peer = SliceOrder.PeerAt(nodes, slice, at);
+            var peer = nodes.PeerAt(slice, at);
             if (peer == except || !peer.IsUp) continue;
             var rank = Rank(peer, slice, best);
             if (nearest is not null && rank.CompareTo(least) >= 0) continue;
@@ -93,7 +93,7 @@ internal sealed class SliceFetch(
         var began = time.GetTimestamp();
         while (true)
         {
-            var nodes = peers.Data;
+            var nodes = peers.Layout.NodesOf(slice.Id);
             var order = Order(nodes, slice.Id, except);
             var attempts = new List<Task<(Found Found, CachedRun? Run)>>(order.Count);
             if (first is not null && begun is not null)
@@ -105,7 +105,7 @@ internal sealed class SliceFetch(
 
             var (run, certain) = await FetchOnceAsync(slice, start, length, except, order, attempts, cancellation);
             if (run is not null) return (StoreOutcome.Ok, run);
-            if (certain && nodes == peers.Data) return (StoreOutcome.Damaged, null);
+            if (certain && nodes == peers.Layout.NodesOf(slice.Id)) return (StoreOutcome.Damaged, null);
             if (time.GetElapsedTime(began) > GiveUpAfter) return (StoreOutcome.Unavailable, null);
             await Task.Delay(RetryPause, time, cancellation);
             begun = null;
@@ -142,7 +142,7 @@ internal sealed class SliceFetch(
         }
 
         // The result is not certain if a node was down. The node whose copy is to be replaced does not matter.
-        return (null, refused == order.Count && AllAsked(order, except));
+        return (null, refused == order.Count && AllAsked(slice.Id, order, except));
     }
 
     private Task<(Found Found, CachedRun? Run)> AskNextAsync(
@@ -154,16 +154,16 @@ internal sealed class SliceFetch(
         return Task.FromResult((run is null ? Found.Nothing : Found.Good, run));
     }
 
-    private bool AllAsked(List<NodePeer> order, NodePeer? except) =>
-        peers.Data.All(peer => peer == except || order.Contains(peer));
+    private bool AllAsked(SliceId slice, List<NodePeer> order, NodePeer? except) =>
+        peers.Layout.NodesOf(slice).Peers.All(peer => peer == except || order.Contains(peer));
 
     // Returns the nodes that can answer. Nodes that lack the slice come last.
-    private List<NodePeer> Order(IReadOnlyList<NodePeer> nodes, SliceId slice, NodePeer? except)
+    private List<NodePeer> Order(SliceNodes nodes, SliceId slice, NodePeer? except)
     {
-        var order = new List<NodePeer>(nodes.Count);
-        for (var at = 0; at < nodes.Count; at++)
+        var order = new List<NodePeer>(nodes.Peers.Length);
+        for (var at = 0; at < nodes.Peers.Length; at++)
         {
-            var peer = SliceOrder.PeerAt(nodes, slice, at);
+            var peer = nodes.PeerAt(slice, at);
             if (peer != except && peer.IsUp) order.Add(peer);
         }
 
@@ -171,10 +171,10 @@ internal sealed class SliceFetch(
         return [.. order.OrderBy(peer => Rank(peer, slice, best))];
     }
 
-    private static long BestTicks(IReadOnlyList<NodePeer> nodes)
+    private static long BestTicks(SliceNodes nodes)
     {
         var best = long.MaxValue;
-        foreach (var peer in nodes)
+        foreach (var peer in nodes.Peers)
         {
             if (peer.IsUp) best = Math.Min(best, peer.Latency.AverageTicks);
         }

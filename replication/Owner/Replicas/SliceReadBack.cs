@@ -1,5 +1,4 @@
 using Gateway.Replication.Owner.Peers;
-using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
 
@@ -16,38 +15,40 @@ internal sealed class SliceReadBack(VolumeEpoch volume, VolumePeers peers, OwedS
     public async Task<List<SliceRef>> FindDurableAsync(SliceRef[] slices, CancellationToken cancellation)
     {
         var durable = new List<SliceRef>();
-        var (nodes, placement) = peers.SliceNodes;
-        var asked = Array.FindAll(slices, slice => placement.IsDurable(
-            node => nodes.Any(peer => peer.Node == node && peer.IsUp && !owed.Owes(peer, slice.Id))));
+        foreach (var (nodes, group) in peers.Layout.Group(slices)) await FindDurableAsync(nodes, group, durable, cancellation);
+        return durable;
+    }
+
+    private async Task FindDurableAsync(SliceNodes nodes, SliceRef[] slices, List<SliceRef> durable, CancellationToken cancellation)
+    {
+        var asked = Array.FindAll(slices, slice => nodes.IsDurable(
+            node => nodes.Peers.Any(peer => peer.Node == node && peer.IsUp && !owed.Owes(peer, slice.Id))));
         foreach (var piece in SliceCopies.Pieces(asked))
         {
             await rate.PaceAsync(piece.Sum(slice => (long)slice.Length), cancellation);
             var ids = Array.ConvertAll(piece, slice => slice.Id);
-            var answers = await Task.WhenAll(nodes.Select(
+            var answers = await Task.WhenAll(nodes.Peers.Select(
                 peer => peer.VerifySlicesAsync(volume.Volume, ids, cancellation)));
             for (var at = 0; at < piece.Length; at++)
             {
                 var copies = Array.ConvertAll(answers, answer => answer?[at]);
-                if (IsDurable(piece[at], nodes, placement, copies)) durable.Add(piece[at]);
+                if (IsDurable(piece[at], nodes, copies)) durable.Add(piece[at]);
             }
         }
-
-        return durable;
     }
 
-    private bool IsDurable(
-        SliceRef slice, IReadOnlyList<NodePeer> nodes, SlicePlacement placement, SliceCopy?[] copies)
+    private bool IsDurable(SliceRef slice, SliceNodes nodes, SliceCopy?[] copies)
     {
         var good = new SliceCopy(NodeOutcome.Ok, slice.Length, slice.Crc32C);
         var holders = new HashSet<string>();
-        for (var slot = 0; slot < nodes.Count; slot++)
+        for (var slot = 0; slot < nodes.Peers.Length; slot++)
         {
             if (copies[slot] is not { } copy) continue;
-            if (copy == good) holders.Add(nodes[slot].Node);
-            else Owe(nodes[slot], slice, isDamaged: copy.Outcome is NodeOutcome.Damaged or NodeOutcome.Ok);
+            if (copy == good) holders.Add(nodes.Peers[slot].Node);
+            else Owe(nodes.Peers[slot], slice, isDamaged: copy.Outcome is NodeOutcome.Damaged or NodeOutcome.Ok);
         }
 
-        return placement.IsDurable(holders.Contains);
+        return nodes.IsDurable(holders.Contains);
     }
 
     private void Owe(NodePeer peer, SliceRef slice, bool isDamaged)

@@ -7,7 +7,7 @@ using Gateway.Replication.Wire;
 namespace Gateway.Replication.Owner.Replicas;
 
 /// <summary>
-/// Writes slices to all nodes at the same time. A write is done when the slice is durable on W different nodes. The other nodes
+/// Writes a slice to all its nodes at the same time. A write is done when the slice is durable on W different nodes. The other nodes
 /// continue in the background, within a limit, and slices that they miss become owed slices. In a volume with a witness, slices
 /// of file content are spilled if fewer than W nodes answer.
 /// </summary>
@@ -69,9 +69,9 @@ internal sealed class SliceWrites(
         var id = new SliceId(volume.Epoch, Interlocked.Increment(ref _lastSequence));
         var slice = new SliceRef(id, data.Length, buffer.Crc32C);
         Written.Begin(slice);
-        var (nodes, placement) = peers.SliceNodes;
-        var write = new ReplicaWrite(volume, slice, buffer, nodes, placement, owed);
-        var outcome = await RunAsync(write, placement.HasWitness, either.Token);
+        var nodes = peers.Layout.NodesOf(id);
+        var write = new ReplicaWrite(volume, slice, buffer, nodes, owed);
+        var outcome = await RunAsync(write, nodes.HasWitness, either.Token);
         if (outcome is null)
         {
             outcome = maySpill ? await spilled.SpillAsync(slice, data) : StoreOutcome.Unavailable;

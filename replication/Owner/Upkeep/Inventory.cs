@@ -7,15 +7,15 @@ using Gateway.Replication.Wire;
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>
-/// Compares the slices of a node with the live ones. Live slices that the node lacks become owed slices. Slices of earlier
-/// epochs that nothing refers to are deleted from the node (quorum-protocol.md §11).
+/// Compares the slices of a node with the live ones. Live slices that the node should have and lacks become owed slices.
+/// Slices of earlier epochs that nothing refers to are deleted from the node (quorum-protocol.md §11).
 /// </summary>
 /// <remarks>
 /// The live slices come from a snapshot. It is taken after the first entry of this epoch was committed, and before the node is
 /// asked. So a live slice that the node does not list is missing. A listed slice of an earlier epoch that is not live can never
 /// become live again. Slices of this epoch that are not live are kept, because an entry may soon refer to them.
 /// </remarks>
-internal sealed class Inventory(VolumeEpoch volume, IVolumeStore store, OwedSlices owed)
+internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeStore store, OwedSlices owed)
 {
     private const int LiveBatch = 4096;
 
@@ -68,6 +68,7 @@ internal sealed class Inventory(VolumeEpoch volume, IVolumeStore store, OwedSlic
 
     private void Owe(NodePeer peer, SliceRef slice, List<SliceRef> suspects)
     {
+        if (!peers.Layout.NodesOf(slice.Id).Contains(peer)) return;
         owed.Add(peer, slice);
         if (suspects.Count < FrameLimits.SliceIdsMax) suspects.Add(slice);
     }

@@ -21,7 +21,7 @@ internal sealed class OwedRows(VolumePeers peers, IVolumeStore store, OwedSlices
         using var snapshot = store.OpenSnapshot();
         foreach (var (node, id) in SystemRows.ReadOwed(snapshot, OwedSlices.PerNodeMax))
         {
-            var peer = peers.Data.FirstOrDefault(peer => peer.Node == node);
+            var peer = peers.Layout.NodesOf(id).Peers.FirstOrDefault(peer => peer.Node == node);
             if (peer is null) continue;
 
             // Without a live row the slice has been deleted. Heal then removes the owed slice, and its row with it.

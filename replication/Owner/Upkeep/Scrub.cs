@@ -13,6 +13,7 @@ namespace Gateway.Replication.Owner.Upkeep;
 /// <remarks>One loop for each node.</remarks>
 internal sealed class Scrub(
     VolumeEpoch volume,
+    VolumePeers peers,
     IVolumeStore store,
     OwedSlices owed,
     Heal heal,
@@ -75,6 +76,7 @@ internal sealed class Scrub(
         {
             // Nothing refers to this slice. It is deleted with the other orphans.
             if (!SystemRows.TryFindLiveSlice(snapshot, id, out var slice)) continue;
+            if (!peers.Layout.NodesOf(id).Contains(peer)) continue;
             if (!owed.Owes(peer, id)) peer.CountDamage();
             owed.Add(peer, slice, damaged: true);
             Log.ScrubFound(logger, peer.Node, id);

@@ -108,10 +108,15 @@ internal sealed class Verify(
 
     private async Task CompareSlicesAsync(SliceRef[] slices, CancellationToken cancellation)
     {
-        var ids = Array.ConvertAll(slices, slice => slice.Id);
         _slices += slices.Length;
         CheckSpilled(slices);
-        await Task.WhenAll(peers.Data.Select(CompareAsync));
+        foreach (var (nodes, group) in peers.Layout.Group(slices)) await CompareCopiesAsync(nodes, group, cancellation);
+    }
+
+    private async Task CompareCopiesAsync(SliceNodes nodes, SliceRef[] slices, CancellationToken cancellation)
+    {
+        var ids = Array.ConvertAll(slices, slice => slice.Id);
+        await Task.WhenAll(nodes.Peers.Select(CompareAsync));
 
         async Task CompareAsync(NodePeer peer)
         {

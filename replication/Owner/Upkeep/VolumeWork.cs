@@ -38,7 +38,7 @@ internal sealed class VolumeWork : IAsyncDisposable
         (_peers, _housekeeping, _volume, _time, _logger) = (peers, housekeeping, options.Volume, time, logger);
         (_recovered, _store) = (recovered, store);
         Heal = new Heal(recovered, peers, options, time, logger);
-        Scrub = new Scrub(recovered.Identity, store, Owed, Heal, options, time, logger);
+        Scrub = new Scrub(recovered.Identity, peers, store, Owed, Heal, options, time, logger);
         var readBack = new SliceReadBack(
             recovered.Identity, peers, Owed, new RateLimit(options.HealBytesPerSecond, time));
         _drain = new SpillDrain(recovered, readBack, time, logger);

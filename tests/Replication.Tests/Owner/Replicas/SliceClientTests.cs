@@ -316,7 +316,7 @@ public sealed class SliceClientTests(LinkKind kind)
     public async Task A_node_that_is_busy_with_its_disk_is_still_read_in_place()
     {
         var (slice, data) = await WriteToPageCachesAsync();
-        var preferred = SliceOrder.PeerAt(_peers.Data, slice.Id, 0);
+        var preferred = _peers.Layout.NodesOf(slice.Id).PeerAt(slice.Id, 0);
         for (var read = 0; read < 100; read++) preferred.ReadBegins();
 
         await AssertReadsAsync(slice, data, 0, 4096);
