@@ -22,7 +22,7 @@ public sealed record ClockStep(long From, long To)
 
     public long Seconds => (From - To) / StoreLimits.Second;
 
-    internal static ReadOnlySpan<byte> Key => [SystemRows.Prefix, (byte)'b'];
+    internal static ReadOnlySpan<byte> Key => StoreKeys.ClockStep;
 
     /// <summary>Null if it never did.</summary>
     /// <exception cref="InvalidDataException">The value is none that this program knows.</exception>

@@ -22,13 +22,12 @@ public static class SpilledRows
 
     public const int ValueBytesMax = HeadBytes + PartBytes;
 
-    private const byte Kind = (byte)'p';
     private const int HeadBytes = 12;
 
     /// <summary>Behind every part: the largest slice has 19.</summary>
     private const byte BehindParts = byte.MaxValue;
 
-    public static ReadOnlySpan<byte> KeyPrefix => [SystemRows.Prefix, Kind];
+    public static ReadOnlySpan<byte> KeyPrefix => StoreKeys.SpilledSlice;
 
     /// <summary>How many rows a slice of this length becomes.</summary>
     public static int PartsOf(int sliceBytes) => (sliceBytes + PartBytes - 1) / PartBytes;

@@ -5,27 +5,9 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Store;
 
-/// <summary>
-/// Rows that belong to the store itself. They live under the key prefix 0x00, which no other mutation may change:
-/// <code>
-/// 00 'b'                             the last step back of the clock, see ClockStep
-/// 00 'c'                             clock (8) | journal payload bytes so far (8)
-/// 00 'd' moment (4) slice            a slice that only the past needs, see DeadSlice
-/// 00 'f'                             how much of the past is kept, see HistoryRow
-/// 00 'k' index (8)                   manifest of the checkpoint at the index
-/// 00 'm'                             the present moment, see Moment
-/// 00 'o' nodeBytes (1) node slice    owed: the node lacks a copy of the slice; no value
-/// 00 'p' slice part (1)              part of a spilled slice, see SpilledRows
-/// 00 'r'                             changed to have reads confirmed; no value
-/// 00 's' epoch (8) sequence (8)      live slice: length (4) | crc (4) [| moment of death (4)]
-/// 00 't' ~second (8)                 a moment of the history, see Moment
-/// </code>
-/// Numbers in keys are big-endian, so that order is numeric; numbers in values are little-endian.
-/// </summary>
+/// <summary>Encodes the store's rows for the clock, checkpoints, and live and owed slices. <see cref="StoreKeys"/> lists all kinds.</summary>
 public static class SystemRows
 {
-    public const byte Prefix = 0;
-
     /// <summary>Longest node identifier, in UTF-8 bytes.</summary>
     public const int NodeBytesMax = 64;
 
@@ -34,20 +16,15 @@ public static class SystemRows
     internal const int LiveSliceBytes = 8;
     internal const int DeadSliceBytes = 12;
 
-    private const byte ClockKind = (byte)'c';
-    private const byte CheckpointKind = (byte)'k';
-    private const byte OwedKind = (byte)'o';
-    private const byte LiveKind = (byte)'s';
+    public static ReadOnlySpan<byte> ClockKey => StoreKeys.Clock;
 
-    public static ReadOnlySpan<byte> ClockKey => [Prefix, ClockKind];
+    public static ReadOnlySpan<byte> CheckpointPrefix => StoreKeys.Checkpoint;
 
-    public static ReadOnlySpan<byte> CheckpointPrefix => [Prefix, CheckpointKind];
+    public static ReadOnlySpan<byte> OwedPrefix => StoreKeys.OwedSlice;
 
-    public static ReadOnlySpan<byte> OwedPrefix => [Prefix, OwedKind];
+    public static ReadOnlySpan<byte> LiveSlicePrefix => StoreKeys.LiveSlice;
 
-    public static ReadOnlySpan<byte> LiveSlicePrefix => [Prefix, LiveKind];
-
-    public static bool IsSystem(ReadOnlySpan<byte> key) => key.Length > 0 && key[0] == Prefix;
+    public static bool IsSystem(ReadOnlySpan<byte> key) => StoreKeys.Contains(key);
 
     /// <summary>Writes the 18-byte key of a live slice.</summary>
     public static void WriteLiveSliceKey(SliceId slice, Span<byte> key)

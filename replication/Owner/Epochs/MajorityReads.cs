@@ -49,7 +49,7 @@ internal sealed class MajorityReads(IVolumeStore store) : IVolumeStore
     /// <summary>Writes a row that nobody reads, so that there is something to commit.</summary>
     private sealed class ReadMark : SystemMutation
     {
-        private static ReadOnlySpan<byte> Key => [SystemRows.Prefix, (byte)'r'];
+        private static ReadOnlySpan<byte> Key => StoreKeys.ReadConfirmation;
 
         public override void Execute(MutationContext context) => context.Put(Key, default);
     }

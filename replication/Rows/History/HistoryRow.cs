@@ -22,7 +22,7 @@ public sealed record HistoryRow(uint Floor, uint FloorRun, long FloorSecond, uin
     /// <summary>Earlier runs are not needed. It is before the run of the floor if a named moment is.</summary>
     public uint FirstRun { get; init; } = FloorRun;
 
-    public static ReadOnlySpan<byte> Key => [0, (byte)'f'];
+    public static ReadOnlySpan<byte> Key => StoreKeys.HistoryFloor;
 
     public byte[] ToValue()
     {

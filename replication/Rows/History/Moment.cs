@@ -20,9 +20,9 @@ public readonly record struct Moment(long Second, uint Number, uint ServedSecond
     private const int ValueBytes = 12;
     private const int PresentBytes = 8 + ValueBytes;
 
-    public static ReadOnlySpan<byte> KeyPrefix => [0, (byte)'t'];
+    public static ReadOnlySpan<byte> KeyPrefix => StoreKeys.Moment;
 
-    public static ReadOnlySpan<byte> PresentKey => [0, (byte)'m'];
+    public static ReadOnlySpan<byte> PresentKey => StoreKeys.PresentMoment;
 
     /// <summary>The key of the moment of a second.</summary>
     public static byte[] KeyOf(long second)

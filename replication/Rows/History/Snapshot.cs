@@ -30,7 +30,7 @@ public sealed record Snapshot(string Name, uint Number, uint Run, long Clock, by
     /// <summary>Since 1970.</summary>
     public long Second => Clock / 1_000_000_000;
 
-    private static ReadOnlySpan<byte> KeyPrefix => [0, (byte)'n'];
+    private static ReadOnlySpan<byte> KeyPrefix => StoreKeys.Snapshot;
 
     public static byte[] KeyOf(string name) => [.. KeyPrefix, .. Encoding.UTF8.GetBytes(name)];
 

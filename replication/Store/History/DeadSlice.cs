@@ -17,7 +17,7 @@ internal readonly record struct DeadSlice(uint Death, SliceRef Slice)
 {
     private const int KeyBytes = 2 + 4 + SliceId.Bytes;
 
-    public static ReadOnlySpan<byte> KeyPrefix => [SystemRows.Prefix, (byte)'d'];
+    public static ReadOnlySpan<byte> KeyPrefix => StoreKeys.DeadSlice;
 
     public static byte[] Key(uint death, SliceId slice)
     {

@@ -15,7 +15,7 @@ public sealed record SlicedRun(uint Number, IReadOnlyList<SliceRef> Slices)
 {
     private const int KeyBytes = 8;
 
-    private static ReadOnlySpan<byte> KeyPrefix => [SystemRows.Prefix, (byte)'h'];
+    private static ReadOnlySpan<byte> KeyPrefix => StoreKeys.SlicedRun;
 
     /// <summary>The full runs from a number on that are in slices.</summary>
     public static List<SlicedRun> ReadAll(IRowReader rows, uint from, uint before)

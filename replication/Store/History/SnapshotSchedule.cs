@@ -15,7 +15,7 @@ public sealed record SnapshotSchedule(ushort Hourly, ushort Daily, ushort Weekly
 
     public static SnapshotSchedule None { get; } = new(0, 0, 0, 0);
 
-    private static ReadOnlySpan<byte> Key => [SystemRows.Prefix, (byte)'q'];
+    private static ReadOnlySpan<byte> Key => StoreKeys.SnapshotSchedule;
 
     /// <exception cref="InvalidDataException">The value is none that this program knows.</exception>
     public static SnapshotSchedule Read(IRowReader rows)
