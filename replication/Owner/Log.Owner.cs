@@ -56,6 +56,9 @@ internal static partial class Log
         "The rows of volume {Volume} on this gateway are damaged, and are built again from the nodes. {Cause}")]
     public static partial void RowsDamaged(ILogger logger, string volume, string cause);
 
+    [LoggerMessage(3116, LogLevel.Information, "Volume {Volume}: rebuilding the rows from the nodes, because {Reason}.")]
+    public static partial void RebuildingAtStart(ILogger logger, string volume, string reason);
+
     [LoggerMessage(3120, LogLevel.Information, "Volume {Volume}: its members are changing to {Members}.")]
     public static partial void MembersChanging(ILogger logger, string volume, string members);
 

@@ -55,7 +55,7 @@ internal sealed class VolumeSite : IAsyncDisposable
     public async Task OpenAsync(CancellationToken cancellation)
     {
         await ControlRecord.LoadAsync(cancellation);
-        Rows ??= LmdbRowStore.Open(Options.RowsDirectory);
+        Rows ??= OpenRows();
         if (Peers.Count == 0) Peers = new VolumePeers(Record);
         await FollowMembersAsync(cancellation);
     }
@@ -118,5 +118,15 @@ internal sealed class VolumeSite : IAsyncDisposable
         Rows?.Dispose();
         await Peers.DisposeAsync();
         ControlRecord.Dispose();
+    }
+
+    // A volume that was never owned has nothing to rebuild.
+    private LmdbRowStore OpenRows()
+    {
+        var rows = LmdbRowStore.Open(Options.RowsDirectory);
+        if (rows.Applied.Index == 0 && Record.Epoch > 0)
+            Log.RebuildingAtStart(_logger, Options.Volume, rows.DiscardReason ?? "this gateway has none");
+
+        return rows;
     }
 }

@@ -38,7 +38,7 @@ internal sealed class LmdbEnvironment : IDisposable
     public LmdbEnvironment(string directory, LmdbOptions options, LmdbDamage damage)
     {
         _damage = damage;
-        _space = new LmdbSpace(Path.Join(directory, LmdbRowStore.FileName));
+        _space = new LmdbSpace(Path.Join(directory, LmdbDirectory.FileName));
         try
         {
             Lmdb.Check(Lmdb.CreateEnvironment(out _handle), "env_create");

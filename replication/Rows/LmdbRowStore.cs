@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Rows.History;
 
@@ -13,16 +12,10 @@ namespace Gateway.Replication.Rows;
 /// The page cache provides the memory. While it stages, the writer has no snapshot of its own, because a map that must grow would wait
 /// for that snapshot. Staged batches should be published every few MiB.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Where the rows, their file and their past meet.")]
 public sealed unsafe class LmdbRowStore : IRowStore
 {
-    internal const string FileName = "data.mdb";
-
-    private const string CompactName = "data.new";
-    private const string RunsName = "history";
-
     /// <summary>Space for the branch pages and the list of free pages of a transaction, with much to spare.</summary>
-    private const int RoomPages = 1024;
+    private const int SparePages = 1024;
 
     /// <summary>
     /// A rebuild publishes after such a part: each transaction needs disk space for the most that it may change, which is many times what
@@ -30,8 +23,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
     /// </summary>
     private const long RebuiltBytesMax = 32 << 20;
 
-    private readonly string _directory;
-    private readonly DirectoryLock _lock;
+    private readonly LmdbDirectory _directory;
     private readonly LmdbDamage _damage;
     private readonly LmdbEnvironment _environment;
     private readonly RunFiles _runs;
@@ -47,15 +39,14 @@ public sealed unsafe class LmdbRowStore : IRowStore
     private bool _broken;
     private bool _disposed;
 
-    private LmdbRowStore(string directory, DirectoryLock directoryLock, LmdbOptions options)
+    private LmdbRowStore(LmdbDirectory directory)
     {
         _directory = directory;
-        _lock = directoryLock;
-        _damage = new LmdbDamage(directory);
-        _runs = new RunFiles(Path.Join(directory, RunsName), _damage);
+        _damage = directory.WatchDamage();
+        _runs = directory.OpenRuns(_damage);
         try
         {
-            _environment = OpenCompact(options);
+            _environment = directory.OpenEnvironment(_damage);
         }
         catch
         {
@@ -81,39 +72,16 @@ public sealed unsafe class LmdbRowStore : IRowStore
     /// <summary>Completes when a reader has met damage. The rows must be closed then. Opening them again discards them.</summary>
     public Task<LmdbException> Damaged => _damage.Found;
 
-    private long RoomBytes => RoomPages * _environment.PageBytes;
+    /// <inheritdoc cref="LmdbDirectory.DiscardReason"/>
+    internal string? DiscardReason => _directory.DiscardReason;
+
+    private long SpareBytes => SparePages * _environment.PageBytes;
 
     /// <summary>Opens or creates the rows in a directory of their own.</summary>
     /// <exception cref="IOException">Another process has them open.</exception>
     /// <exception cref="DiskException">The disk is full or has failed. The rows are unchanged.</exception>
-    public static LmdbRowStore Open(string directory, LmdbOptions? options = null)
-    {
-        options ??= new LmdbOptions();
-
-        // In a directory that is made this way, Btrfs writes files in place, so that a full disk does not stop changes of existing blocks.
-        LinuxDisk.MakeDirectory(directory);
-
-        var directoryLock = DirectoryLock.TryTake(directory)
-            ?? throw new IOException($"The row store {directory} is in use by another process.");
-        try
-        {
-            File.Delete(Path.Join(directory, CompactName));
-            if (!LmdbMark.Trusts(directory, options.BootId) || LmdbHead.IsCutOff(Path.Join(directory, FileName)))
-            {
-                File.Delete(Path.Join(directory, FileName));
-                RunFiles.Delete(Path.Join(directory, RunsName));
-            }
-
-            LmdbMark.WriteOpen(directory, options.BootId);
-            return OpenFile(directory, options, directoryLock);
-        }
-        catch (Exception failure)
-        {
-            directoryLock.Dispose();
-            if (failure is DiskException { Fault: DiskFault.Full }) throw LmdbSpace.FullAt(directory, failure);
-            throw;
-        }
-    }
+    public static LmdbRowStore Open(string directory, LmdbOptions? options = null) =>
+        LmdbDirectory.Open(directory, options ?? new LmdbOptions(), OpenFile);
 
     public IRowSnapshot OpenSnapshot() => OpenRows();
 
@@ -195,7 +163,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
     {
         AbortWrite();
         BeginWrite();
-        _environment.EnsureSpace(_usedBytes, RoomBytes);
+        _environment.EnsureSpace(_usedBytes, SpareBytes);
         Lmdb.CloseCursor(_cursor);
         Lmdb.Check(Lmdb.Drop(_transaction, _environment.Table, 0), "drop");
         Lmdb.Check(Lmdb.OpenCursor(_transaction, _environment.Table, out _cursor), "cursor_open");
@@ -217,17 +185,17 @@ public sealed unsafe class LmdbRowStore : IRowStore
         var isWhole = !_broken && !Damaged.IsCompleted && TrySync();
         _runs.Dispose();
         _environment.Dispose();
-        if (isWhole) MarkClean();
-        _lock.Dispose();
+        if (isWhole) _directory.MarkClean();
+        _directory.Dispose();
     }
 
-    private static LmdbRowStore OpenFile(string directory, LmdbOptions options, DirectoryLock directoryLock)
+    private static LmdbRowStore OpenFile(LmdbDirectory directory)
     {
         LmdbRowStore? store = null;
         var isDamaged = false;
         try
         {
-            store = new LmdbRowStore(directory, directoryLock, options);
+            store = new LmdbRowStore(directory);
             if (store.TryLoad()) return store;
         }
         catch (LmdbException)
@@ -241,33 +209,8 @@ public sealed unsafe class LmdbRowStore : IRowStore
         store?._environment.Dispose();
 
         // The files are only a cache, so they are deleted. If opening fails again, the content is not the reason.
-        File.Delete(Path.Join(directory, FileName));
-        if (isDamaged)
-        {
-            RunFiles.Delete(Path.Join(directory, RunsName));
-            LmdbMark.WriteOpen(directory, options.BootId);
-        }
-
-        return new LmdbRowStore(directory, directoryLock, options);
-    }
-
-    private LmdbEnvironment OpenCompact(LmdbOptions options)
-    {
-        var environment = new LmdbEnvironment(_directory, options, _damage);
-        var compact = Path.Join(_directory, CompactName);
-        try
-        {
-            if (!environment.TryCopyCompact(compact)) return environment;
-        }
-        catch
-        {
-            environment.Dispose();
-            throw;
-        }
-
-        environment.Dispose();
-        File.Move(compact, Path.Join(_directory, FileName), overwrite: true);
-        return new LmdbEnvironment(_directory, options, _damage);
+        directory.DiscardUnusable(isDamaged);
+        return new LmdbRowStore(directory);
     }
 
     private LmdbSnapshot OpenRows() => new(_environment, _environment.Enter(), _runs);
@@ -350,7 +293,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
     private void EnsureSpace(int valueBytes)
     {
         _changedBytes += 2 * _environment.PageBytes + valueBytes;
-        _environment.EnsureSpace(_usedBytes, _changedBytes + RoomBytes);
+        _environment.EnsureSpace(_usedBytes, _changedBytes + SpareBytes);
     }
 
     private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool hasHistory)
@@ -426,20 +369,8 @@ public sealed unsafe class LmdbRowStore : IRowStore
         }
         catch (Exception failure) when (failure is LmdbException or DiskException)
         {
-            LmdbMark.Remove(_directory);
+            _directory.Distrust();
             return false;
-        }
-    }
-
-    private void MarkClean()
-    {
-        try
-        {
-            LmdbMark.WriteClean(_directory);
-        }
-        catch (DiskException)
-        {
-            // The disk is full. The rows can be used until the machine restarts, as after a kill.
         }
     }
 
@@ -449,7 +380,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
     {
         AbortWrite();
         var full = _environment.FullDiskOf(failure);
-        if (!_broken && full is null) LmdbMark.Remove(_directory);
+        if (!_broken && full is null) _directory.Distrust();
         _broken = true;
         return full;
     }
