@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Diagnostics;
+using Gateway.MemoryStores;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 
@@ -31,6 +32,7 @@ internal sealed class SliceLayout
     public bool WouldSpill => ForNewSlices.HasWitness && !ForNewSlices.IsDurable(IsResponsive);
 
     /// <summary>Does not allocate.</summary>
+    [SuppressMessage("Style", "IDE0060", Justification = "Callers must not know that all slices have the same nodes.")]
     public SliceNodes NodesOf(SliceId slice) => _all;
 
     /// <summary>Splits a batch into groups that have the same nodes. Each group keeps the order of the batch.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Gateway.MemoryStores;
 using Gateway.Replication.Rows;
 
 namespace Gateway.Replication.Tests.Rows;

@@ -1,4 +1,5 @@
 using System.Text;
+using Gateway.MemoryStores;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Owner.Epochs;
 using Gateway.Replication.Rows;

@@ -1,3 +1,4 @@
+using Gateway.MemoryStores;
 using Gateway.Replication.Checksums;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
@@ -98,7 +99,7 @@ public sealed class SpilledRowsTests
         ];
         Change(slices[2].Id, 0, null);
         Put(SystemRows.OwedKey("n1", slices[0].Id), []);
-        Put([SystemRows.Prefix, (byte)'q'], [1]);
+        Put([.. StoreKeys.SnapshotSchedule], [1]);
         using var snapshot = _rows.OpenSnapshot();
         for (var size = 1; size <= 5; size++)
         {

@@ -1,4 +1,5 @@
 using System.Text;
+using Gateway.MemoryStores;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;

@@ -1,3 +1,4 @@
+using Gateway.MemoryStores;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 

@@ -1,3 +1,4 @@
+using Gateway.MemoryStores;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Peers;

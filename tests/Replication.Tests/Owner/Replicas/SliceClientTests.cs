@@ -1,3 +1,4 @@
+using Gateway.MemoryStores;
 using Gateway.Replication.Checksums;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;

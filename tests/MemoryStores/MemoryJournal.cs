@@ -1,6 +1,7 @@
 using Gateway.Replication.Journal;
+using Gateway.Replication.Store;
 
-namespace Gateway.Replication.Store;
+namespace Gateway.MemoryStores;
 
 /// <summary>
 /// A journal in memory for tests and benchmarks: commits at once, or when told, and hands its entries to the next epoch

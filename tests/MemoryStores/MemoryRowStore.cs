@@ -1,10 +1,11 @@
+using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 
-namespace Gateway.Replication.Rows;
+namespace Gateway.MemoryStores;
 
 /// <summary>
-/// Rows in memory: the model for tests and simulation, and the engine of small volumes. Snapshots share structure
-/// with the store and cost one allocation.
+/// Rows in memory: the model for tests and simulation. Snapshots share structure with
+/// the store and cost one allocation.
 /// </summary>
 public sealed class MemoryRowStore : IRowStore
 {
