@@ -45,7 +45,7 @@ internal static class StoreKeys
     /// <summary>Changed to confirm reads by a majority.</summary>
     public static ReadOnlySpan<byte> ReadConfirmation => [Prefix, (byte)'r'];
 
-    /// <summary>Followed by slice (16): length (4), CRC-32C (4) and, if only the history needs it, the moment of its deletion (4).</summary>
+    /// <summary>Followed by slice (16): length (4), CRC-32C (4) and, once only the history needs it, a moment (4).</summary>
     public static ReadOnlySpan<byte> LiveSlice => [Prefix, (byte)'s'];
 
     /// <summary>Followed by the inverted second (8): a moment of the history.</summary>

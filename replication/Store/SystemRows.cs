@@ -5,7 +5,7 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Store;
 
-/// <summary>Encodes the store's rows for the clock, checkpoints, and live and owed slices. <see cref="StoreKeys"/> lists all kinds.</summary>
+/// <summary>Encodes the store's rows for the clock, checkpoints, and live and owed slices. <see cref="StoreKeys"/> has all keys.</summary>
 public static class SystemRows
 {
     /// <summary>Longest node identifier, in UTF-8 bytes.</summary>

@@ -1,17 +1,10 @@
 using System.Diagnostics;
-using System.Net;
 using Gateway.Replication.Checksums;
 using Gateway.Replication.Links;
 using Gateway.Replication.Links.Tls;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Connections;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Hosting.Server;
-using Microsoft.AspNetCore.Hosting.Server.Features;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.RowsBench;
@@ -61,14 +54,13 @@ internal static class LinkRates
 
     private static async Task MeasureAsync(string? what, LinkTrust nodeTrust, LinkTrust gatewayTrust, int mebibytes)
     {
-        await using var node = await ListenAsync(nodeTrust);
-        var address = node.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.Single();
+        await using var node = await LoopbackListener.StartAsync(new SinkNode("n1"), nodeTrust);
         var up = new Up();
         var options = new NodeLinkOptions
         {
             Node = "n1",
             Volume = Guid.Empty,
-            Connector = new TcpNodeConnector("127.0.0.1", new Uri(address).Port),
+            Connector = node.Connector,
             Trust = gatewayTrust,
         };
         await using var link = new NodeLink(options, up, TimeProvider.System, NullLogger.Instance);
@@ -98,7 +90,6 @@ internal static class LinkRates
                 FrameKind.Condition, new NodeConditionRequest(Guid.Empty), default);
             Require(answer.Answered);
         });
-        await node.StopAsync();
     }
 
     private static async Task PhaseAsync(string? what, int count, int depth, Func<Task> request)
@@ -113,18 +104,6 @@ internal static class LinkRates
         process.Refresh();
         if (what is not null)
             Report.Print(what, count, watch.Elapsed, process.TotalProcessorTime - cpu, GC.GetTotalAllocatedBytes() - allocated);
-    }
-
-    private static async Task<WebApplication> ListenAsync(LinkTrust trust)
-    {
-        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton(new NodeConnectionHandler(
-            new SinkNode("n1"), trust, TimeProvider.System, NullLogger<NodeConnectionHandler>.Instance));
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(
-            IPAddress.Loopback, 0, endpoint => endpoint.UseConnectionHandler<NodeConnectionHandler>()));
-        var application = builder.Build();
-        await application.StartAsync();
-        return application;
     }
 
     private static void Require(bool holds)

@@ -21,10 +21,10 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly List<VolumeHost> _hosts = [];
     private int _rows;
 
-    public TestCluster(int nodes = 3, bool large = false)
+    public TestCluster(int nodes = 3)
     {
         _nodes = [.. Enumerable.Range(0, nodes).Select(at =>
-            new TestNode($"n{at}", Path.Combine(_root, $"n{at}"), large))];
+            new TestNode($"n{at}", Path.Combine(_root, $"n{at}")))];
         Control = EmbeddedControlPlane.Open(Path.Combine(_root, "control"));
     }
 
@@ -47,7 +47,8 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>Simulates a crash of the gateway's machine: the next owner starts without rows.</summary>
     public void LoseRows() => _rows++;
 
-    public async Task<VolumeHost> OpenAsync(Func<ReplicationOptions, ReplicationOptions>? change = null)
+    public async Task<VolumeHost> OpenAsync(
+        Func<ReplicationOptions, ReplicationOptions>? change = null, TimeProvider? time = null, ILoggerFactory? loggers = null)
     {
         var options = new ReplicationOptions
         {
@@ -59,7 +60,7 @@ internal sealed class TestCluster : IAsyncDisposable
             ScrubBytesPerSecond = 0,
         };
         var host = new VolumeHost(
-            change?.Invoke(options) ?? options, Control, BootTimeProvider.Instance, TestLog.Instance);
+            change?.Invoke(options) ?? options, Control, time ?? BootTimeProvider.Instance, loggers ?? TestLog.Instance);
         _hosts.Add(host);
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(20));
         await host.StartAsync(timeout.Token);
@@ -134,7 +135,7 @@ internal sealed class TestCluster : IAsyncDisposable
 }
 
 /// <summary>One node of a <see cref="TestCluster"/>. It has the same port at every start.</summary>
-internal sealed class TestNode(string name, string directory, bool large)
+internal sealed class TestNode(string name, string directory)
 {
     private NodeListener? _listener;
     private BackendNode? _node;
@@ -159,8 +160,8 @@ internal sealed class TestNode(string name, string directory, bool large)
             Node = Name,
             DataDirectory = DataDirectory,
             Cluster = TestCluster.Trust.Cluster,
-            JournalSegmentBytes = large ? 0 : 4 << 20,
-            SliceSegmentBytes = large ? 0 : 16 << 20,
+            JournalSegmentBytes = 4 << 20,
+            SliceSegmentBytes = 16 << 20,
             Failed = error => TestContext.Error.WriteLine($"{Name}: {error}"),
         };
         _node = BackendNode.Open(options, BootTimeProvider.Instance, TestLog.Instance.CreateLogger<BackendNode>());

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Replication.Tests.Owner;
 
 /// <summary>
-/// A volume that the test owns from the start. Unlike a seat, it takes the volume from an earlier owner without waiting.
+/// A volume that the test owns from the start. Unlike a VolumeLifecycle, it takes the volume from an earlier owner without waiting.
 /// </summary>
 /// <remarks>
 /// Call <see cref="StartAsync"/> first, then use <see cref="Store"/>. <see cref="Stopped"/> completes when the ownership ends
@@ -40,9 +40,6 @@ internal sealed class VolumeHost : IAsyncDisposable
     public Task<JournalStop> Stopped => _stopped.Task;
 
     public VolumeStatus Status => _owned?.Status ?? VolumeStatusView.Unowned(_options.Volume, "recovering", _site.Peers);
-
-    /// <summary>How long the owner waited, after its epoch was established, for the old owner lease to end.</summary>
-    public TimeSpan LeaseWait => _site.Time.GetElapsedTime(Owned.Milestones.EstablishedAt, Owned.Milestones.LeadingAt);
 
     private OwnedVolume Owned => _owned ?? throw new InvalidOperationException("The volume is not started.");
 

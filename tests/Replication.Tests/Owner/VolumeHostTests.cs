@@ -25,14 +25,15 @@ public sealed class VolumeHostTests : IAsyncDisposable
     [Test]
     public async Task What_was_written_is_there_after_a_clean_restart_that_waits_for_no_lease()
     {
-        var host = await _cluster.OpenAsync();
+        // This lease outlasts the time-out of OpenAsync, so the second owner can start only if it does not wait for it.
+        static ReplicationOptions WithLongLease(ReplicationOptions options) => options with { LeaseMilliseconds = 60_000 };
+        var host = await _cluster.OpenAsync(WithLongLease);
         await TestCluster.PutAsync(host.Store, "a", [1, 2, 3]);
         var (slice, bytes) = await TestCluster.WriteAsync(host.Store, 3_000_000, 1);
         await host.StopAsync();
         Assert.That(await host.Stopped, Is.EqualTo(JournalStop.Closed));
 
-        var again = await _cluster.OpenAsync();
-        Assert.That(again.LeaseWait, Is.LessThan(TimeSpan.FromSeconds(0.5)));
+        var again = await _cluster.OpenAsync(WithLongLease);
         Assert.That(again.Store.Epoch, Is.EqualTo(2));
         Assert.That(TestCluster.Get(again.Store, "a"), Is.EqualTo(new byte[] { 1, 2, 3 }));
         await TestCluster.CheckAsync(again.Store, slice, bytes);
@@ -102,6 +103,25 @@ public sealed class VolumeHostTests : IAsyncDisposable
         await _cluster[0].StopAsync();
         await TestCluster.PutAsync(host.Store, "d", [6]);
         foreach (var (slice, bytes) in written) await TestCluster.CheckAsync(host.Store, slice, bytes);
+    }
+
+    [Test]
+    public async Task Only_a_start_that_rebuilds_the_rows_logs_it_with_the_reason()
+    {
+        var log = new TestLog(records: true);
+        await StartAndStopAsync();
+        await StartAndStopAsync();
+        File.Delete(Path.Combine(_cluster.RowsDirectory, "mark"));
+        await StartAndStopAsync();
+        _cluster.LoseRows();
+        await StartAndStopAsync();
+        Assert.That(log.Recorded.Where(line => line.Contains("rebuilding")), Is.EqualTo(
+        [
+            "Volume files: rebuilding the rows from the nodes, because they were not closed cleanly.",
+            "Volume files: rebuilding the rows from the nodes, because this gateway has none.",
+        ]));
+
+        async Task StartAndStopAsync() => await (await _cluster.OpenAsync(loggers: log)).StopAsync();
     }
 
     [Test]

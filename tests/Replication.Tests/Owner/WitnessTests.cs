@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Upkeep;
@@ -95,17 +94,12 @@ public sealed class WitnessTests : IAsyncDisposable
     {
         var gate = new TaskCompletionSource();
         await HoldAsync(0, requests => new HeldNode(requests) { Gate = gate.Task });
-        var patience = TimeSpan.FromSeconds(2);
-        var host = await OpenAsync(options => options with { SpillAfter = patience });
-        var began = Stopwatch.GetTimestamp();
-        await WriteAsync(host.Store, 100_000);
-        var first = Stopwatch.GetElapsedTime(began);
-        began = Stopwatch.GetTimestamp();
-        for (var at = 0; at < 10; at++) await WriteAsync(host.Store, 100_000);
-        await TestContext.Out.WriteLineAsync($"first {first.TotalMilliseconds:F0} ms, ten more {Stopwatch.GetElapsedTime(began).TotalMilliseconds:F0} ms");
+
+        // A second write that waited for the node would wait until it fails.
+        var host = await OpenAsync(options => options with { SpillAfter = ExpiringOnce.Delay }, new ExpiringOnce());
+        for (var at = 0; at < 11; at++) await WriteAsync(host.Store, 100_000);
         await SpillsAsync(host, 11);
         Assert.That(host.Status.SpillReason, Is.EqualTo("n0 does not take slices in time"));
-        Assert.That(Stopwatch.GetElapsedTime(began), Is.LessThan(10 * patience), "It is not waited for again.");
 
         gate.SetResult();
         await DrainedAsync(host);
@@ -254,12 +248,12 @@ public sealed class WitnessTests : IAsyncDisposable
         await _cluster[node].StartAsync();
     }
 
-    private Task<VolumeHost> OpenAsync(Func<ReplicationOptions, ReplicationOptions>? change = null) => _cluster.OpenAsync(options =>
+    private Task<VolumeHost> OpenAsync(Func<ReplicationOptions, ReplicationOptions>? change = null, TimeProvider? time = null) => _cluster.OpenAsync(options =>
     {
         var nodes = options.Nodes.Select((node, at) => node with { Witness = at == Witness });
         options = options with { Nodes = [.. nodes], DiscardDelay = TimeSpan.FromMilliseconds(100) };
         return change?.Invoke(options) ?? options;
-    });
+    }, time);
 
     private async Task ComeBackAsync(VolumeHost host, int node, bool emptied)
     {

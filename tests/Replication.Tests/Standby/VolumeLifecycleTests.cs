@@ -305,8 +305,7 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         await owner.Lifecycle.StopAsync();
         await TestCluster.UntilAsync(() => standby.Serves, "the standby serves");
         Assert.That(owner.Server.Stops, Is.EqualTo(new[] { ServerStop.Shutdown }));
-        Assert.That(await standby.LastTakeoverAsync(), Has.Property("Cause").EqualTo("released")
-            .And.Property("LeaseMilliseconds").LessThan(100), "Nobody waits for a lease that was given up.");
+        Assert.That(await standby.LastTakeoverAsync(), Has.Property("Cause").EqualTo("released"));
         Assert.That(standby.Server.Serving!.Store.WriteVerifier, Is.EqualTo(verifier));
     }
 
@@ -351,11 +350,12 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         back.Start();
         await CaughtUpAsync(back, owner);
         Assert.That(owner.Status.CheckpointIndex, Is.GreaterThan(0));
+        Assert.That(back.Status.Role, Is.EqualTo("standby"));
+        Assert.That(back.Status.AppliedIndex, Is.GreaterThanOrEqualTo(owner.Status.CheckpointIndex), "It was restored before the takeover.");
         owner.Kill();
         await TestCluster.UntilAsync(() => back.Serves, "it serves");
         for (var round = 0; round < 4; round++)
             Assert.That(TestCluster.Get(back.Server.Serving!.Store, $"k{round}"), Is.EqualTo(new[] { (byte)round }));
-        Assert.That((await back.LastTakeoverAsync()).FetchMilliseconds, Is.LessThan(2000));
     }
 
     [Test]

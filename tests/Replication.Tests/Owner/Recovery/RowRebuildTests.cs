@@ -4,7 +4,6 @@ using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Recovery;
 using Gateway.Replication.Quorum;
-using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 
 namespace Gateway.Replication.Tests.Owner.Recovery;

@@ -6,7 +6,6 @@ using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Quorum;
-using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Tests.Links;

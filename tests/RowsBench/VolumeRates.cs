@@ -1,40 +1,35 @@
 using System.Diagnostics;
+using System.Text;
 using Gateway.Replication.Owner.Epochs;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 
-namespace Gateway.Replication.Tests.Owner;
+namespace Gateway.RowsBench;
 
-/// <summary>Measures speed and checks nothing. Run it by name.</summary>
-[Explicit("Measures the machine it runs on.")]
-public sealed class VolumeSpeed
+/// <summary>A volume on three nodes with real disks, over loopback.</summary>
+internal static class VolumeRates
 {
-    [Test]
-    public async Task Latency_and_rate()
+    private static readonly int[] Depths = [1, 16, 128];
+
+    public static async Task RunAsync(string directory)
     {
-        await using var cluster = new TestCluster(large: true);
-        await cluster.StartNodesAsync();
-        var store = (await cluster.OpenAsync()).Store;
+        await using var volume = new LoopbackVolume(Path.Join(directory, "volume"));
+        var store = await volume.StartAsync();
         await CommitAsync(store, 500, 1);
-        foreach (var depth in new[] { 1, 16, 128 }) await CommitAsync(store, 2000 * Math.Min(depth, 16), depth);
+        foreach (var depth in Depths) await CommitAsync(store, 2000 * Math.Min(depth, 16), depth);
         var slices = await WriteAsync(store, 256, 6);
         await ReadAsync(store, slices, 4);
     }
 
-    /// <summary>
-    /// Compares the cost of reads that are confirmed by a majority with that of reads under the owner lease, in alternating
-    /// rounds.
-    /// </summary>
-    [Test]
-    public async Task Confirmed_reads()
+    /// <summary>Compares reads that a majority confirms with reads under the owner lease, in alternating rounds.</summary>
+    public static async Task RunReadsAsync(string directory)
     {
-        await using var cluster = new TestCluster(large: true);
-        await cluster.StartNodesAsync();
-        var store = (await cluster.OpenAsync()).Store;
+        await using var volume = new LoopbackVolume(Path.Join(directory, "reads"));
+        var store = await volume.StartAsync();
         await CommitAsync(store, 500, 1);
         for (var round = 0; round < 3; round++)
         {
-            foreach (var depth in new[] { 1, 16, 128 })
+            foreach (var depth in Depths)
             {
                 await ConfirmAsync("lease", store, 20_000, depth);
                 await ConfirmAsync("majority", new MajorityReads(store), 1000 * Math.Min(depth, 32), depth);
@@ -53,13 +48,13 @@ public sealed class VolumeSpeed
             {
                 var sent = Stopwatch.GetTimestamp();
                 using (var snapshot = store.OpenSnapshot()) snapshot.TryGet("row1"u8, out var _);
-                await store.ConfirmReadAsync();
+                Require(await store.ConfirmReadAsync());
                 latencies[at] = Stopwatch.GetElapsedTime(sent).TotalMicroseconds;
             }
         })));
         var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
         Array.Sort(latencies);
-        TestContext.Out.WriteLine(
+        Console.Out.WriteLine(
             $"reads by {name}, depth {depth}: p50 {latencies[count / 2]:F1} us, p99 {latencies[count * 99 / 100]:F1} us, {count / seconds:F0}/s");
     }
 
@@ -73,13 +68,13 @@ public sealed class VolumeSpeed
             for (int at; (at = Interlocked.Increment(ref next)) < count;)
             {
                 var sent = Stopwatch.GetTimestamp();
-                await store.ExecuteAsync(new TestCluster.PutRow($"row{at}", new byte[100]));
+                Require(await store.ExecuteAsync(new PutRow($"row{at}", new byte[100])));
                 latencies[at] = Stopwatch.GetElapsedTime(sent).TotalMicroseconds;
             }
         })));
         var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
         Array.Sort(latencies);
-        TestContext.Out.WriteLine(
+        Console.Out.WriteLine(
             $"commit depth {depth}: p50 {latencies[count / 2]:F0} us, "
             + $"p99 {latencies[count * 99 / 100]:F0} us, {count / seconds:F0}/s");
     }
@@ -96,12 +91,12 @@ public sealed class VolumeSpeed
             while (Interlocked.Increment(ref next) <= count)
             {
                 var written = await store.WriteSliceAsync(data);
-                Assert.That(written.Outcome, Is.EqualTo(StoreOutcome.Ok));
+                Require(written.Outcome);
                 lock (slices) slices.Add(written.Slice);
             }
         })));
         var seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        TestContext.Out.WriteLine($"slice writes: {count * 4 / seconds:F0} MiB/s of client data");
+        Console.Out.WriteLine($"slice writes: {count * 4 / seconds:F0} MiB/s of client data");
         return slices;
     }
 
@@ -117,9 +112,19 @@ public sealed class VolumeSpeed
             for (int at; (at = Interlocked.Increment(ref next)) < pieces;)
             {
                 var outcome = await store.ReadSliceAsync(slices[at / 4], at % 4 * piece, buffer);
-                Assert.That(outcome, Is.EqualTo(StoreOutcome.Ok));
+                Require(outcome);
             }
         })));
-        TestContext.Out.WriteLine($"slice reads: {pieces / Stopwatch.GetElapsedTime(began).TotalSeconds:F0} MiB/s");
+        Console.Out.WriteLine($"slice reads: {pieces / Stopwatch.GetElapsedTime(began).TotalSeconds:F0} MiB/s");
+    }
+
+    private static void Require(StoreOutcome outcome)
+    {
+        if (outcome != StoreOutcome.Ok) throw new InvalidOperationException($"The volume returned {outcome}.");
+    }
+
+    private sealed class PutRow(string key, byte[] value) : Mutation
+    {
+        public override void Execute(MutationContext context) => context.Put(Encoding.UTF8.GetBytes(key), value);
     }
 }

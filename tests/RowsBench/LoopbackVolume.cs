@@ -1,0 +1,62 @@
+using Gateway.Replication;
+using Gateway.Replication.Control;
+using Gateway.Replication.Links;
+using Gateway.Replication.Nodes;
+using Gateway.Replication.Owner;
+using Gateway.Replication.Store;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Gateway.RowsBench;
+
+/// <summary>A new volume and its three nodes in this process, linked over TCP.</summary>
+internal sealed class LoopbackVolume(string directory) : IAsyncDisposable
+{
+    private static readonly LinkTrust Trust = new(ClusterSecret.FromKey(new byte[32]));
+
+    private readonly EmbeddedControlPlane _control = EmbeddedControlPlane.Open(Path.Join(directory, "control"));
+    private readonly Stack<IAsyncDisposable> _parts = new();
+
+    public async Task<IVolumeStore> StartAsync()
+    {
+        var options = new ReplicationOptions
+        {
+            Volume = "files",
+            Nodes = [await StartNodeAsync("n1"), await StartNodeAsync("n2"), await StartNodeAsync("n3")],
+            Trust = Trust,
+            OwnerAddress = "bench",
+            RowsDirectory = Path.Join(directory, "rows"),
+            ScrubBytesPerSecond = 0,
+        };
+        var site = Keep(new VolumeSite(options, _control, BootTimeProvider.Instance, NullLoggerFactory.Instance));
+        await site.OpenAsync(default);
+        await site.ControlRecord.AdmitFreshAsync(site.Peers, default);
+        await site.ControlRecord.ClaimEpochAboveAsync(0, default);
+        return Keep(await OwnedVolume.OpenAsync(site, default)).Store;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        while (_parts.TryPop(out var part)) await part.DisposeAsync();
+        _control.Dispose();
+    }
+
+    private async Task<NodeAddress> StartNodeAsync(string name)
+    {
+        var options = new NodeVolumesOptions
+        {
+            Node = name,
+            DataDirectory = Path.Join(directory, name),
+            Cluster = Trust.Cluster,
+            Failed = error => Console.Error.WriteLine($"{name}: {error}"),
+        };
+        var node = Keep(await NodeVolumes.OpenAsync(options, BootTimeProvider.Instance, NullLoggerFactory.Instance));
+        return new NodeAddress(name, Keep(await LoopbackListener.StartAsync(node, Trust)).Connector);
+    }
+
+    private T Keep<T>(T part)
+        where T : IAsyncDisposable
+    {
+        _parts.Push(part);
+        return part;
+    }
+}
