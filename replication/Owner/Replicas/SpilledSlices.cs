@@ -1,5 +1,4 @@
 using System.Threading.Channels;
-using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -9,7 +8,7 @@ namespace Gateway.Replication.Owner.Replicas;
 
 /// <summary>
 /// Slices whose bytes are stored in the journal, as rows, because fewer than W data nodes answered when they were written
-/// (ADR 18). <see cref="SpillDrain"/> deletes the rows later.
+/// (ADR 18). <see cref="Upkeep.SpillDrain"/> deletes the rows later.
 /// </summary>
 /// <remarks>
 /// Any thread. The bytes of a slice are copied once, and the copy is kept until the journal has them. So the copies need at most
