@@ -19,7 +19,9 @@ public sealed class BufferPool
     /// <param name="retainedBytesMax">Bytes kept for reuse; what is rented out does not count.</param>
     public BufferPool(int bufferBytesMax, long retainedBytesMax)
     {
-        Invariant.Holds(int.IsPow2(bufferBytesMax) && bufferBytesMax >= 1 << SmallestShift, "A size of buffers is odd.");
+        Invariant.Holds(
+            int.IsPow2(bufferBytesMax) && bufferBytesMax >= 1 << SmallestShift,
+            "The largest buffer size must be a power of two, and not below the smallest.");
         RetainedBytesMax = retainedBytesMax;
         _sizes = new Size[int.Log2(bufferBytesMax) - SmallestShift + 1];
         for (var rank = 0; rank < _sizes.Length; rank++) _sizes[rank] = new Size(1 << (SmallestShift + rank));
@@ -57,7 +59,7 @@ public sealed class BufferPool
         if (buffer.Length > _sizes[^1].Bytes) return;
 
         var size = _sizes[Rank(buffer.Length)];
-        Invariant.Holds(size.Bytes == buffer.Length, "a buffer was returned that no pool has lent");
+        Invariant.Holds(size.Bytes == buffer.Length, "a returned buffer was not rented from this pool");
         lock (_gate)
         {
             while (RetainedBytes + buffer.Length > RetainedBytesMax)

@@ -41,7 +41,7 @@ internal sealed class ControlFile(IDisk disk)
         catch (Exception error) when (error is JsonException or NullReferenceException or InvalidOperationException
             or FormatException)
         {
-            throw new ControlPlaneException($"{FileName} is no control record.", error);
+            throw new ControlPlaneException($"{FileName} is not a valid control record.", error);
         }
     }
 
@@ -64,7 +64,7 @@ internal sealed class ControlFile(IDisk disk)
         using var file = disk.Open(FileName);
         if (file.Length > FileBytesMax) throw new ControlPlaneException($"{FileName} is too large.");
         var bytes = new byte[file.Length];
-        return file.Read(0, bytes) == bytes.Length ? bytes : throw new ControlPlaneException($"{FileName} is cut off.");
+        return file.Read(0, bytes) == bytes.Length ? bytes : throw new ControlPlaneException($"{FileName} is truncated.");
     }
 
     private static string Format(IReadOnlyDictionary<string, ControlValue> values, long version)

@@ -86,7 +86,7 @@ internal sealed class ControlTable(
         if (_failure is null) return new Turn(_gate);
 
         _gate.Release();
-        throw new ControlPlaneException("The control record could not be written before.", _failure);
+        throw new ControlPlaneException("An earlier write of the control record failed.", _failure);
     }
 
     private ControlValue? Find(string key) =>

@@ -26,7 +26,7 @@ public sealed class EmbeddedControlPlane : IControlPlane, IDisposable
         Directory.CreateDirectory(directory);
         var directoryLock = DirectoryLock.TryTake(directory)
             ?? throw new ControlPlaneException(
-                $"{directory} is in use by another process, probably a nasgate that runs already: stop that, or use another directory.");
+                $"{directory} is in use by another process, probably a running nasgate: stop that one, or use another directory.");
         try
         {
             return new EmbeddedControlPlane(new LinuxDisk(directory), directoryLock);

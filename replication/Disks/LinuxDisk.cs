@@ -116,7 +116,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
     private string PathOf(string name)
     {
         if (name.Length == 0 || name is "." or ".." || name.Contains('/'))
-            throw new ArgumentException($"'{name}' is no single path component.", nameof(name));
+            throw new ArgumentException($"'{name}' is not a single path component.", nameof(name));
 
         return Path.Join(_path, name);
     }
@@ -128,7 +128,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
     // A directory entry is durable only after the directory that holds it was flushed. So this flushes the parent of each new level.
     private static void CreateDirectories(string path)
     {
-        if (!OperatingSystem.IsLinux()) throw new PlatformNotSupportedException("The disk rules are written for Linux.");
+        if (!OperatingSystem.IsLinux()) throw new PlatformNotSupportedException("Only Linux is supported.");
 
         const UnixFileMode mode = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
             | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;

@@ -156,6 +156,6 @@ public sealed partial class JournalLog
     private void ThrowIfPoisoned()
     {
         if (_isPoisoned)
-            throw new DiskException(DiskFault.Failed, "The journal met a failed write or flush and is closed for good.");
+            throw new DiskException(DiskFault.Failed, "The journal is permanently closed after a failed write or flush.");
     }
 }

@@ -129,7 +129,7 @@ internal sealed class SegmentSupply : IDisposable
     public JournalSegment Take()
     {
         if (Interlocked.Exchange(ref _spare, null) is { } ready) return ready;
-        if (!Prepare()) throw new DiskException(DiskFault.Full, "There is no room for another journal segment.");
+        if (!Prepare()) throw new DiskException(DiskFault.Full, "There is no space for another journal segment.");
         return Interlocked.Exchange(ref _spare, null)!;
     }
 

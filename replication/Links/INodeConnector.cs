@@ -30,7 +30,7 @@ public sealed class TcpNodeConnector(string host, int port) : INodeConnector
 
     private readonly int _port = port is > 0 and <= 65535
         ? port
-        : throw new ArgumentOutOfRangeException(nameof(port), port, "Not the port of a node.");
+        : throw new ArgumentOutOfRangeException(nameof(port), port, "Invalid node port.");
 
     public string Address => $"{host}:{_port}";
 

@@ -15,18 +15,18 @@ public sealed class LinkRefusedException(LinkRefusal reason, string? detail = nu
 
     private static string Explain(LinkRefusal reason, string? detail) => reason switch
     {
-        LinkRefusal.Version => "one of the two is of a version that is too old for the other; upgrade that",
+        LinkRefusal.Version => "the versions of gateway and node are incompatible; upgrade the older one",
         LinkRefusal.Cluster or LinkRefusal.Secret =>
-            "the secrets of the two differ; copy the secret file of one over that of the other (--secret-file), and start that again",
-        LinkRefusal.OtherNode => $"node {detail} answers there; mend the address in --nodes, or the node's --id",
+            "gateway and node have different secrets; copy the secret file (--secret-file) from one to the other, and restart that one",
+        LinkRefusal.OtherNode => $"this address belongs to node {detail}; correct the address in --nodes, or the node's --id",
         LinkRefusal.Unavailable =>
-            $"the node does not open its copy of the volume now{(detail is null ? "" : $", {detail}")}; it is asked again",
+            $"the node cannot open its copy of the volume now{(detail is null ? "" : $", {detail}")}; retrying",
         LinkRefusal.NotEncrypted =>
-            "the node takes links over TLS only; give the gateway certificates too (--tls-ca, --tls-cert, --tls-key)",
+            "the node accepts only TLS links; give the gateway certificates too (--tls-ca, --tls-cert, --tls-key)",
         LinkRefusal.Encrypted =>
-            "the gateway speaks TLS, and the node has no certificates; give it some too (--tls-ca, --tls-cert, --tls-key)",
+            "the gateway uses TLS, but the node has no certificates; give the node certificates too (--tls-ca, --tls-cert, --tls-key)",
         LinkRefusal.Certificate =>
-            $"the other one's certificate is not believed, {detail ?? "nobody says why"}; nasgate cluster renew makes new ones",
-        _ => "the other side gives no reason",
+            $"the peer's certificate is not trusted, {detail ?? "no reason given"}; nasgate cluster renew issues new ones",
+        _ => "the peer gave no reason",
     };
 }

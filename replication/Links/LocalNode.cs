@@ -25,7 +25,7 @@ public sealed class LocalNode(NodeConnectionHandler handler) : INodeConnector, I
         cancellation.ThrowIfCancellationRequested();
         lock (_gate)
         {
-            if (_closed || _links == LinksMax) throw new IOException("the node takes no link");
+            if (_closed || _links == LinksMax) throw new IOException("the node does not accept links");
             _links++;
         }
 

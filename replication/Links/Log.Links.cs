@@ -6,10 +6,10 @@ namespace Gateway.Replication.Links;
 internal static partial class Log
 {
     [LoggerMessage(3001, LogLevel.Warning,
-        "A link from {Peer} was refused: {Reason}. Further ones of this kind are not logged.")]
+        "A link from {Peer} was refused: {Reason}. Further refusals of this kind are not logged.")]
     public static partial void Refused(ILogger logger, IPAddress? peer, string reason);
 
-    [LoggerMessage(3002, LogLevel.Warning, "The link from {Peer} was closed, it sent {Violation}.")]
+    [LoggerMessage(3002, LogLevel.Warning, "The link from {Peer} was closed because it sent {Violation}.")]
     public static partial void Violation(ILogger logger, EndPoint? peer, string violation);
 
     [LoggerMessage(3003, LogLevel.Debug, "The link from {Peer} ended: {Cause}.")]

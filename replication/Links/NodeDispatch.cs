@@ -62,7 +62,7 @@ internal sealed class NodeDispatch
     private async ValueTask<Task> BeginWriteAsync(FrameHeader header, WriteSliceRequest request, CancellationToken closing)
     {
         if (header.PayloadBytes != request.Slice.Length || header.PayloadCrc != request.Slice.Crc32C)
-            throw new WireViolationException("a slice whose bytes are not those of its reference");
+            throw new WireViolationException("a slice that does not match its length or checksum");
 
         await _payloads.TakeAsync(header.PayloadBytes, closing);
         LentPayload received;

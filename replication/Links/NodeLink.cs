@@ -117,7 +117,7 @@ public sealed class NodeLink : IAsyncDisposable
         }
         catch (Exception error) when (NodeLinkSession.IsLinkFailure(error))
         {
-            _problem = error is OperationCanceledException ? "it does not answer in time" : error.Message.TrimEnd('.');
+            _problem = error is OperationCanceledException ? "connection timed out" : error.Message.TrimEnd('.');
             if (!_downLogged && !_closing.IsCancellationRequested) Log.Down(_logger, Node, _problem);
             _downLogged = true;
         }

@@ -111,7 +111,7 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
 
             PendingRequest? pending;
             lock (_gate) _pending.Remove(header.RequestId, out pending);
-            if (pending is null) throw new WireViolationException($"a reply to no request, {header.RequestId}");
+            if (pending is null) throw new WireViolationException($"a reply to the unknown request {header.RequestId}");
             await pending.ReceiveAsync(_input, cancellation);
         }
     }
@@ -129,7 +129,7 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
             }
 
             if (oldest != long.MaxValue && time.GetElapsedTime(oldest) > options.RequestTimeout)
-                throw new IOException("a request was not answered in time");
+                throw new IOException("a request timed out");
         }
     }
 

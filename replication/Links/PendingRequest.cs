@@ -46,7 +46,7 @@ internal sealed class PendingRequest<TReply>(int payloadBytes, long sentAt) : Pe
         {
             var reply = WireMessages.Decode<TReply>(input.Head);
             var length = input.Header.PayloadBytes;
-            if (length != 0 && length != payloadBytes) throw new WireViolationException($"{length} bytes nobody asked for");
+            if (length != 0 && length != payloadBytes) throw new WireViolationException($"{length} unexpected bytes");
 
             var payload = length != 0 ? await input.TakePayloadAsync(cancellation) : default;
             _answer.TrySetResult(new LinkAnswer<TReply>(true, reply, payload));

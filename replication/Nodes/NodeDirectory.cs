@@ -89,9 +89,9 @@ internal sealed class NodeDirectory : IDisposable
         var nameHash = HashOf(options.Node);
         var superblock = NodeStateFile.Open(disk, options.Cluster, nameHash, DrawIncarnation);
         if (superblock.Cluster != options.Cluster)
-            throw new NodeStartException($"{disk.DirectoryPath} holds data of another cluster.");
+            throw new NodeStartException($"{disk.DirectoryPath} contains data of another cluster.");
         if (superblock.NameHash != nameHash)
-            throw new NodeStartException($"{disk.DirectoryPath} holds the data of another node than {options.Node}.");
+            throw new NodeStartException($"{disk.DirectoryPath} contains the data of a node other than {options.Node}.");
 
         var isSuspect = SuspectMark.IsSet(disk);
         var space = disk.Space;

@@ -72,13 +72,13 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
         if (File.Exists(Path.Combine(options.DataDirectory, NodeStateFile.FileName)))
         {
             throw new NodeStartException(
-                $"{options.DataDirectory} was made by an earlier version, which kept one volume there: move what is in it "
+                $"{options.DataDirectory} was created by an earlier version, which kept one volume there: move its contents "
                 + $"to {root}/ID, where ID is the volumeId in the gateway's control.json.");
         }
 
         var directoryLock = DirectoryLock.TryTake(options.DataDirectory)
             ?? throw new NodeStartException(
-                $"{options.DataDirectory} is used by another process, probably a nasgate that runs already: stop that, or use "
+                $"{options.DataDirectory} is used by another process, probably a running nasgate: stop that one, or use "
                 + "another directory.");
         var volumes = new NodeVolumes(options, directoryLock, time, loggers);
         try
@@ -98,9 +98,9 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
 
     public NodeEntry Enter(Guid volume)
     {
-        if (_closed) throw new LinkRefusedException(LinkRefusal.Unavailable, "it ends");
+        if (_closed) throw new LinkRefusedException(LinkRefusal.Unavailable, "it is shutting down");
         if (_copies.Count >= VolumesMax && !_copies.ContainsKey(volume))
-            throw new LinkRefusedException(LinkRefusal.Unavailable, $"it has {VolumesMax} of others, and takes no more");
+            throw new LinkRefusedException(LinkRefusal.Unavailable, $"it already has the maximum of {VolumesMax} volumes");
 
         var copy = CopyOf(volume);
         try

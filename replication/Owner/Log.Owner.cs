@@ -7,14 +7,14 @@ namespace Gateway.Replication.Owner;
 
 internal static partial class Log
 {
-    [LoggerMessage(3101, LogLevel.Critical, "The owner of epoch {Epoch} failed; nothing more is served.")]
+    [LoggerMessage(3101, LogLevel.Critical, "The owner of epoch {Epoch} failed; the volume is no longer served.")]
     public static partial void OwnerFailed(ILogger logger, ulong epoch, Exception failure);
 
     [LoggerMessage(3102, LogLevel.Warning, "The owner of epoch {Epoch} stopped: {Reason}.")]
     public static partial void OwnerStopped(ILogger logger, ulong epoch, OwnerStopReason reason);
 
     [LoggerMessage(3104, LogLevel.Information,
-        "Node {Node} is level: nothing is owed to it any more ({Slices} slices copied so far).")]
+        "Node {Node} is caught up: it lacks no slices ({Slices} slices copied so far).")]
     public static partial void Healed(ILogger logger, string node, long slices);
 
     [LoggerMessage(3105, LogLevel.Warning, "Scrub found slice {Slice} damaged on node {Node}; it will be repaired.")]
@@ -24,12 +24,12 @@ internal static partial class Log
     public static partial void VolumeCreated(ILogger logger, string volume);
 
     [LoggerMessage(3107, LogLevel.Warning,
-        "Node {Node} has another copy than the one recorded ({Incarnation:x16}): it is admitted as emptied "
-        + "and will be filled.")]
+        "Node {Node} has a different copy than the one recorded ({Incarnation:x16}): it is admitted as empty "
+        + "and will be healed.")]
     public static partial void MemberReplaced(ILogger logger, string node, ulong incarnation);
 
     [LoggerMessage(3108, LogLevel.Warning,
-        "The rows are older than the journal reaches: they are rebuilt from the checkpoint at index {Index}.")]
+        "The rows are older than the start of the journal: rebuilding them from the checkpoint at index {Index}.")]
     public static partial void Rebuilding(ILogger logger, ulong index);
 
     [LoggerMessage(3109, LogLevel.Error, "The control record of volume {Volume} could not be changed: {Cause}.")]
@@ -41,19 +41,19 @@ internal static partial class Log
     [LoggerMessage(3111, LogLevel.Information, "Volume {Volume}: ownership released, cleanly: {Clean}.")]
     public static partial void Released(ILogger logger, string volume, bool clean);
 
-    [LoggerMessage(3112, LogLevel.Information, "No slice rides in the journal any more: enough data nodes have all of them.")]
+    [LoggerMessage(3112, LogLevel.Information, "No spilled slices remain in the journal: all are stored on enough data nodes.")]
     public static partial void SpillDrained(ILogger logger);
 
     [LoggerMessage(3113, LogLevel.Warning,
-        "Old values of run {Run} cannot be loaded from the nodes: {Outcome}. The past before them cannot be read here.")]
+        "Old values of run {Run} cannot be loaded from the nodes: {Outcome}. Earlier history cannot be read on this gateway.")]
     public static partial void HistoryNotLoaded(ILogger logger, uint run, StoreOutcome outcome);
 
     [LoggerMessage(3114, LogLevel.Warning,
-        "The clock went back by {Step} at {At:u}. Files and snapshots from while it was wrong keep their wrong times.")]
+        "The clock went back by {Step} at {At:u}. Files and snapshots created while it was wrong keep their timestamps.")]
     public static partial void ClockWentBack(ILogger logger, TimeSpan step, DateTimeOffset at);
 
     [LoggerMessage(3115, LogLevel.Error,
-        "The rows of volume {Volume} on this gateway are damaged, and are built again from the nodes. {Cause}")]
+        "The rows of volume {Volume} on this gateway are damaged and will be rebuilt from the nodes. {Cause}")]
     public static partial void RowsDamaged(ILogger logger, string volume, string cause);
 
     [LoggerMessage(3116, LogLevel.Information, "Volume {Volume}: rebuilding the rows from the nodes, because {Reason}.")]
@@ -62,13 +62,13 @@ internal static partial class Log
     [LoggerMessage(3120, LogLevel.Information, "Volume {Volume}: its members are changing to {Members}.")]
     public static partial void MembersChanging(ILogger logger, string volume, string members);
 
-    [LoggerMessage(3121, LogLevel.Information, "Volume {Volume}: its members are {Members} now.")]
+    [LoggerMessage(3121, LogLevel.Information, "Volume {Volume}: its members are now {Members}.")]
     public static partial void MembersChanged(ILogger logger, string volume, string members);
 
-    [LoggerMessage(3122, LogLevel.Information, "Node {Node} has left and deletes its copy.")]
+    [LoggerMessage(3122, LogLevel.Information, "Node {Node} has left and is deleting its copy.")]
     public static partial void MemberRetired(ILogger logger, string node);
 
     [LoggerMessage(3123, LogLevel.Warning,
-        "Node {Node} has left and could not be told: its directory may be deleted, or it may join again.")]
+        "Node {Node} has left but could not be notified: you can delete its directory, or add the node again.")]
     public static partial void MemberNotTold(ILogger logger, string node);
 }

@@ -176,7 +176,7 @@ public sealed class OwnedVolume : IAsyncDisposable
         {
             throw store.Failure is { } failure
                 ? new IOException($"Volume {site.Options.Volume} cannot be recovered: {failure.Message}", failure)
-                : new VolumeLostException($"Volume {site.Options.Volume} was lost while it was recovered.");
+                : new VolumeLostException($"Volume {site.Options.Volume} was lost to this gateway during recovery.");
         }
 
         site.AppliedHandover = null;

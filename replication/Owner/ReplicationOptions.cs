@@ -100,18 +100,18 @@ public sealed record ReplicationOptions
             throw new ArgumentException("Two nodes have the same name.");
 
         if (!QuorumRule.HasEnoughData(Nodes.Count, Nodes.Count(node => !node.Witness)))
-            throw new ArgumentException("More nodes are witnesses than the loss of data nodes allows.");
+            throw new ArgumentException("Too many nodes are witnesses to tolerate the loss of data nodes.");
 
         foreach (var node in Nodes)
         {
             if (node.Node.Length is 0 or > SystemRows.NodeBytesMax)
-                throw new ArgumentException($"The node '{node.Node}' has no usable name.");
+                throw new ArgumentException($"'{node.Node}' is not a valid node name.");
         }
 
         if (LeaseMilliseconds is < 500 or > 60_000)
-            throw new ArgumentException($"A lease takes 0.5 to 60 seconds, not {LeaseMilliseconds} ms.");
+            throw new ArgumentException($"The lease must be 0.5 to 60 seconds, not {LeaseMilliseconds} ms.");
 
         if (SliceWriteBytesMax < 4 << 20 || StragglerBytesMax < SliceWriteBytesMax + (4 << 20))
-            throw new ArgumentException("The bounds for slices on their way are too small.");
+            throw new ArgumentException("The limits for slices in flight are too small.");
     }
 }

@@ -73,7 +73,7 @@ internal sealed class VolumeSite : IAsyncDisposable
             if (Peers.Find(member.NodeId) is null && await ConnectAsync(member.NodeId, cancellation) is null)
             {
                 throw new VolumeLostException(
-                    $"Nobody says where node {member.NodeId} of volume {Options.Volume} is: give its address with --nodes.");
+                    $"The address of node {member.NodeId} of volume {Options.Volume} is unknown: specify it with --nodes.");
             }
         }
 

@@ -111,7 +111,7 @@ internal sealed class VolumeStatusView(
     private string DescribeDebt(NodePeer peer)
     {
         if (!peer.IsUp) return $"{peer.Node} does not answer";
-        if (peer.IsOverdue) return $"{peer.Node} does not take slices in time";
+        if (peer.IsOverdue) return $"{peer.Node} does not store slices in time";
         return work.Owed.CountOf(peer) is > 0 and var count ? $"{peer.Node} lacks {count} slices" : "";
     }
 }

@@ -28,7 +28,7 @@ internal sealed unsafe class LmdbCursor(LmdbReader reader, uint table, nint hand
         _key = default;
     }
 
-    private static InvalidOperationException NoRow() => new("The cursor stands on no row.");
+    private static InvalidOperationException NoRow() => new("The cursor is not positioned on a row.");
 
     private bool Move(Lmdb.Bytes key, Lmdb.CursorMove move)
     {

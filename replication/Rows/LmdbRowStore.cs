@@ -139,7 +139,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     public void Publish()
     {
-        Invariant.Holds(!_isPrepared, "What is only prepared is never published.");
+        Invariant.Holds(!_isPrepared, "A prepared batch must be staged before it is published.");
         if (_transaction == 0) return;
         try
         {

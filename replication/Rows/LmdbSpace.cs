@@ -90,8 +90,8 @@ internal sealed class LmdbSpace : IDisposable
     /// <summary>What an operator reads of it.</summary>
     public static DiskException FullAt(string directory, Exception? cause) => new(
         DiskFault.Full,
-        $"There is no room for the rows on the file system of {directory}. "
-        + "They are a copy of what the nodes have: nothing is lost, and it goes on by itself when there is room.",
+        $"There is no space for the rows on the file system of {directory}. "
+        + "They are a copy of data on the nodes: nothing is lost, and service resumes automatically when space is free.",
         cause);
 
     private void Allocate(long bytes)

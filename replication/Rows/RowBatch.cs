@@ -143,6 +143,6 @@ public ref struct RowBatchReader(ReadOnlySpan<byte> batch)
             if (next < 0x80) return length;
         }
 
-        throw new InvalidDataException("A row batch has a broken length.");
+        throw new InvalidDataException("A row batch has an invalid length.");
     }
 }

@@ -41,7 +41,7 @@ public sealed class RowList(IReadOnlyList<(byte[] Key, byte[] Value)> rows) : IR
 
         private (byte[] Key, byte[] Value) Row => _at >= 0 && _at < list.Count
             ? list[_at]
-            : throw new InvalidOperationException("The cursor stands on no row.");
+            : throw new InvalidOperationException("The cursor is not positioned on a row.");
 
         public bool Seek(ReadOnlySpan<byte> key)
         {

@@ -13,9 +13,9 @@ internal sealed class RowTreeCursor(Func<RowTree.Node?> currentRoot) : IRowCurso
     private byte[]? _value;
     private bool _positioned;
 
-    public ReadOnlySpan<byte> Key => _key ?? throw new InvalidOperationException("The cursor stands on no row.");
+    public ReadOnlySpan<byte> Key => _key ?? throw new InvalidOperationException("The cursor is not positioned on a row.");
 
-    public ReadOnlySpan<byte> Value => _value ?? throw new InvalidOperationException("The cursor stands on no row.");
+    public ReadOnlySpan<byte> Value => _value ?? throw new InvalidOperationException("The cursor is not positioned on a row.");
 
     public bool Seek(ReadOnlySpan<byte> key)
     {

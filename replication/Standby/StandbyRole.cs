@@ -58,7 +58,7 @@ internal sealed class StandbyRole : IAsyncDisposable
         while (true)
         {
             cancellation.ThrowIfCancellationRequested();
-            if (Tail.Failure is { } failure) throw new IOException($"The rows cannot be kept level: {failure.Message}", failure);
+            if (Tail.Failure is { } failure) throw new IOException($"The rows cannot be kept up to date: {failure.Message}", failure);
 
             // While this gateway must not take the volume over yet, it does not announce itself as ready. Otherwise the owner
             // could hand the volume over, and nobody would serve it until the owner took it back.

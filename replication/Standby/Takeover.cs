@@ -60,7 +60,7 @@ internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, strin
         }
         catch (VolumeLostException lost) when (lost.NeedsPerson)
         {
-            Waits = $"a person: {lost.Message.TrimEnd('.')}";
+            Waits = $"manual action: {lost.Message.TrimEnd('.')}";
             if (Waits != told) StandbyLog.NeedsPerson(logger, site.Options.Volume, lost.Message);
             Pause = decision.Epoch == 0 ? NewVolumePause : PersonPause;
         }
@@ -73,7 +73,7 @@ internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, strin
     }
 
     /// <summary>Describes what a volume waits for after a failure, when the next attempt is made automatically.</summary>
-    public static string NextTryAfter(string problem) => $"the next try, after one that failed: {problem.TrimEnd('.')}";
+    public static string NextTryAfter(string problem) => $"the next attempt; the last one failed: {problem.TrimEnd('.')}";
 
     /// <summary>Reports how long each step took. Must be called when the server has begun to answer clients.</summary>
     public TakeoverReport Report(OwnedVolume owned)

@@ -257,10 +257,10 @@ public sealed class VolumeLifecycle : IAsyncDisposable
         if (_owned is { LeaseValid: true }) return null;
 
         var nodes = VolumeWait.ForNodes(_site.Peers);
-        if (_owned is not null) return nodes ?? "its nodes to answer, which are connected and silent";
+        if (_owned is not null) return nodes ?? "its nodes, which are connected but do not answer";
         if (_news?.Owner is { } owner && owner.Gateway != _options.Gateway) return null;
         return nodes ?? _awaited ?? (_news is { Record: { Epoch: > 0 } record } && _state == "standby"
-            ? $"the lease to end of the gateway that had it last, {record.OwnerAddress}"
+            ? $"the lease of the previous owner, {record.OwnerAddress}, to expire"
             : "the control plane, and links to its nodes");
     }
 

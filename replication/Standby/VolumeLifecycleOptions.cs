@@ -34,6 +34,6 @@ public sealed record VolumeLifecycleOptions
     {
         Replication.Validate();
         if (Gateway.Length == 0 || Gateway.Contains('/') || System.Text.Encoding.UTF8.GetByteCount(Gateway) > GatewayBytesMax)
-            throw new ArgumentException($"'{Gateway}' is no name of a gateway.");
+            throw new ArgumentException($"'{Gateway}' is not a valid gateway name.");
     }
 }

@@ -17,8 +17,8 @@ internal static class VolumeWait
         var isNew = record.Epoch == 0;
         if (!isNew && record.IsHeldByMajorities(node => !missing.Contains(node))) return null;
 
-        var wanted = isNew ? $"all {members.Count} nodes, as a new volume does" : $"a majority of its {members.Count} nodes";
-        var reasons = missing.Select(node => $"{node} is not reached ({peers.Find(node)?.Problem ?? "not tried yet"})");
+        var wanted = isNew ? $"all {members.Count} nodes, which a new volume needs" : $"a majority of its {members.Count} nodes";
+        var reasons = missing.Select(node => $"{node} is unreachable ({peers.Find(node)?.Problem ?? "not tried yet"})");
         return $"{wanted}: {string.Join("; ", reasons)}";
     }
 }

@@ -29,7 +29,7 @@ public sealed record ClockStep(long From, long To)
     public static ClockStep? Find(IRowReader rows)
     {
         if (!rows.TryGet(Key, out var value)) return null;
-        if (value.Length != ValueBytes) throw new InvalidDataException("The row of the clock's last step has another length.");
+        if (value.Length != ValueBytes) throw new InvalidDataException("The row of the clock's last step has an invalid length.");
         return new ClockStep(BinaryPrimitives.ReadInt64LittleEndian(value), BinaryPrimitives.ReadInt64LittleEndian(value[8..]));
     }
 

@@ -23,14 +23,14 @@ internal sealed class MergedCursor(OverlayOrder order, IRowCursor committed) : I
     {
         Standing.Committed => committed.Key,
         Standing.Changed => _changed!.Key,
-        _ => throw new InvalidOperationException("The cursor stands on no row."),
+        _ => throw new InvalidOperationException("The cursor is not positioned on a row."),
     };
 
     public ReadOnlySpan<byte> Value => _standing switch
     {
         Standing.Committed => committed.Value,
         Standing.Changed when !_changed!.IsDeleted => _changed.Value,
-        _ => throw new InvalidOperationException("The cursor stands on no row."),
+        _ => throw new InvalidOperationException("The cursor is not positioned on a row."),
     };
 
     public bool Seek(ReadOnlySpan<byte> key)

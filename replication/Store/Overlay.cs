@@ -78,7 +78,7 @@ internal sealed class Overlay
             Recycle(row);
         }
 
-        Invariant.Holds(Count == 0, "The overlay is empty when nothing is under way.");
+        Invariant.Holds(Count == 0, "The overlay is empty when no mutation is in progress.");
         Order.Clear();
     }
 

@@ -37,7 +37,7 @@ internal sealed class OverlayOrder
         var at = FindBlock(key);
         var block = _blocks[at];
         var index = block.LowerBound(key);
-        Invariant.Holds(index < block.Count && block.Rows[index] == row, "An overlay row stands where its key says.");
+        Invariant.Holds(index < block.Count && block.Rows[index] == row, "An overlay row is at the position of its key.");
         block.RemoveAt(index);
         if (block.Count == 0) _blocks.RemoveAt(at);
     }

@@ -122,7 +122,7 @@ public static class SpilledRows
         for (var found = cursor.Seek(key); found && count < destination.Length; found = cursor.Seek(key))
         {
             if (!TryReadKey(cursor.Key, out var id, out _)) break;
-            Invariant.Holds(cursor.Value.Length > HeadBytes, "A row of a spilled slice has a head.");
+            Invariant.Holds(cursor.Value.Length > HeadBytes, "A row of a spilled slice has a header.");
             destination[count++] = new SliceRef(
                 id,
                 BinaryPrimitives.ReadInt32LittleEndian(cursor.Value),

@@ -74,7 +74,7 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
         }
         else
         {
-            if (IsKnown(key)) throw new InvalidOperationException($"Slice {slice.Id} is referenced already, or was discarded.");
+            if (IsKnown(key)) throw new InvalidOperationException($"Slice {slice.Id} is already referenced, or was discarded.");
             CheckWritten(slice);
             _new.Add(slice.Id);
         }

@@ -8,9 +8,9 @@ internal static partial class StoreLog
     public static partial void CheckpointWritten(ILogger logger, ulong index, long rows, long bytes);
 
     [LoggerMessage(
-        4002, LogLevel.Warning, "No checkpoint could be written: {Outcome}. The journal grows until one is.")]
+        4002, LogLevel.Warning, "No checkpoint could be written: {Outcome}. The journal keeps growing until a checkpoint succeeds.")]
     public static partial void CheckpointFailed(ILogger logger, StoreOutcome outcome);
 
-    [LoggerMessage(4003, LogLevel.Error, "The volume stops: its sequencer failed.")]
+    [LoggerMessage(4003, LogLevel.Error, "The volume is stopping: its sequencer failed.")]
     public static partial void SequencerFailed(ILogger logger, Exception failure);
 }

@@ -75,7 +75,7 @@ internal sealed class EtcdClient : IDisposable
     }
 
     private static ControlPlaneException Lost(EtcdMember member, EtcdException error) =>
-        new($"etcd at {member.Address} may have made the change or not: {error.Message}", error);
+        new($"etcd at {member.Address} may or may not have applied the change: {error.Message}", error);
 
     private ControlPlaneException Silence(EtcdException error) =>
         new($"etcd does not answer at {string.Join(", ", _members.Select(member => member.Address))}: {error.Message}", error);

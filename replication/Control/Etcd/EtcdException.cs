@@ -67,8 +67,8 @@ internal sealed class EtcdException(Status status) : Exception(Describe(status),
     private static string Describe(Status status) => status.DebugException switch
     {
         null => status.Detail.Length > 0 ? status.Detail : status.StatusCode.ToString(),
-        var cause when IsConnectTimeout(cause) => "no connection in time",
-        InvalidProtocolBufferException malformed => $"what answers is no etcd: {malformed.Message}",
+        var cause when IsConnectTimeout(cause) => "connection timed out",
+        InvalidProtocolBufferException malformed => $"the server is not etcd: {malformed.Message}",
 
         // Its own message only refers to the inner exception.
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } tls => tls.GetBaseException().Message,

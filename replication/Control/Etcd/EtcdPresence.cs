@@ -123,7 +123,7 @@ internal sealed class EtcdPresence : IControlPresence
             var life = await _lease.RenewAsync(_ended.Token);
             if (life <= TimeSpan.Zero)
             {
-                Lose("its lease has run out");
+                Lose("its lease has expired");
                 return false;
             }
 

@@ -68,7 +68,7 @@ internal static class EtcdTransport
         Read(file, () =>
         {
             policy.CustomTrustStore.ImportFromPemFile(file);
-            return policy.CustomTrustStore.Count > 0 ? file : throw new CryptographicException("there is no certificate in it");
+            return policy.CustomTrustStore.Count > 0 ? file : throw new CryptographicException("the file contains no certificate");
         });
         return policy;
     }

@@ -51,7 +51,7 @@ internal sealed class EtcdWatch(EtcdStore store, string prefix, TimeProvider tim
             {
                 // If the caller is cancelled, the next call continues with the same read.
                 _next ??= changes.MoveNext(CancellationToken.None);
-                if (!await _next.WaitAsync(cancellation)) throw Broken("it was ended");
+                if (!await _next.WaitAsync(cancellation)) throw Broken("the stream was closed");
 
                 changed |= Apply(changes.Current);
                 _next = changes.MoveNext(CancellationToken.None);
@@ -71,7 +71,7 @@ internal sealed class EtcdWatch(EtcdStore store, string prefix, TimeProvider tim
     private bool Apply(WatchResponse answer)
     {
         // etcd does not always say that it has given up a watch whose changes are compacted away.
-        if (answer.Canceled || answer.CompactRevision != 0) throw Broken($"etcd gave it up, {answer.CancelReason}");
+        if (answer.Canceled || answer.CompactRevision != 0) throw Broken($"etcd cancelled it, {answer.CancelReason}");
 
         foreach (var change in answer.Events)
         {

@@ -64,7 +64,7 @@ public sealed class LinkAuthority : IDisposable
             throw new CertificateException(error.Message, error);
         }
 
-        throw new CertificateException("none of the certificates is of an authority with this key");
+        throw new CertificateException("the key does not belong to any certificate authority in the file");
     }
 
     /// <summary>The private key, PKCS #8.</summary>
@@ -83,8 +83,9 @@ public sealed class LinkAuthority : IDisposable
     /// <exception cref="CertificateException">The authority has expired.</exception>
     public IssuedCertificate Issue(LinkRole role, string name, DateTimeOffset now, TimeSpan life)
     {
-        if (role == LinkRole.Authority || !LinkIdentity.IsName(name)) throw new ArgumentException($"'{name}' is no name.", nameof(name));
-        if (now >= Expires) throw new CertificateException($"the authority has expired, at {Expires:u}");
+        if (role == LinkRole.Authority || !LinkIdentity.IsName(name))
+            throw new ArgumentException($"'{name}' is not a valid name.", nameof(name));
+        if (now >= Expires) throw new CertificateException($"the certificate authority expired at {Expires:u}");
 
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = LinkRequest.OfHolder(new LinkIdentity(Cluster, role, name), key, _certificate);
@@ -129,5 +130,5 @@ public sealed class LinkAuthority : IDisposable
 public sealed record IssuedCertificate(string CertificatePem, string KeyPem, DateTimeOffset Expires)
 {
     // The compiler would print the key.
-    public override string ToString() => $"a certificate until {Expires:u}";
+    public override string ToString() => $"a certificate valid until {Expires:u}";
 }

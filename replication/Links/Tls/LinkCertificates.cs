@@ -38,10 +38,10 @@ internal sealed class LinkCertificates
         var all = Import(files.Certificate, texts.Certificate);
         var certificate = Join(files, texts);
         var own = LinkIdentity.TryRead(certificate)
-            ?? throw new CertificateException($"{files.Certificate}: it does not say which node or gateway it is for");
+            ?? throw new CertificateException($"{files.Certificate}: the certificate does not name a node or gateway");
         var made = Assemble(files, own, certificate, all, authorities);
         var cause = own.Role == LinkRole.Authority
-            ? "it is an authority's own"
+            ? "it is the certificate of a certificate authority"
             : made.WhyRefused(certificate, all, own.Role, own.Name, now);
         return cause is null ? made : throw new CertificateException($"{files.Certificate}: {cause}");
     }
@@ -71,8 +71,8 @@ internal sealed class LinkCertificates
         }
 
         if (LinkIdentity.TryRead(peer) is not { } identity) return "it names no node or gateway";
-        if (identity.Cluster != Own.Cluster) return $"it is of another cluster, {identity}";
-        if (identity.Role != role) return $"it is for {identity}, which is no {(role == LinkRole.Node ? "node" : "gateway")}";
+        if (identity.Cluster != Own.Cluster) return $"it belongs to another cluster, {identity}";
+        if (identity.Role != role) return $"it is for {identity}, which is not a {(role == LinkRole.Node ? "node" : "gateway")}";
         return name is not null && identity.Name != name ? $"it is for {identity}, not for {name}" : null;
     }
 
@@ -101,10 +101,10 @@ internal sealed class LinkCertificates
     {
         var status = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
         if ((status & (X509ChainStatusFlags.UntrustedRoot | X509ChainStatusFlags.PartialChain)) != 0)
-            return "no authority of this cluster has issued it";
-        if (peer.NotAfter.ToUniversalTime() < now.UtcDateTime) return $"it has expired, at {peer.NotAfter.ToUniversalTime():u}";
+            return "it was not issued by a certificate authority of this cluster";
+        if (peer.NotAfter.ToUniversalTime() < now.UtcDateTime) return $"it expired at {peer.NotAfter.ToUniversalTime():u}";
         return peer.NotBefore.ToUniversalTime() > now.UtcDateTime
-            ? $"it begins only at {peer.NotBefore.ToUniversalTime():u}"
+            ? $"it is not valid before {peer.NotBefore.ToUniversalTime():u}"
             : $"it is not valid: {status}";
     }
 
@@ -120,7 +120,7 @@ internal sealed class LinkCertificates
             throw new CertificateException($"{file}: {error.Message}", error);
         }
 
-        return certificates.Count > 0 ? certificates : throw new CertificateException($"{file}: there is no certificate in it");
+        return certificates.Count > 0 ? certificates : throw new CertificateException($"{file}: the file contains no certificate");
     }
 
     private static LinkCertificates Assemble(
@@ -148,7 +148,7 @@ internal sealed class LinkCertificates
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new CertificateException($"{files.Certificate} and {files.Key} do not belong together: {error.Message}", error);
+            throw new CertificateException($"{files.Certificate} and {files.Key} do not match: {error.Message}", error);
         }
     }
 }

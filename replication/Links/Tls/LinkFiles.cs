@@ -19,7 +19,7 @@ public sealed record LinkFiles(string Certificate, string Key, string Authoritie
 
     private string ReadKey() => (ModeOf(Key) & NotForOthers) == 0
         ? ReadText(Key)
-        : throw new CertificateException($"{Key}: others may read or change the key: chmod 600 {Key}");
+        : throw new CertificateException($"{Key}: other users can read or change the key; run chmod 600 {Key}");
 
     private static UnixFileMode ModeOf(string file) => Try(file, File.GetUnixFileMode);
 

@@ -59,7 +59,7 @@ public sealed class LinkTls : IAsyncDisposable
         var expected = new LinkIdentity(cluster ?? first.Own.Cluster, role, name ?? first.Own.Name);
         return first.Own == expected
             ? new LinkTls(watch, first, time, logger)
-            : throw new CertificateException($"{files.Certificate}: it is for {first.Own}, and this is {expected}");
+            : throw new CertificateException($"{files.Certificate}: it is for {first.Own}, but this process is {expected}");
     }
 
     public async ValueTask DisposeAsync()

@@ -33,7 +33,7 @@ internal sealed class TlsHandshake(LinkCertificates certificates, LinkRole peer,
             await stream.DisposeAsync();
             throw _cause is { } cause
                 ? new LinkRefusedException(LinkRefusal.Certificate, cause)
-                : new IOException($"no TLS with the peer, which may have no certificates: {error.GetBaseException().Message}", error);
+                : new IOException($"TLS failed; the peer may have no certificates: {error.GetBaseException().Message}", error);
         }
         catch
         {
@@ -67,7 +67,7 @@ internal sealed class TlsHandshake(LinkCertificates certificates, LinkRole peer,
     {
         if (shown is not X509Certificate2 certificate)
         {
-            _cause = "it has shown none";
+            _cause = "none was presented";
             return false;
         }
 

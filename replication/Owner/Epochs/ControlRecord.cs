@@ -82,7 +82,7 @@ internal sealed class ControlRecord(
             // The members may have changed within the epoch. That is no reason to give up.
             _current = await ReadAsync(cancellation) ?? throw Gone();
             if (Record.Epoch == epoch + 1 && Record.OwnerId == owner) return;
-            if (Record.Epoch != epoch) throw new VolumeLostException($"Another gateway was faster to take volume {options.Volume}.");
+            if (Record.Epoch != epoch) throw new VolumeLostException($"Another gateway took over volume {options.Volume} first.");
             if (attempt == AttemptsMax || failure is { IsRefusal: true }) throw failure ?? ChangesAllTheTime();
             try
             {
@@ -106,7 +106,7 @@ internal sealed class ControlRecord(
             _current = await ReadAsync(cancellation) ?? throw Gone();
         }
 
-        throw new VolumeLostException($"Others take volume {options.Volume} faster than this process.");
+        throw new VolumeLostException($"Other gateways keep taking over volume {options.Volume} first.");
     }
 
     /// <summary>
@@ -128,7 +128,7 @@ internal sealed class ControlRecord(
                 var found = await ReadAsync(cancellation) ?? throw Gone();
                 if (found.Record.Epoch != mine.Epoch || found.Record.OwnerId != mine.OwnerId) return null;
                 if (found.Record.ConfigGeneration < mine.ConfigGeneration)
-                    throw new ControlPlaneException($"The record of volume {options.Volume} is older than it was.");
+                    throw new ControlPlaneException($"The record of volume {options.Volume} has reverted to an older version.");
 
                 _current = found;
                 if (change(found.Record) is not { } next || await TryChangeAsync(next, cancellation)) return Record;
@@ -211,7 +211,7 @@ internal sealed class ControlRecord(
         return true;
     }
 
-    private ControlPlaneException ChangesAllTheTime() => new($"The record of volume {options.Volume} changes all the time.");
+    private ControlPlaneException ChangesAllTheTime() => new($"The record of volume {options.Volume} keeps changing.");
 
-    private VolumeLostException Gone() => new($"The record of volume {options.Volume} is gone.");
+    private VolumeLostException Gone() => new($"The record of volume {options.Volume} no longer exists.");
 }

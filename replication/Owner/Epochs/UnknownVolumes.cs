@@ -22,9 +22,9 @@ internal sealed class UnknownVolumes(VolumeRecords records, TimeProvider time)
         if (held.All(known.IsSupersetOf)) return;
 
         throw new VolumeLostException(
-            $"The nodes have a volume that this gateway does not know, and {volume} would be a new and empty one. "
-            + "To stand by for the gateway that serves it, both need --control etcd=…; to take the place of that gateway, copy "
-            + $"gateway/control from its data directory; to have a new volume: nasgate volume create {volume}.")
+            $"The nodes have a volume that this gateway does not know, and {volume} would be created empty. "
+            + "To stand by for the gateway that serves it, both need --control etcd=…; to replace that gateway, copy "
+            + $"gateway/control from its data directory; to create a new volume: nasgate volume create {volume}.")
         {
             NeedsPerson = true,
         };

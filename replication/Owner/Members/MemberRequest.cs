@@ -26,17 +26,17 @@ public sealed record MemberRequest
     {
         var members = record.Members.ToList();
         if (Leaves.Length != 0 && members.RemoveAll(member => member.NodeId == Leaves) == 0)
-            return (null, $"{Leaves} is no member");
+            return (null, $"{Leaves} is not a member");
         if (Joins.Length != 0)
         {
-            if (record.Members.Any(member => member.NodeId == Joins)) return (null, $"{Joins} is a member already");
+            if (record.Members.Any(member => member.NodeId == Joins)) return (null, $"{Joins} is already a member");
             members.Add(new VolumeMember(Joins, 0) { Witness = Witness });
         }
 
         if (members.Count is 0 or > QuorumRule.MembersMax)
             return (null, $"a volume has 1 to {QuorumRule.MembersMax} members");
         if (!QuorumRule.HasEnoughData(members.Count, members.Count(member => !member.Witness)))
-            return (null, "more members would be witnesses than the loss of data nodes allows");
+            return (null, "too many members would be witnesses to tolerate the loss of data nodes");
 
         return (members.ToArray(), "");
     }

@@ -81,7 +81,7 @@ internal sealed class MembershipChange
     public async Task<string?> RequestAsync(MemberRequest request, CancellationToken cancellation)
     {
         if (request.Joins.Length != 0 && await _site.FindAddressAsync(request.Joins, cancellation) is null)
-            return $"nobody says where {request.Joins} is: it has not registered, or not yet, and no address was given";
+            return $"the address of {request.Joins} is unknown: it has not registered yet, and no address was given";
 
         var problem = "";
         var known = await ControlRecord.ChangeMembersAsync(
@@ -130,7 +130,7 @@ internal sealed class MembershipChange
                 : (record with { WantedMembers = null }, "");
         }
 
-        if (record.IsJoint || record.WantedMembers is not null) return (null, "the members are being changed already");
+        if (record.IsJoint || record.WantedMembers is not null) return (null, "the members are already being changed");
 
         var (members, problem) = request.ApplyTo(record);
         if (members is null) return (null, problem);
@@ -180,7 +180,7 @@ internal sealed class MembershipChange
         foreach (var member in record.AllMembers())
         {
             if (await _site.ConnectAsync(member.NodeId, cancellation) is null)
-                throw new ControlPlaneException($"Nobody says where {member.NodeId} is.");
+                throw new ControlPlaneException($"The address of {member.NodeId} is unknown.");
         }
 
         _isTaking = true;
@@ -201,7 +201,7 @@ internal sealed class MembershipChange
         {
             if (await _site.ConnectAsync(member.NodeId, cancellation) is null)
             {
-                _reason = $"nobody says where {member.NodeId} is";
+                _reason = $"the address of {member.NodeId} is unknown";
                 return;
             }
 
@@ -238,7 +238,7 @@ internal sealed class MembershipChange
         _reason = _evacuation.Reason;
         if (!_evacuation.IsDone) return;
 
-        _reason = "the control record is changed";
+        _reason = "the control record is being updated";
         var changed = await ControlRecord.ChangeMembersAsync(
             found => found.IsJoint && found.ConfigGeneration == record.ConfigGeneration ? found.Changed() : null,
             cancellation);

@@ -16,7 +16,7 @@ internal sealed class RowRebuild(CheckpointSearch search, ISliceStorage slices, 
     public async Task RestoreAsync(LogBase oldest, IRowStore rows, CancellationToken cancellation)
     {
         var (found, isComplete) = await search.FindAsync(oldest, cancellation);
-        var problem = isComplete ? "the nodes know none" : "too few nodes answer";
+        var problem = isComplete ? "the nodes have none" : "too few nodes answer";
         foreach (var manifest in found)
         {
             Log.Rebuilding(logger, manifest.Position.Index);
@@ -25,7 +25,7 @@ internal sealed class RowRebuild(CheckpointSearch search, ISliceStorage slices, 
             problem = $"the one at entry {manifest.Position.Index} cannot be read ({outcome})";
         }
 
-        throw new VolumeLostException($"The rows must be built from a checkpoint, and {problem}.");
+        throw new VolumeLostException($"The rows must be rebuilt from a checkpoint, but {problem}.");
     }
 
     private async Task<StoreOutcome> LoadAsync(

@@ -60,7 +60,7 @@ internal sealed class TakeoverRecovery(
             {
                 if (reason != OwnerStopReason.Fenced || !await record.IsStillOursAsync(cancellation))
                 {
-                    throw new VolumeLostException($"Volume {options.Volume} cannot be taken: {reason}.")
+                    throw new VolumeLostException($"Volume {options.Volume} cannot be taken over: {reason}.")
                     {
                         NeedsPerson = reason == OwnerStopReason.HistoryLost,
                     };

@@ -118,7 +118,7 @@ internal sealed class JournalVerify(
             {
                 EntryPresence.Absent => "is missing",
                 EntryPresence.Damaged => "is damaged",
-                _ => "is another entry than on the other nodes",
+                _ => "differs from the entry on the other nodes",
             };
             found.Add((peers[slot], index, problem));
         }

@@ -149,7 +149,7 @@ internal sealed class Verify(
         Interlocked.Add(ref _bytes, copy.Length);
         var problem = copy.Outcome switch
         {
-            NodeOutcome.Absent => IsSpilled(slice.Id) ? "is missing, and rides in the journal" : "is missing",
+            NodeOutcome.Absent => IsSpilled(slice.Id) ? "is missing, but spilled to the journal" : "is missing",
             NodeOutcome.Ok when copy.Length != slice.Length => $"has {copy.Length} bytes instead of {slice.Length}",
             NodeOutcome.Ok when copy.Crc32C == slice.Crc32C => null,
             _ => $"is damaged: CRC-32C {copy.Crc32C:x8} instead of {slice.Crc32C:x8}",

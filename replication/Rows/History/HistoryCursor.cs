@@ -57,7 +57,7 @@ internal sealed class HistoryCursor(IRowCursor present, IRowCursor[] runs, uint 
         _from = Nowhere;
     }
 
-    private static InvalidOperationException NoRow() => new("The cursor stands on no row.");
+    private static InvalidOperationException NoRow() => new("The cursor is not positioned on a row.");
 
     private ReadOnlySpan<byte> RowOf(int run) => OldValueKey.RowOf(runs[run].Key);
 

@@ -44,7 +44,7 @@ public sealed record HistoryRow(uint Floor, uint FloorRun, long FloorSecond, uin
     public static HistoryRow Read(ReadOnlySpan<byte> value)
     {
         if (value.Length != ValueBytes)
-            throw new InvalidDataException("The row that says how much of the past is kept has another length.");
+            throw new InvalidDataException("The row of the history settings has an invalid length.");
         return new HistoryRow(
             BinaryPrimitives.ReadUInt32LittleEndian(value),
             BinaryPrimitives.ReadUInt32LittleEndian(value[4..]),

@@ -54,7 +54,7 @@ public readonly record struct Moment(long Second, uint Number, uint ServedSecond
     /// <summary>Reads the value of the row that says which moment is the present one.</summary>
     public static Moment ReadPresent(ReadOnlySpan<byte> value) => value.Length == PresentBytes
         ? Read(BinaryPrimitives.ReadInt64LittleEndian(value), value[8..])
-        : throw new InvalidDataException("The row of the present moment has another length.");
+        : throw new InvalidDataException("The row of the present moment has an invalid length.");
 
     /// <summary>The present moment. Its number is 0 if there is none.</summary>
     public static Moment FindPresent(IRowReader rows) => rows.TryGet(PresentKey, out var value) ? ReadPresent(value) : default;

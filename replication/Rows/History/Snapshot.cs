@@ -63,7 +63,7 @@ public sealed record Snapshot(string Name, uint Number, uint Run, long Clock, by
             BinaryPrimitives.ReadInt64LittleEndian(value[8..]),
             value[16],
             new SliceId(BinaryPrimitives.ReadUInt64LittleEndian(value[17..]), BinaryPrimitives.ReadUInt64LittleEndian(value[25..])))
-        : throw new InvalidDataException("The row of a named moment has another length.");
+        : throw new InvalidDataException("The row of a snapshot has an invalid length.");
 
     public byte[] ToValue()
     {

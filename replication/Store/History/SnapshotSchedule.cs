@@ -21,7 +21,7 @@ public sealed record SnapshotSchedule(ushort Hourly, ushort Daily, ushort Weekly
     public static SnapshotSchedule Read(IRowReader rows)
     {
         if (!rows.TryGet(Key, out var value)) return None;
-        if (value.Length != ValueBytes) throw new InvalidDataException("The row of the snapshots' schedule has another length.");
+        if (value.Length != ValueBytes) throw new InvalidDataException("The row of the snapshot schedule has an invalid length.");
         return new SnapshotSchedule(
             BinaryPrimitives.ReadUInt16LittleEndian(value),
             BinaryPrimitives.ReadUInt16LittleEndian(value[2..]),

@@ -56,7 +56,7 @@ public sealed class NodeLinkTlsTests
 
         // Whichever side looks first closes them.
         Assert.That(
-            _processes.Keys.SelectMany(LogOf), Has.Some.Contains("no longer believed"), "the links of the old authority were closed");
+            _processes.Keys.SelectMany(LogOf), Has.Some.Contains("no longer trusted"), "the links of the old authority were closed");
 
         Assert.That(load.AllRun, Gateway.Tail);
         await Gateway.KillAsync();
@@ -81,7 +81,7 @@ public sealed class NodeLinkTlsTests
         var foreign = new LabCertificates(_nasgate, _directory, "foreign");
         await foreign.MakeAsync("n3", "gw1");
         await StartNodeAsync("n3", foreign, "impostor");
-        await RefusedAsync("no authority of this cluster has issued it");
+        await RefusedAsync("it was not issued by a certificate authority of this cluster");
         await _processes["n3"].KillAsync();
 
         // In clear: it is asked for TLS, and does not understand.
@@ -132,7 +132,7 @@ public sealed class NodeLinkTlsTests
         foreach (var process in _processes.Keys)
         {
             var read = await Poll.UntilAsync(
-                () => Task.FromResult(LogOf(process).Count(line => line.Contains("was read again", StringComparison.Ordinal)) == step), StepMax);
+                () => Task.FromResult(LogOf(process).Count(line => line.Contains("was reloaded", StringComparison.Ordinal)) == step), StepMax);
             Assert.That(read, $"{process}, step {step}: {string.Join('\n', LogOf(process).TakeLast(20))}");
         }
 

@@ -7,10 +7,10 @@ namespace Gateway.Replication.Tests.Links;
 public sealed class LinkRefusalTests
 {
     [TestCase(LinkRefusal.Version, "upgrade")]
-    [TestCase(LinkRefusal.Cluster, "secrets of the two differ")]
-    [TestCase(LinkRefusal.Secret, "secrets of the two differ")]
-    [TestCase(LinkRefusal.OtherNode, "node n7 answers there")]
-    [TestCase(LinkRefusal.Unavailable, "asked again")]
+    [TestCase(LinkRefusal.Cluster, "different secrets")]
+    [TestCase(LinkRefusal.Secret, "different secrets")]
+    [TestCase(LinkRefusal.OtherNode, "belongs to node n7")]
+    [TestCase(LinkRefusal.Unavailable, "retrying")]
     [TestCase(LinkRefusal.NotEncrypted, "--tls-cert")]
     [TestCase(LinkRefusal.Encrypted, "--tls-cert")]
     [TestCase(LinkRefusal.Certificate, "n7")]
@@ -25,6 +25,6 @@ public sealed class LinkRefusalTests
     public void None_is_forgotten()
     {
         foreach (var reason in Enum.GetValues<LinkRefusal>().Except([LinkRefusal.None]))
-            Assert.That(new LinkRefusedException(reason).Cause, Does.Not.Contain("gives no reason"));
+            Assert.That(new LinkRefusedException(reason).Cause, Does.Not.Contain("gave no reason"));
     }
 }

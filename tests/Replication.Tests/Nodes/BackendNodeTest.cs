@@ -138,7 +138,7 @@ public sealed class BackendNodeTest
     {
         Assert.That(() => Open(), Throws.TypeOf<NodeStartException>().With.Message.Contains("another process"));
         _node.Dispose();
-        Assert.That(() => Open(node: "n2"), Throws.TypeOf<NodeStartException>().With.Message.Contains("another node"));
+        Assert.That(() => Open(node: "n2"), Throws.TypeOf<NodeStartException>().With.Message.Contains("a node other than"));
         Assert.That(
             () => Open(cluster: Guid.Empty), Throws.TypeOf<NodeStartException>().With.Message.Contains("another cluster"));
         _node = Open();

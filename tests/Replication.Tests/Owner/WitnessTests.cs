@@ -99,7 +99,7 @@ public sealed class WitnessTests : IAsyncDisposable
         var host = await OpenAsync(options => options with { SpillAfter = ExpiringOnce.Delay }, new ExpiringOnce());
         for (var at = 0; at < 11; at++) await WriteAsync(host.Store, 100_000);
         await SpillsAsync(host, 11);
-        Assert.That(host.Status.SpillReason, Is.EqualTo("n0 does not take slices in time"));
+        Assert.That(host.Status.SpillReason, Is.EqualTo("n0 does not store slices in time"));
 
         gate.SetResult();
         await DrainedAsync(host);

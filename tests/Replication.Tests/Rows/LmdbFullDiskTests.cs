@@ -45,7 +45,7 @@ public sealed class LmdbFullDiskTests(string type, int mebibytes)
                     }
                 },
                 Throws.InstanceOf<DiskException>().With.Property(nameof(DiskException.Fault)).EqualTo(DiskFault.Full)
-                    .And.Message.Contains("no room for the rows"));
+                    .And.Message.Contains("no space for the rows"));
         }
 
         _disk.MakeRoom();

@@ -25,7 +25,7 @@ public sealed class FullRowsTests
             Assert.That(++acknowledged, Is.LessThan(1000), "so much does not fit");
         await TestCluster.UntilAsync(() => !gateway.Serves, "its server has ended");
         await TestCluster.UntilAsync(() => gateway.Status.Waits.Contains("failed: ", StringComparison.Ordinal), "it has tried to go on");
-        Assert.That(gateway.Status.Waits, Does.Contain("no room for the rows"));
+        Assert.That(gateway.Status.Waits, Does.Contain("no space for the rows"));
         Assert.That(lost.Status.State, Is.EqualTo("stopped"), "a caller that took the volume just before its rows were closed");
 
         disk.MakeRoom();

@@ -47,7 +47,7 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         gateway.Start();
         await TestCluster.UntilAsync(
             () => gateway.Status.Waits.Contains("all 3 nodes", StringComparison.Ordinal)
-                && gateway.Status.Waits.Contains("n2 is not reached (Connection refused", StringComparison.Ordinal),
+                && gateway.Status.Waits.Contains("n2 is unreachable (Connection refused", StringComparison.Ordinal),
             "a new volume waits for all of them");
         Assert.That(gateway.Status.Nodes.Single(node => node.Node == "n1").Problem, Does.StartWith("Connection refused"));
 

@@ -204,7 +204,7 @@ public sealed class EtcdClientTests
     [
         new(Body("00000000021001", end: false), "No grpc-status") { TestName = "no status" },
         new(Body("0000000003"), "Unexpected end") { TestName = "cut off" },
-        new(Body("00000000020affff"), "no etcd") { TestName = "malformed" },
+        new(Body("00000000020affff"), "not etcd") { TestName = "malformed" },
         new(Body("0001000001"), "exceeds") { TestName = "too long" },
         new(Body(""), "Failed to deserialize") { TestName = "no message" },
         new((Func<HttpContext, Task>)NotFound, "404") { TestName = "no gRPC" },
@@ -217,7 +217,7 @@ public sealed class EtcdClientTests
         _first.Methods["Txn"] = answer;
         Assert.That(
             () => AskAsync(client, repeatable: false),
-            Throws.TypeOf<ControlPlaneException>().With.Message.Match($"may have made the change or not: .*{complaint}"));
+            Throws.TypeOf<ControlPlaneException>().With.Message.Match($"may or may not have applied the change: .*{complaint}"));
         Assert.That(_first.Calls, Has.Count.EqualTo(1));
     }
 

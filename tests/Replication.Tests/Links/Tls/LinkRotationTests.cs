@@ -122,7 +122,7 @@ public sealed class LinkRotationTests
         Renew();
         await _counter.UpAsync(2);
         await WorkAsync();
-        Assert.That(_log.Lines.Select(line => line.Text), Has.Some.Contains("no longer believed: no authority of this cluster"));
+        Assert.That(_log.Lines.Select(line => line.Text), Has.Some.Contains("no longer trusted: it was not issued by a certificate authority of this cluster"));
         Assert.That(_log.Lines.Where(line => line.Level == LogLevel.Error), Is.Empty);
         Renew();
         Assert.That(_counter.Ups, Is.EqualTo(2));
@@ -199,7 +199,7 @@ public sealed class LinkRotationTests
         Renew();
         await _counter.UpAsync(2);
         await WorkAsync();
-        Assert.That(_log.Lines.Select(line => line.Text), Has.Some.Contains("no longer believed: it has expired"));
+        Assert.That(_log.Lines.Select(line => line.Text), Has.Some.Contains("no longer trusted: it expired"));
     }
 
     [Test]
@@ -219,7 +219,7 @@ public sealed class LinkRotationTests
         Assert.That(_log.Lines, Has.Count.EqualTo(2));
         _time.Shift = TimeSpan.FromDays(95);
         _node.Check();
-        Assert.That(_log.Lines.Last(line => line.Text.Contains("has ended", StringComparison.Ordinal)).Level, Is.EqualTo(LogLevel.Error));
+        Assert.That(_log.Lines.Last(line => line.Text.Contains("expired at", StringComparison.Ordinal)).Level, Is.EqualTo(LogLevel.Error));
     }
 
     [Test]

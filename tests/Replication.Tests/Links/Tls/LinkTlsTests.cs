@@ -64,7 +64,7 @@ public sealed class LinkTlsTests
     public async Task A_node_of_a_foreign_authority_is_refused_by_the_gateway()
     {
         await using var node = await ListenAsync(_foreign.Open(LinkRole.Node, "n1"));
-        Assert.That(await RefusalOfAsync(node, "n1", _certificates.Open(LinkRole.Gateway, "gw1")), Does.Contain("no authority of this cluster"));
+        Assert.That(await RefusalOfAsync(node, "n1", _certificates.Open(LinkRole.Gateway, "gw1")), Does.Contain("it was not issued by a certificate authority of this cluster"));
     }
 
     [Test]
@@ -75,7 +75,7 @@ public sealed class LinkTlsTests
         // It believes the node, so that only the node's refusal is left.
         var files = _foreign.Issue(LinkRole.Gateway, "gw1");
         _foreign.Believe(_foreign.Authority, _certificates.Authority);
-        await AssertNodeRefusesAsync(node, _foreign.Open(files, LinkRole.Gateway), "no authority of this cluster");
+        await AssertNodeRefusesAsync(node, _foreign.Open(files, LinkRole.Gateway), "it was not issued by a certificate authority of this cluster");
     }
 
     [Test]
@@ -92,7 +92,7 @@ public sealed class LinkTlsTests
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var issued = IssueByHand(key, new LinkIdentity(TestCertificates.Cluster, LinkRole.Node, "n2"));
         await using var node = await ListenAsync(_certificates.Open(LinkRole.Node, "n1"));
-        await AssertRawClientIsRefusedAsync(node, issued, "which is no gateway");
+        await AssertRawClientIsRefusedAsync(node, issued, "which is not a gateway");
     }
 
     [Test]
@@ -101,14 +101,14 @@ public sealed class LinkTlsTests
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var issued = IssueByHand(key, new LinkIdentity(Guid.Empty, LinkRole.Gateway, "gw1"));
         await using var node = await ListenAsync(_certificates.Open(LinkRole.Node, "n1"));
-        await AssertRawClientIsRefusedAsync(node, issued, "it is of another cluster");
+        await AssertRawClientIsRefusedAsync(node, issued, "it belongs to another cluster");
     }
 
     [Test]
     public async Task A_client_without_a_certificate_is_refused()
     {
         await using var node = await ListenAsync(_certificates.Open(LinkRole.Node, "n1"));
-        await AssertRawClientIsRefusedAsync(node, null, "it has shown none");
+        await AssertRawClientIsRefusedAsync(node, null, "none was presented");
     }
 
     [Test]
@@ -118,7 +118,7 @@ public sealed class LinkTlsTests
         var later = new ShiftedTime(TimeSpan.FromDays(2));
         await using var node = await ListenAsync(
             _certificates.Open(_certificates.Issue(LinkRole.Node, "n1"), LinkRole.Node, later));
-        await AssertNodeRefusesAsync(node, gateway, "it has expired, at");
+        await AssertNodeRefusesAsync(node, gateway, "it expired at");
     }
 
     [Test]
@@ -127,7 +127,7 @@ public sealed class LinkTlsTests
         await using var node = await ListenAsync(_certificates.Open(LinkRole.Node, "n1", TimeSpan.FromDays(1)));
         var gateway = _certificates.Open(
             _certificates.Issue(LinkRole.Gateway, "gw1"), LinkRole.Gateway, new ShiftedTime(TimeSpan.FromDays(2)));
-        Assert.That(await RefusalOfAsync(node, "n1", gateway), Does.Contain("it has expired, at"));
+        Assert.That(await RefusalOfAsync(node, "n1", gateway), Does.Contain("it expired at"));
     }
 
     [Test]
@@ -161,7 +161,7 @@ public sealed class LinkTlsTests
         link.Start();
         await connector.Tried.WaitAsync(TimeSpan.FromSeconds(20));
         Assert.That(log.Lines.Select(line => line.Level), Is.EqualTo(new[] { LogLevel.Warning, LogLevel.Error }), string.Join(" | ", log.Lines));
-        Assert.That(log.Lines.Last().Text, Does.Contain("no authority of this cluster"));
+        Assert.That(log.Lines.Last().Text, Does.Contain("it was not issued by a certificate authority of this cluster"));
     }
 
     [Test]
@@ -169,7 +169,7 @@ public sealed class LinkTlsTests
     {
         using var distant = new DistantAuthority();
         await using var node = await ListenAsync(_certificates.Open(LinkRole.Node, "n1"));
-        await AssertRawClientIsRefusedAsync(node, distant.Certificate, "no authority of this cluster");
+        await AssertRawClientIsRefusedAsync(node, distant.Certificate, "it was not issued by a certificate authority of this cluster");
         Assert.That(distant.WasAsked, Is.False);
     }
 

@@ -141,7 +141,7 @@ public sealed class MembershipChangeTests : IAsyncDisposable
         Assert.That(host.Status.Nodes.Single(node => node.Node == "n2").IsWitness);
         Assert.That(
             await host.ChangeMembersAsync(new MemberRequest { Joins = "n3", Leaves = "n1", Witness = true }, default),
-            Is.EqualTo("more members would be witnesses than the loss of data nodes allows"));
+            Is.EqualTo("too many members would be witnesses to tolerate the loss of data nodes"));
 
         await _cluster[1].StopAsync();
         await TestCluster.PutAsync(host.Store, "goes on", [1]);
@@ -158,12 +158,12 @@ public sealed class MembershipChangeTests : IAsyncDisposable
     public async Task What_cannot_be_done_is_refused_and_changes_nothing()
     {
         var host = await OpenAsync(2);
-        await RefusesAsync(host, new MemberRequest { Joins = "n1" }, "n1 is a member already");
-        await RefusesAsync(host, new MemberRequest { Leaves = "n3" }, "n3 is no member");
-        await RefusesAsync(host, new MemberRequest { Joins = "unknown" }, "nobody says where unknown is: it has not registered, or not yet, and no address was given");
+        await RefusesAsync(host, new MemberRequest { Joins = "n1" }, "n1 is already a member");
+        await RefusesAsync(host, new MemberRequest { Leaves = "n3" }, "n3 is not a member");
+        await RefusesAsync(host, new MemberRequest { Joins = "unknown" }, "the address of unknown is unknown: it has not registered yet, and no address was given");
         await _cluster[3].StopAsync();
         Assert.That(await host.ChangeMembersAsync(new MemberRequest { Joins = "n3" }, default), Is.Null);
-        await RefusesAsync(host, new MemberRequest { Joins = "n4" }, "the members are being changed already");
+        await RefusesAsync(host, new MemberRequest { Joins = "n4" }, "the members are already being changed");
     }
 
     [Test]
