@@ -5,7 +5,7 @@ namespace Gateway.Replication;
 /// </summary>
 /// <remarks>
 /// The shared pool of the runtime keeps what each core and thread returned, without a bound on the sum. Here a size that
-/// nobody asks for any more makes room for the one in use. Threading: any. Contents are not cleared.
+/// is no longer requested makes room for the one in use. Threading: any. Contents are not cleared.
 /// </remarks>
 public sealed class BufferPool
 {
@@ -52,7 +52,7 @@ public sealed class BufferPool
         return GC.AllocateUninitializedArray<byte>(size.Bytes);
     }
 
-    /// <summary>Takes a rented buffer back; nobody may use it any more.</summary>
+    /// <summary>Takes a rented buffer back; it must no longer be used.</summary>
     public void Return(byte[] buffer)
     {
         ArgumentNullException.ThrowIfNull(buffer);
@@ -76,7 +76,7 @@ public sealed class BufferPool
     private static int Rank(int bytes) =>
         bytes <= 1 << SmallestShift ? 0 : int.Log2(bytes - 1) + 1 - SmallestShift;
 
-    // Among the others: what was not asked for since this size was goes first.
+    // Other sizes that were not requested since this one are dropped first.
     private Size? Oldest(Size returned)
     {
         Size? oldest = null;

@@ -1,16 +1,16 @@
 namespace Gateway.Replication;
 
 /// <summary>
-/// While a thread works through several requests, their system calls are put off until it is through, as <c>TCP_CORK</c> does for bytes.
+/// While a thread works through several requests, their system calls are deferred until it is done, as <c>TCP_CORK</c> does for bytes.
 /// So answers that are ready together leave together.
 /// </summary>
 /// <remarks>
 /// A cork belongs to its thread, and the compiler lets none live across an <c>await</c>. Corks may be nested: the outermost one counts. A
-/// thread with a cork must not block for something that it has put off.
+/// thread with a cork must not block for something that it has deferred.
 /// </remarks>
 public readonly ref struct Cork
 {
-    /// <summary>How many may be put off at once. Further ones are told to go on now.</summary>
+    /// <summary>How many may be deferred at once. Further ones run immediately.</summary>
     public const int HeldMax = 64;
 
     [ThreadStatic]
@@ -55,9 +55,9 @@ public readonly ref struct Cork
     }
 }
 
-/// <summary>Work that a <see cref="Cork"/> can put off.</summary>
+/// <summary>Work that a <see cref="Cork"/> can defer.</summary>
 public interface ICorked
 {
-    /// <summary>Does what was put off, unless another thread has done it meanwhile. Must not throw.</summary>
+    /// <summary>Does the deferred work, unless another thread has done it meanwhile. Must not throw.</summary>
     void Uncork();
 }

@@ -4,7 +4,7 @@ using System.Runtime.CompilerServices;
 namespace Gateway.Replication;
 
 /// <summary>
-/// Checks that guard durability and stay in release builds. A failed one means that we do not know any more what is durable:
+/// Checks that guard durability and stay in release builds. A failed one means that we no longer know what is durable:
 /// nothing may catch it except a loop boundary that stops the process. Numbers such as I6 are those of quorum-protocol.md §13.
 /// </summary>
 public static class Invariant

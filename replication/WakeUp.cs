@@ -23,7 +23,7 @@ internal sealed unsafe class WakeUp
         while (!TryTake()) SleepWhileNoneIsDue(null);
     }
 
-    /// <summary>Returns false if nobody woke this thread for so long.</summary>
+    /// <summary>Returns false if this thread was not woken in time.</summary>
     public bool Sleep(TimeSpan longest)
     {
         if (longest == Timeout.InfiniteTimeSpan)

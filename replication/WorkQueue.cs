@@ -16,7 +16,7 @@ internal sealed class WorkQueue<T>(int capacity)
     private readonly WakeUp _wakeUp = new();
     private TaskCompletionSource? _room;
 
-    /// <summary>Threads that sleep and that nobody has woken.</summary>
+    /// <summary>Sleeping threads that have not been woken.</summary>
     private int _sleepers;
     private bool _closed;
     private bool _isNudged;
@@ -37,7 +37,7 @@ internal sealed class WorkQueue<T>(int capacity)
         return true;
     }
 
-    /// <summary>Waits for room; false when the queue is closed.</summary>
+    /// <summary>Waits for a free slot; false when the queue is closed.</summary>
     public async ValueTask<bool> PostAsync(T item, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
@@ -77,7 +77,7 @@ internal sealed class WorkQueue<T>(int capacity)
     /// <summary>Sleeps until there is something; false when the queue is closed and nothing is left.</summary>
     public bool Wait() => Wait(Timeout.InfiniteTimeSpan);
 
-    /// <summary>Sleeps until there is something, or so long; false when the queue is closed and nothing is left.</summary>
+    /// <summary>Sleeps until there is an item or the time is over; false when the queue is closed and nothing is left.</summary>
     public bool Wait(TimeSpan longest)
     {
         while (true)
@@ -142,7 +142,7 @@ internal sealed class WorkQueue<T>(int capacity)
         if (threads > 0) _wakeUp.Wake(threads);
     }
 
-    // For a thread whose time is over. If somebody woke it in the same moment, that is taken, so that it wakes no other.
+    // For a thread that timed out. If it was woken at the same moment, it consumes that wake-up, so no other thread gets it.
     private bool IsBeingWoken()
     {
         lock (_gate)

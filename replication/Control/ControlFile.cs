@@ -6,7 +6,7 @@ using Gateway.Replication.Disks;
 namespace Gateway.Replication.Control;
 
 /// <summary>
-/// The values of the embedded control plane: a JSON file that a person can read, replaced as a whole (written beside,
+/// The values of the embedded control plane: a human-readable JSON file, replaced as a whole (written beside,
 /// flushed, renamed, directory flushed).
 /// </summary>
 internal sealed class ControlFile(IDisk disk)
@@ -34,7 +34,7 @@ internal sealed class ControlFile(IDisk disk)
                 values[key] = new ControlValue((long)value!["version"]!, value["value"]!.ToJsonString(Readable));
             }
 
-            // Files of before there was a version of the whole counted each value's by itself.
+            // Older files have no overall version, only one for each value.
             var version = (long?)root["version"] ?? values.Values.Select(value => value.Version).DefaultIfEmpty().Max();
             return (values, version);
         }

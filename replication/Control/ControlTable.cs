@@ -2,11 +2,11 @@ namespace Gateway.Replication.Control;
 
 /// <summary>
 /// The values of a control plane in this process's memory, as one small database: versions, compare-and-set, presences,
-/// and news for watchers.
+/// and notifications for watchers.
 /// </summary>
 /// <remarks>
 /// Any thread. Changes happen one after another under a gate that is held while <paramref name="store"/> makes them durable:
-/// nobody sees a value that is not. When that fails, nothing is told from then on, for it is unknown what is durable.
+/// no caller sees a value that is not. When that fails, nothing is returned from then on, because it is unknown what is durable.
 /// </remarks>
 /// <param name="values">What was durable before.</param>
 /// <param name="version">At least the highest version that any value ever had.</param>

@@ -8,7 +8,7 @@ public sealed record DeletedVolume
 {
     public required string Name { get; init; }
 
-    /// <summary>As it was last.</summary>
+    /// <summary>Its last control record.</summary>
     public required VolumeRecord Record { get; init; }
 
     /// <summary>The id by which clients know it; null while no gateway that had rows of it has said so.</summary>
@@ -17,7 +17,7 @@ public sealed record DeletedVolume
     /// <summary>Nodes that may have a copy of it.</summary>
     public required IReadOnlyList<string> Left { get; init; }
 
-    /// <summary>What is exported and shared may still name it.</summary>
+    /// <summary>Exports and shares may still refer to it.</summary>
     public bool IsNamed { get; init; }
 
     [JsonIgnore]
@@ -25,7 +25,7 @@ public sealed record DeletedVolume
 }
 
 /// <summary>
-/// The volumes that were deleted, by their ids, under <c>deleted/</c>. Gateways that were away learn by it that a volume is not to
+/// The volumes that were deleted, by their ids, under <c>deleted/</c>. Gateways that were offline learn by it that a volume is not to
 /// be kept, and nodes that were down are told to delete their copies.
 /// </summary>
 /// <remarks>
@@ -34,10 +34,10 @@ public sealed record DeletedVolume
 /// </remarks>
 public sealed class DeletedVolumes(IControlPlane control)
 {
-    /// <summary>The oldest go, those first that are finished.</summary>
+    /// <summary>The oldest are removed, finished ones first.</summary>
     public const int KeptMax = 100;
 
-    /// <summary>What the keys of all begin with; the volume's id follows.</summary>
+    /// <summary>The prefix of all keys; the volume's id follows.</summary>
     public const string Prefix = "deleted/";
 
     public static string Key(Guid volume) => Prefix + volume.ToString("D");
@@ -48,7 +48,7 @@ public sealed class DeletedVolumes(IControlPlane control)
 
     /// <summary>Removes a volume's record.</summary>
     /// <returns>Which volume it was; null when there is none of the name.</returns>
-    /// <exception cref="ControlPlaneException">It may be deleted or not.</exception>
+    /// <exception cref="ControlPlaneException">It may or may not have been deleted.</exception>
     public async Task<Guid?> DeleteAsync(string volume, CancellationToken cancellation)
     {
         var records = new VolumeRecords(control);
@@ -61,7 +61,7 @@ public sealed class DeletedVolumes(IControlPlane control)
             var deleted = new DeletedVolume { Name = volume, Record = found.Record, Left = NodesOf(found.Record), IsNamed = true };
             await ChangeAsync(found.Record.VolumeId, _ => deleted, cancellation);
 
-            // Now, and not later: the next volume of this name may have a wish of its own by then.
+            // Now, and not later: the next volume of this name may have its own placement by then.
             var wanted = VolumeKeys.PlacementOf(volume);
             if (await control.ReadAsync(wanted, cancellation) is { } wish) await control.DeleteAsync(wanted, wish.Version, cancellation);
         }
@@ -71,13 +71,13 @@ public sealed class DeletedVolumes(IControlPlane control)
         return found.Record.VolumeId;
     }
 
-    /// <summary>The youngest last.</summary>
+    /// <summary>The newest is last.</summary>
     public async Task<IReadOnlyList<DeletedVolume>> ListAsync(CancellationToken cancellation)
     {
         var all = await ReadAllAsync(cancellation);
         if (all.Count == 0) return [];
 
-        // After the others, for a record that is gone by now was there when they were read.
+        // Read after the others, because a record that is gone by now existed when they were read.
         var records = await control.ListAsync(VolumeRecords.Prefix, cancellation);
         return [.. all.Select(one => one.Deleted).Where(one => !VolumeRecords.IsThere(records, one.Name, one.Record.VolumeId))];
     }
@@ -94,7 +94,7 @@ public sealed class DeletedVolumes(IControlPlane control)
     public Task NoteToldAsync(Guid volume, string node, CancellationToken cancellation) => ChangeAsync(
         volume, known => known is null ? null : known with { Left = [.. known.Left.Where(other => other != node)] }, cancellation);
 
-    /// <summary>Nothing that is exported or shared names it any more.</summary>
+    /// <summary>No export or share refers to it any longer.</summary>
     public Task NoteUnnamedAsync(Guid volume, CancellationToken cancellation) =>
         ChangeAsync(volume, known => known is null ? null : known with { IsNamed = false }, cancellation);
 

@@ -12,7 +12,7 @@ namespace Gateway.Replication.Control;
 /// </remarks>
 public interface IControlPlane
 {
-    /// <summary>The value of a key, or null. It is at least as new as any value that anybody was told before the call.</summary>
+    /// <summary>The value of a key, or null. It is at least as new as any value that was returned to any caller before the call.</summary>
     ValueTask<ControlValue?> ReadAsync(string key, CancellationToken cancellation);
 
     /// <summary>All values whose keys begin with the prefix.</summary>
@@ -21,7 +21,7 @@ public interface IControlPlane
     /// <summary>
     /// Sets the value if the key still has the expected version; 0 expects that it has no value. Durable when the call returns.
     /// </summary>
-    /// <returns>The new value with its version; null when somebody else has changed the key first.</returns>
+    /// <returns>The new value with its version; null when another process has changed the key first.</returns>
     ValueTask<ControlValue?> CompareAndSetAsync(
         string key, long expectedVersion, string json, CancellationToken cancellation);
 
@@ -43,7 +43,7 @@ public interface IControlPlane
     /// <param name="timeToLive">
     /// How long it stays after the last renewal; whole seconds, at least 1. The control plane may let it live longer.
     /// </param>
-    /// <returns>Null when the key has a value already: somebody else's, or that of a process that has just ended.</returns>
+    /// <returns>Null when the key has a value already: another process's, or that of a process that has just ended.</returns>
     ValueTask<IControlPresence?> AnnounceAsync(
         string key, string json, TimeSpan timeToLive, CancellationToken cancellation);
 }

@@ -6,7 +6,7 @@ namespace Gateway.Replication.Control;
 /// <summary>The control records of volumes, by name.</summary>
 public sealed class VolumeRecords(IControlPlane control)
 {
-    /// <summary>What the keys of all records begin with; the volume's name follows.</summary>
+    /// <summary>The prefix of the keys of all records; the volume's name follows.</summary>
     public const string Prefix = "volumes/";
 
     private static readonly JsonSerializerOptions Readable =
@@ -16,7 +16,7 @@ public sealed class VolumeRecords(IControlPlane control)
     public static byte[] ToUtf8(VolumeRecord record) => JsonSerializer.SerializeToUtf8Bytes(record, Readable);
 
     /// <summary>The record and its version; null when there is no such volume.</summary>
-    /// <exception cref="ControlPlaneException">The control plane does not answer, or what it holds is no such record.</exception>
+    /// <exception cref="ControlPlaneException">The control plane does not answer, or its value is not a valid record.</exception>
     public async ValueTask<VersionedRecord?> ReadAsync(string volume, CancellationToken cancellation)
     {
         var value = await control.ReadAsync(Key(volume), cancellation);
@@ -25,7 +25,7 @@ public sealed class VolumeRecords(IControlPlane control)
     }
 
     /// <summary>The ids of all volumes.</summary>
-    /// <exception cref="ControlPlaneException">The control plane does not answer, or what it holds is no such record.</exception>
+    /// <exception cref="ControlPlaneException">The control plane does not answer, or its value is not a valid record.</exception>
     public async ValueTask<IReadOnlySet<Guid>> ListIdsAsync(CancellationToken cancellation)
     {
         var view = await control.ListAsync(Prefix, cancellation);
@@ -43,7 +43,7 @@ public sealed class VolumeRecords(IControlPlane control)
 
     /// <summary>
     /// Whether a view of the records has this volume, and not another one of its name. One that cannot be read counts: that is
-    /// somebody's typing error.
+    /// a typing error.
     /// </summary>
     public static bool IsThere(ControlView records, string volume, Guid id)
     {
@@ -60,7 +60,7 @@ public sealed class VolumeRecords(IControlPlane control)
 
     internal static string Key(string volume) => Prefix + volume;
 
-    /// <exception cref="ControlPlaneException">The value is no such record.</exception>
+    /// <exception cref="ControlPlaneException">The value is not a valid record.</exception>
     public static VolumeRecord Read(string volume, ControlValue value)
     {
         try

@@ -3,10 +3,10 @@ using Microsoft.Win32.SafeHandles;
 namespace Gateway.Replication.Disks;
 
 /// <summary>
-/// Where Btrfs is unlike other file systems: it writes a block that a file has already elsewhere, keeps an extent whole until
-/// nothing of it is in use, and counts room as free only with its next commit, half a minute later.
+/// Where Btrfs is unlike other file systems: it overwrites blocks by writing them elsewhere, keeps an extent whole until
+/// nothing of it is in use, and counts space as free only with its next commit, half a minute later.
 /// </summary>
-/// <remarks>Whatever it refuses is left as it is: it costs room or time then, and is no reason not to start.</remarks>
+/// <remarks>Whatever it refuses is left as it is: it costs space or time then, and is no reason not to start.</remarks>
 internal static unsafe class Btrfs
 {
     // statfs(2)
@@ -25,8 +25,8 @@ internal static unsafe class Btrfs
     public static bool Holds(SafeFileHandle file) => Libc.FStatFs(file, out var status) == 0 && status.Type == Magic;
 
     /// <summary>
-    /// Has files that will be made in an empty directory written in place. Otherwise a journal segment made ahead would be no
-    /// promise, and a full disk would end the node. The file system's checksums go with it; everything of ours has its own.
+    /// Disables copy-on-write for new files in an empty directory. Otherwise a preallocated journal segment would
+    /// reserve nothing, and a full disk would stop the node. This also disables Btrfs checksums; all our data has its own.
     /// </summary>
     public static void WriteInPlace(SafeFileHandle directory)
     {

@@ -24,7 +24,7 @@ public static partial class ChildProcesses
         {
             foreach (var descriptor in Directory.EnumerateFileSystemEntries("/proc/self/fd"))
             {
-                // One that was closed meanwhile is refused, and is none to be inherited.
+                // One that was closed meanwhile causes an error, but cannot be inherited either.
                 var number = int.Parse(Path.GetFileName(descriptor.AsSpan()), CultureInfo.InvariantCulture);
                 if (number > 2) _ = Control(number, SetDescriptorFlags, CloseOnExec);
             }

@@ -4,7 +4,7 @@ using System.Text;
 namespace Gateway.Replication.Disks;
 
 /// <summary>
-/// Names the file system below a directory, so that processes can tell whether they share its room: alike in all processes
+/// Names the file system below a directory, so that processes can tell whether they share its space: alike in all processes
 /// and containers of a machine, different on any two machines.
 /// </summary>
 /// <remarks>Holds until the machine starts again.</remarks>
@@ -23,10 +23,10 @@ internal static class FileSystemId
 
         var name = mount.Type switch
         {
-            // Every dataset has a device number of its own; the pool has the room.
+            // Every dataset has a device number of its own; the pool has the space.
             "zfs" => $"zfs {mount.Source.Split('/')[0]}",
 
-            // As every container has. What lies below cannot be seen, but all of them lie on the disk of the containers' images.
+            // Every container has one. The file system below is not visible, but all of them lie on the disk of the containers' images.
             "overlay" => $"overlay {totalBytes}",
             _ => mount.Device,
         };

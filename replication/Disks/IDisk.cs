@@ -26,7 +26,7 @@ public interface IDisk
     void SyncDirectory();
 
     /// <summary>
-    /// Asks the file system to count the room of deleted files as free soon, where it takes its time otherwise. Never waits.
+    /// Asks the file system to count the space of deleted files as free soon, where it takes its time otherwise. Never waits.
     /// </summary>
     void CountDeleted()
     {
@@ -40,7 +40,7 @@ public interface IDiskFile : IDisposable
 {
     long Length { get; }
 
-    /// <summary>Room that the file takes on the disk: less than its length when some was released.</summary>
+    /// <summary>Space that the file takes on the disk: less than its length when some was released.</summary>
     long AllocatedBytes => Length;
 
     /// <summary>Reads through the page cache; returns less than asked only at the end of the file.</summary>
@@ -60,7 +60,7 @@ public interface IDiskFile : IDisposable
 
     /// <summary>
     /// The first place from an offset on where the medium may hold other bytes than zeros, without reading them; the length when
-    /// there is none. A disk that cannot tell says that it is the offset itself.
+    /// there is none. A disk that does not know returns the offset itself.
     /// </summary>
     long FindWritten(long offset) => offset;
 
@@ -81,7 +81,7 @@ public interface IDiskFile : IDisposable
     }
 
     /// <summary>
-    /// Gives the disk back the room of a range that nobody will write again or read; the file keeps its length. False when
+    /// Gives the disk back the space of a range that will not be written or read again; the file keeps its length. False when
     /// the disk cannot do that.
     /// </summary>
     bool TryRelease(long offset, long bytes) => false;

@@ -140,7 +140,7 @@ internal static unsafe partial class Libc
     [StructLayout(LayoutKind.Sequential)]
     public readonly record struct FileTime(long Seconds, uint Nanoseconds);
 
-    /// <summary>The beginning of struct statfs of 64-bit Linux, in room for all of it.</summary>
+    /// <summary>The beginning of struct statfs of 64-bit Linux, padded to its full size.</summary>
     [StructLayout(LayoutKind.Sequential, Size = 128)]
     public struct FileSystemType
     {

@@ -12,7 +12,7 @@ namespace Gateway.Replication.Disks;
 /// </remarks>
 /// <param name="file">Open for reading and writing.</param>
 /// <param name="path">For messages.</param>
-/// <param name="canHaveHoles">The file system gives room back for a part of an extent.</param>
+/// <param name="canHaveHoles">The file system gives space back for a part of an extent.</param>
 internal sealed unsafe class LinuxDiskFile(SafeFileHandle file, string path, bool canHaveHoles) : IDiskFile
 {
     private const int AlignmentBytes = 4096;
@@ -41,7 +41,7 @@ internal sealed unsafe class LinuxDiskFile(SafeFileHandle file, string path, boo
     {
         get
         {
-            // What the status leaves out is the disk's loss all the same.
+            // Blocks that the status omits still take disk space.
             if (!canHaveHoles) return Length;
             if (Libc.StatX(file, "", Libc.EmptyPath, Libc.WantBlocks, out var status) != 0) throw LinuxDisk.Failure("statx", path);
             return (long)status.Blocks * 512;
@@ -192,7 +192,7 @@ internal sealed unsafe class LinuxDiskFile(SafeFileHandle file, string path, boo
     {
         if (Libc.SyncFileRange(file, offset, bytes, Libc.BeginWriteback) == 0) return;
 
-        // Where there is no such call the flush does it all. What fails on the way later is the flush's to report.
+        // Where there is no such call the flush does it all. What fails on the way later is reported by the flush.
         if (Marshal.GetLastPInvokeError() is Libc.InputOutput or Libc.NoSpace or Libc.QuotaExceeded)
             throw LinuxDisk.Failure("sync_file_range", path);
     }

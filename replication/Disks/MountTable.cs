@@ -48,7 +48,7 @@ public static class MountTable
 /// <summary>One line of the <see cref="MountTable"/>.</summary>
 /// <param name="Device">
 /// Number of the super block's device. Bind mounts have that of their origin, and the subvolumes of a Btrfs have one number
-/// here, though stat(2) tells another for each.
+/// here, though stat(2) reports a different one for each.
 /// </param>
 /// <param name="Type">Such as ext4.</param>
 /// <param name="Source">Such as /dev/sda1.</param>

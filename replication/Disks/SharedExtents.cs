@@ -15,7 +15,7 @@ internal static unsafe class SharedExtents
 
     private const int ExtentsPerCall = 64;
 
-    /// <summary>True also when the file system does not tell.</summary>
+    /// <summary>True also when the file system does not report it.</summary>
     public static bool MayExist(SafeFileHandle file)
     {
         var buffer = stackalloc byte[sizeof(Map) + ExtentsPerCall * sizeof(Extent)];

@@ -22,7 +22,7 @@ internal readonly record struct EntrySlot
 
     public int PayloadBytes { get; }
 
-    /// <summary>False of an entry that nobody has looked for yet.</summary>
+    /// <summary>False for an entry that has not been looked up yet.</summary>
     public bool IsFound => Segment != 0 || PayloadBytes < 0;
 
     public bool IsDamaged => PayloadBytes < 0;

@@ -108,7 +108,7 @@ internal readonly record struct GroupHeader
         BinaryPrimitives.WriteUInt32LittleEndian(to[124..], Crc32C.Compute(to[..124]));
     }
 
-    /// <summary>False when the bytes are no group header of this segment.</summary>
+    /// <summary>False when the bytes are not a group header of this segment.</summary>
     public static bool TryRead(ReadOnlySpan<byte> from, ulong sequence, long segmentBytes, out GroupHeader header)
     {
         header = default;

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.Replication.Journal;
 
-/// <summary>Reads the entries of one group and tells the intact from the damaged.</summary>
+/// <summary>Reads the entries of one group and distinguishes intact from damaged ones.</summary>
 internal static class GroupScan
 {
     /// <summary>Verifies all entries; those that fail are in the result as damaged.</summary>

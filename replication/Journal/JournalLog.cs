@@ -78,7 +78,7 @@ public sealed partial class JournalLog : IJournalLog
         return _index.TryGetPosition(index, out epoch, out chain);
     }
 
-    /// <summary>Room for entries in the open segment, a prepared one, and in those that fit on the disk.</summary>
+    /// <summary>Space for entries in the open segment, a prepared one, and in those that fit on the disk.</summary>
     public long AppendableBytes(long diskAvailableBytes)
     {
         var bytes = _supply.NextBytes;
@@ -137,7 +137,7 @@ public sealed partial class JournalLog : IJournalLog
     /// <summary>True when <see cref="FillAhead"/> has something to do. Any thread.</summary>
     public bool IsAheadDue => _supply.IsAheadDue;
 
-    /// <summary>True when the disk has so much room that trimmed segments are kept. Any thread.</summary>
+    /// <summary>True when the disk has so much space that trimmed segments are kept. Any thread.</summary>
     public bool HasAmpleSpace => _supply.HasAmpleSpace;
 
     /// <summary>The share of the last segment that is used.</summary>

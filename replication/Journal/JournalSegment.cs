@@ -10,7 +10,7 @@ internal sealed class JournalSegment(ulong sequence, string name, IDiskFile file
 
     public ulong Sequence { get; } = sequence;
 
-    /// <summary>Read when it is first needed: a start leaves most segments alone.</summary>
+    /// <summary>Read when it is first needed: a start does not read most segments.</summary>
     public SegmentHeader Header => _header ??= ReadHeader();
 
     public string Name { get; } = name;

@@ -4,7 +4,7 @@ using Gateway.Replication.Disks;
 namespace Gateway.Replication.Journal;
 
 /// <summary>
-/// Reads the newest segment that tells what was before it, and those behind it, in the order they were written, and replays
+/// Reads the newest segment that summarizes what was before it, and those behind it, in the order they were written, and replays
 /// their groups into an index. See journal-format.md for the rules.
 /// </summary>
 internal sealed class LogRecovery
@@ -50,7 +50,7 @@ internal sealed class LogRecovery
         recovery.Run();
         if (!recovery.MissesSegment()) return recovery;
 
-        // Only all that is left tells what is damaged.
+        // Damage can be determined only from all remaining segments.
         foreach (var segment in recovery.Segments) segment.Dispose();
         return Run(disk, options with { ReadsAll = true });
     }
@@ -81,7 +81,7 @@ internal sealed class LogRecovery
         // What the scan accepted may have been in the page cache only; it must be durable before it is vouched for.
         Segments.Find(s => s.Sequence == Tail.Sequence)?.File.Sync();
 
-        // A new segment tells the next start what this one had to read of others.
+        // A new segment records for the next start what this one had to read of others.
         var isSound = !IsDamaged;
         var goesOn = !_options.Suspect && (_segmentsScanned <= 1 || !isSound);
         return new GroupWriter(
@@ -104,7 +104,7 @@ internal sealed class LogRecovery
         Segments.Sort((a, b) => a.Sequence.CompareTo(b.Sequence));
     }
 
-    /// <summary>Takes the newest summary over; the position of its segment, 0 when there is none to believe.</summary>
+    /// <summary>Takes the newest summary over; the position of its segment, 0 when there is none to trust.</summary>
     private int FindSummary()
     {
         for (var at = Segments.Count - 1; at >= 0; at--)

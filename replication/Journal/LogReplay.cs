@@ -56,10 +56,10 @@ internal sealed class LogReplay(EntryIndex index)
 
     public void Complete()
     {
-        // The first segment begins behind entries that nobody trimmed: older segments are missing.
+        // The first segment begins behind entries that were not trimmed: older segments are missing.
         if (_assumedBase > _trimmed || _isCutOff) IsDamaged = true;
 
-        // A gap behind an early trim is none when a later one, in a segment that follows, covers it.
+        // A gap behind an early trim does not count when a later one, in a segment that follows, covers it.
         if (_missingUpTo > Index.Base.Index) IsDamaged = true;
     }
 
@@ -145,7 +145,7 @@ internal sealed class LogReplay(EntryIndex index)
         _trimmed = Math.Max(_trimmed, position.Index);
         if (!_isPositioned || position.Index > Index.LastIndex)
         {
-            // What lay between was in segments that are gone: trimmed by this or a later trim, and missed by nobody.
+            // What lay between was in segments that are gone: trimmed by this or a later trim, and no longer needed.
             _isCutOff = false;
             Position(header);
             Damaged.RemoveAll();
@@ -169,7 +169,7 @@ internal sealed class LogReplay(EntryIndex index)
         }
     }
 
-    // Of an entry that was not read the repair says that it was damaged.
+    // For an entry that was not read, the repair shows that it was damaged.
     private bool MayBeDamaged(ulong index) =>
         Damaged.Contains(index) || index > Index.Base.Index && index <= Index.LastIndex && !Index.IsFound(index);
 }

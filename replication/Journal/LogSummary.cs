@@ -83,12 +83,12 @@ internal sealed record LogSummary
         return TryRead(bytes.AsSpan(GroupHeader.Bytes, group.GroupBytes - GroupHeader.Bytes));
     }
 
-    /// <summary>Null when the bytes are no summary, or not all of one.</summary>
+    /// <summary>Null when the bytes are not a complete summary.</summary>
     public static LogSummary? TryRead(ReadOnlySpan<byte> from)
     {
         if (from.Length < FixedBytes || BinaryPrimitives.ReadUInt32LittleEndian(from) != Crc32C.Compute(from[4..])) return null;
 
-        // Flags of a later version say what this one does not understand.
+        // Unknown flags come from a later version, whose summary cannot be used.
         var flags = BinaryPrimitives.ReadUInt32LittleEndian(from[4..]);
         if ((flags & ~BaseChainKnown) != 0) return null;
 

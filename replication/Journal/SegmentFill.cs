@@ -41,8 +41,8 @@ internal sealed class SegmentFill(Func<bool> isAwaited, Action<double> pause)
     }
 
     /// <summary>
-    /// Keeps the groups of a retired segment: their seals tell them from new ones. Only the identifiers, and what follows the last group,
-    /// become zeros.
+    /// Keeps the groups of a retired segment: their seals distinguish them from new ones. Only the identifiers, and what follows the last
+    /// group, become zeros.
     /// </summary>
     public void Recycle(IDiskFile file, JournalSegment old, ulong sequence)
     {

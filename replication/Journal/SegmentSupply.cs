@@ -14,15 +14,15 @@ namespace Gateway.Replication.Journal;
 internal sealed class SegmentSupply : IDisposable
 {
     /// <summary>
-    /// Trimmed segments that are kept to be used again: about as many as one checkpoint lets go. A new file would have to be filled with
+    /// Trimmed segments that are kept to be used again: about as many as one checkpoint releases. A new file would have to be filled with
     /// zeros, which takes as much of the disk as the entries themselves.
     /// </summary>
     private const int KeptMax = 5;
 
-    /// <summary>With less room on the disk than this number of segments, none is kept.</summary>
+    /// <summary>With less space on the disk than this number of segments, none is kept.</summary>
     private const int KeptAboveSegments = 32;
 
-    /// <summary>The first segment that is filled ahead. A journal that is still in its first one does not need that room yet.</summary>
+    /// <summary>The first segment that is filled ahead. A journal that is still in its first one does not need that space yet.</summary>
     private const ulong FirstFilledAhead = 4;
 
     private readonly IDisk _disk;
@@ -75,8 +75,8 @@ internal sealed class SegmentSupply : IDisposable
 
     /// <summary>Makes a spare segment if there is none, and drops retired ones. False when the disk is full.</summary>
     /// <param name="pause">
-    /// Leaves the disk to others for a while. Called between the parts of a new segment, until somebody waits for it. It gets the share
-    /// that is done, and returns true to be called again. That is ignored on a disk with little room.
+    /// Leaves the disk to others for a while. Called between the parts of a new segment, until a writer waits for it. It gets the share
+    /// that is done, and returns true to be called again. That is ignored on a disk with little space.
     /// </param>
     public bool Prepare(Predicate<double>? pause = null)
     {

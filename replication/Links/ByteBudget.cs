@@ -29,7 +29,7 @@ public sealed class ByteBudget(long bytesMax)
         }
     }
 
-    /// <summary>Waits for room. A cancelled taker has taken nothing.</summary>
+    /// <summary>Waits for capacity. A cancelled call takes nothing.</summary>
     public ValueTask TakeAsync(long bytes, CancellationToken cancellation)
     {
         if (cancellation.IsCancellationRequested) return ValueTask.FromCanceled(cancellation);

@@ -25,14 +25,14 @@ public sealed class ClusterSecret
     }
 
     /// <summary>
-    /// A cluster whose identity follows from its secret, so that a node needs to be told nothing else.
+    /// A cluster whose identity follows from its secret, so that a node needs no other configuration.
     /// </summary>
     public static ClusterSecret FromKey(ReadOnlySpan<byte> key) =>
         new(new Guid(HMACSHA256.HashData(key, "nasgate cluster"u8).AsSpan(0, 16)), key);
 
     public Guid Cluster { get; }
 
-    /// <summary>A key of 32 bytes for a purpose of its own; nobody learns the secret, or another key, from it.</summary>
+    /// <summary>A key of 32 bytes for a purpose of its own; it reveals neither the secret nor other keys.</summary>
     public byte[] DeriveKey(string purpose) =>
         HKDF.Expand(HashAlgorithmName.SHA256, HMACSHA256.HashData(_key, "nasgate keys"u8), 32, Encoding.UTF8.GetBytes(purpose));
 

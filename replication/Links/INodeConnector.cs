@@ -7,15 +7,15 @@ namespace Gateway.Replication.Links;
 /// <summary>How the owner reaches a node: over the network, or within its process.</summary>
 public interface INodeConnector
 {
-    /// <summary>Where the node is, for people.</summary>
+    /// <summary>The node's address, for display.</summary>
     string Address { get; }
 
     /// <summary>Opens a link, before its handshake.</summary>
     /// <param name="link">What it is for; encrypted when its trust is by certificates.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <exception cref="IOException">The node is not there.</exception>
-    /// <exception cref="LinkRefusedException">The node's certificate is not believed.</exception>
-    /// <exception cref="SocketException">The node is not reached.</exception>
+    /// <param name="cancellation">Cancels the attempt.</param>
+    /// <exception cref="IOException">The node is not running.</exception>
+    /// <exception cref="LinkRefusedException">The node's certificate is not trusted.</exception>
+    /// <exception cref="SocketException">The node is unreachable.</exception>
     ValueTask<IFrameTransport> ConnectAsync(NodeLinkOptions link, CancellationToken cancellation);
 }
 
@@ -57,7 +57,7 @@ public sealed class TcpNodeConnector(string host, int port) : INodeConnector
     /// <summary>
     /// Lets the kernel end the connection when the other machine acknowledges nothing for so long. By itself it tries for a
     /// quarter of an hour, while the node may be up again elsewhere; and what has no answer of its own, as heartbeats, is
-    /// not missed by anybody else.
+    /// not noticed in any other way.
     /// </summary>
     internal static void EndWhenSilent(Socket socket, TimeSpan longest)
     {

@@ -6,7 +6,7 @@ namespace Gateway.Replication.Links;
 /// <remarks>Any thread.</remarks>
 public interface INodeVolumes
 {
-    /// <summary>The node's name, told in every handshake.</summary>
+    /// <summary>The node's name, sent in every handshake.</summary>
     string Node { get; }
 
     /// <summary>

@@ -10,8 +10,8 @@ internal static class LinkEntrance
     /// <summary>Content type of a record with a handshake message, the first of every TLS connection (RFC 8446 §5.1).</summary>
     private const byte TlsHandshakeRecord = 22;
 
-    /// <exception cref="LinkRefusedException">The peer speaks the other form, or its certificate is not believed.</exception>
-    /// <exception cref="IOException">The peer says nothing, or no TLS.</exception>
+    /// <exception cref="LinkRefusedException">The peer uses the other transport, or its certificate is not trusted.</exception>
+    /// <exception cref="IOException">The peer sends nothing, or the TLS handshake fails.</exception>
     public static async Task<IFrameTransport> OpenAsync(ConnectionContext connection, LinkTrust trust, CancellationToken cancellation)
     {
         var pipes = connection.Transport;
@@ -26,7 +26,7 @@ internal static class LinkEntrance
         return plain;
     }
 
-    // Looks without taking: whoever is handed the connection reads the byte again.
+    // Peeks: the next user of the connection reads the byte again.
     private static async ValueTask<bool> BeginsWithTlsAsync(PipeReader input, CancellationToken cancellation)
     {
         var read = await input.ReadAsync(cancellation);

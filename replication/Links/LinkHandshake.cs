@@ -4,9 +4,9 @@ using Gateway.Replication.Wire;
 namespace Gateway.Replication.Links;
 
 /// <summary>
-/// Opens a link: both sides prove that they know the cluster's secret before anything else is believed. Random
+/// Opens a link: both sides prove that they know the cluster's secret before anything else is trusted. Random
 /// nonces of both sides go into both proofs, so a recorded handshake opens nothing. Over TLS the certificates have proved
-/// who both are: the node welcomes the owner at once.
+/// both identities: the node welcomes the owner at once.
 /// </summary>
 internal static class LinkHandshake
 {
@@ -16,8 +16,8 @@ internal static class LinkHandshake
         ConnectAsync(Hello.CurrentVersion, link, trust, node, volume, cancellation);
 
     /// <summary>The connecting side.</summary>
-    /// <exception cref="LinkRefusedException">One side does not want the other.</exception>
-    /// <exception cref="WireViolationException">The peer speaks something else.</exception>
+    /// <exception cref="LinkRefusedException">One side refused the other.</exception>
+    /// <exception cref="WireViolationException">The peer uses another protocol.</exception>
     public static async Task<NodeIdentity> ConnectAsync(
         uint version, IFrameTransport link, LinkTrust trust, string node, Guid volume, CancellationToken cancellation)
     {

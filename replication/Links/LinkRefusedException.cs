@@ -2,9 +2,9 @@ using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Links;
 
-/// <summary>A link was not opened, because one side does not want the other.</summary>
+/// <summary>A link was not opened, because one side refused the other.</summary>
 /// <param name="reason">Why.</param>
-/// <param name="detail">What more is known of it, for people.</param>
+/// <param name="detail">Further details, for display.</param>
 public sealed class LinkRefusedException(LinkRefusal reason, string? detail = null)
     : Exception($"The link was refused. {Explain(reason, detail)}.")
 {

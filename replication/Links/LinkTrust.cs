@@ -2,10 +2,10 @@ using Gateway.Replication.Links.Tls;
 
 namespace Gateway.Replication.Links;
 
-/// <summary>How the two ends of a link come to believe each other. Both must be told the same: there is no choice in between.</summary>
+/// <summary>How the two ends of a link authenticate each other. Both must be configured alike: nothing is negotiated.</summary>
 public sealed class LinkTrust
 {
-    /// <summary>By the secret that both know; what they say is in clear.</summary>
+    /// <summary>By a shared secret; traffic is not encrypted.</summary>
     public LinkTrust(ClusterSecret secret) => Secret = secret;
 
     /// <summary>By certificates, and encrypted; the secret is not asked for.</summary>

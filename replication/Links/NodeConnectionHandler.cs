@@ -11,7 +11,7 @@ public sealed class NodeConnectionHandler(
     INodeVolumes node, LinkTrust trust, TimeProvider time, ILogger<NodeConnectionHandler> logger)
         : ConnectionHandler
 {
-    /// <summary>A peer that has not proved itself by then is closed.</summary>
+    /// <summary>A peer that has not authenticated by then is closed.</summary>
     public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Peers remembered as already logged.</summary>
@@ -74,7 +74,7 @@ public sealed class NodeConnectionHandler(
         {
             Log.Closed(logger, peer, error.Message);
         }
-#pragma warning disable CA1031 // A broken invariant of the node ends this link; the node has told its process.
+#pragma warning disable CA1031 // A broken invariant of the node ends this link; the node has notified its process.
         catch (Exception error)
 #pragma warning restore CA1031
         {
@@ -82,7 +82,7 @@ public sealed class NodeConnectionHandler(
         }
     }
 
-    // A peer with a wrong secret tries again for ever; it is worth one line.
+    // A peer with a wrong secret retries forever, so it is logged only once.
     private void LogOnce(IPAddress? peer, LinkRefusedException refused)
     {
         if (_refused.Count < RefusedPeersMax && _refused.TryAdd((peer, refused.Reason), true))

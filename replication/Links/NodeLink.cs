@@ -7,7 +7,7 @@ namespace Gateway.Replication.Links;
 /// <summary>The owner's end of one link to a node: stays connected, sends requests, matches replies to them.</summary>
 /// <remarks>
 /// Threading: any thread posts. One loop connects and reads, one writes. Nothing is kept over a lost connection:
-/// requests under way complete unanswered, and whoever made them knows whether to make them again.
+/// pending requests complete unanswered, and their callers decide whether to repeat them.
 /// </remarks>
 public sealed class NodeLink : IAsyncDisposable
 {
@@ -31,7 +31,7 @@ public sealed class NodeLink : IAsyncDisposable
     /// <summary>True while connected and past the handshake.</summary>
     public bool IsUp => _session is not null;
 
-    /// <summary>Why it is not connected, in words for people; null while it is, or before the first try has ended.</summary>
+    /// <summary>Why it is not connected, for display; null while it is, or before the first try has ended.</summary>
     public string? Problem => _problem;
 
     /// <summary>The version of the protocol that the node speaks, as far as we do; 0 while it is not connected.</summary>
@@ -61,8 +61,8 @@ public sealed class NodeLink : IAsyncDisposable
             : default;
 
     /// <summary>
-    /// Sends a slice and waits until it is durable. The lender is told when the link no longer reads the payload, which
-    /// may be after the wait was cancelled; it is told in every case.
+    /// Sends a slice and waits until it is durable. The lender is notified when the link no longer reads the payload, which
+    /// may be after the wait was cancelled; it is notified in every case.
     /// </summary>
     public ValueTask<LinkAnswer<WriteSliceReply>> WriteSliceAsync(
         WriteSliceRequest request, LentPayload payload, CancellationToken cancellation)
@@ -110,7 +110,7 @@ public sealed class NodeLink : IAsyncDisposable
         }
         catch (LinkRefusedException refused)
         {
-            // Worth a line of its own after the loss of the link: it does not pass by itself.
+            // Logged separately from the loss of the link, because it needs manual action.
             if (_refusalLogged != refused.Cause) Log.RefusedByNode(_logger, Node, refused.Cause);
             _refusalLogged = _problem = refused.Cause;
             _downLogged = true;

@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Links;
 
-/// <summary>Where a node is reached, and how patient its link is.</summary>
+/// <summary>The address of a node, and the limits and time-outs of its link.</summary>
 public sealed record NodeLinkOptions
 {
     /// <summary>Name the node must prove.</summary>
@@ -12,7 +12,7 @@ public sealed record NodeLinkOptions
     /// <summary>How the node is reached.</summary>
     public required INodeConnector Connector { get; init; }
 
-    /// <summary>How it and we come to believe each other.</summary>
+    /// <summary>How gateway and node authenticate each other.</summary>
     public required LinkTrust Trust { get; init; }
 
     /// <summary>
@@ -33,7 +33,7 @@ public sealed record NodeLinkOptions
     public TimeSpan BackoffMax { get; init; } = TimeSpan.FromSeconds(1);
 }
 
-/// <summary>What a link tells its owner. Called on the link's own thread of work; must not block.</summary>
+/// <summary>Events that a link reports to its owner. Called on the link's own thread of work; must not block.</summary>
 public interface INodeLinkEvents
 {
     void LinkUp(NodeLink link, NodeIdentity identity);

@@ -116,7 +116,7 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
         }
     }
 
-    // A node that hangs keeps its connection open: only an old request tells.
+    // A node that hangs keeps its connection open: only the age of a request reveals it.
     private async Task WatchAsync(CancellationToken cancellation)
     {
         using var timer = new PeriodicTimer(options.RequestTimeout / 4, time);
@@ -133,7 +133,7 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
         }
     }
 
-    // A broken pipe or a stalled peer must end the reader too, which might wait for ever.
+    // A broken pipe or a stalled peer must end the reader too, which might wait forever.
     private static async Task RunAndCancelAsync(Task task, CancellationTokenSource connection)
     {
         try

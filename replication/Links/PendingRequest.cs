@@ -5,7 +5,7 @@ namespace Gateway.Replication.Links;
 /// <summary>A reply, or the knowledge that none will come.</summary>
 /// <param name="Answered">False: no reply, and the rest is empty.</param>
 /// <param name="Reply">What the node said.</param>
-/// <param name="Payload">The bytes that came with it; whoever asked releases them.</param>
+/// <param name="Payload">The bytes that came with it; the requester releases them.</param>
 public readonly record struct LinkAnswer<TReply>(bool Answered, TReply Reply, LentPayload Payload = default);
 
 /// <summary>A request that waits for its reply on a link.</summary>
@@ -21,7 +21,7 @@ internal abstract class PendingRequest(long sentAt)
 
 /// <param name="payloadBytes">Length of the payload that comes with a reply, if one does.</param>
 /// <param name="sentAt">Timestamp.</param>
-/// <remarks>The flag is settled before a payload is taken: a payload always has somebody who will release it.</remarks>
+/// <remarks>The flag is settled before a payload is taken: a payload always has an owner that releases it.</remarks>
 internal sealed class PendingRequest<TReply>(int payloadBytes, long sentAt) : PendingRequest(sentAt)
     where TReply : IWireMessage<TReply>
 {
@@ -39,7 +39,7 @@ internal sealed class PendingRequest<TReply>(int payloadBytes, long sentAt) : Pe
 
     public override async ValueTask ReceiveAsync(IFrameInput input, CancellationToken cancellation)
     {
-        // Nobody waits: the reader skips the payload.
+        // No caller waits: the reader skips the payload.
         if (Interlocked.Exchange(ref _claimed, 1) != 0) return;
 
         try

@@ -18,7 +18,7 @@ public sealed class BackendNode : IDisposable
     private const int ReadThreads = 3;
     private static readonly TimeSpan SpareTick = TimeSpan.FromSeconds(1);
 
-    /// <summary>On a disk with much room, the tick only has to notice that another program fills it.</summary>
+    /// <summary>On a disk with much space, the tick only has to notice that another program fills it.</summary>
     private static readonly TimeSpan AmpleSpareTick = TimeSpan.FromSeconds(10);
 
     private readonly BackendNodeOptions _options;

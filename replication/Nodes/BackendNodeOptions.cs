@@ -30,8 +30,8 @@ public sealed record BackendNodeOptions
     public Func<Guid[]> HeldVolumes { get; init; } = () => [];
 
     /// <summary>
-    /// Called once, from one of the node's threads, when the copy has left the volume. It obeys nobody any more, and its directory may be
-    /// deleted once the node is closed.
+    /// Called once, from one of the node's threads, when the copy has left the volume. It no longer accepts requests, and its directory may
+    /// be deleted once the node is closed.
     /// </summary>
     public Action Retired { get; init; } = () => { };
 

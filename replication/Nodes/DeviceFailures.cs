@@ -6,7 +6,7 @@ namespace Gateway.Replication.Nodes;
 
 /// <summary>
 /// Records on the device itself when writes or flushes failed. After two failures within a day the device counts as failed
-/// (quorum-protocol.md §9.4), until somebody replaces or examines it and deletes the file.
+/// (quorum-protocol.md §9.4), until an administrator replaces or examines it and deletes the file.
 /// </summary>
 /// <remarks>A broken device may not accept even this record. It then fails again at the next start.</remarks>
 internal static class DeviceFailures

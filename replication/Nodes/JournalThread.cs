@@ -17,7 +17,7 @@ internal sealed class JournalThread
 
     private const int BatchRequestsMax = 512;
 
-    /// <summary>With more room than this, the room is read once in <see cref="FreeSpaceAge"/>, and not for each append.</summary>
+    /// <summary>With more space than this, the space is read once in <see cref="FreeSpaceAge"/>, and not for each append.</summary>
     private const long AmpleBytes = 4L << 30;
 
     private static readonly TimeSpan FreeSpaceAge = TimeSpan.FromMilliseconds(5);
@@ -164,8 +164,8 @@ internal sealed class JournalThread
     }
 
     /// <summary>
-    /// Updates the free space: the room in existing segments and in those that can still be made. So an entry is refused before a write can
-    /// fail.
+    /// Updates the free space: the space in existing segments and in those that can still be made. So an entry is refused before a write
+    /// can fail.
     /// </summary>
     private void RefreshSpace()
     {

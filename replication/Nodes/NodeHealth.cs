@@ -4,7 +4,7 @@ using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Nodes;
 
-/// <summary>The node's account of itself. Reads what other threads publish; never waits.</summary>
+/// <summary>The node's report on its condition. Reads what other threads publish; never waits.</summary>
 internal sealed class NodeHealth(NodeDirectory directory, JournalThread journal, Func<bool> hasFailed)
 {
     private readonly SliceStore _slices = directory.Slices;

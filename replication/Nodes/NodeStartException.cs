@@ -1,4 +1,4 @@
 namespace Gateway.Replication.Nodes;
 
-/// <summary>A node cannot start, for a reason that a person can understand and change. One line.</summary>
+/// <summary>A node cannot start, for a reason that an administrator can understand and fix. One line.</summary>
 public class NodeStartException(string message, Exception? inner = null) : Exception(message, inner);

@@ -6,13 +6,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Nodes;
 
-/// <summary>What a node is told at its start. Segment sizes of 0 are chosen by the size of the file system.</summary>
+/// <summary>What a node is configured with. Segment sizes of 0 are chosen by the size of the file system.</summary>
 public sealed record NodeVolumesOptions
 {
     /// <inheritdoc cref="BackendNodeOptions.Node"/>
     public required string Node { get; init; }
 
-    /// <summary>Where the node keeps all volumes; made when missing.</summary>
+    /// <summary>Where the node keeps all volumes; created when missing.</summary>
     public required string DataDirectory { get; init; }
 
     /// <inheritdoc cref="BackendNodeOptions.Cluster"/>
@@ -34,7 +34,7 @@ public sealed record NodeVolumesOptions
 
 /// <summary>
 /// All volumes of a node: a directory for each, <c>volumes/ID</c>, with a superblock, journal and slices of its own. An
-/// empty copy is made when a gateway of the cluster first asks for a volume; what it is worth is the volume's record to say.
+/// empty copy is created when a gateway of the cluster first asks for a volume; the volume's record decides whether it counts.
 /// </summary>
 /// <remarks>Links enter from any thread; opening and disposal from one.</remarks>
 public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
@@ -116,7 +116,7 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
         }
     }
 
-    /// <summary>What each copy says of itself; nothing of those that are opening or closing.</summary>
+    /// <summary>The condition of each copy, except those that are opening or closing.</summary>
     public IEnumerable<(Guid Volume, NodeCondition Condition)> Conditions()
     {
         foreach (var (volume, copy) in _copies)
@@ -137,7 +137,7 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
             }
             catch (Exception error) when (error is NodeStartException or DiskException)
             {
-                // It could not be opened, and who asked for it was told.
+                // It could not be opened, and the requester got the error.
             }
         }
 
@@ -157,7 +157,7 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
         return new VolumeCopy(_options, directory, () => Delete(volume, directory), HeldVolumes, _time, _loggers);
     }
 
-    // The copy is entered by nobody from the moment in which it is closed until nothing of it is left.
+    // No link enters the copy from the moment in which it is closed until nothing of it is left.
     private void Delete(Guid volume, string directory) =>
         _deleting.GetOrAdd(volume, _ => Task.Run(() => DeleteAsync(volume, directory)));
 

@@ -3,7 +3,7 @@ using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Nodes;
 
-/// <summary>What the store did, in the words of the link.</summary>
+/// <summary>Translates outcomes of the store into those of the link protocol.</summary>
 internal static class SliceOutcomes
 {
     public static NodeOutcome ToWire(SliceOutcome outcome) => outcome switch

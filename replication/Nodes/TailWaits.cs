@@ -4,15 +4,15 @@ using Gateway.Replication.Quorum;
 namespace Gateway.Replication.Nodes;
 
 /// <summary>
-/// The standbys' questions at one node: kept until there is something to tell, and answered behind the owner's requests,
+/// The standbys' requests at one node: kept until there is something to send, and answered behind the owner's requests,
 /// a bounded number of bytes between two batches of those. Journal thread only.
 /// </summary>
 internal sealed class TailWaits(NodeCore core)
 {
-    /// <summary>Questions kept; further ones are answered at once with what there is.</summary>
+    /// <summary>Requests kept; further ones are answered at once with what there is.</summary>
     public const int WaitingMax = 64;
 
-    /// <summary>Questions that want an answer at once and have to stand in line; further ones are dropped.</summary>
+    /// <summary>Queued requests that want an immediate reply; further ones are dropped.</summary>
     private const int InLineMax = 4 * WaitingMax;
 
     private const long TurnBytesMax = TailRequest.BytesMaxLimit;
@@ -30,7 +30,7 @@ internal sealed class TailWaits(NodeCore core)
         _waiting.Add(new Waiting(request, requestId, replies, dueAt));
     }
 
-    /// <summary>Until a question must be answered; zero when one can be.</summary>
+    /// <summary>Time until a request must be answered; zero when one can be.</summary>
     public TimeSpan UntilDue(long now)
     {
         if (_waiting.Count == 0) return Timeout.InfiniteTimeSpan;
@@ -56,7 +56,7 @@ internal sealed class TailWaits(NodeCore core)
         _waiting.RemoveRange(kept, _waiting.Count - kept);
         if (_answers.Count == 0) return;
 
-        // Reading may have met rot, which is on record before anybody hears of it.
+        // Reading may have found corruption, which is recorded before it is reported.
         core.Flush();
         foreach (var (reply, to) in _answers) to.Replies.Reply(to.RequestId, reply);
         _answers.Clear();

@@ -8,7 +8,7 @@ namespace Gateway.Replication.Nodes;
 /// <summary>
 /// A node's copy of one volume for as long as the node lives. A copy whose disk failed has ended for good; here it may be
 /// opened again, suspect, as by a restarted daemon. After the second failure within a day nothing is opened, and a <see
-/// cref="FailedNode"/> says so to who asks.
+/// cref="FailedNode"/> reports that to every request.
 /// </summary>
 /// <remarks>Links enter from any thread; opening and disposal from one.</remarks>
 internal sealed class VolumeCopy : IAsyncDisposable
@@ -26,7 +26,7 @@ internal sealed class VolumeCopy : IAsyncDisposable
 
     /// <param name="options">Of the node.</param>
     /// <param name="directory">Of the copy.</param>
-    /// <param name="retired">Told, perhaps at once, when the copy has left the volume.</param>
+    /// <param name="retired">Called, perhaps at once, when the copy has left the volume.</param>
     /// <param name="heldVolumes">What the node has.</param>
     /// <param name="time">Its timestamps are the node's boot-time clock.</param>
     /// <param name="loggers">For state changes and damage.</param>
@@ -55,7 +55,7 @@ internal sealed class VolumeCopy : IAsyncDisposable
     public NodeEntry Enter() =>
         Volatile.Read(ref _current).TryEnter() ?? throw new LinkRefusedException(LinkRefusal.Unavailable);
 
-    /// <summary>What the copy says of itself; null when it is not open now.</summary>
+    /// <summary>The condition of the copy; null when it is not open now.</summary>
     public NodeCondition? Condition(Guid volume)
     {
         using var entry = Volatile.Read(ref _current).TryEnter();

@@ -9,7 +9,7 @@ internal static class VolumeDirectories
     /// <summary>Opens all copies; the first failure ends it.</summary>
     /// <param name="root">Where the directories are.</param>
     /// <param name="open">Opens the copy of a volume. Blocks; from several threads.</param>
-    /// <exception cref="NodeStartException">One of them is no directory of a volume.</exception>
+    /// <exception cref="NodeStartException">One of them is not the directory of a volume.</exception>
     public static Task OpenAsync(string root, Action<Guid> open) => Parallel.ForEachAsync(
         Directory.EnumerateDirectories(root).Select(VolumeOf).ToList(),
         new ParallelOptions { MaxDegreeOfParallelism = OpeningsMax },

@@ -127,7 +127,7 @@ public sealed class OwnedVolume : IAsyncDisposable
     }
 
     /// <summary>Ends the background work and hands the volume over. Takes at most five seconds.</summary>
-    /// <param name="keepsVerifier">Everything that clients were told is buffered has been flushed.</param>
+    /// <param name="keepsVerifier">All writes that were acknowledged as buffered have been flushed.</param>
     /// <param name="successor">The gateway that is to own the volume next; empty for any.</param>
     /// <returns>True when a majority of the nodes knows about the release, so that the next owner does not have to wait.</returns>
     internal async Task<bool> ReleaseAsync(bool keepsVerifier, string successor)

@@ -47,7 +47,7 @@ public sealed record ReplicationOptions
     /// <summary>How nodes and gateway authenticate each other.</summary>
     public required LinkTrust Trust { get; init; }
 
-    /// <summary>The address of this gateway, for people who read the control record.</summary>
+    /// <summary>The address of this gateway, as information in the control record.</summary>
     public required string OwnerAddress { get; init; }
 
     /// <summary>Directory of the rows.</summary>

@@ -75,18 +75,18 @@ public sealed record VolumeStatus
     /// <summary>Committed entries that a standby has not applied yet.</summary>
     public long BehindEntries { get; init; }
 
-    /// <summary>How long a standby has not been level; 0 when it is level.</summary>
+    /// <summary>How long a standby has been behind; 0 when it is caught up.</summary>
     public long BehindMilliseconds { get; init; }
 
     /// <summary>How this gateway became the owner the last time; null when it never was.</summary>
     public TakeoverReport? LastTakeover { get; init; }
 
     /// <summary>
-    /// The reason why nobody serves the volume, as a text that follows "waits for"; empty when a gateway serves it.
+    /// The reason why no gateway serves the volume, as a text that follows "waits for"; empty when a gateway serves it.
     /// </summary>
     public string Waits { get; init; } = "";
 
-    /// <summary>Null if the volume keeps no past, or if another gateway owns it.</summary>
+    /// <summary>Null if the volume keeps no history, or if another gateway owns it.</summary>
     public HistoryStatus? History { get; init; }
 
     /// <summary>Null unless the clock went back by a minute or more within the last day, or if another gateway owns the volume.</summary>
@@ -99,13 +99,13 @@ public sealed record VolumeStatus
     public ChangeProgress? Change { get; init; }
 }
 
-/// <summary>How much of a volume's past is kept.</summary>
+/// <summary>How much of a volume's history is kept.</summary>
 public sealed record HistoryStatus
 {
     /// <summary>How long it is kept, in time in which the volume is served.</summary>
     public required TimeSpan Window { get; init; }
 
-    /// <summary>The past before this time cannot be read, except moments with names.</summary>
+    /// <summary>History before this time cannot be read, except snapshots.</summary>
     public required DateTimeOffset Since { get; init; }
 
     /// <summary>Size of the files' content that only the window needs, as far as it was counted last.</summary>
@@ -114,10 +114,10 @@ public sealed record HistoryStatus
     /// <summary>Less is kept, because the nodes were nearly full.</summary>
     public required bool IsShortened { get; init; }
 
-    /// <summary>Moments with names.</summary>
+    /// <summary>Number of snapshots.</summary>
     public required int Names { get; init; }
 
-    /// <summary>Size of the files' content that the present does not need, but moments with names do.</summary>
+    /// <summary>Size of the files' content that the present does not need, but snapshots do.</summary>
     public required long NamedBytes { get; init; }
 }
 
@@ -140,7 +140,7 @@ public sealed record NodeStanding
     /// </summary>
     public required string State { get; init; }
 
-    /// <summary>Why there is no link to the node, in words for people; empty when there is one.</summary>
+    /// <summary>Why there is no link to the node, for display; empty when there is one.</summary>
     public string Problem { get; init; } = "";
 
     /// <summary>Up to this entry, the node's journal is durable and equal to the owner's.</summary>

@@ -3,7 +3,7 @@ using Gateway.Replication.Journal;
 namespace Gateway.Replication.Quorum;
 
 /// <summary>
-/// Brings every member's log level with the owner's and keeps it level (quorum-protocol.md §4.3). Sends entries of the shared ring
+/// Lets every member's log catch up with the owner's and stay caught up (quorum-protocol.md §4.3). Sends entries of the shared ring
 /// without waiting for replies, and goes back when a log does not match. Fetches older entries from another member, or installs a base
 /// if all of them have trimmed these entries.
 /// </summary>

@@ -9,7 +9,7 @@ internal sealed class LeaseRelease(OwnerContext context)
 
     /// <summary>
     /// True when enough nodes know of the release, or after a short time. One node is enough for the next owner, but more make it likelier
-    /// that the next owner hears of the release. It only saves time, so silent nodes need not know.
+    /// that the next owner hears of the release. It only saves time, so unreachable nodes need not know.
     /// </summary>
     public bool Done
     {

@@ -20,7 +20,7 @@ public readonly record struct MemberProgress
 
     public required LimboReason Limbo { get; init; }
 
-    /// <summary>The node accepts no entries, or has only room for changes that free space.</summary>
+    /// <summary>The node accepts no entries, or has only space for changes that free space.</summary>
     public required bool Full { get; init; }
 
     public required bool Stalled { get; init; }

@@ -8,7 +8,7 @@ internal sealed class MemberStream(int slot, VolumeMember member)
 {
     private const int InFlightAppendsMax = 64;
 
-    /// <summary>Room in a node's journal that is kept for changes that free space.</summary>
+    /// <summary>Space in a node's journal that is kept for changes that free space.</summary>
     private const long ReserveBytes = 16 << 20;
 
     private const long Never = long.MinValue / 4;
@@ -67,10 +67,10 @@ internal sealed class MemberStream(int slot, VolumeMember member)
 
     public bool Stalled { get; set; }
 
-    /// <summary>The room in the node's journal, and the size of its disk.</summary>
+    /// <summary>The space in the node's journal, and the size of its disk.</summary>
     public DiskSpace Space { get; set; }
 
-    /// <summary>The node has room for more than changes that free space.</summary>
+    /// <summary>The node has space for more than changes that free space.</summary>
     public bool HasRoom => Space.TotalBytes == 0 || Space.AvailableBytes >= ReserveBytes;
 
     public bool Full { get; private set; }

@@ -6,7 +6,7 @@ public sealed partial class NodeCore
 {
     private NodeReply Append(AppendRequest request, long now)
     {
-        // Every append renews the owner lease, even if it cannot be stored, because the node has promised nobody else.
+        // Every append renews the owner lease, even if it cannot be stored, because the node has promised no other owner.
         _heartbeatAt = now;
         _heartbeatEpoch = Math.Max(_heartbeatEpoch, request.Header.Epoch);
 

@@ -4,7 +4,7 @@ namespace Gateway.Replication.Quorum;
 
 public sealed partial class NodeCore
 {
-    /// <summary>False while there is nothing to tell to a standby that may wait.</summary>
+    /// <summary>False while there is nothing to send to a standby that may wait.</summary>
     public bool HasNews(TailRequest tail) =>
         _state is null || tail.Header.Incarnation != _store.Incarnation || tail.Header.VolumeId != _state.VolumeId
         || tail.FromIndex <= Math.Max(_commitHint, _log.Base.Index) || _state.ReleasedEpoch > tail.KnownReleasedEpoch;
@@ -32,7 +32,7 @@ public sealed partial class NodeCore
         var damagedBefore = _log.Damaged.Count;
         var (run, next) = LogRun.Read(_log, from, to, bytesMax);
 
-        // Rot that nobody knew of: from now on this copy may lack what it once acknowledged.
+        // Newly found corruption: from now on this copy may lack what it once acknowledged.
         if (next == EntryPresence.Damaged && (_log.Damaged.Count > damagedBefore || _state!.Limbo == LimboReason.None))
             EnterLimbo(LimboReason.RottenEntry);
         return (run, next);
@@ -60,7 +60,7 @@ public sealed partial class NodeCore
     {
         if (request.UpToIndex <= _log.Base.Index) return Plain(request, NodeStatus.Ok);
 
-        // Behind the owner, or damaged: it will be told again.
+        // Behind the owner, or damaged: the request will be repeated.
         if (request.CheckpointIndex > _commitHint || FirstDamaged() <= request.CheckpointIndex)
             return Plain(request, NodeStatus.Ok);
 

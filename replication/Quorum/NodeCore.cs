@@ -64,7 +64,7 @@ public sealed partial class NodeCore
     public bool Stalled { get; set; }
 
     /// <summary>
-    /// How many requests were refused because they would have broken an invariant. If there are any, a person must look into it.
+    /// How many requests were refused because they would have broken an invariant. If there are any, they need manual investigation.
     /// </summary>
     public int Alarms { get; private set; }
 

@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Quorum;
 
-/// <summary>What a <see cref="NodeCore"/> is told at its start.</summary>
+/// <summary>What a <see cref="NodeCore"/> is configured with.</summary>
 public sealed record NodeOptions
 {
     /// <summary>
@@ -10,7 +10,7 @@ public sealed record NodeOptions
     public bool SuspectDisk { get; init; }
 
     /// <summary>
-    /// Whoever owned the volume has ended: only the process before this one could reach the node, and it is gone. So no lease is left.
+    /// Every earlier owner has ended: only the process before this one could reach the node, and it is gone. So no lease is left.
     /// </summary>
     public bool OwnersEnded { get; init; }
 

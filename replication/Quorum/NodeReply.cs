@@ -16,7 +16,7 @@ public enum NodeStatus : byte
     /// <summary>The request is meant for another incarnation of the copy.</summary>
     OtherIncarnation = 4,
 
-    /// <summary>The request has a lower generation than the highest that this node was told.</summary>
+    /// <summary>The request has a lower generation than the highest that this node has seen.</summary>
     OldConfiguration = 5,
 
     /// <summary>The node has no space for the entries and changed nothing. It still promises, renews the owner lease and serves.</summary>

@@ -26,7 +26,7 @@ public sealed record NodeState
     /// <summary>The highest epoch whose owner gave up its lease in good order.</summary>
     public required ulong ReleasedEpoch { get; init; }
 
-    /// <summary>The copy has left the volume and is being deleted. It obeys nobody any more.</summary>
+    /// <summary>The copy has left the volume and is being deleted. It no longer accepts requests.</summary>
     public bool Retired { get; init; }
 
     /// <summary>The base of the log when the superblock was last written. A log that ends before it has lost files.</summary>

@@ -79,7 +79,7 @@ internal sealed class OwnerContext
     }
 
     /// <summary>
-    /// A majority of the nodes answers, but no majority has room in its journal for more than changes that free space. Any thread may read
+    /// A majority of the nodes answers, but no majority has space in its journal for more than changes that free space. Any thread may read
     /// it.
     /// </summary>
     public bool JournalIsFull => _journalIsFull;

@@ -9,7 +9,7 @@ public sealed partial class OwnerCore
 
         if (_context.Streams.Find(member) is not { } stream) return;
 
-        // The next owner did not wait until all nodes were told: the volume is in its hands.
+        // The next owner did not wait until all nodes were notified: it owns the volume now.
         if (Phase == OwnerPhase.Releasing && reply.Header.PromisedEpoch > Epoch) _context.Stop(OwnerStopReason.Released);
 
         if (_gate.Accept(stream, reply.Header)) Dispatch(stream, reply);

@@ -23,7 +23,7 @@ public enum OwnerPhase : byte
     /// <summary>The last entry is on its way. Nothing more is proposed.</summary>
     HandingOver,
 
-    /// <summary>The owner lease has ended, and the nodes are being told.</summary>
+    /// <summary>The owner lease has ended, and the nodes are being notified.</summary>
     Releasing,
 
     Stopped,

@@ -61,7 +61,7 @@ internal sealed record ProtocolRules
     /// <summary>Members that have left no longer count.</summary>
     public bool LeaversDoNotCount { get; init; } = true;
 
-    /// <summary>Nodes keep the highest generation that they were told, and refuse lower ones.</summary>
+    /// <summary>Nodes keep the highest generation that they have seen, and refuse lower ones.</summary>
     public bool KeepConfigGeneration { get; init; } = true;
 
     /// <summary>A standby gets only entries that the node knows to be committed.</summary>

@@ -1,7 +1,7 @@
 namespace Gateway.Replication.Quorum;
 
 /// <summary>
-/// Decides which replies an owner may believe: those that know no higher epoch or generation, come from the copy in the control record,
+/// Decides which replies an owner may trust: those that know no higher epoch or generation, come from the copy in the control record,
 /// and have the present nonce of that copy (quorum-protocol.md §9).
 /// </summary>
 internal sealed class ReplyGate(OwnerContext context, JournalRecovery recovery)

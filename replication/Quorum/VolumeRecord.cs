@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Gateway.Replication.Quorum;
 
 /// <summary>
-/// The control record of a volume: epoch, owner and members in one value that changes only by compare-and-set. So nobody can own an
+/// The control record of a volume: epoch, owner and members in one value that changes only by compare-and-set. So no gateway can own an
 /// epoch with members that it did not see (quorum-protocol.md §2.1).
 /// </summary>
 public sealed record VolumeRecord
@@ -45,7 +45,7 @@ public sealed record VolumeRecord
 
     public required int LeaseMilliseconds { get; init; }
 
-    /// <summary>True when somebody asked for the volume. The first volume of a cluster is created without that.</summary>
+    /// <summary>True when the volume was created explicitly. The first volume of a cluster is created without that.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAskedFor { get; init; }
 

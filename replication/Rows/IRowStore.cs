@@ -4,7 +4,7 @@ namespace Gateway.Replication.Rows;
 
 /// <summary>
 /// Ordered rows (byte keys, byte values, compared as unsigned bytes): a materialised view of one volume's
-/// journal, never the truth. What it holds can always be rebuilt from a checkpoint and the journal.
+/// journal, never authoritative. What it holds can always be rebuilt from a checkpoint and the journal.
 /// </summary>
 /// <remarks>
 /// Threading: one writer thread calls <see cref="Stage"/>, <see cref="Publish"/> and <see cref="Clear"/>; any number of

@@ -181,7 +181,7 @@ internal static unsafe partial class Lmdb
 public sealed class LmdbException(string call, int result, string? text)
     : Exception($"The row store failed in {call}: {text} ({result}).")
 {
-    /// <summary>Neither the disk nor the map had room; the file is intact.</summary>
+    /// <summary>Neither the disk nor the map had space; the file is intact.</summary>
     public bool IsFull => result is Lmdb.MapFull or Libc.NoSpace or Libc.QuotaExceeded;
 
     internal bool IsDamage => result is Lmdb.PageNotFound or Lmdb.Corrupted or Lmdb.CursorFull;

@@ -34,7 +34,7 @@ internal sealed class LmdbEnvironment : IDisposable
     private bool _disposed;
 
     /// <exception cref="DiskException">The disk is full or failed.</exception>
-    /// <exception cref="LmdbException">The file is none of LMDB's, or cannot be used for another reason.</exception>
+    /// <exception cref="LmdbException">The file is not an LMDB file, or cannot be used for another reason.</exception>
     public LmdbEnvironment(string directory, LmdbOptions options, LmdbDamage damage)
     {
         _damage = damage;
@@ -133,7 +133,7 @@ internal sealed class LmdbEnvironment : IDisposable
     public void EnsureSpace(long usedBytes, long changedBytes) => _space.Ensure(usedBytes, changedBytes);
 
     /// <summary>
-    /// A full disk as what it is; null for any other failure. LMDB calls it an input/output error when part of a write fitted.
+    /// Translates a failure that a full disk caused; null for any other. LMDB calls it an input/output error when part of a write fitted.
     /// </summary>
     public DiskException? FullDiskOf(Exception failure) => failure switch
     {
@@ -144,7 +144,7 @@ internal sealed class LmdbEnvironment : IDisposable
     };
 
     /// <summary>Writes the rows to a new file if most of this one is free. LMDB uses free pages again, but never gives them back.</summary>
-    /// <returns>False if that is not worth it, or there is no room for it. The new file does not exist then.</returns>
+    /// <returns>False if that is not worth it, or there is no space for it. The new file does not exist then.</returns>
     public bool TryCopyCompact(string path)
     {
         var liveBytes = CountLiveBytes();

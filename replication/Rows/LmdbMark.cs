@@ -14,7 +14,7 @@ internal static class LmdbMark
     private const string Name = "mark";
     private const string Clean = "clean";
 
-    /// <summary>A block of its own: what is shorter Btrfs keeps elsewhere, where each write needs room.</summary>
+    /// <summary>A block of its own: Btrfs stores shorter files inline, where each write needs space.</summary>
     private const int Bytes = 4096;
 
     public static bool Trusts(string directory, string bootId)
@@ -34,7 +34,7 @@ internal static class LmdbMark
     public static void WriteClean(string directory) => Write(directory, _ => Clean);
 
     /// <summary>
-    /// The next opening discards the rows. It needs no room on a full disk, and no flush: what a crash of the machine brings
+    /// The next opening discards the rows. It needs no space on a full disk, and no flush: what a crash of the machine brings
     /// back is the mark of another boot.
     /// </summary>
     public static void Remove(string directory) => File.Delete(Path.Join(directory, Name));
@@ -50,7 +50,7 @@ internal static class LmdbMark
             : throw LinuxDisk.Failure("statx", path);
     }
 
-    // In place and of fixed length, so that it needs no room on most full disks. A torn mark is one that nothing trusts.
+    // In place and of fixed length, so that it needs no space on most full disks. A torn mark is not trusted.
     private static void Write(string directory, Func<string, string> textOf)
     {
         using var disk = new LinuxDisk(directory);

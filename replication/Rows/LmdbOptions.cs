@@ -11,7 +11,7 @@ public sealed record LmdbOptions
 
     /// <summary>
     /// Writes through the map instead of a system call per run of pages, where the file system allows it: small transactions
-    /// cost a fifth. Disk space is made sure of before, because a store to a page without any would kill the process (SIGBUS).
+    /// cost a fifth. Disk space is reserved first, because a store to a page without any would kill the process (SIGBUS).
     /// </summary>
     public bool WriteMap { get; init; } = true;
 

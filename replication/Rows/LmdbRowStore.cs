@@ -238,7 +238,8 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     private void Reach(in AppliedPosition position) => (Applied, Count, SetHash) = (position, _count, _setHash);
 
-    // The rows of a rebuild are discarded unless it ends. They have no past yet, and no reader minds a part of a batch.
+    // The rows of a rebuild are discarded unless it ends. They have no history yet, and it does not matter if a reader sees part of a
+    // batch.
     private void Write(RowBatchReader batch, bool isRebuild)
     {
         try

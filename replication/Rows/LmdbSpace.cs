@@ -5,7 +5,7 @@ using Microsoft.Win32.SafeHandles;
 namespace Gateway.Replication.Rows;
 
 /// <summary>
-/// The disk space of the rows' file, made sure of before a transaction uses it: a full disk is an error then, and no signal
+/// The disk space of the rows' file, reserved before a transaction uses it: a full disk is then an error, not a signal
 /// in the middle of a write to the map.
 /// </summary>
 /// <remarks>One thread at a time.</remarks>
@@ -37,11 +37,11 @@ internal sealed class LmdbSpace : IDisposable
     }
 
     /// <summary>
-    /// False when any write to the file may need room: it must not be written through a map, where that cannot be refused.
+    /// False when any write to the file may need space: it must not be written through a map, where that cannot be refused.
     /// </summary>
     public bool CanBeMapped => _overwriting is Overwriting.InPlace or Overwriting.InPlaceUnlessShared;
 
-    /// <summary>True when there is hardly any room, so that a write which failed may well have failed for that.</summary>
+    /// <summary>True when there is hardly any space, so that a write which failed may have failed for that reason.</summary>
     public bool IsShort => AvailableBytes < GrantBytes;
 
     public long AvailableBytes
@@ -87,7 +87,7 @@ internal sealed class LmdbSpace : IDisposable
 
     public DiskException Full(Exception? cause = null) => FullAt(Path.GetDirectoryName(_path)!, cause);
 
-    /// <summary>What an operator reads of it.</summary>
+    /// <summary>The error that the operator sees.</summary>
     public static DiskException FullAt(string directory, Exception? cause) => new(
         DiskFault.Full,
         $"There is no space for the rows on the file system of {directory}. "
@@ -111,7 +111,7 @@ internal sealed class LmdbSpace : IDisposable
         return true;
     }
 
-    // Gives the file blocks of its own for those that it shares. XFS wants room for that even when there are none.
+    // Gives the file blocks of its own for those that it shares. XFS wants space for that even when there are none.
     private bool TryUnshare(long usedBytes) =>
         _overwriting == Overwriting.InPlaceUnlessShared
         && (!SharedExtents.MayExist(_file)

@@ -6,19 +6,19 @@ namespace Gateway.Replication.Rows;
 /// <summary>What a file system does with a block that a file has already, when it is written again.</summary>
 internal enum Overwriting
 {
-    /// <summary>Writes it where it is: no room is needed.</summary>
+    /// <summary>Writes it where it is: no space is needed.</summary>
     InPlace,
 
     /// <summary>In place, except for blocks that a copy of the file shares (a reflink).</summary>
     InPlaceUnlessShared,
 
     /// <summary>
-    /// In place, except for blocks that a snapshot shares, which nobody can tell before: not through a map, where a write
-    /// cannot be refused (btrfs, for files that it was told of).
+    /// In place, except for blocks that a snapshot shares, which cannot be known in advance: not through a map, where a write
+    /// cannot be refused (btrfs, for files that are marked for it).
     /// </summary>
     InPlaceOrRefused,
 
-    /// <summary>Writes it elsewhere, which needs room each time (btrfs, ZFS, bcachefs), or is not known here.</summary>
+    /// <summary>Writes it elsewhere, which needs space each time (btrfs, ZFS, bcachefs), or is not known here.</summary>
     Elsewhere,
 }
 

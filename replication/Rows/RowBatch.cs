@@ -61,7 +61,7 @@ public sealed class RowBatchWriter
             throw new ArgumentException($"A row key has 1 to {RowLimits.KeyBytesMax} bytes.", nameof(key));
     }
 
-    /// <summary>Room that <see cref="Encode"/> may need.</summary>
+    /// <summary>Space that <see cref="Encode"/> may need.</summary>
     internal static int EncodedBytesMax(int keyBytes, int valueBytes) => 1 + 5 + 5 + keyBytes + valueBytes;
 
     /// <summary>
@@ -107,7 +107,7 @@ public ref struct RowBatchReader(ReadOnlySpan<byte> batch)
     public ReadOnlySpan<byte> Value { get; private set; }
 
     /// <summary>Moves to the next change; false at the end.</summary>
-    /// <exception cref="InvalidDataException">The bytes are no row batch.</exception>
+    /// <exception cref="InvalidDataException">The bytes are not a row batch.</exception>
     public bool MoveNext()
     {
         if (_rest.IsEmpty) return false;

@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Rows;
 
-/// <summary>A few rows that are made up when they are asked for, in the order of their keys.</summary>
+/// <summary>A few rows that are generated on demand, in the order of their keys.</summary>
 public sealed class RowList(IReadOnlyList<(byte[] Key, byte[] Value)> rows) : IRowView
 {
     public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)

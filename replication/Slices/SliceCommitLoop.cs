@@ -9,7 +9,7 @@ internal sealed class SliceCommitLoop(
 {
     private const int PendingDiscardsMax = 64 << 10;
 
-    /// <summary>Between two requests to count the room of deleted segments: each may cost the file system a commit.</summary>
+    /// <summary>Between two requests to count the space of deleted segments: each may cost the file system a commit.</summary>
     private static readonly TimeSpan CountingPause = TimeSpan.FromSeconds(1);
 
     /// <summary>Deletes no further segment in one go after this time, because writers may wait.</summary>
@@ -79,7 +79,7 @@ internal sealed class SliceCommitLoop(
         }
     }
 
-    /// <summary>Deletes dead segments, and moves living slices together at a bounded rate.</summary>
+    /// <summary>Deletes dead segments, and moves live slices together at a bounded rate.</summary>
     public void KeepHouse()
     {
         reclaim.ThrowIfFailed();
@@ -111,7 +111,7 @@ internal sealed class SliceCommitLoop(
 
     private bool Compact()
     {
-        // Compaction takes room before it frees some. On a full disk, the room of the last segment must be back first.
+        // Compaction takes space before it frees some. On a full disk, the space of the last segment must be back first.
         if (_wasFull && reclaim.IsClosing) return false;
 
         var bytesMax = _wasFull ? long.MaxValue : _pace.BytesDue;

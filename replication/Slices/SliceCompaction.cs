@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Gateway.Replication.Slices;
 
 /// <summary>
-/// Deletes segments without living slices, and rewrites those that take much more room than theirs, or are nearly empty.
+/// Deletes segments without live slices, and rewrites those that take much more space than their slices, or are nearly empty.
 /// Commit thread.
 /// </summary>
 internal sealed class SliceCompaction(
@@ -13,7 +13,7 @@ internal sealed class SliceCompaction(
     /// <summary>Segments of the full size never have so much to release at start.</summary>
     private const double UnusedShareMax = 0.05;
 
-    /// <summary>A segment with less costs a file for little, even when the room of the rest was released.</summary>
+    /// <summary>A segment with less is not worth a file, even when the space of the rest was released.</summary>
     private const double LiveShareMin = 1.0 / 3;
 
     private readonly byte[] _buffer = GC.AllocateUninitializedArray<byte>(SliceLimits.BytesMax);
@@ -21,7 +21,7 @@ internal sealed class SliceCompaction(
     private SliceSegment? _chosen;
     private int _nextRecord;
 
-    /// <summary>The last call of <see cref="Move"/> left a segment without living slices.</summary>
+    /// <summary>The last call of <see cref="Move"/> left a segment without live slices.</summary>
     public bool HasEmptied { get; private set; }
 
     /// <summary>Bytes that compaction wrote.</summary>
@@ -38,7 +38,7 @@ internal sealed class SliceCompaction(
         }
     }
 
-    /// <summary>Deletes sealed segments without living slices. False when the time was over before the last one.</summary>
+    /// <summary>Deletes sealed segments without live slices. False when the time was over before the last one.</summary>
     /// <param name="forgotten">Receives slices that are gone with their bytes: their discards need no record.</param>
     /// <param name="longest">The time after which no further segment is deleted.</param>
     public bool DeleteDead(List<SliceId> forgotten, TimeSpan longest)
@@ -55,7 +55,7 @@ internal sealed class SliceCompaction(
     }
 
     /// <summary>
-    /// Moves living slices of the emptiest segment behind the others, and goes on where the last call stopped. Returns the bytes moved.
+    /// Moves live slices of the emptiest segment behind the others, and goes on where the last call stopped. Returns the bytes moved.
     /// <see cref="DeleteDead"/> deletes the segment when it is empty.
     /// </summary>
     /// <param name="bytesMax">No further slice is moved after so many bytes.</param>

@@ -6,7 +6,7 @@ public enum SliceOutcome
     /// <summary>Done; for a write: durable.</summary>
     Ok,
 
-    /// <summary>No room beyond the reserve.</summary>
+    /// <summary>No space beyond the reserve.</summary>
     NoSpace,
 
     /// <summary>The copy is there and does not match its checksums.</summary>

@@ -32,7 +32,7 @@ internal sealed class SliceReader(SliceCatalog catalog)
         }
         catch (DiskException)
         {
-            // A sector that cannot be read is a damaged copy, not a broken promise.
+            // A sector that cannot be read is a damaged copy, not a violated invariant.
             return NoteDamage(slice.Id, place);
         }
         finally
@@ -42,7 +42,7 @@ internal sealed class SliceReader(SliceCatalog catalog)
     }
 
     /// <summary>
-    /// Reads from memory and checks nothing but the header, for a reader who judges the bytes by the slice's own
+    /// Reads from memory and checks nothing but the header, for a reader that checks the bytes by the slice's own
     /// checksum. Null when it would wait for the disk, or finds what <see cref="Read"/> should look at.
     /// </summary>
     public SliceOutcome? TryReadCached(SliceRef slice, int offset, Span<byte> destination, Span<uint> blockCrcs)

@@ -6,19 +6,19 @@ using Gateway.Replication.Disks;
 namespace Gateway.Replication.Slices;
 
 /// <summary>
-/// Gives room back to the disk: closes deleted segments and makes holes. Where the file system tells the disk what is free, one deleted
-/// segment takes as long as hundreds of flushes. So this is not done on the commit thread, for which writers wait.
+/// Gives space back to the disk: closes deleted segments and makes holes. Where the file system reports free blocks to the disk, one
+/// deleted segment takes as long as hundreds of flushes. So this is not done on the commit thread, for which writers wait.
 /// </summary>
 /// <remarks>The commit thread hands work over. One other thread runs <see cref="Run"/>.</remarks>
 internal sealed class SliceReclaim(IDisk disk)
 {
-    /// <summary>The room of further holes waits for compaction.</summary>
+    /// <summary>The space of further holes waits for compaction.</summary>
     private const int HolesMax = 256 << 10;
 
     /// <summary>Freeing holds up the flushes of others, so the thread rests this many times as long as it has worked.</summary>
     private const int RestsPerWork = 2;
 
-    /// <summary>With less of the disk free, room is worth more than latency, and the thread does not rest.</summary>
+    /// <summary>With less of the disk free, space is worth more than latency, and the thread does not rest.</summary>
     private const double AmpleShare = 0.1;
 
     private static readonly TimeSpan TurnMin = TimeSpan.FromMilliseconds(2);
@@ -34,10 +34,10 @@ internal sealed class SliceReclaim(IDisk disk)
 
     public bool IsBusy => Volatile.Read(ref _pending) > 0;
 
-    /// <summary>The room of a deleted segment is not back yet.</summary>
+    /// <summary>The space of a deleted segment is not back yet.</summary>
     public bool IsClosing => !_deleted.IsEmpty;
 
-    /// <summary>Takes over the catalog's use of a deleted segment. The disk gets its room back when the file is closed.</summary>
+    /// <summary>Takes over the catalog's use of a deleted segment. The disk gets its space back when the file is closed.</summary>
     public void Close(SliceSegment deleted)
     {
         _deleted.Enqueue(deleted);
@@ -94,7 +94,7 @@ internal sealed class SliceReclaim(IDisk disk)
     {
         if (!IsBusy) return false;
 
-        // Deleted segments come first: they free the most, and their holes are not needed any more.
+        // Deleted segments come first: they free the most, and their holes are no longer needed.
         if (_deleted.TryPeek(out var deleted))
         {
             deleted.EndUse();

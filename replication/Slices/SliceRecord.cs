@@ -30,7 +30,7 @@ internal readonly record struct SliceRecord
 
     public required SliceRecordKind Kind { get; init; }
 
-    /// <summary>Sequence of the segment; a record of another one is no record.</summary>
+    /// <summary>Sequence of the segment; a record with another sequence is invalid.</summary>
     public required uint Segment { get; init; }
 
     public required long Offset { get; init; }
@@ -80,7 +80,7 @@ internal readonly record struct SliceRecord
         BinaryPrimitives.WriteUInt32LittleEndian(to[(HeaderBytes - 4)..], Crc32C.Compute(to[..(HeaderBytes - 4)]));
     }
 
-    /// <summary>False when the block is no record of this segment at this offset.</summary>
+    /// <summary>False when the block is not a record of this segment at this offset.</summary>
     public static bool TryRead(ReadOnlySpan<byte> from, uint segment, long offset, out SliceRecord record)
     {
         record = default;

@@ -1,7 +1,7 @@
 namespace Gateway.Replication.Slices;
 
 /// <summary>
-/// Decides when the data of a discarded slice may become a hole, so that its room does not wait until the whole segment can go.
+/// Decides when the data of a discarded slice may become a hole, so that its space does not wait until the whole segment can go.
 /// Commit thread.
 /// </summary>
 /// <remarks>

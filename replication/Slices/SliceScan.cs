@@ -122,7 +122,7 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
     private void Add(SliceId id, long offset, int length, bool isDamaged) =>
         Slices.Add((id, new SlicePlace(segment.Sequence, offset, length, isDamaged ? SliceState.Damaged : SliceState.Live)));
 
-    /// <summary>Each record tells where the next one begins. Behind the last, every intact header on the grid is looked for.</summary>
+    /// <summary>Each record shows where the next one begins. Behind the last, every intact header on the grid is looked for.</summary>
     private List<SliceRecord> FindRecords()
     {
         var found = new List<SliceRecord>();

@@ -2,7 +2,7 @@ using Gateway.Replication.Disks;
 
 namespace Gateway.Replication.Slices;
 
-/// <summary>One segment file with its share of living bytes.</summary>
+/// <summary>One segment file with its share of live bytes.</summary>
 /// <remarks>
 /// The commit thread changes it, under the store's lock where readers look. A reader holds a use of the file, so that
 /// dropping the segment closes it only behind the last one.
@@ -27,7 +27,7 @@ internal sealed class SliceSegment(uint sequence, IDiskFile file, long bytes)
 
     public bool IsSealed { get; set; }
 
-    /// <summary>What the disk gets back with the file: less than its length when room in it was released.</summary>
+    /// <summary>What the disk gets back with the file: less than its length when space in it was released.</summary>
     public long HeldBytes
     {
         get => Volatile.Read(ref _heldBytes);
@@ -46,10 +46,10 @@ internal sealed class SliceSegment(uint sequence, IDiskFile file, long bytes)
     /// <summary>It ends with the <see cref="SliceFormat.EndMark"/>, as those of older versions do not.</summary>
     public bool HasEndMark => Records.Count > 0 && End > Records[^1].Offset + SliceRecord.BytesOf(Records[^1].Length);
 
-    /// <summary>Room for one more record, its footer entry, and what ends a segment.</summary>
+    /// <summary>Space for one more record, its footer entry, and what ends a segment.</summary>
     public bool HasSpaceFor(long recordBytes) => HasSpaceForEnd(recordBytes, Records.Count + 1);
 
-    /// <summary>Room for the end mark, the footer and the trailer.</summary>
+    /// <summary>Space for the end mark, the footer and the trailer.</summary>
     public bool HasSpaceForEnd() => HasSpaceForEnd(0, Records.Count);
 
     private bool HasSpaceForEnd(long recordBytes, long records) =>

@@ -1,8 +1,8 @@
 namespace Gateway.Replication.Slices;
 
-/// <summary>Room for the slices of one node, beyond its reserve.</summary>
-/// <param name="SharedBytes">On the file system, for whoever takes it first.</param>
-/// <param name="OwnBytes">In the segment that is open: nobody else gets it.</param>
+/// <summary>Space for the slices of one node, beyond its reserve.</summary>
+/// <param name="SharedBytes">On the file system, shared with all its other users.</param>
+/// <param name="OwnBytes">In the open segment, reserved for this node.</param>
 public sealed record SliceSpace(long SharedBytes, long OwnBytes)
 {
     public long AvailableBytes => SharedBytes + OwnBytes;

@@ -13,7 +13,7 @@ public readonly record struct SliceStoreStatus(
 /// <remarks>
 /// Threading: all members may be called from any thread. Reads, verification and scrubbing run on the caller's thread and wait for the
 /// disk. The store's commit thread does the writes. After a failed write or flush every call returns <see cref="SliceOutcome.Failed"/>,
-/// and the owner of the process has been told to end it. A discard takes effect at once and is recorded with the next group, or alone.
+/// and the owner of the process has been asked to stop it. A discard takes effect at once and is recorded with the next group, or alone.
 /// If the process dies before that, the slice comes back, and the volume's owner discards it again after it has compared
 /// inventories.
 /// </remarks>
@@ -26,7 +26,7 @@ public sealed class SliceStore : IDisposable
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The tick of a store that has nothing to do and much room. It only has to notice that others fill the disk.</summary>
+    /// <summary>The tick of a store that has nothing to do and much space. It only has to notice that others fill the disk.</summary>
     private static readonly TimeSpan RestingTick = TimeSpan.FromSeconds(5);
 
     private readonly IDisk _disk;

@@ -5,7 +5,7 @@ namespace Gateway.Replication.Slices;
 /// <summary>Shape and limits of a <see cref="SliceStore"/>.</summary>
 public sealed record SliceStoreOptions
 {
-    /// <summary>Slices of the longest kind that fill a segment: so many, and on small file systems down to two.</summary>
+    /// <summary>How many slices of the maximum length fill a segment; on small file systems as few as two.</summary>
     private const int SegmentSlicesMax = 32;
 
     private const int SegmentSlicesMin = 2;
@@ -14,7 +14,7 @@ public sealed record SliceStoreOptions
     public long SegmentBytes { get; init; } = SegmentBytesOf(SegmentSlicesMax);
 
     /// <summary>
-    /// Slices are refused when less than this would stay free: the room for the journal, for discards and for compaction
+    /// Slices are refused when less than this would stay free: the space for the journal, for discards and for compaction
     /// to work on a full disk.
     /// </summary>
     public long ReserveBytes { get; init; } = 2 * SegmentBytesOf(SegmentSlicesMax);
@@ -22,10 +22,10 @@ public sealed record SliceStoreOptions
     /// <summary>A sealed segment with a larger share of dead bytes is rewritten.</summary>
     public double DeadShareMax { get; init; } = 0.4;
 
-    /// <summary>Slices taken into one group at most, so that the first does not wait for a crowd.</summary>
+    /// <summary>Slices taken into one group at most, so that the first does not wait for too many others.</summary>
     public int GroupBytesMax { get; init; } = 32 << 20;
 
-    /// <summary>The process before this one met a failed write or flush: its open segment is sealed.</summary>
+    /// <summary>The previous process had a failed write or flush: its open segment is sealed.</summary>
     public bool Suspect { get; init; }
 
     /// <summary>A sixty-fourth of a small file system per segment.</summary>
@@ -37,10 +37,10 @@ public sealed record SliceStoreOptions
     }
 
     /// <summary>
-    /// Less than <see cref="SegmentBytes"/> where the room ends, down to one of the longest slices: the nodes on a disk come to
+    /// Less than <see cref="SegmentBytes"/> when space runs out, down to one of the longest slices: the nodes on a disk come to
     /// its end together, and none takes the last of it at once.
     /// </summary>
-    /// <param name="freeBytes">Room for new segments.</param>
+    /// <param name="freeBytes">Space for new segments.</param>
     public long SegmentBytesIn(long freeBytes)
     {
         var bytes = SegmentBytes;
@@ -49,6 +49,6 @@ public sealed record SliceStoreOptions
         return bytes;
     }
 
-    /// <summary>Exactly so many of the longest slices, and a block each for the end mark, the footer and the trailer.</summary>
+    /// <summary>Exactly this many of the longest slices, and a block each for the end mark, the footer and the trailer.</summary>
     private static long SegmentBytesOf(long slices) => slices * SliceRecord.LongestBytes + 3 * SliceFormat.BlockBytes;
 }

@@ -10,7 +10,7 @@ namespace Gateway.Replication.Slices;
 /// </summary>
 /// <remarks>
 /// Segments are allocated, not zero-filled: a slice of a megabyte gains nothing from written extents, and zeros would
-/// double the bytes that reach the disk. A full disk is met when a segment is allocated, never inside one. What a sealed one
+/// double the bytes that reach the disk. A full disk shows when a segment is allocated, never inside one. What a sealed one
 /// did not need goes back to the disk, so that slices of any length fill it.
 /// </remarks>
 internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCatalog catalog)
@@ -24,7 +24,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
     /// <summary>Takes over the open segment found at start.</summary>
     public void Resume(SliceSegment? open, uint nextSequence) => (_active, _nextSequence) = (open, nextSequence);
 
-    /// <summary>Room that slices may still use, in whole new segments and in the open one.</summary>
+    /// <summary>Space that slices may still use, in whole new segments and in the open one.</summary>
     public SliceSpace FreeSpace
     {
         get
@@ -80,7 +80,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         return SliceOutcome.Ok;
     }
 
-    /// <summary>Records discards; they are durable after the next flush. False when there is no room even in the reserve.</summary>
+    /// <summary>Records discards; they are durable after the next flush. False when there is no space even in the reserve.</summary>
     public bool PlaceDiscards(ReadOnlySpan<SliceId> ids)
     {
         while (!ids.IsEmpty)
@@ -110,14 +110,14 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
     /// <summary>Lists the records at the end of the segment, so that the next start need not read it.</summary>
     public void Seal(SliceSegment segment)
     {
-        // A start believes the footer without a look at the records: they must be durable before it can be.
+        // A start trusts the footer without reading the records, so they must be durable first.
         if (segment.DurableEnd < segment.End)
         {
             segment.File.Sync();
             segment.DurableEnd = segment.End;
         }
 
-        // One that an older version filled may have no room.
+        // One that an older version filled may have no space.
         if (segment.HasSpaceForEnd()) segment.End = WriteDiscards(segment, [SliceFormat.EndMark]);
         var footer = new byte[segment.Records.Count * SliceFormat.FooterEntryBytes];
         for (var i = 0; i < segment.Records.Count; i++)
@@ -151,7 +151,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         if (unused > 0 && segment.File.TryRelease(footerEnd, unused)) segment.HeldBytes = segment.Bytes - unused;
     }
 
-    /// <summary>Deletes the file of a segment without living slices. The caller ends the catalog's use of it.</summary>
+    /// <summary>Deletes the file of a segment without live slices. The caller ends the catalog's use of it.</summary>
     public void Delete(SliceSegment segment)
     {
         disk.Delete(segment.Name);
@@ -159,7 +159,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         catalog.Drop(segment);
     }
 
-    /// <summary>Has the room of deleted segments counted.</summary>
+    /// <summary>Asks the file system to count the space of deleted segments as free.</summary>
     public void CountDeleted() => disk.CountDeleted();
 
     // Where the record ends.

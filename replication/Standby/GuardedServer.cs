@@ -7,7 +7,7 @@ namespace Gateway.Replication.Standby;
 /// </summary>
 internal sealed class GuardedServer(IVolumeServer server, string volume, TimeSpan stopTimeout, TimeProvider time, ILogger logger)
 {
-    /// <summary>Why the last start failed, in words for people; null when it succeeded.</summary>
+    /// <summary>Why the last start failed, for display; null when it succeeded.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>True when the server answers clients.</summary>

@@ -11,16 +11,16 @@ public interface IVolumeServer
     /// <param name="cancellation">
     /// The volume is lost, or the process stops. The server must give up; <see cref="StopAsync"/> is called next.
     /// </param>
-    /// <exception cref="VolumeServerException">The server cannot start, for a reason that a person can remove.</exception>
+    /// <exception cref="VolumeServerException">The server cannot start, for a reason that an administrator can fix.</exception>
     Task StartAsync(OwnedVolume volume, CancellationToken cancellation);
 
     /// <summary>
     /// Stops the server. After <see cref="ServerStop.Shutdown"/> and <see cref="ServerStop.HandOver"/> the volume still works until
     /// this call completes: the server finishes running requests and flushes what is buffered. It neither starts nor answers new
-    /// requests. For all other reasons the volume does not work any more: the server drops connections at once and answers nothing.
+    /// requests. For all other reasons the volume no longer works: the server drops connections at once and answers nothing.
     /// </summary>
     /// <param name="cancellation">The time for finishing is over.</param>
-    /// <returns>True when everything that clients were told is buffered has been flushed.</returns>
+    /// <returns>True when all writes that were acknowledged as buffered have been flushed.</returns>
     Task<bool> StopAsync(ServerStop reason, CancellationToken cancellation);
 }
 

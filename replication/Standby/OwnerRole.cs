@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Replication.Standby;
 
 /// <summary>
-/// The stage in which a gateway owns its volume. Runs the server until the volume is lost, given up, or wanted at another
+/// The role in which a gateway owns its volume. Runs the server until the volume is lost, given up, or wanted at another
 /// gateway.
 /// </summary>
 internal sealed class OwnerRole(

@@ -8,5 +8,5 @@ internal sealed record OwnerPresence(string Gateway, ulong Epoch, IReadOnlyList<
 
 /// <summary>A gateway that stands by for a volume.</summary>
 /// <param name="Gateway">Name of the gateway.</param>
-/// <param name="Ready">Its rows are nearly level with the journal, so it can take the volume over at once.</param>
+/// <param name="Ready">Its rows are nearly caught up with the journal, so it can take the volume over at once.</param>
 internal sealed record StandbyPresence(string Gateway, bool Ready);

@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Standby;
 
-/// <summary>Wakes one waiting caller. If nobody waits when it is raised, the next caller continues at once.</summary>
+/// <summary>Wakes one waiting caller. If no caller waits when it is raised, the next caller continues at once.</summary>
 internal sealed class Signal(TimeProvider time)
 {
     private readonly Lock _gate = new();

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Replication.Standby;
 
 /// <summary>
-/// Keeps the rows of a standby level. Applies the entries that nodes send. If the journal begins after the rows, loads a
+/// Keeps the rows of a standby up to date. Applies the entries that nodes send. If the journal begins after the rows, loads a
 /// checkpoint first.
 /// </summary>
 /// <remarks>Any thread; replies are applied one after another.</remarks>

@@ -12,7 +12,7 @@ namespace Gateway.Replication.Standby;
 internal sealed record TakeoverDecision(TakeoverCause Cause, ulong Epoch, TimeSpan Detected);
 
 /// <summary>
-/// The stage in which a gateway stands by. Keeps the rows level, decides when to try a takeover, and announces the gateway as a
+/// The role in which a gateway stands by. Keeps the rows up to date, decides when to try a takeover, and announces the gateway as a
 /// standby until this object is disposed.
 /// </summary>
 internal sealed class StandbyRole : IAsyncDisposable
@@ -61,7 +61,7 @@ internal sealed class StandbyRole : IAsyncDisposable
             if (Tail.Failure is { } failure) throw new IOException($"The rows cannot be kept up to date: {failure.Message}", failure);
 
             // While this gateway must not take the volume over yet, it does not announce itself as ready. Otherwise the owner
-            // could hand the volume over, and nobody would serve it until the owner took it back.
+            // could hand the volume over, and no gateway would serve it until the owner took it back.
             var held = Held(notBefore);
             _presence.Set(PresenceJson(IsReady && held == TimeSpan.Zero));
             var view = View();

@@ -8,7 +8,7 @@ internal sealed class TailSource(TimeProvider time)
 {
     public const int None = -1;
 
-    /// <summary>A node counts as level if it is at most this many entries behind the best one.</summary>
+    /// <summary>A node counts as caught up if it is at most this many entries behind the best one.</summary>
     private const ulong BehindMax = 256;
 
     private static readonly TimeSpan BehindFor = TimeSpan.FromSeconds(1);

@@ -25,7 +25,7 @@ internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, strin
     private static readonly TimeSpan PersonPause = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// Pause after a new volume could not be created. It is short, because a person removes the cause with a command and then
+    /// Pause after a new volume could not be created. It is short, because an administrator removes the cause with a command and then
     /// waits.
     /// </summary>
     private static readonly TimeSpan NewVolumePause = TimeSpan.FromSeconds(8);
@@ -40,7 +40,7 @@ internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, strin
     /// <summary>How long to wait after a failed attempt before the next one.</summary>
     public TimeSpan Pause { get; private set; } = RetryPause;
 
-    /// <summary>What the volume waits for after a failed attempt, in words for people.</summary>
+    /// <summary>What the volume waits for after a failed attempt, for display.</summary>
     public string Waits { get; private set; } = "";
 
     /// <summary>Returns the owned volume; null when the attempt has failed. The reason is logged.</summary>

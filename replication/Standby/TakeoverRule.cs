@@ -133,7 +133,7 @@ internal static class TakeoverRule
         return silent >= QuorumRule.Majority(members.Count);
     }
 
-    // The wanted gateway comes first, then those that are level, then those that serve the fewest volumes. All gateways that
+    // The wanted gateway comes first, then those that are caught up, then those that serve the fewest volumes. All gateways that
     // see the same standbys find the same order.
     private static int RankOf(TakeoverView view)
     {

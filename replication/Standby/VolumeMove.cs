@@ -11,7 +11,7 @@ public enum MoveOutcome
     /// <summary>No gateway with this name stands by for the volume.</summary>
     NotThere,
 
-    /// <summary>The gateway is not level with the journal yet.</summary>
+    /// <summary>The gateway is not caught up with the journal yet.</summary>
     NotReady,
 
     /// <summary>Another request was made at the same time and has replaced this one.</summary>

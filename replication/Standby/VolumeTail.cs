@@ -112,7 +112,7 @@ internal sealed class VolumeTail : IAsyncDisposable
             {
                 // Closing; the loop ends.
             }
-#pragma warning disable CA1031 // Any failure ends the stage, and the rows are opened again.
+#pragma warning disable CA1031 // Any failure ends the role, and the rows are opened again.
             catch (Exception failure)
 #pragma warning restore CA1031
             {

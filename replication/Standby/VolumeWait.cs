@@ -2,7 +2,7 @@ using Gateway.Replication.Owner.Peers;
 
 namespace Gateway.Replication.Standby;
 
-/// <summary>Describes why a volume is not served, in words for people.</summary>
+/// <summary>Describes why a volume is not served, for display.</summary>
 internal static class VolumeWait
 {
     /// <summary>Names the nodes that do not answer but are needed; null when enough nodes answer, or none are known.</summary>

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Standby;
 
-/// <summary>Logs what a volume waits for, when nobody has served it for some seconds.</summary>
+/// <summary>Logs what a volume waits for, when no gateway has served it for some seconds.</summary>
 internal sealed class WaitNotice : IAsyncDisposable
 {
     private static readonly TimeSpan LookPause = TimeSpan.FromSeconds(1);

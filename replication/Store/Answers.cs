@@ -1,8 +1,8 @@
 namespace Gateway.Replication.Store;
 
 /// <summary>
-/// Decides what mutations are answered: Ok with their commit, or for those that changed nothing under the lease;
-/// Unavailable after the bound. Sequencer only.
+/// Decides the outcome of mutations: Ok when they are committed, or under the lease if they changed nothing;
+/// Unavailable after the time limit. Sequencer only.
 /// </summary>
 internal sealed class Answers(
     IJournal journal, SequencerInbox inbox, Completions completions, TimeProvider time, TimeSpan unavailableAfter)
@@ -24,7 +24,7 @@ internal sealed class Answers(
     public void LeaseRenewed() => _awaitsLease = false;
 
     /// <summary>
-    /// Ends a turn: confirms mutations that changed nothing like reads, with the lease looked at now.
+    /// Ends a turn: confirms mutations that changed nothing like reads, by checking the lease now.
     /// </summary>
     public void Dispatch()
     {

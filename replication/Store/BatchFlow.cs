@@ -4,7 +4,7 @@ using Gateway.Replication.Slices;
 namespace Gateway.Replication.Store;
 
 /// <summary>
-/// The batches of a sequencer: one that gathers, those in the journal's hands, those just applied. Sequencer only.
+/// The batches of a sequencer: the open one, those appended to the journal, and those just applied. Sequencer only.
 /// </summary>
 internal sealed class BatchFlow
 {
@@ -24,7 +24,7 @@ internal sealed class BatchFlow
 
     public Overlay Overlay { get; } = new();
 
-    /// <summary>The batch that gathers.</summary>
+    /// <summary>The open batch, which collects mutations.</summary>
     public TransactionBatch Open { get; private set; } = new();
 
     /// <summary>Payload bytes of all transactions of the volume so far.</summary>
@@ -66,7 +66,7 @@ internal sealed class BatchFlow
     }
 
     /// <summary>
-    /// Appends an entry that is no transaction. These are rare and small and not counted against the bound.
+    /// Appends an entry that is not a transaction. These are rare and small and not counted against the bound.
     /// </summary>
     public TransactionBatch Append(JournalEntryType type, ReadOnlyMemory<byte> payload)
     {
@@ -92,7 +92,7 @@ internal sealed class BatchFlow
         _applied.Enqueue(batch);
     }
 
-    /// <summary>What was staged is now seen by readers: the overlay lets go, the callers hear.</summary>
+    /// <summary>What was staged is now visible to readers: the overlay drops it, and the callers are notified.</summary>
     public void Published(Answers answers, List<SliceId> discards)
     {
         while (_applied.TryDequeue(out var batch))

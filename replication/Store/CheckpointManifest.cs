@@ -68,7 +68,7 @@ public sealed record CheckpointManifest(
         return payload;
     }
 
-    /// <summary>Null when the bytes are no intact manifest of a known version.</summary>
+    /// <summary>Null when the bytes are not an intact manifest of a known version.</summary>
     public static CheckpointManifest? Read(ReadOnlySpan<byte> payload)
     {
         if (payload.Length < HeadBytes + CrcBytes || payload[0] is not (Version or VersionWithRun)) return null;

@@ -50,7 +50,7 @@ public static class CheckpointReader
         return StoreOutcome.Ok;
     }
 
-    // Whoever stages locks the file and must publish on the same thread. The next read may go on elsewhere.
+    // The thread that stages locks the file and must publish on the same thread. The next read may go on elsewhere.
     private static void AddOldValues(IRowStore rows, uint run, ReadOnlyMemory<byte> oldValues)
     {
         rows.StageRun(run, new RowBatchReader(oldValues.Span));

@@ -23,10 +23,10 @@ internal sealed class CheckpointSchedule(
 
     private const long DistanceBytesMin = 1 << 20;
 
-    /// <summary>So many ticks without a change make a pause: at least a second.</summary>
+    /// <summary>This many ticks without a change make a pause: at least a second.</summary>
     private const int PauseTicks = 3;
 
-    /// <summary>So many make a long pause: half a minute.</summary>
+    /// <summary>This many make a long pause: half a minute.</summary>
     private const int LongPauseTicks = 60;
 
     private readonly CancellationTokenSource _stop = new();

@@ -21,7 +21,7 @@ internal sealed class CheckpointSlice
 
     public bool IsEmpty => Length == HeadBytes;
 
-    /// <summary>False when the row does not fit any more.</summary>
+    /// <summary>False when the row no longer fits.</summary>
     public bool TryAdd(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         if (Length + RowBatchWriter.EncodedBytesMax(key.Length, value.Length) > _bytes.Length) return false;

@@ -25,7 +25,7 @@ public sealed record ClockStep(long From, long To)
     internal static ReadOnlySpan<byte> Key => StoreKeys.ClockStep;
 
     /// <summary>Null if it never did.</summary>
-    /// <exception cref="InvalidDataException">The value is none that this program knows.</exception>
+    /// <exception cref="InvalidDataException">The value has an unknown format.</exception>
     public static ClockStep? Find(IRowReader rows)
     {
         if (!rows.TryGet(Key, out var value)) return null;

@@ -13,7 +13,7 @@ public interface ISliceStorage
     StoreSpace Space { get; }
 
     /// <summary>
-    /// False when what is written now would ride in the journal, because too few nodes answer for it to be durable on W of them.
+    /// False when what is written now would be spilled to the journal, because too few nodes answer for it to be durable on W of them.
     /// </summary>
     bool HasEnoughNodes { get; }
 

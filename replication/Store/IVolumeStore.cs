@@ -25,7 +25,7 @@ public interface IVolumeStore
     StoreSpace Space { get; }
 
     /// <summary>
-    /// NoSpace if so many bytes do not fit. If the past can give up space, completes when it has done so, or with Unavailable if that
+    /// NoSpace if so many bytes do not fit. If the history can give up space, completes when it has done so, or with Unavailable if that
     /// takes long.
     /// </summary>
     ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default) =>
@@ -87,10 +87,10 @@ public enum StoreOutcome
     /// <summary>No node has an intact copy. Only for reads.</summary>
     Damaged,
 
-    /// <summary>The history does not reach back so far. Only for views of the past.</summary>
+    /// <summary>The history does not reach back so far. Only for views of the history.</summary>
     Pruned,
 
-    /// <summary>The past cannot be changed.</summary>
+    /// <summary>The history cannot be changed.</summary>
     ReadOnly,
 }
 
@@ -99,7 +99,7 @@ public readonly record struct SliceWriteResult(StoreOutcome Outcome, SliceRef Sl
 /// <summary>In bytes of clients, whatever the number of copies. The total is what is used plus what still fits.</summary>
 public readonly record struct StoreSpace(long TotalBytes, long FreeBytes, long AvailableBytes)
 {
-    /// <summary>A tenth of the space. When less is available, the past gives way to the present.</summary>
+    /// <summary>A tenth of the space. When less is available, history is deleted to free space.</summary>
     public long LowBytes => TotalBytes / 10;
 
     /// <summary>Less than <see cref="LowBytes"/> is available.</summary>
@@ -153,20 +153,20 @@ public abstract class MutationContext : IRowReader
     /// <param name="key">Of the row.</param>
     /// <param name="value">It may refer to a slice that was written only now.</param>
     /// <param name="since">
-    /// Number of the moment in which the row got its value, or of an earlier one. If a moment got a name since then, that needs the true
+    /// Number of the moment in which the row got its value, or of an earlier one. If a snapshot was taken since then, it needs the true
     /// value, and the call has no effect.
     /// </param>
     public abstract void KeepOldValue(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, long since);
 
     /// <summary>
     /// To be called when the slice gets its first reference. It must have been written before (quorum-protocol.md I7). Once discarded, it
-    /// must never be referenced again, not even in the same mutation, unless the past still has it.
+    /// must never be referenced again, not even in the same mutation, unless the history still has it.
     /// </summary>
     public abstract void Reference(SliceRef slice);
 
     /// <summary>
-    /// To be called when the slice has lost its last reference. The nodes delete it once this mutation is durable and the past does not
-    /// need it any more.
+    /// To be called when the slice has lost its last reference. The nodes delete it once this mutation is durable and the history does not
+    /// need it any longer.
     /// </summary>
     public abstract void Discard(SliceRef slice);
 }

@@ -67,7 +67,7 @@ internal sealed class MemorySequencer
             }
             catch
             {
-                // As in the replicated store: nobody knows what the mutation meant to do, so nothing goes on.
+                // As in the replicated store: the intended effect of the mutation is unknown, so the store stops.
                 _tree.Restore(before);
                 Stopped = true;
                 throw;

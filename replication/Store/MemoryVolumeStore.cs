@@ -127,7 +127,7 @@ public enum StoreCall
 }
 
 /// <summary>What a test does to one call.</summary>
-/// <param name="Outcome">Answered instead of the truth, unless Ok.</param>
+/// <param name="Outcome">Returned instead of the real outcome, unless Ok.</param>
 /// <param name="Delay">Waited before anything happens.</param>
 /// <param name="AfterEffect">True: a mutation takes effect, and only then is the outcome answered (unknown to the
 /// caller).</param>

@@ -7,7 +7,7 @@ using Gateway.Replication.Store.History;
 namespace Gateway.Replication.Store;
 
 /// <summary>
-/// Applies committed entries to the rows, own and recovered ones alike, and tells overlay and nodes. Sequencer only.
+/// Applies committed entries to the rows, own and recovered ones alike, and notifies overlay and nodes. Sequencer only.
 /// </summary>
 internal sealed class RowApplier(
     IRowStore rows, BatchFlow flow, MomentClock moments, ulong epoch, ISliceStorage slices, int stateHashEvery)
@@ -57,7 +57,7 @@ internal sealed class RowApplier(
         if (entry.Type != JournalEntryType.Transaction) rows.Unprepare();
         if (_replay.Stage(entry) is { } due) _dueHash = due;
 
-        // The last entry of an owner that gives up is its host's; nothing of the store follows it.
+        // The last entry of an owner that gives up comes from its host; nothing of the store follows it.
         if (entry.Type == JournalEntryType.Handover) Serving = false;
         else if (Serving) flow.Staged(entry);
         else if (entry.Type == JournalEntryType.EpochStart && entry.Epoch == epoch) Serve();
@@ -73,7 +73,7 @@ internal sealed class RowApplier(
         Serving = true;
     }
 
-    /// <summary>The owner of an earlier epoch may have died before it told the nodes.</summary>
+    /// <summary>The owner of an earlier epoch may have died before it notified the nodes.</summary>
     private void CollectDiscards(JournalEntry entry)
     {
         if (entry.Type != JournalEntryType.Transaction) return;

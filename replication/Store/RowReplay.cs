@@ -20,7 +20,7 @@ internal sealed class RowReplay(IRowStore rows, int stateHashEvery)
     /// <summary>Stages the entry that follows the applied one.</summary>
     /// <returns>The set hash behind it, where one is due to be recorded.</returns>
     /// <exception cref="InvariantException">
-    /// The journal records another hash than these rows had: they are cleared, to be built anew.
+    /// The journal records a different hash than these rows had: they are cleared, to be rebuilt.
     /// </exception>
     public StateHashRecord? Stage(JournalEntry entry)
     {
@@ -59,7 +59,7 @@ internal sealed class RowReplay(IRowStore rows, int stateHashEvery)
         {
             if (own.Index != recorded.Index || own == recorded) continue;
 
-            // The journal is the truth: what stands here is wrong, and is built anew from it.
+            // The journal is authoritative: these rows are wrong, and are rebuilt from it.
             rows.DropRuns();
             rows.Clear();
             Invariant.Fail($"The rows at entry {own.Index} are {own}, and the journal recorded {recorded}.");

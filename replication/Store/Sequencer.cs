@@ -48,7 +48,7 @@ internal sealed class Sequencer
 
     private bool CanWork => _applier.Serving && _queue.Count > 0 && (!_flow.Open.IsFull || _flow.CanSeal);
 
-    /// <summary>Runs until it is told to stop. Throws when the rows, the journal or a mutation has broken a rule.</summary>
+    /// <summary>Runs until it is stopped. Throws when the rows, the journal or a mutation has broken a rule.</summary>
     public JournalStop Run(Action started)
     {
         _started = started;

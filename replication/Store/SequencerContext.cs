@@ -26,7 +26,7 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
         _cursors.Clear();
     }
 
-    /// <summary>Before the committed rows change: the next mutation looks at them anew.</summary>
+    /// <summary>Before the committed rows change: the next mutation looks at them again.</summary>
     public void ReleaseCommitted()
     {
         _committed?.Dispose();
@@ -61,7 +61,7 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
 
     protected override void CheckWritten(SliceRef slice)
     {
-        // The nodes know, and nobody waits for them here.
+        // The nodes know, but this thread does not wait for them.
     }
 
     protected override void Free(SliceId slice) => _batch.Discards.Add(slice);

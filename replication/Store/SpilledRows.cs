@@ -6,11 +6,11 @@ using Gateway.Replication.Slices;
 namespace Gateway.Replication.Store;
 
 /// <summary>
-/// The rows of a spilled slice: its bytes in parts, which thereby ride in the journal until enough data nodes have it (ADR 18).
+/// The rows of a spilled slice: its bytes in parts, which are thereby stored in the journal until enough data nodes have it (ADR 18).
 /// <code>
 /// 00 'p' epoch (8) sequence (8) part (1)   length (4) | crc (4) | CRC-32C of the part (4) | bytes of the part
 /// </code>
-/// Length and crc are those of the slice, so that each row says all by itself which slice it belongs to. All parts but the
+/// Length and crc are those of the slice, so that each row alone identifies its slice. All parts but the
 /// last have <see cref="PartBytes"/> bytes.
 /// </summary>
 public static class SpilledRows

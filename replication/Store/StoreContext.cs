@@ -6,7 +6,7 @@ namespace Gateway.Replication.Store;
 
 /// <summary>
 /// What both stores do with the changes of a mutation: checks their limits, begins a moment of the history before the first change in a new
-/// second, and keeps slices that only the past refers to.
+/// second, and keeps slices that only the history refers to.
 /// </summary>
 internal abstract class StoreContext(MomentClock moments) : MutationContext
 {
@@ -90,7 +90,7 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
         SystemRows.WriteLiveSliceKey(slice.Id, key);
         if (!TryGet(key, out _)) throw new InvalidOperationException($"Slice {slice.Id} is not referenced.");
 
-        // What nobody has seen is not in the past.
+        // What was never visible is not in the history.
         if (_isSystem || !moments.HasHistory || _new.Contains(slice.Id))
         {
             DeleteRow(key);

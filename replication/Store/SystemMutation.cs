@@ -2,14 +2,14 @@ namespace Gateway.Replication.Store;
 
 /// <summary>
 /// A mutation of the replication layer itself: it alone may change <see cref="SystemRows"/> (owed slices,
-/// checkpoints). It goes through when the nodes are full, unless it is what fills them.
+/// checkpoints). It is accepted when the nodes are full, unless it adds data.
 /// </summary>
 public abstract class SystemMutation : Mutation
 {
     public override bool FreesSpace => true;
 }
 
-/// <summary>Puts one part of a spilled slice into its row (<see cref="SpilledRows"/>): growth like any other.</summary>
+/// <summary>Puts one part of a spilled slice into its row (<see cref="SpilledRows"/>); it needs space like any other write.</summary>
 /// <param name="key">Of the row.</param>
 /// <param name="value">Of the row; unchanged until the mutation has completed.</param>
 internal sealed class SpillPart(byte[] key, ReadOnlyMemory<byte> value) : SystemMutation

@@ -40,14 +40,14 @@ public static class SystemRows
         BinaryPrimitives.WriteUInt32LittleEndian(value[4..], slice.Crc32C);
     }
 
-    /// <summary>Writes the 12-byte value of a slice that only the past needs.</summary>
+    /// <summary>Writes the 12-byte value of a slice that only the history needs.</summary>
     internal static void WriteDeadSliceValue(SliceRef slice, uint death, Span<byte> value)
     {
         WriteLiveSliceValue(slice, value);
         BinaryPrimitives.WriteUInt32LittleEndian(value[LiveSliceBytes..], death);
     }
 
-    /// <summary>True if only the past needs the slice of this row. Returns the moment in which its last reference went.</summary>
+    /// <summary>True if only the history needs the slice of this row. Returns the moment in which its last reference went.</summary>
     internal static bool TryReadDeath(ReadOnlySpan<byte> value, out uint death)
     {
         var isDead = value.Length == DeadSliceBytes;
@@ -80,7 +80,7 @@ public static class SystemRows
         return true;
     }
 
-    /// <summary>Finds a slice that rows or the past refer to; false when nothing does (any more).</summary>
+    /// <summary>Finds a slice that rows or the history refer to; false when nothing does.</summary>
     public static bool TryFindLiveSlice(IRowReader rows, SliceId id, out SliceRef slice)
     {
         Span<byte> key = stackalloc byte[LiveSliceKeyBytes];

@@ -5,7 +5,7 @@ using Gateway.Replication.Slices;
 namespace Gateway.Replication.Store;
 
 /// <summary>
-/// One journal entry under way: its payload, the overlay rows that point into the payload, the mutations that
+/// One journal entry in flight: its payload, the overlay rows that point into the payload, the mutations that
 /// wait for it. Gathers, is sealed, then waits for its commit. Sequencer only.
 /// </summary>
 internal sealed class TransactionBatch

@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Timers;
 
-/// <summary>Timers in the order in which they are due. It has no thread: somebody calls <see cref="FireDue"/>.</summary>
+/// <summary>Timers in the order in which they are due. It has no thread: its user calls <see cref="FireDue"/>.</summary>
 /// <remarks>Any thread; one lock.</remarks>
 /// <param name="clock">Returns a time that never goes back.</param>
 /// <param name="wake">Called when a timer is due before the time that <see cref="FireDue"/> has named.</param>

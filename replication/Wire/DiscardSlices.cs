@@ -7,7 +7,7 @@ namespace Gateway.Replication.Wire;
 /// </summary>
 /// <param name="Volume">The volume.</param>
 /// <param name="Epoch">The sender's epoch; a node refuses one below its promise.</param>
-/// <param name="Slices">Ids; those the node does not have are passed over.</param>
+/// <param name="Slices">Ids; those the node does not have are ignored.</param>
 public readonly record struct DiscardSlicesRequest(Guid Volume, ulong Epoch, ReadOnlyMemory<SliceId> Slices)
     : IWireMessage<DiscardSlicesRequest>
 {

@@ -6,7 +6,7 @@ namespace Gateway.Replication.Wire;
 /// <summary>Bounds of a node link. A frame beyond them is a violation and closes the link.</summary>
 public static class FrameLimits
 {
-    /// <summary>Before the peer has proved itself it gets room for names and nonces and no more.</summary>
+    /// <summary>The limit before the peer is authenticated: enough for names and nonces.</summary>
     public const int HandshakeHeadBytesMax = 1024;
 
     /// <summary>One append: an entry of the largest size, or several smaller ones, and their heads.</summary>
@@ -23,7 +23,7 @@ public static class FrameLimits
     /// <summary>Journal entries in one verify.</summary>
     public const int VerifyEntriesMax = 16384;
 
-    /// <summary>Volumes that a node tells of, which has no more.</summary>
+    /// <summary>The most volumes that a node has, and so reports.</summary>
     public const int VolumesMax = 64;
 
     public const int NameBytesMax = 64;

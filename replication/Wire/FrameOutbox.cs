@@ -6,7 +6,7 @@ namespace Gateway.Replication.Wire;
 /// <remarks>
 /// Threading: <see cref="TryPost"/> from any thread; one caller runs <see cref="RunAsync"/>. What is posted while a
 /// write is in progress leaves with the next one, so a busy link does few, large writes. Payloads are not
-/// copied: their lender keeps them until told.
+/// copied: their lender keeps them until notified.
 /// </remarks>
 public sealed class FrameOutbox(Stream output, int headBytesMax) : IFrameOutput
 {

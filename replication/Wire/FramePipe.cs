@@ -16,7 +16,7 @@ namespace Gateway.Replication.Wire;
 /// </remarks>
 internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, IValueTaskSource
 {
-    /// <summary>Frames that a poster's thread carries for others before it is let go.</summary>
+    /// <summary>Frames that a poster's thread processes for others before it is released.</summary>
     private const int FramesPerTurn = 16;
 
     private readonly TaskCompletionSource _sent = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -3,7 +3,7 @@ namespace Gateway.Replication.Wire;
 /// <summary>First frame of a link, from the side that connects.</summary>
 /// <param name="Version">
 /// Of the protocol, <see cref="CurrentVersion"/>; <see cref="OldestVersion"/> for a node that refuses that. A version adds
-/// kinds of requests, and changes none that there are.
+/// kinds of requests, and changes no existing ones.
 /// </param>
 /// <param name="Cluster">The cluster it belongs to.</param>
 /// <param name="Volume">The volume that the link is for.</param>
@@ -38,7 +38,7 @@ public readonly record struct Hello(uint Version, Guid Cluster, Guid Volume, Rea
     }
 }
 
-/// <summary>The node's answer: who it is, its own nonce, and the proof that it knows the secret.</summary>
+/// <summary>The node's answer: its identity, its own nonce, and the proof that it knows the secret.</summary>
 public readonly record struct Challenge(
     string Node, ReadOnlyMemory<byte> Nonce, ReadOnlyMemory<byte> Proof) : IWireMessage<Challenge>
 {
@@ -87,17 +87,17 @@ public enum LinkRefusal : byte
     /// <summary>The node's copy of the volume is not open now, or it has too many volumes. Worth another try.</summary>
     Unavailable = 5,
 
-    /// <summary>The node takes links over TLS only. Said in clear, to a peer that could not read it otherwise.</summary>
+    /// <summary>The node accepts only TLS links. Sent unencrypted, to a peer that could not read it otherwise.</summary>
     NotEncrypted = 6,
 
     /// <summary>The peer speaks TLS, and this process has no certificates. Never sent.</summary>
     Encrypted = 7,
 
-    /// <summary>The peer's certificate is not believed. Never sent: TLS has its own word for it.</summary>
+    /// <summary>The peer's certificate is not trusted. Never sent: TLS has its own alert for it.</summary>
     Certificate = 8,
 }
 
-/// <summary>The last frame before the node closes a link it does not want.</summary>
+/// <summary>The last frame before the node closes a link that it refuses.</summary>
 public readonly record struct Refusal(LinkRefusal Reason) : IWireMessage<Refusal>
 {
     public void Write(WireWriter writer) => writer.WriteByte((byte)Reason);

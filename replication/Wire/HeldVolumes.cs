@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Wire;
 
-/// <summary>Which volumes does the node have that had an owner? Understood since version 3 of the protocol.</summary>
+/// <summary>Requests the node's volumes that had an owner. Understood since version 3 of the protocol.</summary>
 /// <param name="Volume">The volume of the link.</param>
 public readonly record struct HeldVolumesRequest(Guid Volume) : IWireMessage<HeldVolumesRequest>
 {

@@ -5,7 +5,7 @@ namespace Gateway.Replication.Wire;
 /// <summary>Frames that arrive at one end of a link, one after another. One reader at a time.</summary>
 public interface IFrameInput
 {
-    /// <summary>Raised by the owner once the peer has proved itself.</summary>
+    /// <summary>Raised by the owner once the peer is authenticated.</summary>
     int HeadBytesMax { get; set; }
 
     FrameHeader Header { get; }
@@ -25,6 +25,6 @@ public interface IFrameInput
     ValueTask<bool> ReadHeadAsync(CancellationToken cancellation);
 
     /// <summary>The whole payload of the current frame, checked; the caller releases it.</summary>
-    /// <remarks>A payload that nobody takes is skipped by the next <see cref="ReadHeadAsync"/>.</remarks>
+    /// <remarks>A payload that is not taken is skipped by the next <see cref="ReadHeadAsync"/>.</remarks>
     ValueTask<LentPayload> TakePayloadAsync(CancellationToken cancellation);
 }

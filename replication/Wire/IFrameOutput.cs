@@ -19,7 +19,7 @@ public interface IFrameOutput
     /// </summary>
     /// <param name="requestId">Connects request and reply.</param>
     /// <param name="message">The head of the frame.</param>
-    /// <param name="payload">Lent until its lender is told that it is no longer needed.</param>
+    /// <param name="payload">Lent until its lender is notified that it is no longer needed.</param>
     /// <param name="payloadCrc">The CRC-32C of the payload, if the output sends it.</param>
     bool TryPost<TMessage>(
         FrameKind kind, ulong requestId, in TMessage message, LentPayload payload = default, uint payloadCrc = 0)

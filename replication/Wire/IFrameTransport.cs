@@ -4,7 +4,7 @@ namespace Gateway.Replication.Wire;
 /// One end of an open link: frames in both directions, between machines or within a process. The protocol on it
 /// is the same.
 /// </summary>
-/// <remarks>Disposing it ends the link for the peer too, and releases every payload that nobody has taken.</remarks>
+/// <remarks>Disposing it ends the link for the peer too, and releases every payload that was not taken.</remarks>
 public interface IFrameTransport : IAsyncDisposable
 {
     IFrameInput Input { get; }

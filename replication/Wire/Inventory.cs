@@ -3,7 +3,7 @@ using Gateway.Replication.Slices;
 namespace Gateway.Replication.Wire;
 
 /// <summary>
-/// Which slices does the node have, in order, from an id on. Damaged ones it knows of are not listed.
+/// Lists the node's slices in order, from an id on. Damaged ones it knows of are not listed.
 /// </summary>
 /// <param name="Volume">The volume.</param>
 /// <param name="From">First id of interest.</param>

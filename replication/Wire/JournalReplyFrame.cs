@@ -10,7 +10,7 @@ namespace Gateway.Replication.Wire;
 public readonly record struct JournalReplyFrame(NodeReply Reply) : IWireMessage<JournalReplyFrame>
 {
     /// <summary>
-    /// A node that knows of more damage than this reports the first so many: it is in limbo either way.
+    /// A node that knows of more damage than this reports only the first ones: it is in limbo either way.
     /// </summary>
     private const int DamagedMax = 4096;
 
@@ -49,7 +49,7 @@ public readonly record struct JournalReplyFrame(NodeReply Reply) : IWireMessage<
         }
     }
 
-    /// <summary>The entries' payloads go on viewing the reader's memory.</summary>
+    /// <summary>The entries' payloads still refer to the reader's memory.</summary>
     public static JournalReplyFrame Read(ref WireReader reader)
     {
         var kind = (ReplyKind)reader.ReadByte();

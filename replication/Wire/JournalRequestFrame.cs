@@ -56,7 +56,7 @@ public readonly record struct JournalRequestFrame(NodeRequest Request) : IWireMe
         }
     }
 
-    /// <summary>The entries' payloads go on viewing the reader's memory.</summary>
+    /// <summary>The entries' payloads still refer to the reader's memory.</summary>
     public static JournalRequestFrame Read(ref WireReader reader)
     {
         var kind = (RequestKind)reader.ReadByte();

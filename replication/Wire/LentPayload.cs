@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Wire;
 
-/// <summary>Who lends the bytes of a payload; told once when they are no longer needed.</summary>
+/// <summary>The lender of a payload; notified once when its bytes are no longer needed.</summary>
 public interface IPayloadLender
 {
     /// <summary>
@@ -33,7 +33,7 @@ public interface IPayloadSource
     LentPayload Lend(ReadOnlyMemory<byte> bytes);
 }
 
-/// <summary>Bytes that somebody else owns, to be released once by whoever holds this. The default has none.</summary>
+/// <summary>Borrowed bytes, which the holder of this value releases once. The default has none.</summary>
 public readonly record struct LentPayload(ReadOnlyMemory<byte> Bytes, IPayloadLender? Lender)
 {
     /// <summary>

@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Wire;
 
-/// <summary>How much room is there for slices of the volume, and where? Understood since version 3 of the protocol.</summary>
+/// <summary>Requests the free space for slices of the volume, and its file system. Understood since version 3 of the protocol.</summary>
 public readonly record struct NodeFreeSpaceRequest(Guid Volume) : IWireMessage<NodeFreeSpaceRequest>
 {
     public void Write(WireWriter writer) => writer.WriteGuid(Volume);
@@ -8,9 +8,9 @@ public readonly record struct NodeFreeSpaceRequest(Guid Volume) : IWireMessage<N
     public static NodeFreeSpaceRequest Read(ref WireReader reader) => new(reader.ReadGuid());
 }
 
-/// <summary>Room for slices of one volume on a node, beyond its reserve.</summary>
+/// <summary>Space for slices of one volume on a node, beyond its reserve.</summary>
 /// <param name="FileSystem">The same for all nodes that share a file system; empty when the node cannot tell.</param>
-/// <param name="SharedBytes">On the file system, for whoever takes it first.</param>
+/// <param name="SharedBytes">On the file system, shared with all its other users.</param>
 /// <param name="OwnBytes">Set aside for this node's slices already.</param>
 public sealed record NodeFreeSpace(Guid FileSystem, long SharedBytes, long OwnBytes) : IWireMessage<NodeFreeSpace>
 {

@@ -9,7 +9,7 @@ public enum NodeOutcome : byte
     /// <summary>The node has promised a higher epoch than the request's: the sender is no longer the owner.</summary>
     Fenced = 2,
 
-    /// <summary>No room beyond the node's reserve.</summary>
+    /// <summary>No space beyond the node's reserve.</summary>
     NoSpace = 3,
 
     /// <summary>The node has the slice and its bytes do not match their checksums.</summary>

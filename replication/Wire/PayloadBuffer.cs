@@ -1,9 +1,9 @@
 namespace Gateway.Replication.Wire;
 
-/// <summary>A pooled buffer that whoever was handed it gives back, once.</summary>
+/// <summary>A pooled buffer that its holder returns exactly once.</summary>
 /// <param name="bytes">Its length.</param>
 /// <param name="leaves">
-/// Called once, when the bytes no longer count for the link they were read for: the peer took them, or nobody will.
+/// Called once, when the bytes no longer count for the link they were read for: the peer took them, or never will.
 /// </param>
 internal sealed class PayloadBuffer(int bytes, Action<long>? leaves = null) : IPayloadLender
 {

@@ -14,7 +14,7 @@ namespace Gateway.Replication.Wire;
 /// slice's own,
 /// so that later partial reads are checked from end to end.</param>
 /// <param name="Checked">The node checks every block it touches, looks again on the medium when one does not match, and
-/// remembers the copy as damaged. Without it the node may leave that to the reader, who checks in any case.</param>
+/// remembers the copy as damaged. Without it the node may leave that to the reader, which checks in any case.</param>
 public readonly record struct ReadSliceRequest(
     Guid Volume, SliceRef Slice, int Offset, int Length, bool WantBlockCrcs, bool Checked)
     : IWireMessage<ReadSliceRequest>

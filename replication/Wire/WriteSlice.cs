@@ -27,7 +27,7 @@ public readonly record struct WriteSliceRequest(Guid Volume, ulong Epoch, SliceR
 
 /// <summary>Sent once the slice is durable on the node, or will not be.</summary>
 /// <param name="Outcome">What became of it.</param>
-/// <param name="AvailableBytes">Room left on the node beyond its reserve.</param>
+/// <param name="AvailableBytes">Space left on the node beyond its reserve.</param>
 public readonly record struct WriteSliceReply(NodeOutcome Outcome, long AvailableBytes) : IWireMessage<WriteSliceReply>
 {
     public void Write(WireWriter writer)

@@ -12,7 +12,7 @@ internal sealed class EtcdLease(EtcdClient client, long id, TimeSpan life)
 
     public TimeSpan Life => life;
 
-    /// <summary>Requests a lease. This may be repeated safely, because a lease that nobody knows expires.</summary>
+    /// <summary>Requests a lease. This may be repeated safely, because an unused lease expires.</summary>
     public static async Task<EtcdLease> GrantAsync(EtcdClient client, long seconds, CancellationToken cancellation)
     {
         var request = new LeaseGrantRequest { TTL = seconds };

@@ -24,7 +24,7 @@ internal sealed class EtcdMember(
     /// <exception cref="EtcdException">The member refused or did not answer.</exception>
     public async Task<T> AskAsync<T>(Func<CallInvoker, CallOptions, Task<T>> ask, CancellationToken cancellation)
     {
-        // Not a deadline of gRPC, because that follows the wall clock, which somebody may set.
+        // Not a deadline of gRPC, because that follows the wall clock, which can be set.
         using var limit = new CancellationTokenSource(timeout, time);
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
         try
@@ -40,7 +40,7 @@ internal sealed class EtcdMember(
             if (failure is null || limit.IsCancellationRequested)
                 failure = new EtcdException(new Status(StatusCode.DeadlineExceeded, $"no answer in {timeout.TotalSeconds:0.#} s"));
 
-            // Logged once, and not for every attempt while the member is silent.
+            // Logged once, and not for every attempt while the member is unreachable.
             if (failure.IsOfMember && !Interlocked.Exchange(ref _isSilent, true))
                 Log.MemberPassedOver(logger, address, failure.Message);
             throw failure;

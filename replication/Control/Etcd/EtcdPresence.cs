@@ -127,7 +127,7 @@ internal sealed class EtcdPresence : IControlPresence
                 return false;
             }
 
-            // Somebody may have removed the value but not the lease.
+            // Another client may have removed the value but not the lease.
             if (await _store.FindAsync(_key, _ended.Token) is not { } value || value.Lease != _lease.Id)
             {
                 Lose("it was removed");

@@ -7,7 +7,7 @@ namespace Gateway.Replication.Control.Etcd;
 /// <summary>
 /// Returns the values under a prefix, first as they are and then again after changes. When the stream of changes breaks, all values are
 /// listed again, whatever the reason: a member has stopped, the changes are compacted away, or etcd was restored from a backup and its
-/// revisions continue below those already seen. There are few values, and nobody needs to see each change.
+/// revisions continue below those already seen. There are few values, and no user needs to see each change.
 /// </summary>
 /// <remarks>For one reader. Changes that it does not read in time stay at the server and come together later.</remarks>
 internal sealed class EtcdWatch(EtcdStore store, string prefix, TimeProvider time, ILogger logger) : IDisposable
@@ -90,7 +90,7 @@ internal sealed class EtcdWatch(EtcdStore store, string prefix, TimeProvider tim
         _changes?.Dispose();
         _changes = null;
 
-        // The read will fail, and nobody waits for it. So its exception is observed here.
+        // The read will fail, and is not awaited. So its exception is observed here.
         _next?.ContinueWith(static ended => ended.Exception, TaskScheduler.Default);
         _next = null;
     }

@@ -14,7 +14,7 @@ public sealed record CertificateTerm(LinkIdentity Identity, DateTimeOffset Begin
     internal static CertificateTerm Of(LinkIdentity identity, X509Certificate2 certificate) =>
         new(identity, certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
 
-    /// <summary>True in its last 30 days, or the last third of a life shorter than 90 days; and when it has ended.</summary>
+    /// <summary>True in its last 30 days, or the last third of a life shorter than 90 days; and when it has expired.</summary>
     public bool IsNearEnd(DateTimeOffset now) => IsNearEnd(Begins, Expires, now);
 
     /// <inheritdoc cref="IsNearEnd(DateTimeOffset)"/>

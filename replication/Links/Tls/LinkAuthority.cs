@@ -23,7 +23,7 @@ public sealed class LinkAuthority : IDisposable
 
     public DateTimeOffset Expires => _certificate.NotAfter.ToUniversalTime();
 
-    /// <summary>What everybody may know, and who believes it must have.</summary>
+    /// <summary>The public certificate, which every peer that trusts this authority needs.</summary>
     public string CertificatePem => _certificate.ExportCertificatePem() + "\n";
 
     /// <param name="cluster">Its cluster.</param>
@@ -42,7 +42,7 @@ public sealed class LinkAuthority : IDisposable
     /// <summary>The authority that a private key belongs to.</summary>
     /// <param name="certificatesPem">Its certificate, among those of its predecessors.</param>
     /// <param name="keyPem">The key.</param>
-    /// <exception cref="CertificateException">It is not among them, or they are no certificates or key.</exception>
+    /// <exception cref="CertificateException">It is not among them, or they are not valid certificates or keys.</exception>
     public static LinkAuthority Read(string certificatesPem, string keyPem)
     {
         try
@@ -74,12 +74,12 @@ public sealed class LinkAuthority : IDisposable
         return key.ExportPkcs8PrivateKeyPem() + "\n";
     }
 
-    /// <summary>Issues a certificate with a new key; it ends with the authority at the latest.</summary>
+    /// <summary>Issues a certificate with a new key; it expires with the authority at the latest.</summary>
     /// <param name="role">A node or a gateway.</param>
     /// <param name="name">The id it is started with.</param>
     /// <param name="now">When it begins.</param>
     /// <param name="life">How long it is to be valid.</param>
-    /// <exception cref="ArgumentException">The name is none that a certificate can carry.</exception>
+    /// <exception cref="ArgumentException">The name is not valid in a certificate.</exception>
     /// <exception cref="CertificateException">The authority has expired.</exception>
     public IssuedCertificate Issue(LinkRole role, string name, DateTimeOffset now, TimeSpan life)
     {
@@ -98,7 +98,7 @@ public sealed class LinkAuthority : IDisposable
     }
 
     /// <summary>True for a certificate that this authority, and not one before it, has issued.</summary>
-    /// <exception cref="CertificateException">It is no certificate.</exception>
+    /// <exception cref="CertificateException">It is not a certificate.</exception>
     public bool HasIssued(string certificatePem)
     {
         try
@@ -126,7 +126,7 @@ public sealed class LinkAuthority : IDisposable
 /// <summary>A certificate and its private key.</summary>
 /// <param name="CertificatePem">The certificate.</param>
 /// <param name="KeyPem">Its key, PKCS #8.</param>
-/// <param name="Expires">When it ends.</param>
+/// <param name="Expires">When it expires.</param>
 public sealed record IssuedCertificate(string CertificatePem, string KeyPem, DateTimeOffset Expires)
 {
     // The compiler would print the key.

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Gateway.Replication.Links.Tls;
 
-/// <summary>A certificate of this process, and whom it believes, as they were read at one moment.</summary>
+/// <summary>The certificate of this process and its trusted authorities, as they were read at one moment.</summary>
 /// <remarks>Immutable. Replaced as a whole: links that are being opened go on with what they began with.</remarks>
 internal sealed class LinkCertificates
 {
@@ -30,7 +30,7 @@ internal sealed class LinkCertificates
     public SslStreamCertificateContext Context { get; }
 
     /// <exception cref="CertificateException">
-    /// They are no certificates, do not belong together, or peers with the same authorities would not believe them.
+    /// They are not certificates, do not match, or peers with the same authorities would not trust them.
     /// </exception>
     public static LinkCertificates Of(LinkFiles files, LinkFileTexts texts, DateTimeOffset now)
     {
@@ -46,7 +46,7 @@ internal sealed class LinkCertificates
         return cause is null ? made : throw new CertificateException($"{files.Certificate}: {cause}");
     }
 
-    /// <summary>Why a peer's certificate is not believed; null when it is.</summary>
+    /// <summary>Why a peer's certificate is not trusted; null when it is.</summary>
     /// <param name="peer">The certificate.</param>
     /// <param name="others">What else the peer showed.</param>
     /// <param name="role">What the peer must be.</param>
@@ -96,7 +96,7 @@ internal sealed class LinkCertificates
     /// <summary>Nodes are servers and gateways clients: the extended key usage alone keeps one from being the other.</summary>
     public static Oid UsageOf(LinkRole role) => role == LinkRole.Node ? ServerUsage : ClientUsage;
 
-    // The words of the chain engine are of little help for the two causes that people meet.
+    // The chain engine's messages are of little help for the two common causes.
     private static string Describe(X509Chain chain, X509Certificate2 peer, DateTimeOffset now)
     {
         var status = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);

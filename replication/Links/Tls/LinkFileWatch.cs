@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Links.Tls;
 
-/// <summary>Reads the files of certificates again when they have changed, and tells in time that they end.</summary>
+/// <summary>Reads the files of certificates again when they have changed, and warns before they expire.</summary>
 /// <remarks>
 /// One caller at a time. The files are compared by what they say: copies keep the times of what they were made from, and
 /// volumes of orchestrators swap links. They are small.
@@ -27,7 +27,7 @@ internal sealed class LinkFileWatch(LinkFiles files, ILogger logger)
 
     /// <summary>
     /// What the files say when they have changed and two looks found the same: a certificate and its key are not copied at
-    /// one moment, and while they are, they may be locked, empty or away. What cannot be used is logged, and what was used
+    /// one moment, and while they are, they may be locked, empty or missing. What cannot be used is logged, and what was used
     /// before stays.
     /// </summary>
     public LinkCertificates? TryReadChange(LinkCertificates current, DateTimeOffset now)
@@ -40,7 +40,7 @@ internal sealed class LinkFileWatch(LinkFiles files, ILogger logger)
         return look.Texts is { } texts ? Use(texts, current, now) : Complain(look.Trouble!);
     }
 
-    /// <summary>Says once a day that a certificate ends soon, or has ended.</summary>
+    /// <summary>Says once a day that a certificate expires soon, or has expired.</summary>
     public void WarnOfEnd(CertificateTerm current, DateTimeOffset now)
     {
         if (!current.IsNearEnd(now) || now - _warnedAt < WarningPause) return;
@@ -65,7 +65,7 @@ internal sealed class LinkFileWatch(LinkFiles files, ILogger logger)
         }
     }
 
-    // Once for as long as it is the same: every look finds it.
+    // Logged once while it stays the same, because every check finds it again.
     private LinkCertificates? Complain(string cause)
     {
         if (_complaint != cause) Log.CertificatesNotRead(logger, cause);
@@ -85,6 +85,6 @@ internal sealed class LinkFileWatch(LinkFiles files, ILogger logger)
         }
     }
 
-    /// <summary>What one look found: the texts, or why they cannot be read.</summary>
+    /// <summary>The result of one check: the texts, or why they cannot be read.</summary>
     private readonly record struct Look(LinkFileTexts? Texts, string? Trouble);
 }

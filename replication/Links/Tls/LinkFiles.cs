@@ -4,8 +4,8 @@ namespace Gateway.Replication.Links.Tls;
 
 /// <summary>The files that a node's or gateway's certificate is in, all of them PEM.</summary>
 /// <param name="Certificate">Its own, and what else leads to the authority.</param>
-/// <param name="Key">The private key, which nobody else may read.</param>
-/// <param name="Authorities">Certificates of those who are believed; more than one while one follows the other.</param>
+/// <param name="Key">The private key, which other users must not be able to read.</param>
+/// <param name="Authorities">Certificates of the trusted authorities; more than one during a rotation.</param>
 public sealed record LinkFiles(string Certificate, string Key, string Authorities)
 {
     /// <summary>Far more than any chain needs.</summary>
@@ -51,5 +51,5 @@ internal sealed record LinkFileTexts(string Certificate, string Key, string Auth
     public override string ToString() => "the texts of certificates";
 }
 
-/// <summary>A certificate or key cannot be used; the message is for people.</summary>
+/// <summary>A certificate or key cannot be used; the message is for display.</summary>
 public sealed class CertificateException(string message, Exception? inner = null) : Exception(message, inner);

@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Gateway.Replication.Links.Tls;
 
 /// <summary>
-/// Who the holder of a certificate is: <c>nasgate:CLUSTER/node/n1</c>, as a URI among the certificate's alternative names
+/// The identity of a certificate's holder: <c>nasgate:CLUSTER/node/n1</c>, as a URI among the certificate's alternative names
 /// (RFC 5280 §4.2.1.6). Where a machine is reached is no part of it: nodes move.
 /// </summary>
 /// <param name="Cluster">Its cluster.</param>
@@ -44,7 +44,7 @@ public sealed record LinkIdentity(Guid Cluster, LinkRole Role, string Name)
         return null;
     }
 
-    /// <summary>Who a certificate says its holder is; null when it does not say, or says more than one thing.</summary>
+    /// <summary>The identity in a certificate; null when it has none, or more than one.</summary>
     public static LinkIdentity? TryRead(X509Certificate2 certificate)
     {
         LinkIdentity? found = null;
@@ -78,7 +78,7 @@ public sealed record LinkIdentity(Guid Cluster, LinkRole Role, string Name)
         _ => throw new ArgumentOutOfRangeException(nameof(role)),
     };
 
-    // The bytes are a stranger's until the chain is verified: what is no list of names has none of ours.
+    // The bytes are untrusted until the chain is verified. A malformed list counts as having no identity.
     private static List<string> Uris(byte[] names)
     {
         var uris = new List<string>();

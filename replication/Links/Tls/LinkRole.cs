@@ -6,9 +6,9 @@ public enum LinkRole
     /// <summary>Issues the certificates.</summary>
     Authority,
 
-    /// <summary>Takes links, and opens none.</summary>
+    /// <summary>Accepts links, and opens none.</summary>
     Node,
 
-    /// <summary>Opens links, and takes none.</summary>
+    /// <summary>Opens links, and accepts none.</summary>
     Gateway,
 }

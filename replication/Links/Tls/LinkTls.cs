@@ -5,10 +5,10 @@ namespace Gateway.Replication.Links.Tls;
 
 /// <summary>
 /// Links over TLS 1.3 with certificates of both sides. The files are looked at again every few seconds: links that are
-/// opened later use what is in them then, and links whose peer would no longer be believed end.
+/// opened later use what is in them then, and links whose peer would no longer be trusted end.
 /// </summary>
 /// <remarks>
-/// Any thread. A link stays open for as long as its peer's certificate would be accepted anew: a renewed certificate closes
+/// Any thread. A link stays open for as long as its peer's certificate would be accepted again: a renewed certificate closes
 /// nothing, an authority that is taken out of the file closes what it vouched for, and so does the end of a certificate.
 /// </remarks>
 public sealed class LinkTls : IAsyncDisposable
@@ -31,13 +31,13 @@ public sealed class LinkTls : IAsyncDisposable
         _checking = CheckForEverAsync();
     }
 
-    /// <summary>Who this process is, by its certificate.</summary>
+    /// <summary>The identity in the certificate of this process.</summary>
     public LinkIdentity Identity => _current.Own;
 
     /// <summary>For how long the certificate is valid that it shows now.</summary>
     public CertificateTerm Term => _current.Term;
 
-    /// <summary>When its certificate ends.</summary>
+    /// <summary>When its certificate expires.</summary>
     public DateTimeOffset Expires => _current.Term.Expires;
 
     /// <summary>The certificates of those that links are open with, each as it was shown at the latest of its links.</summary>
@@ -51,7 +51,7 @@ public sealed class LinkTls : IAsyncDisposable
     /// <param name="cluster">Its cluster; any when null.</param>
     /// <param name="time">For validity, and the next look at the files.</param>
     /// <param name="logger">For what happens.</param>
-    /// <exception cref="CertificateException">The files cannot be used, or are somebody else's.</exception>
+    /// <exception cref="CertificateException">The files cannot be used, or are for another identity.</exception>
     public static LinkTls Open(LinkFiles files, LinkRole role, string? name, Guid? cluster, TimeProvider time, ILogger logger)
     {
         var watch = new LinkFileWatch(files, logger);
@@ -72,9 +72,9 @@ public sealed class LinkTls : IAsyncDisposable
     /// <param name="connection">Connected; closed with the link, or when there is none.</param>
     /// <param name="node">Name that its certificate must be for.</param>
     /// <param name="outboxBytesMax">Heads that may wait for the node.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <exception cref="LinkRefusedException">The node's certificate is not believed.</exception>
-    /// <exception cref="IOException">There is no TLS with it.</exception>
+    /// <param name="cancellation">Cancels the attempt.</param>
+    /// <exception cref="LinkRefusedException">The node's certificate is not trusted.</exception>
+    /// <exception cref="IOException">The TLS handshake failed.</exception>
     internal Task<IFrameTransport> ConnectAsync(
         Stream connection, string node, int outboxBytesMax, CancellationToken cancellation) =>
         OpenAsync(connection, LinkRole.Node, node, connection.Dispose, outboxBytesMax, cancellation);
@@ -83,9 +83,9 @@ public sealed class LinkTls : IAsyncDisposable
     /// <param name="connection">Where a TLS handshake begins.</param>
     /// <param name="abort">Closes the connection, from any thread.</param>
     /// <param name="outboxBytesMax">Heads that may wait for the gateway.</param>
-    /// <param name="cancellation">Gives up.</param>
-    /// <exception cref="LinkRefusedException">The gateway's certificate is not believed, or it has none.</exception>
-    /// <exception cref="IOException">There is no TLS with it.</exception>
+    /// <param name="cancellation">Cancels the attempt.</param>
+    /// <exception cref="LinkRefusedException">The gateway's certificate is not trusted, or it has none.</exception>
+    /// <exception cref="IOException">The TLS handshake failed.</exception>
     internal Task<IFrameTransport> AcceptAsync(
         Stream connection, Action abort, int outboxBytesMax, CancellationToken cancellation) =>
         OpenAsync(connection, LinkRole.Gateway, null, abort, outboxBytesMax, cancellation);
@@ -113,7 +113,7 @@ public sealed class LinkTls : IAsyncDisposable
         var (stream, credentials) = await new TlsHandshake(certificates, peer, name, now).RunAsync(connection, cancellation);
         var entry = _peers.Add(credentials, stream, abort);
 
-        // What was read meanwhile may not believe it any more.
+        // Certificates that were reloaded meanwhile may no longer trust it.
         if (!ReferenceEquals(_current, certificates)) _peers.EndIfRefused(entry, _current, now);
         return new StreamTransport(stream, stream, outboxBytesMax, entry);
     }

@@ -2,7 +2,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Gateway.Replication.Links.Tls;
 
-/// <summary>What a believed peer has shown, kept to be looked at again.</summary>
+/// <summary>The certificates that a trusted peer presented, kept for later checks.</summary>
 internal sealed class PeerCredentials
 {
     private readonly X509Certificate2 _certificate;

@@ -6,7 +6,7 @@ using Gateway.Replication.Wire;
 namespace Gateway.Replication.Links.Tls;
 
 /// <summary>One handshake: TLS 1.3, both sides show a certificate, sessions are not resumed.</summary>
-/// <param name="certificates">Ours, and whom we believe.</param>
+/// <param name="certificates">Our certificate and the trusted authorities.</param>
 /// <param name="peer">What the other side must be: its role is the other one of the two.</param>
 /// <param name="name">Name that it must have; any when null.</param>
 /// <param name="now">The time of the check.</param>
@@ -16,8 +16,8 @@ internal sealed class TlsHandshake(LinkCertificates certificates, LinkRole peer,
     private PeerCredentials? _credentials;
 
     /// <summary>Closes the connection when it fails.</summary>
-    /// <exception cref="LinkRefusedException">The peer's certificate is not believed.</exception>
-    /// <exception cref="IOException">There is no TLS with it.</exception>
+    /// <exception cref="LinkRefusedException">The peer's certificate is not trusted.</exception>
+    /// <exception cref="IOException">The TLS handshake failed.</exception>
     public async Task<(SslStream Stream, PeerCredentials Peer)> RunAsync(Stream connection, CancellationToken cancellation)
     {
         var stream = new SslStream(connection, leaveInnerStreamOpen: false);

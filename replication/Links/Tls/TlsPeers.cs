@@ -18,7 +18,7 @@ internal sealed class TlsPeers(ILogger logger)
         }
     }
 
-    /// <param name="peer">Who.</param>
+    /// <param name="peer">Its certificates.</param>
     /// <param name="stream">Disposed with the entry.</param>
     /// <param name="abort">Closes the connection, from any thread.</param>
     public Entry Add(PeerCredentials peer, IDisposable stream, Action abort)
@@ -37,9 +37,9 @@ internal sealed class TlsPeers(ILogger logger)
         lock (_gate) return [.. _open.GroupBy(entry => entry.Peer.Identity).Select(links => links.MaxBy(entry => entry.Number)!.Peer.Term)];
     }
 
-    /// <summary>Ends the links with all that are not believed any more.</summary>
-    /// <param name="certificates">By which they are believed.</param>
-    /// <param name="all">Look at all of them; else only at those whose time has ended.</param>
+    /// <summary>Ends the links with all peers that are no longer trusted.</summary>
+    /// <param name="certificates">The trusted authorities.</param>
+    /// <param name="all">Look at all of them; else only at those that have expired.</param>
     /// <param name="now">The time.</param>
     public void EndRefused(LinkCertificates certificates, bool all, DateTimeOffset now)
     {

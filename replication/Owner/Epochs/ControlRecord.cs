@@ -49,7 +49,7 @@ internal sealed class ControlRecord(
     /// 1 on, an empty node is one that has lost its data.
     /// </summary>
     /// <exception cref="VolumeLostException">
-    /// Nobody asked for this volume, and the nodes have volumes of another control plane.
+    /// This volume was not created explicitly, and the nodes have volumes of another control plane.
     /// </exception>
     public async Task AdmitFreshAsync(VolumePeers peers, CancellationToken cancellation)
     {

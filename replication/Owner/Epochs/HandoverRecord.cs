@@ -10,7 +10,7 @@ namespace Gateway.Replication.Owner.Epochs;
 /// </summary>
 /// <param name="OwnerId">The owner of the epoch that ends.</param>
 /// <param name="WriteVerifier">
-/// The verifier that the next owner continues to use, because everything that clients were told is buffered was flushed. Null
+/// The verifier that the next owner continues to use, because all writes that were acknowledged as buffered were flushed. Null
 /// if it was not.
 /// </param>
 /// <param name="Successor">The gateway that is to own the volume next; empty for any.</param>

@@ -46,7 +46,7 @@ internal sealed class MajorityReads(IVolumeStore store) : IVolumeStore
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
         store.ReadSliceAsync(slice, offset, destination, cancellation);
 
-    /// <summary>Writes a row that nobody reads, so that there is something to commit.</summary>
+    /// <summary>Writes a row that is never read, so that there is something to commit.</summary>
     private sealed class ReadMark : SystemMutation
     {
         private static ReadOnlySpan<byte> Key => StoreKeys.ReadConfirmation;

@@ -13,7 +13,7 @@ internal sealed partial class OwnerHost
 {
     private void Wake()
     {
-        // A Fetch request is waiting for room. The node is not silent, it has not been asked yet.
+        // A Fetch request is waiting for space. The node is not silent, it has not been asked yet.
         if (Volatile.Read(ref _waitingForRoom) > 0) return;
         _queue.Post(new OwnerEvent(OwnerEventKind.Wake));
     }

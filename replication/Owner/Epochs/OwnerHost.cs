@@ -115,7 +115,7 @@ internal sealed partial class OwnerHost : IJournal, IJournalReceiver, IAsyncDisp
 
     /// <summary>
     /// Fences the nodes and recovers the journal. Waits for a majority without a time limit. Entries that are known to be
-    /// committed are passed to the listener at once. More entries are fetched only when the listener has room.
+    /// committed are passed to the listener at once. More entries are fetched only when the listener has space.
     /// </summary>
     /// <returns><see cref="OwnerStopReason.None"/> when the epoch can be established, else the reason why not.</returns>
     public async Task<OwnerStopReason> RecoverAsync(IJournalListener listener, CancellationToken cancellation)

@@ -4,7 +4,7 @@ namespace Gateway.Replication.Owner.Epochs;
 /// <remarks>Any thread. The call may come a little late, or once more than needed.</remarks>
 internal sealed class WakeTimer : IAsyncDisposable
 {
-    /// <summary>A time that stays in the past, as for a node that is away, does not keep a thread busy.</summary>
+    /// <summary>A time that stays in the past, as for a node that is offline, does not keep a thread busy.</summary>
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(10);
 
     private static readonly TimeSpan DelayMax = TimeSpan.FromMinutes(1);

@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Owner.Members;
 
-/// <summary>Progress of a change of a volume's members, for people who wait for it.</summary>
+/// <summary>Progress of a change of a volume's members, for display.</summary>
 public sealed record ChangeProgress
 {
     /// <summary>

@@ -12,7 +12,7 @@ public sealed class CopyRemoval(LinkTrust trust, TimeProvider time)
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Higher than every epoch and generation that the copy may have seen, because nobody needs the copy any more.
+    /// Higher than every epoch and generation that the copy may have seen, because the copy is no longer needed.
     /// </summary>
     private const ulong Last = ulong.MaxValue;
 

@@ -279,7 +279,7 @@ internal sealed class MembershipChange
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            // The time is over, and nobody woke the loop.
+            // The wait timed out.
         }
     }
 }

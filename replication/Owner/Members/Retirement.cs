@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Replication.Owner.Members;
 
 /// <summary>
-/// Tells a node that its copy is no longer a member, so that the node deletes it. A node that cannot be told keeps the unused
+/// Tells a node that its copy is no longer a member, so that the node deletes it. A node that cannot be notified keeps the unused
 /// copy, and may join again with it.
 /// </summary>
 internal sealed class Retirement(TimeProvider time, ILogger logger)

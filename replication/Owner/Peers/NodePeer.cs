@@ -101,7 +101,7 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
 
     public bool JournalUp => _journal.IsUp;
 
-    /// <summary>Why the node cannot be reached, in words for people; null when it can.</summary>
+    /// <summary>Why the node cannot be reached, for display; null when it can.</summary>
     public string? Problem => _journal.Problem ?? Slices.Problem;
 
     /// <summary>Number of reads that the node has not answered yet.</summary>

@@ -13,12 +13,12 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, SliceWrite
     private Told _told = new(new StoreSpace(UnknownBytes, UnknownBytes, UnknownBytes), 0);
 
     /// <summary>
-    /// Whether the nodes have only room for journal entries that free space. Then nothing is available, however much fits into slices.
+    /// Whether the nodes have only space for journal entries that free space. Then nothing is available, however much fits into slices.
     /// </summary>
     public Func<bool> JournalIsFull { get; set; } = () => false;
 
     /// <summary>
-    /// Space that is kept for the next checkpoint. Without a checkpoint the journal grows for ever, also when files are removed.
+    /// Space that is kept for the next checkpoint. Without a checkpoint the journal grows forever, also when files are removed.
     /// </summary>
     public Func<long> ReservedBytes { get; set; } = () => 0;
 

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
-/// <summary>Makes a volume follow a clock that was set back, also while nothing changes, and tells people about it.</summary>
+/// <summary>Makes a volume follow a clock that was set back, also while nothing changes, and logs it.</summary>
 internal sealed class ClockWatch(IRowStore rows, IVolumeStore store, TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan Shown = TimeSpan.FromDays(1);

@@ -3,11 +3,11 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
-/// <summary>Space that the past has given up, and that the nodes may not have reported as free yet.</summary>
+/// <summary>Space that the history has given up, and that the nodes may not have reported as free yet.</summary>
 /// <remarks>One caller at a time.</remarks>
 internal sealed class FreedSpace(TimeProvider time)
 {
-    /// <summary>Nobody waits for less, as one write may need as much.</summary>
+    /// <summary>No smaller amount is waited for, as one write may need as much.</summary>
     public const long UsefulBytes = SliceLimits.BytesMax;
 
     /// <summary>Busy nodes need that long until space that was freed can be used again.</summary>
@@ -31,7 +31,7 @@ internal sealed class FreedSpace(TimeProvider time)
         if (bytes > 0) _freed.Add((time.GetTimestamp(), bytes, bytes));
     }
 
-    /// <summary>To be called once a second with what the nodes report. What that has grown by is not on its way any more.</summary>
+    /// <summary>To be called once a second with what the nodes report. What that has grown by is no longer on its way.</summary>
     public void Follow(long availableBytes)
     {
         _freed.RemoveAll(freed => time.GetElapsedTime(freed.At) >= BackMax);

@@ -3,7 +3,7 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
-/// <summary>Lets heal copy as fast as the nodes can, even while clients are served, because somebody waits for it.</summary>
+/// <summary>Lets heal copy as fast as the nodes can, even while clients are served, because a user waits for it.</summary>
 internal sealed class HealHurry(HealPace pace, OwedSlices owed, TimeProvider time)
 {
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(100);

@@ -4,7 +4,7 @@ using Gateway.Replication.Store.History;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
-/// <summary>Ends the history of what is too old, and frees what no view of the past needs.</summary>
+/// <summary>Ends the history of what is too old, and frees what no view of the history needs.</summary>
 internal sealed class HistoryFloor(IVolumeStore store)
 {
     private const int FreedMax = 1000;

@@ -13,13 +13,13 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
-    /// <summary>Between two steps of the work that nobody waits for.</summary>
+    /// <summary>Between two steps of the background work.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
     /// <summary>The floor moves that often, unless space is short or less is to be kept.</summary>
     private static readonly TimeSpan MovePeriod = TimeSpan.FromMinutes(10);
 
-    /// <summary>Counting reads a row for each slice of the past, so it rests this many times as long as it has worked.</summary>
+    /// <summary>Counting reads a row for each slice of the history, so it rests this many times as long as it has worked.</summary>
     private const int RestsPerCount = 200;
 
     private static readonly TimeSpan CountRestMax = TimeSpan.FromMinutes(1);
@@ -60,7 +60,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
 
     public async Task RunAsync(CancellationToken cancellation)
     {
-        // Disks that are full already must not refuse what the past can make room for, however long the loading takes.
+        // Disks that are full already must not refuse what the history can free space for, however long the loading takes.
         Writers?.Tell(isKept: FindHistory() is not null, canGive: true, historyBytes: 0);
         await LoadAsync(cancellation);
         while (true)
@@ -94,7 +94,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         var isStep = isAsked || IsOver(_stepped, Period);
         _freed.Follow(store.Space.AvailableBytes);
 
-        // Free space as clients are told it includes the past, and they look at it right after they have deleted something.
+        // The free space that is reported to clients includes the history, and they look at it right after they have deleted something.
         if (isAsked || _moved is null || (rows.Applied.Index != _counted.Index && IsOver(_counted.At, _counted.Pause))) Count();
         if (isStep) await StepAsync(isAsked, wantedBytes);
         Tell(wantedBytes);

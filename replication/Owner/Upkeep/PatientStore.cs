@@ -8,7 +8,7 @@ using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
-/// <summary>A store of which no change fails on full nodes while the past can give up space. The change waits for that.</summary>
+/// <summary>A store of which no change fails on full nodes while the history can give up space. The change waits for that.</summary>
 /// <remarks>Any thread.</remarks>
 internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVolumeStore
 {
@@ -18,7 +18,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     /// </summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(25);
 
-    /// <summary>The nodes tell their space once a second.</summary>
+    /// <summary>The nodes report their space once a second.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     private volatile TaskCompletionSource _wanted = New();
@@ -34,7 +34,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
 
     public ulong WriteVerifier => store.WriteVerifier;
 
-    /// <summary>What only the past needs counts as free, because it gives way.</summary>
+    /// <summary>What only the history needs counts as free, because it is deleted on demand.</summary>
     public StoreSpace Space
     {
         get
@@ -51,10 +51,10 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     /// <summary>Completes when a change waits for space, and when the window has changed or a moment has lost its name.</summary>
     public Task Wanted => _wanted.Task;
 
-    /// <summary>Something may have been deleted since the past was looked through. Then a refusal needs the next look.</summary>
+    /// <summary>Something may have been deleted since the history was scanned. Then a refusal needs the next scan.</summary>
     private long NeededLook => Volatile.Read(ref _neededLook);
 
-    /// <summary>To be called before the past is looked through. Whoever waits from now on completes a new <see cref="Wanted"/>.</summary>
+    /// <summary>To be called before the history is scanned. A caller that waits from now on completes a new <see cref="Wanted"/>.</summary>
     /// <returns>The most bytes that a change has waited for since the last call; 0 if none has waited.</returns>
     public long Begin()
     {
@@ -63,10 +63,10 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         return Interlocked.Exchange(ref _wantedBytes, 0);
     }
 
-    /// <summary>To be called after the past was looked through.</summary>
+    /// <summary>To be called after the history was scanned.</summary>
     /// <param name="isKept">False if the volume has no history.</param>
-    /// <param name="canGive">False if nothing is left that the past could give up.</param>
-    /// <param name="historyBytes">What only the past needs.</param>
+    /// <param name="canGive">False if nothing is left that the history could give up.</param>
+    /// <param name="historyBytes">What only the history needs.</param>
     public void Tell(bool isKept, bool canGive, long historyBytes)
     {
         Volatile.Write(ref _historyBytes, historyBytes);
@@ -109,7 +109,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
 
     private bool MayGive(long neededLook) => _isKept && (Volatile.Read(ref _toldLook) < neededLook || _canGive);
 
-    // The disks may be full before the past is looked through the next time.
+    // The disks may be full before the history is scanned the next time.
     private async ValueTask<StoreOutcome> ChangeHistoryAsync(Mutation mutation, CancellationToken cancellation)
     {
         var outcome = await store.ExecuteAsync(mutation, cancellation);
@@ -132,7 +132,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         var (began, look) = (time.GetTimestamp(), NeededLook);
         while (true)
         {
-            // Without room to wait for, the mutation says itself what is refused. The nodes may also become full while it is queued.
+            // Without space to wait for, the mutation says itself what is refused. The nodes may also become full while it is queued.
             var waits = store.Space.AvailableBytes <= 0 && MayGive(look);
             var outcome = waits ? StoreOutcome.NoSpace : await store.ExecuteAsync(mutation, cancellation);
             if (!waits && (outcome != StoreOutcome.NoSpace || !MayGive(look))) return outcome;

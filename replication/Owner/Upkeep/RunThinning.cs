@@ -7,7 +7,7 @@ using Gateway.Replication.Store.History;
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>
-/// Takes old values that no view needs out of the runs on the nodes. Behind the floor, only moments with names can be read.
+/// Takes old values that no view needs out of the runs on the nodes. Behind the floor, only snapshots can be read.
 /// </summary>
 /// <remarks>
 /// Each run stays by itself, even without any old value: a gateway may have some of the runs already, and loads only the others. One call

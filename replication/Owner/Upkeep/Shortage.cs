@@ -5,7 +5,7 @@ using Gateway.Replication.Store.History;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
-/// <summary>Says how much of the past must go because the nodes are nearly full.</summary>
+/// <summary>Says how much of the history must go because the nodes are nearly full.</summary>
 /// <remarks>
 /// It counts bytes and moments, not time. Between two moments there may be a quiet night, which a step of some part of the window would
 /// never cross.
@@ -15,7 +15,7 @@ namespace Gateway.Replication.Owner.Upkeep;
 /// <param name="ComingBytes">Given up already, and not reported yet.</param>
 internal readonly record struct Shortage(StoreSpace Space, long WantedBytes, long ComingBytes)
 {
-    /// <summary>So much of the past goes at a time while nobody waits: the disks may be full only for a minute.</summary>
+    /// <summary>So much of the history goes at a time while no writer waits: the disks may be full only for a minute.</summary>
     private const int Share = 16;
 
     /// <summary>So many of the moments go at a time while a change waits, if the content of files is not enough.</summary>

@@ -44,7 +44,7 @@ internal sealed class SliceCopying(
         var (outcome, run) = await fetch.FetchAsync(slice, 0, slice.Length, peer, cancellation);
         if (run is null)
         {
-            // There is no good copy. If the slice is live, it stays owed, so that status and verify show it to a person.
+            // There is no good copy. If the slice is live, it stays owed, so that status and verify report it.
             if (outcome == StoreOutcome.Damaged && !live) owed.Remove(peer, slice.Id);
             return outcome == StoreOutcome.Damaged;
         }

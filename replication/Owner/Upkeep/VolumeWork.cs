@@ -56,7 +56,7 @@ internal sealed class VolumeWork : IAsyncDisposable
     public Task Failed => _failed.Task;
 
     /// <param name="change">Changes the members of the volume; runs until cancelled.</param>
-    /// <param name="history">Keeps the past; runs until cancelled.</param>
+    /// <param name="history">Keeps the history; runs until cancelled.</param>
     public void Start(Func<CancellationToken, Task> change, Func<CancellationToken, Task> history)
     {
         foreach (var peer in _peers.Voters) Serve(peer);

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Gateway.Replication.Rows.History;
 
 /// <summary>
-/// How much of a volume's past is kept. Without this row no past is kept:
+/// How much of a volume's history is kept. Without this row no history is kept:
 /// <code>
 /// 00 'f'   floor (4) | its run (4) | its second (8) | window in seconds (4) | sliced before (4) | first run (4) | kinds of rows (32)
 /// </code>
@@ -11,7 +11,7 @@ namespace Gateway.Replication.Rows.History;
 /// <param name="Floor">Number of the oldest moment that can be read. It never goes back.</param>
 /// <param name="FloorRun">The run with its old values.</param>
 /// <param name="FloorSecond">Since 1970: the second of the oldest moment that can be found by a time.</param>
-/// <param name="WindowSeconds">How long the past is kept, in seconds in which the volume was served.</param>
+/// <param name="WindowSeconds">How long the history is kept, in seconds in which the volume was served.</param>
 /// <param name="SlicedBefore">Earlier runs are in slices, so a copy that lacks them can load them.</param>
 /// <param name="Kinds">The first bytes of the keys of rows with history.</param>
 public sealed record HistoryRow(uint Floor, uint FloorRun, long FloorSecond, uint WindowSeconds, uint SlicedBefore, RowKinds Kinds)
@@ -19,7 +19,7 @@ public sealed record HistoryRow(uint Floor, uint FloorRun, long FloorSecond, uin
     private const int KindsAt = 28;
     private const int ValueBytes = KindsAt + RowKinds.Bytes;
 
-    /// <summary>Earlier runs are not needed. It is before the run of the floor if a named moment is.</summary>
+    /// <summary>Earlier runs are not needed. It is before the run of the floor if a snapshot is.</summary>
     public uint FirstRun { get; init; } = FloorRun;
 
     public static ReadOnlySpan<byte> Key => StoreKeys.HistoryFloor;
@@ -37,10 +37,10 @@ public sealed record HistoryRow(uint Floor, uint FloorRun, long FloorSecond, uin
         return value;
     }
 
-    /// <summary>Null when the volume keeps no past.</summary>
+    /// <summary>Null when the volume keeps no history.</summary>
     public static HistoryRow? Find(IRowReader rows) => rows.TryGet(Key, out var value) ? Read(value) : null;
 
-    /// <exception cref="InvalidDataException">The value is none that this program knows.</exception>
+    /// <exception cref="InvalidDataException">The value has an unknown format.</exception>
     public static HistoryRow Read(ReadOnlySpan<byte> value)
     {
         if (value.Length != ValueBytes)

@@ -15,7 +15,7 @@ public interface IHistoryView : IRowView
     uint? FindChange(ReadOnlySpan<byte> key);
 }
 
-/// <summary>A row that is not there any more.</summary>
+/// <summary>A row that no longer exists.</summary>
 /// <param name="Key">Its key.</param>
 /// <param name="Value">Its last value.</param>
 /// <param name="Gone">Number of the moment in which it was deleted.</param>

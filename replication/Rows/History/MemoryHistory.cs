@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 
 namespace Gateway.Replication.Rows.History;
 
-/// <summary>The runs of a volume in memory. One thread changes them; frozen versions belong to anybody.</summary>
+/// <summary>The runs of a volume in memory. One thread changes them; frozen versions may be read by any thread.</summary>
 internal sealed class MemoryHistory
 {
     private readonly HistoryRule _rule = new();

@@ -14,7 +14,7 @@ internal sealed class NeededOldValues(uint floor, SnapshotTable named)
 
     /// <param name="key">Of the old value.</param>
     /// <param name="earlier">
-    /// The last named moment before the runs. Without it, the first old value of each row counts as needed if there is any earlier name.
+    /// The last snapshot before the runs. Without it, the first old value of each row counts as needed if there is any earlier name.
     /// </param>
     public bool IsNeeded(ReadOnlySpan<byte> key, IHistoryView? earlier = null)
     {

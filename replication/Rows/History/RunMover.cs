@@ -27,7 +27,7 @@ internal sealed class RunMover : IDisposable
         _thread.Start();
     }
 
-    /// <summary>To be called when a run is full and committed, and when less of the past is kept.</summary>
+    /// <summary>To be called when a run is full and committed, and when less of the history is kept.</summary>
     public void Wake()
     {
         lock (_gate)
@@ -37,7 +37,7 @@ internal sealed class RunMover : IDisposable
         }
     }
 
-    /// <summary>Waits until a full run is in a file, unless the history does not reach back to it any more.</summary>
+    /// <summary>Waits until a full run is in a file, unless the history no longer reaches back to it.</summary>
     /// <exception cref="DiskException">The disk is full or failed.</exception>
     /// <exception cref="LmdbException">The same.</exception>
     public void WaitFor(uint run)
@@ -87,7 +87,7 @@ internal sealed class RunMover : IDisposable
             }
             catch (Exception e) when (e is DiskException or LmdbException or IOException)
             {
-                // Whoever needs the place of a run gets to know it. The next run that is full is another attempt.
+                // Callers that need the location of a run get the failure. The next run that is full is another attempt.
                 failure = e;
             }
 

@@ -14,7 +14,7 @@ namespace Gateway.Replication.Rows.History;
 /// <param name="Number">Of the moment.</param>
 /// <param name="Run">The run with its old values.</param>
 /// <param name="Clock">The record clock when the name was given.</param>
-/// <param name="Kind">Who gave the name: 0 is a person. What other numbers mean is up to the caller.</param>
+/// <param name="Kind">The kind of its creator: 0 is a user. What other numbers mean is up to the caller.</param>
 /// <param name="Mark">
 /// Slices with this id and later ones were written after the moment, so it does not need them. <see cref="Open"/> until that is known.
 /// </param>
@@ -54,7 +54,7 @@ public sealed record Snapshot(string Name, uint Number, uint Run, long Clock, by
 
     public static bool IsKey(ReadOnlySpan<byte> key) => key.StartsWith(KeyPrefix);
 
-    /// <exception cref="InvalidDataException">The value is none that this program knows.</exception>
+    /// <exception cref="InvalidDataException">The value has an unknown format.</exception>
     public static Snapshot Read(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => value.Length == ValueBytes
         ? new Snapshot(
             Encoding.UTF8.GetString(key[KeyPrefix.Length..]),

@@ -2,7 +2,7 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Rows.History;
 
-/// <summary>Says what the moments with names need.</summary>
+/// <summary>Says what the snapshots need.</summary>
 /// <param name="all">The oldest first.</param>
 public sealed class SnapshotTable(IReadOnlyList<Snapshot> all)
 {

@@ -3,7 +3,7 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Store.History;
 
-/// <summary>Notes that named moments do not need slices with the id of this one and later ones.</summary>
+/// <summary>Notes that snapshots do not need slices with the id of this one and later ones.</summary>
 /// <param name="open">Moments that got their names before the slice was written.</param>
 /// <param name="slice">Serves for nothing else, and is freed.</param>
 internal sealed class CloseMarks(IReadOnlyList<Snapshot> open, SliceRef slice) : SystemMutation

@@ -4,7 +4,7 @@ namespace Gateway.Replication.Store.History;
 
 /// <summary>Gives a name to what the rows are now, so that it can be read as long as the name exists.</summary>
 /// <param name="name">Of the moment.</param>
-/// <param name="kind">Whoever gives it; 0 for a person.</param>
+/// <param name="kind">The kind of its creator; 0 for a manual snapshot.</param>
 public sealed class CreateSnapshot(string name, byte kind) : SystemMutation
 {
     public NamingOutcome Outcome { get; private set; }
@@ -35,7 +35,7 @@ public enum NamingOutcome
 {
     Ok,
 
-    /// <summary>The volume does not keep its past.</summary>
+    /// <summary>The volume keeps no history.</summary>
     NoHistory,
 
     /// <summary>Another moment has the name.</summary>

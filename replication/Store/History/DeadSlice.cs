@@ -6,7 +6,7 @@ using Gateway.Replication.Slices;
 namespace Gateway.Replication.Store.History;
 
 /// <summary>
-/// A slice that no file refers to any more, and that the past may need:
+/// A slice that no file refers to any more, and that the history may need:
 /// <code>
 /// 00 'd' moment of death (4) slice (16)   length (4)
 /// </code>
@@ -35,7 +35,7 @@ internal readonly record struct DeadSlice(uint Death, SliceRef Slice)
         return value;
     }
 
-    /// <summary>Up to <paramref name="countMax"/> slices that no view of the past needs.</summary>
+    /// <summary>Up to <paramref name="countMax"/> slices that no view of the history needs.</summary>
     /// <param name="rows">The present rows.</param>
     /// <param name="next">The key to begin with. Where to go on later.</param>
     /// <param name="countMax">How many, at most.</param>

@@ -4,7 +4,7 @@ using Gateway.Replication.Rows.History;
 namespace Gateway.Replication.Store.History;
 
 /// <summary>
-/// Decides about the rows of moments whose seconds are later than the present one, because the clock has gone back. Nobody finds them
+/// Decides about the rows of moments whose seconds are later than the present one, because the clock has gone back. No lookup finds them
 /// there. Whether the clock was wrong before it went back or after shows only later:
 /// <list type="bullet">
 /// <item>It runs on and passes their seconds. Then they were wrong, and their rows go.</item>
@@ -66,7 +66,7 @@ internal static class DisplacedMoments
         var second = next.Second - Math.Max(0, (long)next.ServedSeconds - last.ServedSeconds) - 1;
         if (Moment.TryFindBefore(rows, next.Second, out var before))
         {
-            // Nobody has counted the time between two owners. The earliest possible second hides no change from a later time.
+            // The time between two owners was not measured. The earliest possible second hides no change from a later time.
             if (!isLastOwn) second = Math.Min(second, before.Second + last.ServedSeconds - before.ServedSeconds - 1);
             second = Math.Max(second, before.Second + 1);
         }

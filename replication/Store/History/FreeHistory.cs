@@ -2,7 +2,7 @@ using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Store.History;
 
-/// <summary>Frees what the history does not reach any more: slices of files, and slices with old values.</summary>
+/// <summary>Frees what the history no longer reaches: slices of files, and slices with old values.</summary>
 /// <param name="dead">Slices that no view needed when they were found. Later names do not need them either.</param>
 internal sealed class FreeHistory(IReadOnlyList<DeadSlice> dead) : SystemMutation
 {
@@ -10,7 +10,7 @@ internal sealed class FreeHistory(IReadOnlyList<DeadSlice> dead) : SystemMutatio
     {
         foreach (var one in dead)
         {
-            // It may have been taken back from the past meanwhile.
+            // It may have been taken back from the history meanwhile.
             var key = DeadSlice.Key(one.Death, one.Slice.Id);
             if (!context.TryGet(key, out _)) continue;
             context.Discard(one.Slice);

@@ -3,9 +3,9 @@ using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Store.History;
 
-/// <summary>Size of the slices that only the past needs.</summary>
-/// <param name="Window">No named moment needs them, so they can be given up at any time.</param>
-/// <param name="Named">A named moment needs them.</param>
+/// <summary>Size of the slices that only the history needs.</summary>
+/// <param name="Window">No snapshot needs them, so they can be given up at any time.</param>
+/// <param name="Named">A snapshot needs them.</param>
 /// <param name="Alone">By name: what would be free without this name, once the window has passed.</param>
 public sealed record HistoryBytes(long Window, long Named, IReadOnlyDictionary<string, long> Alone)
 {

@@ -5,7 +5,7 @@ namespace Gateway.Replication.Store.History;
 
 internal static class HistoryOpening
 {
-    /// <summary>Opens a view of the past if the history reaches back to it.</summary>
+    /// <summary>Opens a view of the history if the history reaches back to it.</summary>
     /// <param name="present">Opens the committed rows.</param>
     /// <param name="past">Opens the rows of a moment; null while some of them are missing.</param>
     /// <param name="at">The moment.</param>

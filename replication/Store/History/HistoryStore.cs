@@ -5,7 +5,7 @@ namespace Gateway.Replication.Store.History;
 
 /// <summary>A volume as it was at the end of a moment.</summary>
 /// <remarks>
-/// Any thread. If the history does not reach back to the moment any more, the volume has no rows. It has none either while old values are
+/// Any thread. If the history no longer reaches back to the moment, the volume has no rows. It has none either while old values are
 /// still being loaded.
 /// </remarks>
 public sealed class HistoryStore(IVolumeStore present, Moment moment) : ReadOnlyStore(present)

@@ -17,7 +17,7 @@ internal sealed class ReplaceRun(SlicedRun former, SlicedRun thinned) : SystemMu
             return;
         }
 
-        // The run is not needed any more, or an earlier attempt has succeeded after all.
+        // The run is no longer needed, or an earlier attempt has succeeded after all.
         foreach (var slice in thinned.Slices)
         {
             context.Reference(slice);

@@ -3,10 +3,10 @@ using Gateway.Replication.Rows.History;
 namespace Gateway.Replication.Store.History;
 
 /// <summary>
-/// Switches the history of a volume on, changes how long it is kept, or switches it off. When it is switched on, the past begins then.
+/// Switches the history of a volume on, changes how long it is kept, or switches it off. The history begins when it is switched on.
 /// While moments have names, it cannot be switched off.
 /// </summary>
-/// <param name="windowSeconds">How long the past is kept, in seconds in which the volume is served; null: not at all.</param>
+/// <param name="windowSeconds">How long the history is kept, in seconds in which the volume is served; null: not at all.</param>
 /// <param name="kinds">The rows with a history.</param>
 public sealed class SetHistory(uint? windowSeconds, RowKinds kinds) : SystemMutation
 {

@@ -17,7 +17,7 @@ public sealed record SnapshotSchedule(ushort Hourly, ushort Daily, ushort Weekly
 
     private static ReadOnlySpan<byte> Key => StoreKeys.SnapshotSchedule;
 
-    /// <exception cref="InvalidDataException">The value is none that this program knows.</exception>
+    /// <exception cref="InvalidDataException">The value has an unknown format.</exception>
     public static SnapshotSchedule Read(IRowReader rows)
     {
         if (!rows.TryGet(Key, out var value)) return None;
