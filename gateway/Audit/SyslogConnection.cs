@@ -1,22 +1,14 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using System.Text.Json;
 using Gateway.Sockets;
 
 namespace Gateway.Audit;
 
-/// <summary>Syslog messages (RFC 5424) over TLS (RFC 5425).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Sockets and TLS take many types.")]
+/// <summary>A connection to a syslog server over TLS (RFC 5425).</summary>
 internal sealed class SyslogConnection : IAsyncDisposable
 {
-    /// <summary>Facility 13, log audit, with severity 6, informational.</summary>
-    private const int Priority = 13 * 8 + 6;
-
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly Socket _socket;
     private readonly SslStream _stream;
@@ -27,16 +19,9 @@ internal sealed class SyslogConnection : IAsyncDisposable
 
     public static async Task<SyslogConnection> OpenAsync(SyslogTarget target, CancellationToken cancellation)
     {
-        if (!HostPort.TryParse(target.Server, SyslogTarget.UsualPort, out var place)) throw new IOException("That is no host:port.");
+        if (!HostPort.TryParse(target.Server, SyslogTarget.UsualPort, out var place)) throw new IOException("Invalid host:port.");
 
-        var options = new SslClientAuthenticationOptions { TargetHost = place.Host, ClientCertificateContext = IdentityOf(target) };
-        if (target.Authority.Length > 0)
-        {
-            options.CertificateChainPolicy =
-                new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-            options.CertificateChainPolicy.CustomTrustStore.ImportFromPem(target.Authority);
-        }
-
+        var options = SyslogTls.OptionsOf(target, place.Host);
         using var limit = Limit(cancellation);
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
         try
@@ -57,7 +42,7 @@ internal sealed class SyslogConnection : IAsyncDisposable
     {
         using var limit = Limit(cancellation);
         foreach (var some in records.Chunk(64))
-            await _stream.WriteAsync(Encoding.ASCII.GetBytes(string.Concat(some.Select(Frame))), limit.Token);
+            await _stream.WriteAsync(Encoding.ASCII.GetBytes(string.Concat(some.Select(SyslogMessage.Frame))), limit.Token);
     }
 
     /// <exception cref="IOException">The server has closed the connection, or it is broken.</exception>
@@ -66,7 +51,7 @@ internal sealed class SyslogConnection : IAsyncDisposable
         if (!_closed.IsCompleted) return;
 
         await _closed;
-        throw new IOException("The server has closed the connection.");
+        throw new IOException("The server closed the connection.");
     }
 
     /// <summary>
@@ -98,29 +83,10 @@ internal sealed class SyslogConnection : IAsyncDisposable
         await _closed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static SslStreamCertificateContext? IdentityOf(SyslogTarget target)
-    {
-        if (target is not { Certificate: { } certificate, Key: { } key }) return null;
-
-        var chain = new X509Certificate2Collection();
-        chain.ImportFromPem(certificate);
-        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(certificate, key), chain, offline: true);
-    }
-
     private static CancellationTokenSource Limit(CancellationToken cancellation)
     {
         var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(Timeout);
         return limit;
-    }
-
-    // JSON escapes everything beyond ASCII, so the letters can be counted as bytes.
-    private static string Frame(AuditRecord record)
-    {
-        var json = JsonSerializer.Serialize(record, AuditJson.Default.AuditRecord);
-        var message = string.Create(
-            CultureInfo.InvariantCulture,
-            $"<{Priority}>1 {record.Time:yyyy-MM-ddTHH:mm:ss.ffffff}Z {record.Gateway} nasgate - audit - {json}");
-        return string.Create(CultureInfo.InvariantCulture, $"{message.Length} {message}");
     }
 }

@@ -23,8 +23,8 @@ internal sealed class SmbCommands
         Add(Smb2Command.Negotiate, NegotiateRequest.StructureSize, SmbNeeds.Nothing, Negotiate.RunAsync);
         Add(Smb2Command.SessionSetup, SessionSetupRequest.StructureSize, SmbNeeds.Nothing, SessionSetup.RunAsync);
         Add(Smb2Command.Logoff, EmptyMessage.StructureSize, SmbNeeds.Session, Logoff.RunAsync);
-        Add(Smb2Command.TreeConnect, TreeConnectRequest.StructureSize, SmbNeeds.Session, TreeConnectCommand.ConnectAsync);
-        Add(Smb2Command.TreeDisconnect, EmptyMessage.StructureSize, SmbNeeds.Tree, TreeConnectCommand.DisconnectAsync);
+        Add(Smb2Command.TreeConnect, TreeConnectRequest.StructureSize, SmbNeeds.Session, TreeConnectCommand.RunAsync);
+        Add(Smb2Command.TreeDisconnect, EmptyMessage.StructureSize, SmbNeeds.Tree, TreeDisconnectCommand.RunAsync);
         Add(Smb2Command.Create, CreateRequest.StructureSize, SmbNeeds.Tree, CreateCommand.RunAsync);
         Add(Smb2Command.Close, CloseRequest.BodyBytes, SmbNeeds.Tree, CloseCommand.RunAsync);
 

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.Protocol.Smb2;
@@ -8,20 +6,19 @@ using Gateway.Telemetry;
 
 namespace Gateway.Smb.Trees;
 
-/// <summary>TREE_CONNECT and TREE_DISCONNECT (MS-SMB2 3.3.5.7, 3.3.5.8).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Where sessions, shares and volumes meet.")]
+/// <summary>TREE_CONNECT (MS-SMB2 3.3.5.7).</summary>
 internal static class TreeConnectCommand
 {
     private const AccessMask ReadOnlyAccess = AccessMask.ReadData | AccessMask.ReadExtendedAttributes | AccessMask.Execute
         | AccessMask.ReadAttributes | AccessMask.ReadControl | AccessMask.Synchronize;
 
-    public static async ValueTask<NtStatus> ConnectAsync(SmbRequest request)
+    public static async ValueTask<NtStatus> RunAsync(SmbRequest request)
     {
         var session = request.Session;
         if (!TreeConnectRequest.TryParse(request.Message.Span, out var asked)) return NtStatus.InvalidParameter;
         if (!MayAsk(request)) return NtStatus.AccessDenied;
 
-        if (FindShare(request, asked.Path) is not { } share) return NtStatus.BadNetworkName;
+        if (SharePath.Find(request, asked.Path) is not { } share) return NtStatus.BadNetworkName;
         if (session.IsAnonymous && share.Type != ShareType.Pipe) return NtStatus.AccessDenied;
         if (share.EncryptData && session.Encryptor is null) return NtStatus.AccessDenied;
 
@@ -62,17 +59,6 @@ internal static class TreeConnectCommand
         return NtStatus.Success;
     }
 
-    public static async ValueTask<NtStatus> DisconnectAsync(SmbRequest request)
-    {
-        var tree = request.Tree;
-        if (!request.Session.Trees.TryRemove(tree)) return NtStatus.NetworkNameDeleted;
-
-        tree.Disconnect();
-        await request.Server.Opens.EndAsync(tree);
-        EmptyMessage.Write(request.Response.Reserve(EmptyMessage.BodyBytes));
-        return NtStatus.Success;
-    }
-
     // In 3.1.1 the first request that is signed or encrypted vouches for the whole negotiation. It is this one (3.3.5.7).
     private static bool MayAsk(SmbRequest request)
     {
@@ -86,7 +72,7 @@ internal static class TreeConnectCommand
 
         request.IsDropped = true;
         request.Server.ReportRefusal(request.Connection, SmbRefusal.Unsigned);
-        request.Connection.Violate("a TREE_CONNECT of SMB 3.1.1 that is not signed");
+        request.Connection.Violate("an unsigned TREE_CONNECT in SMB 3.1.1");
         return false;
     }
 
@@ -101,22 +87,4 @@ internal static class TreeConnectCommand
 
     private static ShareCapabilities CapabilitiesOf(Share share, Smb2Dialect dialect) =>
         share.IsContinuous && dialect.IsSmb3 ? ShareCapabilities.ContinuousAvailability : ShareCapabilities.None;
-
-    private static Share? FindShare(SmbRequest request, ReadOnlySpan<byte> path)
-    {
-        if (ShareNameOf(path) is not { } name) return null;
-        if (request.Server.Shares.TryFind(name, out var share)) return share;
-
-        request.Server.ShareMissed?.Invoke(name, request.Session.ClientAddress);
-        return null;
-    }
-
-    // \\server\share, in UTF-16.
-    private static string? ShareNameOf(ReadOnlySpan<byte> path)
-    {
-        var text = Encoding.Unicode.GetString(path);
-        var last = text.LastIndexOf('\\');
-        var name = text[(last + 1)..];
-        return name.Length == 0 || name.Contains('\0', StringComparison.Ordinal) ? null : name;
-    }
 }
