@@ -1,0 +1,223 @@
+using System.Text.RegularExpressions;
+
+namespace Gateway.Lab.Guides;
+
+/// <summary>Follows the guides of the manual: runs their marked blocks on the real program and a kernel client, and checks the outcome.</summary>
+[TestFixture]
+public sealed class GuideTests
+{
+    private const string AsClerk = "setpriv --reuid 1500 --regid 1500 --clear-groups";
+
+    private static readonly int[] Machines = [1, 2, 3];
+
+    private GuideSite _site = null!;
+
+    [SetUp]
+    public void Create() => _site = new GuideSite();
+
+    [TearDown]
+    public void Remove() => _site.Dispose();
+
+    [Test]
+    public async Task OneMachine()
+    {
+        var page = new GuidePage("start/one-machine.md");
+        var (server, client) = await StartAsync(page);
+        await server.RunAsync(page["restrict"]);
+        await client.RunAsync(page["mount"]);
+
+        Assert.That(await server.RunAsync(page["check"]), Does.Contain("hello.txt"));
+        Assert.That(await server.RunAsync("nasgate file get /hello.txt"), Is.EqualTo("hello\n"));
+        Assert.That(page.Unused, Is.Empty);
+    }
+
+    [Test]
+    public async Task NfsClients()
+    {
+        var page = new GuidePage("use/nfs-clients.md");
+        var (server, client) = await StartAsync();
+        await server.RunAsync("echo content | nasgate file put /shared");
+        Assert.That(await client.RunAsync(page["showmount"]), Does.Contain("/files"));
+
+        foreach (var (kind, isShared) in new[] { ("with-locks", true), ("without-locks", false) })
+        {
+            await client.RunAsync(page["mount-" + kind]);
+            Assert.That(await ServerSeesLockAsync(server, client, "/mnt/files"), Is.EqualTo(isShared), kind);
+            await client.RunAsync(page["unmount"]);
+
+            await client.WriteAsync("/etc/fstab", page["fstab-" + kind]);
+            await client.RunAsync(page["mount-all"]);
+            Assert.That(await ServerSeesLockAsync(server, client, "/mnt/files"), Is.EqualTo(isShared), kind);
+            await client.RunAsync(page["unmount"]);
+        }
+
+        await client.WriteAsync("/etc/auto.master.d/nasgate.autofs", page["autofs-master"]);
+        await client.WriteAsync("/etc/auto.nasgate", page["autofs-map"]);
+        Assert.That(await client.RunAsync(page["autofs-start"]), Is.EqualTo("shared\n"));
+        Assert.That(await ServerSeesLockAsync(server, client, "/mnt/nasgate/files"), Is.True);
+        Assert.That(page.Unused, Is.Empty);
+    }
+
+    [Test]
+    public async Task Exports()
+    {
+        var page = new GuidePage("use/exports.md");
+        var (server, client) = await StartAsync();
+        await server.RunAsync(page["add"] + "echo film | nasgate file put /media/film");
+        await client.RunAsync(page["mount"]);
+        Assert.That(await client.RunAsync("cat /mnt/media/film"), Is.EqualTo("film\n"));
+        Assert.That(await client.FailAsync("touch /mnt/media/new"), Does.Contain("Read-only file system"));
+
+        await client.RunAsync("mkdir /mnt/files; mount -o vers=3 10.0.0.1:/files /mnt/files; touch /mnt/files/media/new; umount /mnt/files");
+        await server.RunAsync(page["restrict"]);
+        Assert.That(await client.FailAsync("mount -o vers=3 10.0.0.1:/files /mnt/files"), Does.Contain("access denied by server while mounting"));
+        Assert.That(await server.RunAsync("nasgate share list --json"), Does.Contain("\"hr\"").And.Not.Match("\"name\": *\"files\""));
+
+        await server.RunAsync(page["snapshot"] + "nasgate file remove /media/film");
+        Assert.That(await client.RunAsync("mount -o vers=3 10.0.0.1:/monday /mnt/files; cat /mnt/files/film"), Is.EqualTo("film\n"));
+
+        await server.RunAsync(page["change"]);
+        await client.RunAsync("umount /mnt/media; mount -o vers=3 10.0.0.1:/media /mnt/media; touch /mnt/media/allowed");
+        Assert.That(await client.FailAsync("mkdir /mnt/gone; mount -o vers=3 10.0.0.1:/gone /mnt/gone"), Does.Contain("reason given by server: No such file or directory"));
+        Assert.That(page.Unused, Is.Empty);
+    }
+
+    [Test]
+    public async Task History()
+    {
+        var page = new GuidePage("use/history.md");
+        var (server, client) = await StartMountedAsync();
+        await server.RunAsync(page["on"]);
+
+        // The history has the state at the end of each second.
+        await client.RunAsync("cd /mnt/files; mkdir projects; echo first > projects/plan.txt; echo budget > projects/budget.txt; sleep 1.1");
+        await server.RunAsync(page["snapshot"]);
+        await client.RunAsync("cd /mnt/files/projects; sleep 1.1; echo second > plan.txt; rm budget.txt; sleep 1.1");
+
+        Assert.That(await server.RunAsync(page["list-deleted"]), Does.Contain("budget.txt"));
+        Assert.That(await client.RunAsync(page["undelete"] + "cat budget.txt"), Does.EndWith("\nbudget\n"));
+        Assert.That(await client.RunAsync(page["versions"]), Does.Contain(".snapshots/monday/plan.txt"));
+        Assert.That(await client.RunAsync(page["step-back"] + "cat plan-earlier.txt"), Is.EqualTo("first\n"));
+        Assert.That(await client.RunAsync(page["mount-snapshot"] + "cat /mnt/monday/projects/plan.txt; umount /mnt/monday"), Is.EqualTo("first\n"));
+
+        await client.RunAsync("sleep 1000 < /mnt/files/projects/plan.txt > /dev/null 2>&1 & echo $! > /run/reader");
+        await server.RunAsync(page["restore"]);
+        Assert.That(await server.RunAsync("nasgate file get /projects/plan.txt"), Is.EqualTo("first\n"));
+        Assert.That(await client.FailAsync("dd if=/proc/$(cat /run/reader)/fd/0 iflag=direct"), Does.Contain("Stale file handle"));
+
+        await server.RunAsync(page["schedule"]);
+        Assert.That(await server.RunAsync("nasgate snapshot list --json"), Does.Not.Contain("monday"));
+        Assert.That(page.Unused, Is.Empty);
+    }
+
+    [Test]
+    public async Task Quotas()
+    {
+        var page = new GuidePage("use/quotas.md");
+        var (server, client) = await StartMountedAsync();
+        await server.RunAsync("echo 'a password' | nasgate user add clerk --uid 1500 --password-stdin");
+        await client.RunAsync("mkdir -m 777 /mnt/files/projects");
+        await server.RunAsync(page["set"]);
+
+        await client.RepeatAsync(page["df"].TrimEnd() + " | grep -w 500G");
+        Assert.That(await client.FailAsync("truncate -s 501G /mnt/files/projects/large"), Does.Contain("Disk quota exceeded"));
+        Assert.That(await client.FailAsync($"{AsClerk} truncate -s 51G /mnt/files/projects/own"), Does.Contain("Disk quota exceeded"));
+
+        await server.RunAsync(page["change"]);
+        await client.RunAsync("truncate -s 501G /mnt/files/projects/large");
+        Assert.That(page.Unused, Is.Empty);
+    }
+
+    [Test]
+    public async Task Backup()
+    {
+        const string Describe = "find . -mindepth 1 ! -type d -printf '%p %y %m %U:%G %n %s %Ts %l\\n' | sort; find . -type f | sort | xargs sha256sum; getfacl -n private private/notes";
+        var page = new GuidePage("operate/backup.md");
+        var (server, client) = await StartMountedAsync();
+        await client.RunAsync(
+            "cd /mnt/files; mkdir -m 700 private; echo secret > private/notes; chmod 600 private/notes; chown -R 1500:1500 private; setfacl -m u:1600:r private/notes\n"
+            + "head -c 3M /dev/urandom > large; ln large linked; ln -s large symbolic; echo one > changing");
+        await server.RunAsync(page["export"]);
+        await client.RunAsync(page["init"]);
+        await client.WriteAsync("/usr/local/sbin/backup-files", page["script"]);
+        Assert.That(await client.RunAsync(page["run"]), Does.Match("Files: +4 new"));
+
+        // The schedule can take a minute, so this snapshot stands in for its first.
+        var expected = await client.RunAsync($"cd /mnt/files; echo two >> changing; {Describe}");
+        await server.RunAsync("nasgate snapshot add daily-1");
+        await client.RunAsync("rm -r /mnt/files/*");
+        Assert.That(await client.RunAsync("backup-files"), Does.Match("Files: +0 new, +1 changed, +3 unmodified"));
+        await server.RunAsync(page["schedule"] + page["lists"] + "grep /backup export.json");
+
+        await client.RunAsync(page["restore"] + page["copy-back"]);
+        Assert.That(await client.RunAsync($"cd /mnt/files; {Describe}"), Is.EqualTo(expected));
+        Assert.That(page.Unused, Is.Empty);
+    }
+
+    [Test]
+    public async Task ThreeMachinesBehindTheFirewall()
+    {
+        var (page, ports) = (new GuidePage("start/three-machines.md"), new GuidePage("start/ports.md"));
+        var client = await _site.AddClientAsync(9);
+        List<GuideComputer> servers = [];
+        foreach (var host in Machines) servers.Add(await _site.AddServerAsync(host));
+
+        var secret = await servers[0].RunAsync(page["secret-create"] + "cat secret");
+        foreach (var (host, server) in Machines.Zip(servers))
+        {
+            await server.WriteAsync("/etc/nftables.conf", ports["nftables"]);
+            await server.WriteAsync("/etc/default/etcd", Adapt(page["etcd-settings"], host));
+            await server.WriteAsync("/etc/nasgate/node.json", Adapt(page["node-settings"], host));
+            await server.WriteAsync("/etc/nasgate/gateway.json", Adapt(page["gateway-settings"], host));
+            await server.WriteAsync("secret", secret);
+            await server.RunAsync("nft -f /etc/nftables.conf\n" + page["etcd-start"] + page["secret-install"]);
+        }
+
+        await servers[0].RepeatAsync(page["etcd-check"]);
+        foreach (var server in servers) await server.RunAsync(page["node-start"] + page["gateway-start"]);
+        foreach (var server in servers) await server.AwaitLineAsync("nasgate-gateway", "nasgate: ready");
+        await servers[1].RepeatAsync(page["status"].TrimEnd() + " | grep 'mount .* 10.0.0.50:/files'");
+        await servers[2].RepeatAsync(page["configure"]);
+        await client.RunAsync(page["mount"]);
+        await client.FailAsync("timeout 1 bash -c ': < /dev/tcp/10.0.0.1/2379'");
+
+        var addresses = await Task.WhenAll(servers.Select(server => server.RunAsync("ip address")));
+        _site.PowerOff(Machines.Single(host => addresses[host - 1].Contains("10.0.0.50/", StringComparison.Ordinal)));
+        Assert.That(await client.RunAsync(page["after-failure"]), Is.EqualTo("hello\nstill here\n"));
+        Assert.That(page.Unused.Concat(ports.Unused), Is.Empty);
+    }
+
+    /// <summary>Changes the first machine's names and address, except in the lines that list all machines.</summary>
+    private static string Adapt(string settings, int host) => string.Join('\n', settings.Split('\n').Select(line =>
+        line.Contains(GuideSite.AddressOf(3), StringComparison.Ordinal)
+            ? line
+            : Regex.Replace(line, @"(?<=10\.0\.0\.|etcd|""n|""gw)1\b", $"{host}")));
+
+    private static async Task<bool> ServerSeesLockAsync(GuideComputer server, GuideComputer client, string mount)
+    {
+        await client.RunAsync(
+            $"mkfifo /run/held /run/release; (flock {mount}/shared sh -c 'echo > /run/held; cat /run/release'; echo > /run/held) > /dev/null 2>&1 & cat /run/held");
+        var locks = await server.RunAsync("nasgate locks --json");
+        await client.RunAsync("echo > /run/release; cat /run/held; rm /run/held /run/release");
+        return locks.Contains("/shared", StringComparison.Ordinal);
+    }
+
+    private async Task<(GuideComputer Server, GuideComputer Client)> StartAsync(GuidePage? oneMachine = null)
+    {
+        var page = oneMachine ?? new GuidePage("start/one-machine.md");
+        var server = await _site.AddServerAsync(1);
+        var starting = server.StartAsync(page["up"], "nasgate: ready");
+        var client = await _site.AddClientAsync(9);
+        await starting;
+        await server.RunAsync(page["network"]);
+        await client.RepeatAsync("rpcinfo -t 10.0.0.1 nfs 3; rpcinfo -t 10.0.0.1 nlockmgr 4");
+        return (server, client);
+    }
+
+    private async Task<(GuideComputer Server, GuideComputer Client)> StartMountedAsync()
+    {
+        var (server, client) = await StartAsync();
+        await client.RunAsync(new GuidePage("use/nfs-clients.md")["mount-with-locks"]);
+        return (server, client);
+    }
+}
