@@ -40,6 +40,11 @@ public sealed class HistorySimulationTest
         }
     }
 
+    [TestCase(65)]
+    [TestCase(434)]
+    [TestCase(767)]
+    public void A_pruned_second_may_come_by_again_after_a_step_back(int seed) => Check(HistoryRange.Run(seed, 1));
+
     [TestCase(2)]
     [TestCase(5)]
     public void A_seed_is_the_same_run_every_time(int seed)

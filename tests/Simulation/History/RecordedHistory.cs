@@ -36,6 +36,13 @@ internal sealed record RecordedHistory(
     public RecordedHistory Switch(bool isOn) =>
         isOn == HasHistory ? this : this with { HasHistory = isOn, Seconds = Seconds.Clear(), Displaced = Displaced.Clear() };
 
+    /// <summary>
+    /// The clock went back, and <paramref name="second"/> is where the last second lies by the new clock. If it came by before, that
+    /// moment has been pruned.
+    /// </summary>
+    public RecordedHistory RepeatLastSecond(long second) =>
+        Seconds.TryGetValue(LastSecond, out var last) ? this with { Seconds = Seconds.SetItem(second, last) } : this;
+
     /// <summary>To be called after each change of rows with a history.</summary>
     /// <param name="second">In which the change was made.</param>
     /// <param name="elapsed">Since the start of the run.</param>

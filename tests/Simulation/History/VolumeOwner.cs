@@ -65,9 +65,10 @@ internal sealed class VolumeOwner : IVolumeStore
         var last = _flow.ClockNanoseconds;
         _context.Fill(_flow.Open);
         var before = Moment.FindPresent(_context);
+        Moment.TryFindBefore(_context, _clock.Second, out var earlier);
         _context.Begin(mutation, last, _rule == WrongRule.ClockNeverBack ? Math.Max(last, _now) : _now, isFull: false);
         _flow.ClockNanoseconds = _context.ClockNanoseconds;
-        if (Moment.FindPresent(_context) != before) _journal.Past = _journal.Past.Record(_clock.Second, _clock.Elapsed, _context);
+        if (Moment.FindPresent(_context) != before) RecordMoment(before, earlier);
         if (_flow.ClockNanoseconds - RecordClock.Now(_clock) > RecordClock.HoldMax && _rule != WrongRule.SecondOfBatch)
             throw new ViolationException("H8: a change gets a time from a clock that was ahead");
 
@@ -134,6 +135,15 @@ internal sealed class VolumeOwner : IVolumeStore
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
         _slices.ReadSliceAsync(slice, offset, destination, cancellation);
+
+    // After a step back, the last moment may get a row at an earlier second too. It must not replace a row that was there.
+    private void RecordMoment(Moment last, Moment earlier)
+    {
+        var isMoved = Moment.TryFindBefore(_context, _clock.Second, out var moved)
+            && moved.Number == last.Number && moved.Second > earlier.Second && moved.Second < last.Second;
+        if (isMoved) _journal.Past = _journal.Past.RepeatLastSecond(moved.Second);
+        _journal.Past = _journal.Past.Record(_clock.Second, _clock.Elapsed, _context);
+    }
 
     // Without any old value.
     private ReplaceRun Empty(SlicedRun run)
