@@ -129,9 +129,9 @@ internal sealed class ControlTable(
 
     private void Tell()
     {
-        var told = _changed;
+        var changed = _changed;
         _changed = NewSignal();
-        told.SetResult();
+        changed.SetResult();
     }
 
     private readonly struct Turn(SemaphoreSlim gate) : IDisposable

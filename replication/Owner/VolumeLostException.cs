@@ -4,5 +4,5 @@ namespace Gateway.Replication.Owner;
 public sealed class VolumeLostException(string message) : Exception(message)
 {
     /// <summary>Committed entries are missing, or histories contradict each other. Trying again does not help.</summary>
-    public bool NeedsPerson { get; init; }
+    public bool NeedsManualAction { get; init; }
 }

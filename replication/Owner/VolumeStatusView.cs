@@ -43,7 +43,7 @@ internal sealed class VolumeStatusView(
     /// <summary>Any thread, also while the volume is given up and afterwards.</summary>
     public VolumeStatus Read()
     {
-        var (checkpoint, past, clockStep) = ReadRows();
+        var (checkpoint, historyStatus, clockStep) = ReadRows();
         return new VolumeStatus
         {
             Volume = volume,
@@ -52,7 +52,7 @@ internal sealed class VolumeStatusView(
             CommitIndex = owner.CommitIndex,
             AppliedIndex = rows.Applied.Index,
             CheckpointIndex = checkpoint,
-            History = past,
+            History = historyStatus,
             ClockStep = clockStep,
             Rows = rows.Count,
             LeaseRemaining = owner.LeaseRemaining,
@@ -73,7 +73,7 @@ internal sealed class VolumeStatusView(
         };
     }
 
-    private (ulong Checkpoint, HistoryStatus? Past, ClockStep? ClockStep) ReadRows()
+    private (ulong Checkpoint, HistoryStatus? History, ClockStep? ClockStep) ReadRows()
     {
         try
         {

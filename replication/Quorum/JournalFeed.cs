@@ -69,7 +69,7 @@ internal sealed class JournalFeed(OwnerContext context)
 
         if (reply.Position.Index > stream.Match) stream.Measure(context.Now - sentAt);
         stream.Matched(reply.Position);
-        if (!stream.Counts) stream.Level = IsCaughtUp(stream);
+        if (!stream.Counts) stream.CaughtUp = IsCaughtUp(stream);
     }
 
     public void OnFull(MemberStream stream, long sentAt)

@@ -14,7 +14,7 @@ public readonly record struct MemberProgress
     public required bool Counts { get; init; }
 
     /// <summary>Of a learner: it is complete and within <see cref="OwnerOptions.LearnerBehindBytesMax"/>.</summary>
-    public required bool Level { get; init; }
+    public required bool CaughtUp { get; init; }
 
     public required ulong Nonce { get; init; }
 

@@ -27,7 +27,7 @@ internal sealed class MemberStream(int slot, VolumeMember member)
     public bool Counts { get; set; }
 
     /// <summary>True for a learner that may become a member: it is not in limbo and lacks only a little of the journal.</summary>
-    public bool Level { get; set; }
+    public bool CaughtUp { get; set; }
 
     public ulong Nonce { get; private set; }
 
@@ -178,7 +178,7 @@ internal sealed class MemberStream(int slot, VolumeMember member)
         MatchIndex = Match,
         Nonce = Nonce,
         Counts = Counts,
-        Level = Level,
+        CaughtUp = CaughtUp,
         Limbo = Limbo,
         Full = Full || !HasRoom,
         Stalled = Stalled,

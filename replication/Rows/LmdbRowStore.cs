@@ -28,7 +28,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
     private readonly LmdbEnvironment _environment;
     private readonly RunFiles _runs;
     private readonly RunMover _mover;
-    private readonly LmdbHistory _past;
+    private readonly LmdbHistory _history;
     private nint _transaction;
     private nint _cursor;
     private long _usedBytes;
@@ -55,7 +55,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
         }
 
         _mover = new RunMover(_environment, _runs);
-        _past = new LmdbHistory(_environment, _mover);
+        _history = new LmdbHistory(_environment, _mover);
     }
 
     public AppliedPosition Applied { get; private set; }
@@ -64,7 +64,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     public ulong SetHash { get; private set; }
 
-    public OpenRun OpenRun => _past.OpenRun;
+    public OpenRun OpenRun => _history.OpenRun;
 
     /// <summary>The bytes of the file that are in use, including free pages within it.</summary>
     public long UsedBytes => _environment.UsedBytes;
@@ -97,7 +97,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
     public void Prepare(RowBatchReader batch)
     {
         Invariant.Holds(_transaction == 0 && Applied.Index > 0, "A batch is prepared on published rows.");
-        _past.Mark();
+        _history.Mark();
         Write(batch, isRebuild: false);
         _isPrepared = true;
     }
@@ -107,7 +107,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
         if (!_isPrepared) return;
         AbortWrite();
         (_count, _setHash) = (Count, SetHash);
-        _past.Rewind();
+        _history.Rewind();
     }
 
     public void StageRun(uint run, RowBatchReader oldValues)
@@ -115,11 +115,11 @@ public sealed unsafe class LmdbRowStore : IRowStore
         try
         {
             BeginWrite();
-            _past.BeginStaged(run);
+            _history.BeginStaged(run);
             while (oldValues.MoveNext())
             {
                 EnsureSpace(oldValues.Value.Length);
-                _past.Stage(_transaction, oldValues.Key, oldValues.Value);
+                _history.Stage(_transaction, oldValues.Key, oldValues.Value);
             }
         }
         catch (Exception failure)
@@ -143,14 +143,14 @@ public sealed unsafe class LmdbRowStore : IRowStore
         if (_transaction == 0) return;
         try
         {
-            _past.End();
+            _history.End();
             Lmdb.CloseCursor(_cursor);
             _cursor = 0;
-            new LmdbMeta(Applied, _count, _setHash, _past.WholeSince, OpenRun.Bytes).Write(_transaction, _environment.Table);
+            new LmdbMeta(Applied, _count, _setHash, _history.WholeSince, OpenRun.Bytes).Write(_transaction, _environment.Table);
             var transaction = _transaction;
             _transaction = 0;
             Lmdb.Check(Lmdb.Commit(transaction), "txn_commit");
-            _past.Committed();
+            _history.Committed();
         }
         catch (Exception failure)
         {
@@ -167,7 +167,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
         Lmdb.CloseCursor(_cursor);
         Lmdb.Check(Lmdb.Drop(_transaction, _environment.Table, 0), "drop");
         Lmdb.Check(Lmdb.OpenCursor(_transaction, _environment.Table, out _cursor), "cursor_open");
-        _past.Clear(_transaction);
+        _history.Clear(_transaction);
         (_count, _setHash) = (0, 0);
         Reach(default);
         Publish();
@@ -232,7 +232,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
         if (meta.Position.Index == 0 && meta.Count > 0) return false;
         (_count, _setHash) = (meta.Count, meta.SetHash);
         Reach(meta.Position);
-        _past.Load(rows, meta);
+        _history.Load(rows, meta);
         return true;
     }
 
@@ -245,7 +245,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
         try
         {
             if (Applied.Index == 0 && !isRebuild) FollowRebuilt();
-            if (_past.HasFullRun) Publish();
+            if (_history.HasFullRun) Publish();
             BeginWrite();
             while (batch.MoveNext())
             {
@@ -256,7 +256,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
                 }
 
                 EnsureSpace(batch.Value.Length);
-                Change(batch.Change, batch.Key, batch.Value, hasHistory: !isRebuild && _past.Keeps(batch.Key));
+                Change(batch.Change, batch.Key, batch.Value, hasHistory: !isRebuild && _history.Keeps(batch.Key));
                 if (!isRebuild) Follow(batch);
             }
         }
@@ -270,13 +270,13 @@ public sealed unsafe class LmdbRowStore : IRowStore
     private void FollowRebuilt()
     {
         using var rows = OpenSnapshot();
-        _past.LoadRebuilt(rows);
+        _history.LoadRebuilt(rows);
     }
 
     private void Follow(in RowBatchReader batch)
     {
-        if (batch.Change == RowChange.Put) _past.Follow(_transaction, batch.Key, batch.Value);
-        else if (batch.Change == RowChange.Delete) _past.Follow(batch.Key);
+        if (batch.Change == RowChange.Put) _history.Follow(_transaction, batch.Key, batch.Value);
+        else if (batch.Change == RowChange.Delete) _history.Follow(batch.Key);
     }
 
     private void BeginWrite()
@@ -299,7 +299,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool hasHistory)
     {
-        if (change == RowChange.Past)
+        if (change == RowChange.OldValue)
         {
             if (hasHistory) Keep(key, value);
             return;
@@ -319,7 +319,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
     private void Keep(ReadOnlySpan<byte> key, ReadOnlySpan<byte> old)
     {
         EnsureSpace(old.Length);
-        _past.Keep(_transaction, key, old);
+        _history.Keep(_transaction, key, old);
     }
 
     private void Put(Lmdb.Bytes key, ReadOnlySpan<byte> value, bool exists)
@@ -351,7 +351,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     private void AbortWrite()
     {
-        _past.End();
+        _history.End();
         if (_cursor != 0) Lmdb.CloseCursor(_cursor);
         if (_transaction != 0) Lmdb.Abort(_transaction);
         _cursor = 0;

@@ -9,7 +9,7 @@ public enum RowChange : byte
     Delete = 2,
 
     /// <summary>Gives the old value of a row, which copies would otherwise take from the row itself. Changes no row.</summary>
-    Past = 3,
+    OldValue = 3,
 }
 
 /// <summary>
@@ -46,7 +46,7 @@ public sealed class RowBatchWriter
     public void KeepOldValue(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         CheckKey(key);
-        Write(RowChange.Past, key, value);
+        Write(RowChange.OldValue, key, value);
     }
 
     public void Clear()
@@ -114,7 +114,7 @@ public ref struct RowBatchReader(ReadOnlySpan<byte> batch)
 
         Change = (RowChange)_rest[0];
         _rest = _rest[1..];
-        if (Change is not (RowChange.Put or RowChange.Delete or RowChange.Past))
+        if (Change is not (RowChange.Put or RowChange.Delete or RowChange.OldValue))
             throw new InvalidDataException($"A row batch has an unknown change {(byte)Change}.");
 
         var keyBytes = ReadLength();

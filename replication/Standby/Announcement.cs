@@ -70,8 +70,8 @@ internal sealed class Announcement : IAsyncDisposable
 
     private async Task AnnounceAsync(CancellationToken cancellation)
     {
-        var told = _json;
-        await using var presence = await _control.AnnounceAsync(_key, told, _timeToLive, cancellation);
+        var announced = _json;
+        await using var presence = await _control.AnnounceAsync(_key, announced, _timeToLive, cancellation);
         if (presence is null)
         {
             if (!await RemoveOverAsync(cancellation)) await PauseAsync();
@@ -83,7 +83,7 @@ internal sealed class Announcement : IAsyncDisposable
         _ = presence.Lost.ContinueWith(_ => _changed.Raise(), TaskScheduler.Default);
         while (!presence.Lost.IsCompleted)
         {
-            if (_json != told && !await presence.UpdateAsync(told = _json, cancellation)) return;
+            if (_json != announced && !await presence.UpdateAsync(announced = _json, cancellation)) return;
             await _changed.WaitAsync(TimeSpan.FromHours(1), cancellation);
         }
     }

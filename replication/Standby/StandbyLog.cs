@@ -20,7 +20,7 @@ internal static partial class StandbyLog
     public static partial void NotTaken(ILogger logger, string volume, string reason);
 
     [LoggerMessage(3212, LogLevel.Critical, "Volume {Volume} needs manual action. {Reason}")]
-    public static partial void NeedsPerson(ILogger logger, string volume, string reason);
+    public static partial void NeedsManualAction(ILogger logger, string volume, string reason);
 
     [LoggerMessage(3206, LogLevel.Information,
         "Volume {Volume}: owned in epoch {Epoch}; {Cause}. In milliseconds: detect {Detect}, record {Record}, "

@@ -134,6 +134,6 @@ internal sealed class StandbyRole : IAsyncDisposable
         if (_cause != TakeoverCause.Silent) return _site.Time.GetElapsedTime(_causeSince);
 
         var silence = TakeoverRule.SilenceOf(view.Record.LeaseMilliseconds);
-        return view.Accounts.Select(told => told.Account.SinceHeartbeat).Where(since => since >= silence).Min();
+        return view.Accounts.Select(report => report.Account.SinceHeartbeat).Where(since => since >= silence).Min();
     }
 }

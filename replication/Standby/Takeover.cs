@@ -9,9 +9,9 @@ namespace Gateway.Replication.Standby;
 /// the journal, establishes the epoch and waits for the old owner lease to end. It is given up when it cannot succeed.
 /// </summary>
 /// <param name="decision">Why the attempt is made.</param>
-/// <param name="told">What the volume has waited for since the previous attempt. The same reason is not logged again.</param>
+/// <param name="logged">What the volume has waited for since the previous attempt. The same reason is not logged again.</param>
 /// <param name="logger">Logs the progress.</param>
-internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, string? told, ILogger logger)
+internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, string? logged, ILogger logger)
 {
     /// <summary>
     /// The attempt is given up after this time without links to a majority of the nodes. Another gateway may be able to reach
@@ -58,10 +58,10 @@ internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, strin
         {
             WaitForNextTry("No majority of its nodes can be reached.");
         }
-        catch (VolumeLostException lost) when (lost.NeedsPerson)
+        catch (VolumeLostException lost) when (lost.NeedsManualAction)
         {
             Waits = $"manual action: {lost.Message.TrimEnd('.')}";
-            if (Waits != told) StandbyLog.NeedsPerson(logger, site.Options.Volume, lost.Message);
+            if (Waits != logged) StandbyLog.NeedsManualAction(logger, site.Options.Volume, lost.Message);
             Pause = decision.Epoch == 0 ? NewVolumePause : PersonPause;
         }
         catch (Exception failure) when (failure is VolumeLostException or ControlPlaneException)
@@ -108,7 +108,7 @@ internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, strin
     private void WaitForNextTry(string problem)
     {
         Waits = NextTryAfter(problem);
-        if (Waits != told) StandbyLog.NotTaken(logger, site.Options.Volume, problem);
+        if (Waits != logged) StandbyLog.NotTaken(logger, site.Options.Volume, problem);
     }
 
     private async Task<OwnedVolume> RunAsync(CancellationToken cancellation)

@@ -77,7 +77,7 @@ internal static class TakeoverRule
 
         var epoch = view.Record.Epoch;
         foreach (var (_, account) in view.Accounts) epoch = Math.Max(epoch, account.HeartbeatEpoch);
-        if (view.Accounts.Any(told => told.Account.ReleasedEpoch >= epoch)) return TakeoverCause.Released;
+        if (view.Accounts.Any(report => report.Account.ReleasedEpoch >= epoch)) return TakeoverCause.Released;
         return IsSilent(view) ? TakeoverCause.Silent : TakeoverCause.None;
     }
 
@@ -110,7 +110,7 @@ internal static class TakeoverRule
     {
         if (view.Record.Epoch == 0) return false;
 
-        var heard = view.Accounts.Count(told => told.Account.HeartbeatEpoch >= view.Record.Epoch);
+        var heard = view.Accounts.Count(report => report.Account.HeartbeatEpoch >= view.Record.Epoch);
         return heard < QuorumRule.Majority(view.Record.Members.Count)
             && view.EpochAge.TotalMilliseconds < view.Record.LeaseMilliseconds * (1 + random / 2);
     }
@@ -128,8 +128,8 @@ internal static class TakeoverRule
     private static bool IsSilent(TakeoverView view, IReadOnlyList<VolumeMember> members)
     {
         var silence = SilenceOf(view.Record.LeaseMilliseconds);
-        var silent = members.Count(member => view.Accounts.Any(told =>
-            told.Account.Node == member.NodeId && told.Age <= FreshFor && told.Account.SinceHeartbeat >= silence));
+        var silent = members.Count(member => view.Accounts.Any(report =>
+            report.Account.Node == member.NodeId && report.Age <= FreshFor && report.Account.SinceHeartbeat >= silence));
         return silent >= QuorumRule.Majority(members.Count);
     }
 

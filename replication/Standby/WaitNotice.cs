@@ -9,7 +9,7 @@ internal sealed class WaitNotice : IAsyncDisposable
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>Shortest time between two messages, because the reason may change with each failed attempt.</summary>
-    private static readonly TimeSpan ToldPause = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LogPause = TimeSpan.FromSeconds(30);
 
     private readonly string _volume;
     private readonly Func<string?> _waits;
@@ -34,8 +34,8 @@ internal sealed class WaitNotice : IAsyncDisposable
 
     private async Task LookAsync()
     {
-        long? since = null, toldAt = null;
-        string? told = null;
+        long? since = null, loggedAt = null;
+        string? logged = null;
         using var timer = new PeriodicTimer(LookPause, _time);
         try
         {
@@ -43,18 +43,18 @@ internal sealed class WaitNotice : IAsyncDisposable
             {
                 if (_waits() is not { } waits)
                 {
-                    (since, told, toldAt) = (null, null, null);
+                    (since, logged, loggedAt) = (null, null, null);
                     continue;
                 }
 
                 since ??= _time.GetTimestamp();
-                var isDue = toldAt is { } at
-                    ? waits != told && _time.GetElapsedTime(at) >= ToldPause
+                var isDue = loggedAt is { } at
+                    ? waits != logged && _time.GetElapsedTime(at) >= LogPause
                     : _time.GetElapsedTime(since.Value) >= Patience;
                 if (!isDue) continue;
 
                 StandbyLog.Waits(_logger, _volume, waits);
-                (told, toldAt) = (waits, _time.GetTimestamp());
+                (logged, loggedAt) = (waits, _time.GetTimestamp());
             }
         }
         catch (OperationCanceledException)

@@ -6,7 +6,7 @@ using Gateway.Replication.Store.History;
 namespace Gateway.Replication.Store;
 
 /// <summary>Changes of one mutation at a time, straight into a <see cref="RowTree"/>.</summary>
-internal sealed class MemoryMutationContext(RowTree tree, MemoryHistory past, MomentClock moments, MemorySlices slices)
+internal sealed class MemoryMutationContext(RowTree tree, MemoryHistory history, MomentClock moments, MemorySlices slices)
     : StoreContext(moments)
 {
     private readonly List<RowTreeCursor> _cursors = [];
@@ -45,7 +45,7 @@ internal sealed class MemoryMutationContext(RowTree tree, MemoryHistory past, Mo
 
     protected override void DeleteRow(ReadOnlySpan<byte> key) => Change(RowChange.Delete, key, default);
 
-    protected override void KeepOldRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Change(RowChange.Past, key, value);
+    protected override void KeepOldRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Change(RowChange.OldValue, key, value);
 
     protected override bool IsKnown(ReadOnlySpan<byte> key) =>
         TryGet(key, out _) || SystemRows.TryReadLiveSliceKey(key, out var slice) && Discarded.Contains(slice);
@@ -56,7 +56,7 @@ internal sealed class MemoryMutationContext(RowTree tree, MemoryHistory past, Mo
 
     private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        past.Follow(tree, change, key, value);
+        history.Follow(tree, change, key, value);
         if (change == RowChange.Put) tree.Put(key, value);
         else if (change == RowChange.Delete) tree.Delete(key);
         foreach (var cursor in _cursors) cursor.Forget();

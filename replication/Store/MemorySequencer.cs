@@ -16,7 +16,7 @@ internal sealed class MemorySequencer
     private readonly MemorySlices _slices;
     private readonly MemoryMutationContext _context;
     private readonly TimeProvider _time;
-    private readonly MemoryHistory _past = new();
+    private readonly MemoryHistory _history = new();
     private RowTreeState _published = RowTreeState.Empty;
     private long _clock;
 
@@ -24,7 +24,7 @@ internal sealed class MemorySequencer
     {
         _slices = slices;
         _time = time;
-        _context = new MemoryMutationContext(_tree, _past, new MomentClock(() => _past.OpenRun, RunBytes, time), slices);
+        _context = new MemoryMutationContext(_tree, _history, new MomentClock(() => _history.OpenRun, RunBytes, time), slices);
     }
 
     public ulong Epoch { get; private set; } = 1;
@@ -82,7 +82,7 @@ internal sealed class MemorySequencer
     {
         Committed++;
         var position = new AppliedPosition((ulong)Committed, Epoch, 0);
-        Volatile.Write(ref _published, new RowTreeState(_tree.Freeze(), position, _past.Freeze()));
+        Volatile.Write(ref _published, new RowTreeState(_tree.Freeze(), position, _history.Freeze()));
         _slices.Discard(CollectionsMarshal.AsSpan(_context.Discarded));
     }
 }

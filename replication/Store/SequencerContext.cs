@@ -55,7 +55,7 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
         overlay.Set(_batch, _batch.Add(RowChange.Delete, key, default));
 
     protected override void KeepOldRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
-        _batch.Add(RowChange.Past, key, value);
+        _batch.Add(RowChange.OldValue, key, value);
 
     protected override bool IsKnown(ReadOnlySpan<byte> key) => overlay.Find(key) is not null || Committed.TryGet(key, out _);
 

@@ -49,7 +49,7 @@ internal sealed class TransactionBatch
         var keyAt = Length + RowBatchWriter.Encode(_bytes.AsSpan(Length), change, key, value);
         Length = keyAt + key.Length + value.Length;
         Changes++;
-        _hasHistory |= change == RowChange.Past;
+        _hasHistory |= change == RowChange.OldValue;
         return new RowPlace(keyAt, key.Length, change == RowChange.Put ? value.Length : RowPlace.Deleted);
     }
 

@@ -11,7 +11,7 @@ public sealed class MemoryRowStore : IRowStore
 {
     private readonly RowTree _tree = new();
     private readonly SnapshotCount _snapshots = new();
-    private readonly MemoryHistory _past = new();
+    private readonly MemoryHistory _history = new();
     private RowTreeState _published = RowTreeState.Empty;
 
     public AppliedPosition Applied { get; private set; }
@@ -23,7 +23,7 @@ public sealed class MemoryRowStore : IRowStore
     /// <summary>Snapshots that are open now; a test that ends with some has found a leak.</summary>
     public int OpenSnapshots => _snapshots.Open;
 
-    public OpenRun OpenRun => _past.OpenRun;
+    public OpenRun OpenRun => _history.OpenRun;
 
     public IRowSnapshot OpenSnapshot() => new MemorySnapshot(_snapshots, Volatile.Read(ref _published));
 
@@ -35,12 +35,12 @@ public sealed class MemoryRowStore : IRowStore
         if (Applied.Index == 0 && !isRebuild)
         {
             using var rebuilt = OpenSnapshot();
-            _past.Load(rebuilt);
+            _history.Load(rebuilt);
         }
 
         while (batch.MoveNext())
         {
-            if (!isRebuild) _past.Follow(_tree, batch.Change, batch.Key, batch.Value);
+            if (!isRebuild) _history.Follow(_tree, batch.Change, batch.Key, batch.Value);
             if (batch.Change == RowChange.Put) _tree.Put(batch.Key, batch.Value);
             else if (batch.Change == RowChange.Delete) _tree.Delete(batch.Key);
         }
@@ -48,27 +48,27 @@ public sealed class MemoryRowStore : IRowStore
         Applied = position;
     }
 
-    public void StageRun(uint run, RowBatchReader oldValues) => _past.StageRun(run, oldValues);
+    public void StageRun(uint run, RowBatchReader oldValues) => _history.StageRun(run, oldValues);
 
     public void AddRun(uint run, IEnumerable<ReadOnlyMemory<byte>> parts)
     {
-        _past.AddRun(run, parts);
+        _history.AddRun(run, parts);
         Publish();
     }
 
-    public bool HasRun(uint run) => _past.HasRun(run);
+    public bool HasRun(uint run) => _history.HasRun(run);
 
-    public void Publish() => Volatile.Write(ref _published, new RowTreeState(_tree.Freeze(), Applied, _past.Freeze()));
+    public void Publish() => Volatile.Write(ref _published, new RowTreeState(_tree.Freeze(), Applied, _history.Freeze()));
 
     public void Clear()
     {
         _tree.Restore(default);
-        _past.Clear();
+        _history.Clear();
         Applied = default;
         Publish();
     }
 
-    public void DropRuns() => _past.DropRuns();
+    public void DropRuns() => _history.DropRuns();
 
     public void Dispose()
     {

@@ -26,7 +26,7 @@ internal sealed class UnknownVolumes(VolumeRecords records, TimeProvider time)
             + "To stand by for the gateway that serves it, both need --control etcd=…; to replace that gateway, copy "
             + $"gateway/control from its data directory; to create a new volume: nasgate volume create {volume}.")
         {
-            NeedsPerson = true,
+            NeedsManualAction = true,
         };
     }
 

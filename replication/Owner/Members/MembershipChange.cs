@@ -208,7 +208,7 @@ internal sealed class MembershipChange
             await _owner.AddLearnerAsync(member);
             var progress = _owner.ProgressOf(member.NodeId);
             members.Add(member with { Incarnation = progress.Incarnation });
-            if (progress.Counts || progress.Level) continue;
+            if (progress.Counts || progress.CaughtUp) continue;
 
             _reason = progress.LastReplyAt == 0
                 ? $"{member.NodeId} does not answer"

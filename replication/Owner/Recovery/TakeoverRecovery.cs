@@ -62,7 +62,7 @@ internal sealed class TakeoverRecovery(
                 {
                     throw new VolumeLostException($"Volume {options.Volume} cannot be taken over: {reason}.")
                     {
-                        NeedsPerson = reason == OwnerStopReason.HistoryLost,
+                        NeedsManualAction = reason == OwnerStopReason.HistoryLost,
                     };
                 }
 

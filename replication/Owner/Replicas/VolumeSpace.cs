@@ -10,7 +10,7 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, SliceWrite
     /// <summary>Assumed free space until enough nodes have reported.</summary>
     private const long UnknownBytes = 1L << 30;
 
-    private Told _told = new(new StoreSpace(UnknownBytes, UnknownBytes, UnknownBytes), 0);
+    private Reported _reported = new(new StoreSpace(UnknownBytes, UnknownBytes, UnknownBytes), 0);
 
     /// <summary>
     /// Whether the nodes have only space for journal entries that free space. Then nothing is available, however much fits into slices.
@@ -30,14 +30,14 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, SliceWrite
     {
         get
         {
-            var told = Volatile.Read(ref _told);
-            if (JournalIsFull()) return told.Space with { FreeBytes = 0, AvailableBytes = 0 };
+            var reported = Volatile.Read(ref _reported);
+            if (JournalIsFull()) return reported.Space with { FreeBytes = 0, AvailableBytes = 0 };
 
-            var taken = writes.WrittenBytes - told.WrittenBytes + ReservedBytes();
-            return taken == 0 ? told.Space : told.Space with
+            var taken = writes.WrittenBytes - reported.WrittenBytes + ReservedBytes();
+            return taken == 0 ? reported.Space : reported.Space with
             {
-                FreeBytes = Math.Max(0, told.Space.FreeBytes - taken),
-                AvailableBytes = Math.Max(0, told.Space.AvailableBytes - taken),
+                FreeBytes = Math.Max(0, reported.Space.FreeBytes - taken),
+                AvailableBytes = Math.Max(0, reported.Space.AvailableBytes - taken),
             };
         }
     }
@@ -48,8 +48,8 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, SliceWrite
     {
         var writtenBytes = writes.WrittenBytes;
         await ask();
-        if (NodeSpace.Decide(peers, owed) is { } space) Volatile.Write(ref _told, new Told(space, writtenBytes));
+        if (NodeSpace.Decide(peers, owed) is { } space) Volatile.Write(ref _reported, new Reported(space, writtenBytes));
     }
 
-    private sealed record Told(StoreSpace Space, long WrittenBytes);
+    private sealed record Reported(StoreSpace Space, long WrittenBytes);
 }

@@ -145,12 +145,12 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
 
     private void Tell(long wantedBytes)
     {
-        var (past, mayCome) = (_bytes.Window, _freed.MayCome);
+        var (historyBytes, mayCome) = (_bytes.Window, _freed.MayCome);
         var isShort = new Shortage(store.Space, wantedBytes, 0).Exists;
         Writers?.Tell(
             isKept: mayCome || FindHistory() is not null,
-            canGive: !isShort || mayCome || past >= FreedSpace.UsefulBytes,
-            past + _freed.ComingBytes);
+            canGive: !isShort || mayCome || historyBytes >= FreedSpace.UsefulBytes,
+            historyBytes + _freed.ComingBytes);
     }
 
     private void Count()

@@ -42,9 +42,9 @@ internal sealed class Housekeeping(
         // Sent together, so that an idle node wakes once for both.
         var space = peer.FreeSpaceAsync(volume.Volume, cancellation).AsTask();
         var condition = await peer.ConditionAsync(volume.Volume, cancellation);
-        var told = await space;
+        var reported = await space;
         if (condition is null) return;
-        peer.FreeSpace = told ?? NodeFreeSpace.Of(condition);
+        peer.FreeSpace = reported ?? NodeFreeSpace.Of(condition);
         peer.Condition = condition;
     }
 }

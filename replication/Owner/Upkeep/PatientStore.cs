@@ -13,8 +13,8 @@ namespace Gateway.Replication.Owner.Upkeep;
 internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVolumeStore
 {
     /// <summary>
-    /// Clients wait longer than that for an answer. It is longer than <see cref="FreedSpace.BackMax"/>, so that a change ends with room or
-    /// with NoSpace: SMB clients do not try again.
+    /// Clients wait longer than that for an answer. It is longer than <see cref="FreedSpace.BackMax"/>, so that a change ends with space
+    /// or with NoSpace: SMB clients do not try again.
     /// </summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(25);
 
@@ -39,11 +39,11 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     {
         get
         {
-            var (space, past) = (store.Space, Volatile.Read(ref _historyBytes));
-            return past == 0 ? space : space with
+            var (space, historyBytes) = (store.Space, Volatile.Read(ref _historyBytes));
+            return historyBytes == 0 ? space : space with
             {
-                FreeBytes = Math.Min(space.TotalBytes, space.FreeBytes + past),
-                AvailableBytes = Math.Min(space.TotalBytes, space.AvailableBytes + past),
+                FreeBytes = Math.Min(space.TotalBytes, space.FreeBytes + historyBytes),
+                AvailableBytes = Math.Min(space.TotalBytes, space.AvailableBytes + historyBytes),
             };
         }
     }
@@ -77,7 +77,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     public ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default)
     {
         if (store.Space.AvailableBytes >= bytes) return ValueTask.FromResult(StoreOutcome.Ok);
-        return MayGive(NeededLook) ? MakeRoomAsync(bytes, cancellation) : ValueTask.FromResult(StoreOutcome.NoSpace);
+        return MayGive(NeededLook) ? FreeSpaceAsync(bytes, cancellation) : ValueTask.FromResult(StoreOutcome.NoSpace);
     }
 
     public ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default)
@@ -140,7 +140,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         }
     }
 
-    private async ValueTask<StoreOutcome> MakeRoomAsync(long bytes, CancellationToken cancellation)
+    private async ValueTask<StoreOutcome> FreeSpaceAsync(long bytes, CancellationToken cancellation)
     {
         var (began, look) = (time.GetTimestamp(), NeededLook);
         while (store.Space.AvailableBytes < bytes)

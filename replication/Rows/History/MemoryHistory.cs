@@ -17,7 +17,7 @@ internal sealed class MemoryHistory
     /// <summary>To be called before a change is made in the rows.</summary>
     public void Follow(RowTree rows, RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        if (_rule.Keeps(key)) Keep(key, change == RowChange.Past ? value : RowTree.Find(rows.Root, key)?.Value);
+        if (_rule.Keeps(key)) Keep(key, change == RowChange.OldValue ? value : RowTree.Find(rows.Root, key)?.Value);
         if (change == RowChange.Put) _rule.Follow(key, value);
         else if (change == RowChange.Delete) _rule.Follow(key);
         if (_rule.Run != OpenRun.Number) BeginRun();

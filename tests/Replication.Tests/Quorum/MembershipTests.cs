@@ -12,9 +12,9 @@ public sealed class MembershipTests
         owner.Propose(4);
         bench.Pass();
         owner.AddLearner(3);
-        Assert.That(owner.Core.ProgressOf(3).Level, Is.False);
+        Assert.That(owner.Core.ProgressOf(3).CaughtUp, Is.False);
         bench.Advance(500);
-        Assert.That(owner.Core.ProgressOf(3).Level, "Admitted, complete, and level.");
+        Assert.That(owner.Core.ProgressOf(3).CaughtUp, "Admitted, complete, and caught up.");
         Assert.That(bench.LogOf(3), Is.EqualTo(bench.LogOf(0)));
 
         bench.Down.UnionWith([1, 2]);
@@ -207,7 +207,7 @@ public sealed class MembershipTests
         owner.AddLearner(3);
         owner.AddLearner(4);
         bench.Advance(500);
-        Assert.That(owner.Core.ProgressOf(4).Level);
+        Assert.That(owner.Core.ProgressOf(4).CaughtUp);
         owner.Adopt(bench.Record = bench.Record.ChangingTo([bench.MemberOn(2), bench.MemberOn(3), bench.MemberOn(4)]));
         return owner;
     }

@@ -83,7 +83,7 @@ internal sealed class SimulatedChange(SimulatedCluster cluster, SimulatedOwner o
 
             var progress = Core.ProgressOf(slot);
             members.Add(member with { Incarnation = progress.Incarnation });
-            level &= progress.Counts || progress.Level;
+            level &= progress.Counts || progress.CaughtUp;
         }
 
         if (!level) return;

@@ -10,7 +10,7 @@ namespace Gateway.Simulation.History;
 /// <param name="isLetGo">True if the history need not reach back to a time since the start of the run.</param>
 internal sealed class CopyCheck(SimulatedJournal journal, SimulatedSlices slices, Func<TimeSpan, bool> isLetGo)
 {
-    /// <summary>Views of the past that were compared.</summary>
+    /// <summary>Views of the history that were compared.</summary>
     public int Views { get; private set; }
 
     /// <summary>Checks H4: the history changes neither the rows of the file system nor what the rows say about themselves.</summary>

@@ -20,17 +20,17 @@ internal sealed class FileChange(SimulatedJournal journal, SimulatedSlices slice
     private const byte IsSlice = 1;
 
     private MutationContext _context = null!;
-    private RecordedHistory _past = null!;
+    private RecordedHistory _history = null!;
     private bool _isInHistory;
 
     public override void Execute(MutationContext context)
     {
-        (_context, _past) = (context, journal.Past);
+        (_context, _history) = (context, journal.History);
 
         // A file whose bytes move to a slice does not change otherwise in the same mutation.
         if (random.Next(8) == 0) Settle(NewKey());
         else for (var changes = random.Next(1, 5); changes > 0; changes--) ChangeOne(NewKey());
-        journal.Past = _isInHistory ? _past.Record(clock.Second, clock.Elapsed, context) : _past;
+        journal.History = _isInHistory ? _history.Record(clock.Second, clock.Elapsed, context) : _history;
     }
 
     /// <summary>The bytes that a row stands for. Null if they were in a slice that is not on enough nodes.</summary>
@@ -75,7 +75,7 @@ internal sealed class FileChange(SimulatedJournal journal, SimulatedSlices slice
     {
         Discard(key);
         _context.Put(key, row.Value);
-        _past = _past.Put(key, row with { Since = Moment.FindPresent(_context).Number });
+        _history = _history.Put(key, row with { Since = Moment.FindPresent(_context).Number });
         _isInHistory |= Kept.Contains(key[0]);
     }
 
@@ -87,16 +87,16 @@ internal sealed class FileChange(SimulatedJournal journal, SimulatedSlices slice
 
     private void Move(byte[] from, byte[] to)
     {
-        if (from.AsSpan().SequenceEqual(to) || !_past.Rows.TryGetValue(from, out var row)) return;
+        if (from.AsSpan().SequenceEqual(to) || !_history.Rows.TryGetValue(from, out var row)) return;
         Put(to, row);
         Remove(from);
     }
 
-    // Takes a row back as it was in some second. Its slice may be one that only the past refers to.
+    // Takes a row back as it was in some second. Its slice may be one that only the history refers to.
     private void Restore(byte[] key)
     {
-        if (_past.Seconds.Count == 0) return;
-        var second = _past.Seconds.Values.ElementAt(random.Next(_past.Seconds.Count));
+        if (_history.Seconds.Count == 0) return;
+        var second = _history.Seconds.Values.ElementAt(random.Next(_history.Seconds.Count));
         if (!second.Rows.TryGetValue(key, out var row) || SliceOf(row.Value) is not { } slice) return;
         if (SystemRows.IsReferenced(_context, slice.Id) || !SystemRows.TryFindLiveSlice(_context, slice.Id, out _)) return;
         _context.Reference(slice);
@@ -106,7 +106,7 @@ internal sealed class FileChange(SimulatedJournal journal, SimulatedSlices slice
     // The bytes of a row move to a slice, and mean the same there.
     private void Settle(byte[] key)
     {
-        if (!_past.Rows.TryGetValue(key, out var row) || SliceOf(row.Value) is not null) return;
+        if (!_history.Rows.TryGetValue(key, out var row) || SliceOf(row.Value) is not null) return;
         var settled = NewSlice(row.Content);
         _context.KeepOldValue(key, settled.Value, rule == WrongRule.GivenAcrossNames ? long.MaxValue : row.Since);
         Put(key, settled);
@@ -114,15 +114,15 @@ internal sealed class FileChange(SimulatedJournal journal, SimulatedSlices slice
 
     private void Remove(byte[] key)
     {
-        if (rule == WrongRule.EmptyRowsLeft && _past.HasHistory) _context.Put(key, default);
+        if (rule == WrongRule.EmptyRowsLeft && _history.HasHistory) _context.Put(key, default);
         else _context.Delete(key);
-        _past = _past.Delete(key);
+        _history = _history.Delete(key);
         _isInHistory = true;
     }
 
     private void Discard(byte[] key)
     {
-        if (_past.Rows.TryGetValue(key, out var old) && SliceOf(old.Value) is { } slice) _context.Discard(slice);
+        if (_history.Rows.TryGetValue(key, out var old) && SliceOf(old.Value) is { } slice) _context.Discard(slice);
     }
 
     private RecordedRow NewInline()

@@ -27,7 +27,7 @@ internal sealed class HistoryKnobs(Random random)
     /// <summary>The longest time between two steps.</summary>
     public int PauseMilliseconds { get; } = Pick(random, 300, 1_500, 5_000);
 
-    /// <summary>How long the past is kept at first.</summary>
+    /// <summary>How long the history is kept at first.</summary>
     public uint WindowSeconds { get; } = (uint)Pick(random, 20, 100, 1_000);
 
     public int NameOneIn { get; } = Pick(random, 15, 60, int.MaxValue);

@@ -11,14 +11,14 @@ internal static class LeftoverCheck
 {
     private const int SlicesMax = 10_000;
 
-    public static void Check(IRowReader rows, RecordedHistory past)
+    public static void Check(IRowReader rows, RecordedHistory recorded)
     {
         var history = HistoryRow.Find(rows);
         var runs = SlicedRun.ReadAll(rows, 0, uint.MaxValue);
         if (runs.Exists(run => run.Number < (history?.FloorRun ?? uint.MaxValue)))
             throw new ViolationException($"H3: run {runs[0].Number} is kept behind the floor");
 
-        var needed = past.Rows.Values.Select(row => FileChange.SliceOf(row.Value)?.Id).OfType<SliceId>()
+        var needed = recorded.Rows.Values.Select(row => FileChange.SliceOf(row.Value)?.Id).OfType<SliceId>()
             .Concat(CheckpointManifest.ReadAll(rows).SelectMany(manifest => manifest.AllSlices).Select(slice => slice.Id))
             .Concat(runs.SelectMany(run => run.Slices).Select(slice => slice.Id)).ToHashSet();
         var kept = new SliceRef[SlicesMax];

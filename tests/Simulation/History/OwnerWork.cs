@@ -89,24 +89,24 @@ internal sealed class OwnerWork(
     {
         var switching = new SetHistory(windowSeconds, new RowKinds(FileChange.Kept));
         owner.Execute(switching);
-        if (!switching.IsRefused) journal.Past = journal.Past.Switch(windowSeconds is not null);
+        if (!switching.IsRefused) journal.History = journal.History.Switch(windowSeconds is not null);
         if (rule == WrongRule.FloorMovedBack) MoveFloorBack();
     }
 
     /// <summary>Gives a name to the present, or takes it away.</summary>
     public void Name(string name)
     {
-        if (journal.Past.Named.ContainsKey(name))
+        if (journal.History.Named.ContainsKey(name))
         {
             owner.Execute(new DeleteSnapshot(name));
-            journal.Past = journal.Past with { Named = journal.Past.Named.Remove(name) };
+            journal.History = journal.History with { Named = journal.History.Named.Remove(name) };
             return;
         }
 
         var naming = new CreateSnapshot(name, 0);
         owner.Execute(naming);
         if (naming.Outcome == NamingOutcome.Ok)
-            journal.Past = journal.Past with { Named = journal.Past.Named.Add(name, journal.Past.Rows) };
+            journal.History = journal.History with { Named = journal.History.Named.Add(name, journal.History.Rows) };
     }
 
     private void Free(uint keptSeconds)

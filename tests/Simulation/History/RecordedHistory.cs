@@ -32,7 +32,7 @@ internal sealed record RecordedHistory(
 
     public RecordedHistory Delete(byte[] key) => this with { Rows = Rows.Remove(key) };
 
-    /// <summary>The history begins, or ends and takes the past with it.</summary>
+    /// <summary>The history begins, or ends and takes the old values with it.</summary>
     public RecordedHistory Switch(bool isOn) =>
         isOn == HasHistory ? this : this with { HasHistory = isOn, Seconds = Seconds.Clear(), Displaced = Displaced.Clear() };
 

@@ -17,7 +17,7 @@ internal sealed class SimulatedGateway(int number, GatewayRows rows, int stateHa
     public uint WholeSince { get; private set; }
 
     /// <summary>
-    /// The entry from which on the past may be asked for. A rebuild takes the rows back to a checkpoint, while full runs stay. They have
+    /// The entry from which on the history may be asked for. A rebuild takes the rows back to a checkpoint, while full runs stay. They have
     /// later old values, which are wrong until the rows have reached this entry again.
     /// </summary>
     public ulong AskedSince { get; private set; }

@@ -35,7 +35,7 @@ internal sealed class SimulatedHistory : IDisposable
     private readonly CopyCheck _check;
     private readonly List<SimulatedGateway> _gateways = [];
     private readonly string? _directory;
-    private SimulatedGateway _lifecycle;
+    private SimulatedGateway _ownerGateway;
     private VolumeOwner? _owner;
     private OwnerWork _work = null!;
     private uint _windowSeconds;
@@ -58,7 +58,7 @@ internal sealed class SimulatedHistory : IDisposable
         _reach = new Reach(_clock);
         _check = new CopyCheck(_journal, _slices, _reach.IsLetGo);
         for (var number = 0; number < _knobs.Gateways; number++) AddGateway();
-        _lifecycle = _gateways[0];
+        _ownerGateway = _gateways[0];
     }
 
     /// <summary>Equal for equal runs.</summary>
@@ -127,7 +127,7 @@ internal sealed class SimulatedHistory : IDisposable
         if (_random.Next(2) == 0) _owner!.Apply(_random.Next(1, 4));
         var gateway = _gateways[_random.Next(_gateways.Count)];
         if (gateway.IsBuilding) return;
-        if (gateway != _lifecycle) Follow(gateway);
+        if (gateway != _ownerGateway) Follow(gateway);
         _check.CheckPresent(gateway.Rows);
         _check.CheckOne(gateway, _random, "H1");
     }
@@ -155,13 +155,13 @@ internal sealed class SimulatedHistory : IDisposable
 
     private void TakeOver()
     {
-        _lifecycle = _gateways[_random.Next(_gateways.Count)];
-        if (_lifecycle.Rows.Applied.Index < _journal.Base && !TryRestore(_lifecycle)) return;
+        _ownerGateway = _gateways[_random.Next(_gateways.Count)];
+        if (_ownerGateway.Rows.Applied.Index < _journal.Base && !TryRestore(_ownerGateway)) return;
 
         _journal.BeginEpoch(_random);
         _slices.BeginEpoch(_journal.Epoch);
-        _owner = new VolumeOwner(_journal, _lifecycle.Rows, _slices, _clock, _knobs, _rule, _faults, Meanwhile);
-        _work = new OwnerWork(_owner, _lifecycle, _journal, _slices, _nodes, _reach, _rule);
+        _owner = new VolumeOwner(_journal, _ownerGateway.Rows, _slices, _clock, _knobs, _rule, _faults, Meanwhile);
+        _work = new OwnerWork(_owner, _ownerGateway, _journal, _slices, _nodes, _reach, _rule);
         while (!_owner.IsServing) _owner.Apply(_random.Next(1, 50));
         if (_journal.Epoch == 1) _work.Switch(_windowSeconds);
     }
@@ -184,10 +184,10 @@ internal sealed class SimulatedHistory : IDisposable
     // first, and a later step chooses the next one.
     private void Rebuild(SimulatedGateway gateway)
     {
-        if (gateway == _lifecycle) Leave();
+        if (gateway == _ownerGateway) Leave();
         if (_random.Next(2) == 0) gateway.Lose();
         if (!TryRestore(gateway)) return;
-        if (gateway != _lifecycle) Follow(gateway);
+        if (gateway != _ownerGateway) Follow(gateway);
         _check.CheckOne(gateway, _random, "H5");
     }
 
@@ -224,7 +224,7 @@ internal sealed class SimulatedHistory : IDisposable
                 Work();
             }
 
-            _faults.MeetKill(_lifecycle.Number);
+            _faults.MeetKill(_ownerGateway.Number);
         }
         finally
         {
@@ -241,7 +241,7 @@ internal sealed class SimulatedHistory : IDisposable
         catch (KillException kill)
         {
             var gateway = _gateways[kill.Gateway];
-            if (gateway == _lifecycle) Leave();
+            if (gateway == _ownerGateway) Leave();
             Restart(gateway);
         }
     }
@@ -276,21 +276,21 @@ internal sealed class SimulatedHistory : IDisposable
         _work.SettleNodes();
         _work.Load();
         _work.WriteCheckpoint();
-        foreach (var gateway in _gateways) CheckLevel(gateway, "H1");
+        foreach (var gateway in _gateways) CheckCaughtUp(gateway, "H1");
 
         var built = AddGateway();
         TryRestore(built);
-        CheckLevel(built, "H5");
+        CheckCaughtUp(built, "H5");
 
         // The floor reaches the present, and then the history ends.
         _clock.Advance(TimeSpan.FromSeconds(5));
         _work.MoveFloor(keptSeconds: 0);
-        _check.CheckNamed(_lifecycle, "H2");
+        _check.CheckNamed(_ownerGateway, "H2");
         _work.Thin();
         built.Follow(_journal, int.MaxValue);
         _work.Load(built);
         _check.CheckNamed(built, "H5");
-        foreach (var name in _journal.Past.Named.Keys) _work.Name(name);
+        foreach (var name in _journal.History.Named.Keys) _work.Name(name);
         _owner.Settle();
         _work.MoveFloor(keptSeconds: 0);
         CheckLeftovers();
@@ -299,10 +299,10 @@ internal sealed class SimulatedHistory : IDisposable
         CheckLeftovers();
     }
 
-    private void CheckLevel(SimulatedGateway gateway, string invariant)
+    private void CheckCaughtUp(SimulatedGateway gateway, string invariant)
     {
         if (gateway.Rows.Applied.Index < _journal.Base) TryRestore(gateway);
-        if (gateway != _lifecycle) gateway.Follow(_journal, int.MaxValue);
+        if (gateway != _ownerGateway) gateway.Follow(_journal, int.MaxValue);
         _check.CheckPresent(gateway.Rows);
         _check.CheckAll(gateway, invariant);
     }
@@ -310,6 +310,6 @@ internal sealed class SimulatedHistory : IDisposable
     private void CheckLeftovers()
     {
         using var present = _owner!.OpenSnapshot();
-        LeftoverCheck.Check(present, _journal.Past);
+        LeftoverCheck.Check(present, _journal.History);
     }
 }

@@ -5,7 +5,7 @@ namespace Gateway.Simulation.History;
 
 /// <summary>
 /// The journal of the volume, over all owners: what is committed stays, and of the rest some first part survives its owner. Remembers the
-/// recorded past behind each entry.
+/// recorded history behind each entry.
 /// </summary>
 internal sealed class SimulatedJournal(FloorWatch floor) : IJournal
 {
@@ -28,12 +28,12 @@ internal sealed class SimulatedJournal(FloorWatch floor) : IJournal
     public ulong Chain => _entries.Count == 0 ? JournalChain.Origin : _entries[^1].Entry.Chain;
 
     /// <summary>With the changes of all mutations that ran, committed or not.</summary>
-    public RecordedHistory Past { get; set; } = RecordedHistory.Empty;
+    public RecordedHistory History { get; set; } = RecordedHistory.Empty;
 
     public ulong Append(JournalEntryType type, ReadOnlyMemory<byte> payload)
     {
         // Other entries change no rows, and may come before changes that already ran.
-        var after = type == JournalEntryType.Transaction ? Past : HistoryAt(Last);
+        var after = type == JournalEntryType.Transaction ? History : HistoryAt(Last);
         _entries.Add((JournalChain.Follow(Last, Chain, Epoch, type, payload), after));
         return Last;
     }
@@ -53,7 +53,7 @@ internal sealed class SimulatedJournal(FloorWatch floor) : IJournal
     {
         var found = (int)Committed + random.Next((int)(Last - Committed) + 1);
         _entries.RemoveRange(found, _entries.Count - found);
-        Past = HistoryAt(Last);
+        History = HistoryAt(Last);
         Epoch++;
         Append(JournalEntryType.EpochStart, new byte[] { 1 });
         Commit(int.MaxValue);

@@ -141,8 +141,8 @@ internal sealed class VolumeOwner : IVolumeStore
     {
         var isMoved = Moment.TryFindBefore(_context, _clock.Second, out var moved)
             && moved.Number == last.Number && moved.Second > earlier.Second && moved.Second < last.Second;
-        if (isMoved) _journal.Past = _journal.Past.RepeatLastSecond(moved.Second);
-        _journal.Past = _journal.Past.Record(_clock.Second, _clock.Elapsed, _context);
+        if (isMoved) _journal.History = _journal.History.RepeatLastSecond(moved.Second);
+        _journal.History = _journal.History.Record(_clock.Second, _clock.Elapsed, _context);
     }
 
     // Without any old value.

@@ -14,7 +14,7 @@ public enum WrongRule
     /// <summary>H1: the clock is read once for each batch of changes, not for each change.</summary>
     SecondOfBatch,
 
-    /// <summary>H2: a slice is freed when its last reference goes, although the past needs it.</summary>
+    /// <summary>H2: a slice is freed when its last reference goes, although the history needs it.</summary>
     FreedAtDeath,
 
     /// <summary>H2: what is older than the window is freed, although a moment with a name needs it.</summary>

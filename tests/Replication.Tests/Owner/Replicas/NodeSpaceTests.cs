@@ -35,7 +35,7 @@ public sealed class NodeSpaceTests
         Assert.That(Decide(On(Disk, 1000), On(Disk, 1000), On(Other, 700)).AvailableBytes, Is.EqualTo(500));
 
     [Test]
-    public void Room_that_is_set_aside_for_one_node_counts_with_that_of_the_others() =>
+    public void Space_that_is_set_aside_for_one_node_counts_with_that_of_the_others() =>
         Assert.That(Decide(On(Disk, 300, 30), On(Disk, 300, 20), On(Disk, 300, 10)).AvailableBytes, Is.EqualTo(120));
 
     [Test]

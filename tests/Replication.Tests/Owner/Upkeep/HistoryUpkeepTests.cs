@@ -9,7 +9,7 @@ using Gateway.Replication.Tests.Store.History;
 
 namespace Gateway.Replication.Tests.Owner.Upkeep;
 
-/// <summary>When the past gives its space back, and how much of it.</summary>
+/// <summary>When the history gives its space back, and how much of it.</summary>
 [Parallelizable(ParallelScope.All), FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class HistoryUpkeepTests
 {
@@ -18,7 +18,7 @@ public sealed class HistoryUpkeepTests
     private const uint Week = 7 * 86_400;
 
     private readonly ManualTime _time = new();
-    private readonly RecordedHistory _past = new();
+    private readonly RecordedHistory _history = new();
     private Volume _volume = null!;
     private PatientStore _writers = null!;
     private HistoryUpkeep _upkeep = null!;
@@ -42,7 +42,7 @@ public sealed class HistoryUpkeepTests
     {
         var slice = await PutAsync();
         _time.Advance(TimeSpan.FromSeconds(quietSeconds));
-        await _past.DeleteAsync(_volume, slice);
+        await _history.DeleteAsync(_volume, slice);
         SetAvailable(0);
 
         var space = _writers.FindSpaceAsync(SliceBytes).AsTask();
@@ -102,7 +102,7 @@ public sealed class HistoryUpkeepTests
     {
         var slice = await PutAsync();
         _time.Advance(TimeSpan.FromHours(12));
-        await _past.DeleteAsync(_volume, slice);
+        await _history.DeleteAsync(_volume, slice);
         SetAvailable(SliceBytes);
         await LookAsync();
         Assert.That(_volume.Slices.Stored, Is.Empty);
@@ -110,14 +110,14 @@ public sealed class HistoryUpkeepTests
     }
 
     [Test]
-    public async Task Only_the_oldest_past_goes_and_no_more_while_its_room_is_on_its_way()
+    public async Task Only_the_oldest_history_goes_and_no_more_while_its_space_is_on_its_way()
     {
         var slices = new List<SliceRef>();
         for (var count = 0; count < 6; count++) slices.Add(await PutAsync());
         foreach (var slice in slices)
         {
             _time.Advance(TimeSpan.FromHours(1));
-            await _past.DeleteAsync(_volume, slice);
+            await _history.DeleteAsync(_volume, slice);
         }
 
         // A tenth of the space is two slices, and the writer wants a third.
@@ -136,7 +136,7 @@ public sealed class HistoryUpkeepTests
     [Test]
     public async Task A_writer_that_wants_more_than_a_tenth_gets_it()
     {
-        await _past.DeleteAsync(_volume, await PutAsync());
+        await _history.DeleteAsync(_volume, await PutAsync());
         SetAvailable(4L * SliceBytes);
         var space = _writers.FindSpaceAsync(5L * SliceBytes).AsTask();
         await LookAsync();
@@ -150,7 +150,7 @@ public sealed class HistoryUpkeepTests
     public async Task A_volume_that_stays_full_says_so([Values] bool hasHistory)
     {
         var slice = await PutAsync();
-        if (hasHistory) await _past.DeleteAsync(_volume, slice);
+        if (hasHistory) await _history.DeleteAsync(_volume, slice);
         SetAvailable(0);
         var space = _writers.FindSpaceAsync(SliceBytes).AsTask();
         await LookAsync();
@@ -161,7 +161,7 @@ public sealed class HistoryUpkeepTests
     [Test]
     public async Task What_was_deleted_counts_as_free_a_second_later()
     {
-        await _past.DeleteAsync(_volume, await PutAsync());
+        await _history.DeleteAsync(_volume, await PutAsync());
         await LookAsync();
         Assert.That(_writers.Space.AvailableBytes, Is.EqualTo(TotalBytes / 2 + SliceBytes));
         Assert.That(_volume.Slices.Stored, Is.Not.Empty);
@@ -170,7 +170,7 @@ public sealed class HistoryUpkeepTests
     [Test]
     public async Task The_window_passes_what_was_deleted_last_without_any_further_change()
     {
-        await _past.DeleteAsync(_volume, await PutAsync());
+        await _history.DeleteAsync(_volume, await PutAsync());
         await LookAsync(TimeSpan.FromSeconds(10));
         await LookAsync(TimeSpan.FromSeconds(Week - 1));
         Assert.That(_volume.Slices.Stored, Is.Not.Empty);
@@ -182,7 +182,7 @@ public sealed class HistoryUpkeepTests
     [TestCase(10u)]
     public async Task Keeping_less_frees_at_once(uint? windowSeconds)
     {
-        await _past.DeleteAsync(_volume, await PutAsync());
+        await _history.DeleteAsync(_volume, await PutAsync());
         await LookAsync(TimeSpan.FromSeconds(10));
         await LookAsync(TimeSpan.FromSeconds(20));
         await KeepAsync(windowSeconds);
@@ -195,7 +195,7 @@ public sealed class HistoryUpkeepTests
     {
         var slice = await PutAsync();
         await _writers.ExecuteAsync(new CreateSnapshot("kept", 0));
-        await _past.DeleteAsync(_volume, slice);
+        await _history.DeleteAsync(_volume, slice);
         SetAvailable(0);
         var space = _writers.FindSpaceAsync(SliceBytes).AsTask();
         await LookAsync();
@@ -211,7 +211,7 @@ public sealed class HistoryUpkeepTests
     public async Task A_snapshot_does_not_hold_what_is_written_right_after_it()
     {
         await _writers.ExecuteAsync(new CreateSnapshot("kept", 0));
-        await _past.DeleteAsync(_volume, await PutAsync());
+        await _history.DeleteAsync(_volume, await PutAsync());
         await LookAsync();
         Assert.That((Status.Bytes, Status.NamedBytes), Is.EqualTo(((long)SliceBytes, 0L)));
     }
@@ -233,7 +233,7 @@ public sealed class HistoryUpkeepTests
     private async Task<SliceRef> PutAsync()
     {
         var slice = (await _volume.Store.WriteSliceAsync(new byte[SliceBytes])).Slice;
-        await _past.PutAsync(_volume, slice);
+        await _history.PutAsync(_volume, slice);
         _time.Advance(TimeSpan.FromSeconds(1));
         return slice;
     }

@@ -6,7 +6,7 @@ using Gateway.Replication.Tests.Store;
 
 namespace Gateway.Replication.Tests.Owner.Upkeep;
 
-/// <summary>Changes that find the nodes full while the past can still give up space.</summary>
+/// <summary>Changes that find the nodes full while the history can still give up space.</summary>
 [TestFixture]
 public sealed class PatientStoreTests
 {
@@ -25,7 +25,7 @@ public sealed class PatientStoreTests
     }
 
     [Test]
-    public async Task Without_a_past_a_full_volume_refuses_at_once()
+    public async Task Without_history_a_full_volume_refuses_at_once()
     {
         Assert.That(await _store.ExecuteAsync(new PutMutation()), Is.EqualTo(StoreOutcome.NoSpace));
         Assert.That((await _store.WriteSliceAsync(new byte[10])).Outcome, Is.EqualTo(StoreOutcome.NoSpace));
@@ -33,7 +33,7 @@ public sealed class PatientStoreTests
     }
 
     [Test]
-    public async Task Changes_wait_until_the_past_has_given_way()
+    public async Task Changes_wait_until_the_history_has_given_way()
     {
         _store.Tell(isKept: true, canGive: true, historyBytes: 500);
         Assert.That(_store.Space.AvailableBytes, Is.EqualTo(500));

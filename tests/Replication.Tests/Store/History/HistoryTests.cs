@@ -8,14 +8,14 @@ using Gateway.Replication.Store.History;
 
 namespace Gateway.Replication.Tests.Store.History;
 
-/// <summary>Compares views of the past with copies of the rows that were made then, over takeovers, rebuilds and a moving floor.</summary>
+/// <summary>Compares views of the history with copies of the rows that were made then, over takeovers, rebuilds and a moving floor.</summary>
 [Parallelizable(ParallelScope.All), FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class HistoryTests : IAsyncDisposable
 {
     private static readonly VolumeStoreOptions Options = new() { RunBytes = 3000 };
 
     private readonly ManualTime _time = new();
-    private readonly RecordedHistory _past = new();
+    private readonly RecordedHistory _history = new();
     private readonly string _directory = Directory.CreateTempSubdirectory("history-").FullName;
     private int _opened;
     private Volume _volume = null!;
@@ -35,28 +35,28 @@ public sealed class HistoryTests : IAsyncDisposable
         for (var round = 0; round < 100; round++)
         {
             _time.Advance(TimeSpan.FromSeconds(random.Next(1, 4)));
-            for (var change = random.Next(1, 6); change > 0; change--) await _past.ChangeAsync(_volume, random);
-            _past.Record(Second);
+            for (var change = random.Next(1, 6); change > 0; change--) await _history.ChangeAsync(_volume, random);
+            _history.Record(Second);
             if (random.Next(6) == 0) await _volume.Store.WriteCheckpointAsync();
             if (random.Next(6) == 0) await TakeOverAsync(seed, isRebuilt: random.Next(2) == 0);
         }
 
-        _past.Check(_volume.Store);
+        _history.Check(_volume.Store);
     }
 
     [Test]
-    public async Task What_only_the_past_needs_is_freed_when_the_floor_has_passed_it()
+    public async Task What_only_the_history_needs_is_freed_when_the_floor_has_passed_it()
     {
         _volume = await Volume.StartAsync(Options, time: _time);
         await SetAsync(windowSeconds: 100);
         var slice = (await _volume.Store.WriteSliceAsync(new byte[5000])).Slice;
-        await _past.PutAsync(_volume, slice);
-        _past.Record(Second);
+        await _history.PutAsync(_volume, slice);
+        _history.Record(Second);
         _time.Advance(TimeSpan.FromSeconds(10));
-        await _past.DeleteAsync(_volume, slice);
-        _past.Record(Second);
+        await _history.DeleteAsync(_volume, slice);
+        _history.Record(Second);
         Assert.That(_volume.Slices.Stored, Does.Contain(slice.Id));
-        _past.Check(_volume.Store);
+        _history.Check(_volume.Store);
 
         _time.Advance(TimeSpan.FromSeconds(50));
         await _volume.Execute(context => context.Put([RecordedHistory.Kind, 9, 9], [1]));
@@ -64,8 +64,8 @@ public sealed class HistoryTests : IAsyncDisposable
         Assert.That(_volume.Slices.Stored, Does.Contain(slice.Id), "The floor is before its end.");
         await MoveAsync(keptSeconds: 20);
         Assert.That(_volume.Slices.Stored, Does.Not.Contain(slice.Id));
-        Assert.That(OpenAt(_past.Seconds[0]), Is.EqualTo(StoreOutcome.Pruned));
-        Assert.That(OpenAt(_past.Seconds[1]), Is.EqualTo(StoreOutcome.Ok));
+        Assert.That(OpenAt(_history.Seconds[0]), Is.EqualTo(StoreOutcome.Pruned));
+        Assert.That(OpenAt(_history.Seconds[1]), Is.EqualTo(StoreOutcome.Ok));
     }
 
     [Test]
@@ -83,28 +83,28 @@ public sealed class HistoryTests : IAsyncDisposable
     }
 
     [Test]
-    public async Task Without_history_the_past_is_freed_and_a_new_history_begins_then()
+    public async Task Without_history_old_values_are_freed_and_a_new_history_begins_then()
     {
         _volume = await Volume.StartAsync(Options, time: _time);
         await SetAsync(windowSeconds: 100);
         var slice = (await _volume.Store.WriteSliceAsync(new byte[5000])).Slice;
-        await _past.PutAsync(_volume, slice);
-        _past.Record(Second);
+        await _history.PutAsync(_volume, slice);
+        _history.Record(Second);
         _time.Advance(TimeSpan.FromSeconds(1));
-        await _past.DeleteAsync(_volume, slice);
+        await _history.DeleteAsync(_volume, slice);
         await SetAsync(windowSeconds: null);
         await MoveAsync(keptSeconds: 0);
         Assert.That(_volume.Slices.Stored, Is.Empty);
-        Assert.That(OpenAt(_past.Seconds[0]), Is.EqualTo(StoreOutcome.Pruned));
+        Assert.That(OpenAt(_history.Seconds[0]), Is.EqualTo(StoreOutcome.Pruned));
         using (var present = _volume.Store.OpenSnapshot()) Assert.That(Moment.TryFindBefore(present, Second + 1, out _), Is.False);
 
         await SetAsync(windowSeconds: 100);
-        Assert.That(OpenAt(_past.Seconds[0]), Is.EqualTo(StoreOutcome.Pruned));
+        Assert.That(OpenAt(_history.Seconds[0]), Is.EqualTo(StoreOutcome.Pruned));
         _time.Advance(TimeSpan.FromSeconds(1));
-        await _past.ChangeAsync(_volume, new Random(1));
-        _past.Forget();
-        _past.Record(Second);
-        _past.Check(_volume.Store);
+        await _history.ChangeAsync(_volume, new Random(1));
+        _history.Forget();
+        _history.Record(Second);
+        _history.Check(_volume.Store);
     }
 
     [Test]
@@ -130,11 +130,11 @@ public sealed class HistoryTests : IAsyncDisposable
             _time.Advance(TimeSpan.FromSeconds(1));
             if (second == 5) _time.Advance(TimeSpan.FromDays(365));
             if (second == 15) _time.Advance(-TimeSpan.FromDays(365));
-            await _past.ChangeAsync(_volume, random);
-            _past.Record(Second, isAhead: second is >= 5 and < 15);
+            await _history.ChangeAsync(_volume, random);
+            _history.Record(Second, isAhead: second is >= 5 and < 15);
         }
 
-        _past.Check(_volume.Store);
+        _history.Check(_volume.Store);
     }
 
     [Test]
@@ -149,13 +149,13 @@ public sealed class HistoryTests : IAsyncDisposable
         _time.IsAhead = TimeSpan.Zero;
         for (var second = 0; second < 30; second++)
         {
-            _past.Record(Second - 1);
+            _history.Record(Second - 1);
             _time.Advance(TimeSpan.FromSeconds(1));
         }
 
         if (isCorrectedByTakeover) await TakeOverAsync(seed: 2, isRebuilt: false);
         await ChangeForSecondsAsync(3);
-        _past.Check(_volume.Store);
+        _history.Check(_volume.Store);
     }
 
     [Test]
@@ -165,13 +165,13 @@ public sealed class HistoryTests : IAsyncDisposable
         await SetAsync(windowSeconds: 100_000);
         await ChangeForSecondsAsync(5);
         _time.Advance(TimeSpan.FromHours(1));
-        _past.Record(Second - 1);
+        _history.Record(Second - 1);
         await TakeOverAsync(seed: 2, isRebuilt: false);
         _time.IsAhead = TimeSpan.FromDays(1);
         await ChangeForSecondsAsync(10, isAhead: true);
         _time.IsAhead = TimeSpan.Zero;
         await ChangeForSecondsAsync(3);
-        _past.Check(_volume.Store);
+        _history.Check(_volume.Store);
     }
 
     [Test]
@@ -183,7 +183,7 @@ public sealed class HistoryTests : IAsyncDisposable
         _time.IsAhead = -TimeSpan.FromHours(1);
         await ChangeForSecondsAsync(40);
         await MoveAsync(keptSeconds: 1000);
-        _past.Check(_volume.Store);
+        _history.Check(_volume.Store);
     }
 
     [TestCase(1)]
@@ -197,14 +197,14 @@ public sealed class HistoryTests : IAsyncDisposable
         await ChangeForSecondsAsync(10, isAhead: true);
         await Upkeep().LookAsync(default);
         _time.IsAhead = TimeSpan.Zero;
-        _past.Record(Second - 1);
+        _history.Record(Second - 1);
         await ChangeForSecondsAsync(10);
         await Upkeep().LookAsync(default);
 
-        _past.Check(_volume.Store);
+        _history.Check(_volume.Store);
         using var present = _volume.Store.OpenSnapshot();
-        Assert.That(Moment.TryFindBefore(present, _past.Seconds[0], out _), Is.False, "Nothing is left in the wrong time.");
-        Assert.That(HistoryRow.Find(present)!.FloorSecond, Is.EqualTo(_past.Seconds[0]));
+        Assert.That(Moment.TryFindBefore(present, _history.Seconds[0], out _), Is.False, "Nothing is left in the wrong time.");
+        Assert.That(HistoryRow.Find(present)!.FloorSecond, Is.EqualTo(_history.Seconds[0]));
     }
 
     [Test]
@@ -223,13 +223,13 @@ public sealed class HistoryTests : IAsyncDisposable
         _time.IsAhead = TimeSpan.Zero;
         await ChangeForSecondsAsync(3);
         _time.Advance(TimeSpan.FromDays(1) - TimeSpan.FromSeconds(10));
-        _past.Record(Second);
-        _past.Check(_volume.Store);
+        _history.Record(Second);
+        _history.Check(_volume.Store);
 
         _time.Advance(TimeSpan.FromDays(1));
         await _volume.Execute(context => context.Delete([RecordedHistory.Kind, 200]));
         await ChangeForSecondsAsync(3);
-        _past.Check(_volume.Store);
+        _history.Check(_volume.Store);
     }
 
     [Test]
@@ -244,8 +244,8 @@ public sealed class HistoryTests : IAsyncDisposable
 
         var upkeep = Upkeep();
         await upkeep.LookAsync(default);
-        _past.Record(Second);
-        _past.Check(_volume.Store);
+        _history.Record(Second);
+        _history.Check(_volume.Store);
         using var present = _volume.Store.OpenSnapshot();
         Assert.That(upkeep.StatusOf(present)!.Since, Is.EqualTo(_time.GetUtcNow().AddSeconds(-1)));
         Assert.That(upkeep.Clock.StatusOf(present)?.Seconds, Is.EqualTo(86_399));
@@ -264,19 +264,19 @@ public sealed class HistoryTests : IAsyncDisposable
 
         // One round of the upkeep.
         Assert.That(() => Upkeep().RunAsync(new CancellationToken(true)), Throws.InstanceOf<OperationCanceledException>());
-        Assert.That(OpenAt(_past.Seconds[0]), Is.EqualTo(StoreOutcome.Pruned));
-        Assert.That(OpenAt(_past.Seconds[5]), Is.EqualTo(StoreOutcome.Ok));
+        Assert.That(OpenAt(_history.Seconds[0]), Is.EqualTo(StoreOutcome.Pruned));
+        Assert.That(OpenAt(_history.Seconds[5]), Is.EqualTo(StoreOutcome.Ok));
     }
 
     [Test]
-    public async Task A_slice_that_is_taken_from_the_past_and_given_up_again_stays_there()
+    public async Task A_slice_that_is_taken_from_the_history_and_given_up_again_stays_there()
     {
         _volume = await Volume.StartAsync(Options, time: _time);
         await SetAsync(windowSeconds: 100);
         var slice = (await _volume.Store.WriteSliceAsync(new byte[5000])).Slice;
-        await _past.PutAsync(_volume, slice);
+        await _history.PutAsync(_volume, slice);
         _time.Advance(TimeSpan.FromSeconds(1));
-        await _past.DeleteAsync(_volume, slice);
+        await _history.DeleteAsync(_volume, slice);
         await _volume.Execute(context =>
         {
             context.Reference(slice);
@@ -296,15 +296,15 @@ public sealed class HistoryTests : IAsyncDisposable
         for (var round = 0; round < 40; round++)
         {
             _time.Advance(TimeSpan.FromSeconds(1));
-            for (var change = 0; change < 3; change++) await _past.ChangeAsync(_volume, random);
+            for (var change = 0; change < 3; change++) await _history.ChangeAsync(_volume, random);
             await MoveAsync(keptSeconds: 1);
 
             // A thread deletes the files of runs behind the floor.
             Assert.That(() => Directory.GetFiles(_directory, "*.run", SearchOption.AllDirectories), Has.Length.LessThan(4).After(5000, 1));
         }
 
-        _past.Record(Second);
-        _past.Check(_volume.Store);
+        _history.Record(Second);
+        _history.Check(_volume.Store);
     }
 
     [Test]
@@ -330,8 +330,8 @@ public sealed class HistoryTests : IAsyncDisposable
         var random = new Random(seconds);
         for (; seconds > 0; seconds--)
         {
-            await _past.ChangeAsync(_volume, random);
-            _past.Record(Second, isAhead);
+            await _history.ChangeAsync(_volume, random);
+            _history.Record(Second, isAhead);
             _time.Advance(TimeSpan.FromSeconds(1));
         }
     }

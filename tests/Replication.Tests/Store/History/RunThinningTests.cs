@@ -15,7 +15,7 @@ public sealed class RunThinningTests : IAsyncDisposable
     private static readonly string[] Names = ["first", "second", "third"];
 
     private readonly ManualTime _time = new();
-    private readonly RecordedHistory _past = new();
+    private readonly RecordedHistory _history = new();
     private readonly string _directory = Directory.CreateTempSubdirectory("thinning-").FullName;
     private Volume _volume = null!;
     private HistoryUpkeep _upkeep = null!;
@@ -91,7 +91,7 @@ public sealed class RunThinningTests : IAsyncDisposable
             for (var second = 0; second < 150; second++)
             {
                 _time.Advance(TimeSpan.FromSeconds(1));
-                await _past.ChangeAsync(_volume, random);
+                await _history.ChangeAsync(_volume, random);
             }
 
             await _volume.Store.ExecuteAsync(new CreateSnapshot(name, 0));
@@ -100,7 +100,7 @@ public sealed class RunThinningTests : IAsyncDisposable
         for (var second = 0; second < 100; second++)
         {
             _time.Advance(TimeSpan.FromSeconds(1));
-            await _past.ChangeAsync(_volume, random);
+            await _history.ChangeAsync(_volume, random);
         }
 
         await _volume.Store.WriteCheckpointAsync();

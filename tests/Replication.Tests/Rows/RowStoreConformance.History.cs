@@ -3,7 +3,7 @@ using Gateway.Replication.Rows.History;
 
 namespace Gateway.Replication.Tests.Rows;
 
-// Views of the past, against copies of a model that were taken then.
+// Views of the history, against copies of a model that were taken then.
 public abstract partial class RowStoreConformance
 {
     private const byte Kept = (byte)'K';
