@@ -11,7 +11,7 @@ import {
   ScrollText,
   Server,
   Share2,
-  Users,
+  Users as UsersIcon,
 } from "lucide";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type Api, ask, may, origin, session } from "./api";
@@ -22,11 +22,11 @@ import { Events } from "./pages/Events";
 import { Files } from "./pages/Files";
 import { Nodes } from "./pages/Nodes";
 import { Health, Overview } from "./pages/Overview";
-import { People } from "./pages/People";
 import { Quotas } from "./pages/Quotas";
 import { Settings } from "./pages/Settings";
 import { Shares } from "./pages/Shares";
 import { Snapshots } from "./pages/Snapshots";
+import { Users } from "./pages/Users";
 import { link, parameter, place } from "./place";
 import type { Answer } from "./polling";
 import { Dialog } from "./ui/Dialog";
@@ -38,7 +38,7 @@ const pages = [
   { title: "Files", icon: Folder, Page: Files, hasVolume: true },
   { title: "Snapshots", icon: History, Page: Snapshots, hasVolume: true },
   { title: "Shares", icon: Share2, Page: Shares, hasVolume: false },
-  { title: "People", icon: Users, Page: People, hasVolume: false },
+  { title: "Users", icon: UsersIcon, Page: Users, hasVolume: false },
   { title: "Quotas", icon: Gauge, Page: Quotas, hasVolume: true },
   { title: "Clients", icon: Monitor, Page: Clients, hasVolume: false },
   { title: "Nodes", icon: Server, Page: Nodes, hasVolume: true },
@@ -50,7 +50,9 @@ const pages = [
 export function Shell() {
   const overview = useOverview();
   const cluster = overview.value;
-  const { title, Page, hasVolume } = pages.find((page) => `/${page.title.toLowerCase()}` === place.value.pathname) ?? home;
+  // Bookmarks may still have the former address of the page Users.
+  const path = place.value.pathname === "/people" ? "/users" : place.value.pathname;
+  const { title, Page, hasVolume } = pages.find((page) => `/${page.title.toLowerCase()}` === path) ?? home;
   const volume = cluster?.volumes.find((one) => one.name === (parameter("volume") || "files")) ?? cluster?.volumes[0];
   const main = useRef<HTMLElement>(null);
   useEffect(() => {
@@ -109,7 +111,7 @@ function Navigation({ here, alerts }: { here: string; alerts: number }) {
         <small>{session.value?.role}</small>
         <button type="button" class="quiet" onClick={() => ask("DELETE session").finally(() => session.set(null))}>
           <Icon of={LogOut} />
-          Log off
+          Log out
         </button>
       </div>
     </nav>
@@ -122,14 +124,14 @@ function Connection({ overview: { value, error } }: { overview: Answer<Api["Over
     if (error || origin.value === location.origin) return <Failure error={error} />;
     return (
       <p class="note calm" role="status">
-        This page goes on at gateway <a href={origin.value}>{here}</a>.
+        Now connected to gateway <a href={origin.value}>{here}</a>.
       </p>
     );
   }
 
   return (
     <p class="note bad" role="alert">
-      The gateway does not answer, so this page is out of date. It keeps trying.{" "}
+      The gateway is not responding, so this page is out of date. Retrying.{" "}
       {[...consoles]
         .filter(([name]) => name !== here)
         .map(([name, address]) => (

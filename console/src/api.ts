@@ -1,7 +1,7 @@
 import type { components } from "./openapi";
 import { Store } from "./store";
 
-/** Answers have all fields, also those that a request may leave out. */
+/** Responses have all fields, including those that are optional in a request. */
 type Whole<T> = T extends object ? { [Name in keyof T]-?: Whole<T[Name]> } : T;
 export type Api = Whole<components["schemas"]>;
 export type Role = Api["Session"]["role"];
@@ -11,7 +11,7 @@ export const roles: Role[] = ["none", "viewer", "operator", "administrator"];
 export const session = new Store<Api["Session"] | null>(JSON.parse(sessionStorage.getItem("session") ?? "null"));
 session.listeners.add(() => sessionStorage.setItem("session", JSON.stringify(session.value)));
 
-/** The gateway that is asked. It changes when that one dies. */
+/** The gateway that receives the requests. It changes when that gateway fails. */
 export const origin = new Store(location.origin);
 
 export const may = (role: Role) => roles.indexOf(session.value?.role ?? "none") >= roles.indexOf(role);
@@ -22,20 +22,20 @@ export const authorization = () => `Bearer ${session.value?.token}`;
 export const url = (parts: TemplateStringsArray, ...values: unknown[]) =>
   String.raw(parts, ...values.map((value) => encodeURIComponent(String(value ?? ""))));
 
-/** The status is 0 if the gateway did not answer. */
+/** The status is 0 if the gateway did not respond. */
 export class Refusal extends Error {
   constructor(
     readonly status: number,
     problem?: Partial<Api["Problem"]> | null,
   ) {
-    super([problem?.detail ?? "the gateway does not answer", problem?.hint].filter(Boolean).join("; "));
+    super([problem?.detail ?? "the gateway is not responding", problem?.hint].filter(Boolean).join("; "));
   }
 }
 
 export async function send(operation: string, body?: unknown, signal?: AbortSignal, gateway?: string): Promise<Response> {
   const [method, target = ""] = operation.split(" ");
-  // Such a name would lead to another operation: from a snapshot to its volume.
-  if (/^[^?]*\/\.{0,2}(\/|\?|$)/.test(target)) throw new Refusal(400, { detail: "that is no name" });
+  // An empty name, . or .. would address another resource: the volume instead of its snapshot.
+  if (/^[^?]*\/\.{0,2}(\/|\?|$)/.test(target)) throw new Refusal(400, { detail: "invalid name" });
 
   const headers = { authorization: authorization(), "content-type": "application/json" };
   const response = await fetch(addressOf(target, gateway), { method, headers, signal, body: JSON.stringify(body) }).catch(() => null);
@@ -49,6 +49,6 @@ export async function ask<T = undefined>(operation: string, body?: unknown, sign
   return response.status === 204 ? (undefined as T) : response.json();
 }
 
-export async function logOn(proof: Partial<Api["Logon"]>) {
-  session.set(await ask("POST session", proof));
+export async function logIn(credentials: Partial<Api["Logon"]>) {
+  session.set(await ask("POST session", credentials));
 }

@@ -1,6 +1,6 @@
 import { render } from "preact";
-import { logOn, session } from "./api";
-import { LogOn, Welcome } from "./pages/Entrance";
+import { logIn, session } from "./api";
+import { Login, Welcome } from "./pages/Entrance";
 import { place } from "./place";
 import { Shell } from "./Shell";
 import { Store, useStore } from "./store";
@@ -10,18 +10,18 @@ import "./style/parts.css";
 
 const refusal = new Store<Error | undefined>(undefined);
 
-/** A link from the terminal logs on. Its code leaves the address bar first. */
+/** Logs in with the link printed in the terminal, after removing its code from the address bar. */
 async function followLink() {
   const [, kind, code] = location.hash.match(/^#(start|code)=(.+)/) ?? [];
   if (!code) return;
 
   location.replace(kind === "start" ? "#/welcome" : "#/");
-  await logOn({ code }).catch((error) => refusal.set(error));
+  await logIn({ code }).catch((error) => refusal.set(error));
 }
 
 function Console() {
   const [visitor, { pathname }, error] = [useStore(session), useStore(place), useStore(refusal)];
-  if (!visitor) return <LogOn error={error} />;
+  if (!visitor) return <Login error={error} />;
   return pathname === "/welcome" ? <Welcome /> : <Shell />;
 }
 

@@ -3,7 +3,7 @@ import { Store } from "./store";
 
 const read = () => new URL(`page:/${location.hash.replace(/^#\/*/, "")}`);
 
-/** The page and its parameters, as the part of the address after # says. */
+/** The page and its parameters, from the fragment of the URL. */
 export const place = new Store(read());
 addEventListener("hashchange", () => place.set(read()));
 

@@ -4,7 +4,7 @@ import { Store, useStore } from "./store";
 
 const changes = new Store(0);
 
-/** Makes every part of the page ask again at once. */
+/** Makes every part of the page reload its data at once. */
 export const refresh = () => changes.set(changes.value + 1);
 
 export interface Answer<T> {
@@ -12,7 +12,7 @@ export interface Answer<T> {
   error?: Refusal;
 }
 
-/** Loads again and again while the page is visible, or only once with 0 seconds. Another key forgets the last value. */
+/** Polls while the page is visible, or loads once if `seconds` is 0. A new key discards the last value. */
 export function usePolling<T>(key: string, seconds: number, load: (signal: AbortSignal, last?: T) => Promise<T>): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T> & { key?: string }>({});
   const current = answer.key === key ? answer : {};

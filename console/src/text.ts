@@ -28,7 +28,7 @@ export function duration(seconds: number) {
 
 export const age = (since: string) => duration((Date.now() - Date.parse(since)) / 1000);
 
-/** In the visitor's time zone: 2026-12-18 14:05:00. */
+/** In the browser's time zone: 2026-12-18 14:05:00. */
 export const moment = (time: string | number) => new Date(time).toLocaleString("sv");
 
 /** The same, without the date if that is today. */

@@ -14,7 +14,7 @@ async function read(volume: string, path: string, at: string, signal: AbortSigna
   return { bytes, text: text?.includes("\0") || text?.includes("\ufffd") ? null : text };
 }
 
-/** The lines of a file that have changed since a time. */
+/** The lines of a file that have changed since a point in time. */
 export function Comparison({ volume, path, at }: { volume: string; path: string; at: string }) {
   const { value, error } = usePolling(path, 0, async (signal) => {
     const [past, now] = await Promise.all([read(volume, path, at, signal), read(volume, path, "", signal)]);
@@ -27,8 +27,9 @@ export function Comparison({ volume, path, at }: { volume: string; path: string;
   return (
     <>
       <p>
-        Then {size(value.past.bytes)}, now {size(value.now.bytes)}. {value.hunks?.length === 0 && "The content is the same."}
-        {!value.hunks && "Only similar texts of up to 1 MiB are compared here. Download both versions to see more."}
+        Earlier version: {size(value.past.bytes)}. Current version: {size(value.now.bytes)}.{" "}
+        {value.hunks?.length === 0 && "The contents are identical."}
+        {!value.hunks && "Cannot compare: not text, larger than 1 MiB, or too different. Download both versions instead."}
       </p>
       {value.hunks?.map((hunk) => (
         <pre>

@@ -17,7 +17,7 @@ const names = new Intl.Collator(undefined, { numeric: true });
 const inOrder = (one: Entry, other: Entry) =>
   Number(other.type === "directory") - Number(one.type === "directory") || names.compare(one.name, other.name);
 
-/** A directory at a time, or now if that is empty. */
+/** A directory at a point in time, or its current state if `at` is empty. */
 export function useDirectory(volume: string, path: string, at: string) {
   const target = url`volumes/${volume}/files?path=${path}&at=${at}`;
   const [wanted, setWanted] = useState({ target, pages: 1 });
@@ -72,9 +72,9 @@ export function Directory({ of: { volume, path, at, listing, more }, actions }: 
           Name: nameOf,
           Size: (entry) => entry.type === "file" && size(entry.bytes),
           Owner: (entry) => entry.owner,
-          Written: (entry) => when(entry.modified),
+          Modified: (entry) => when(entry.modified),
           ...(at && {
-            "Since then": ({ fate, type }: Entry) =>
+            Status: ({ fate, type }: Entry) =>
               fate && !(fate === "same" && type === "directory") && <Badge tone={tones[fate]} text={fate} />,
           }),
         }}
@@ -93,7 +93,7 @@ export function Directory({ of: { volume, path, at, listing, more }, actions }: 
       />
       {listing.value?.next && (
         <button type="button" onClick={more}>
-          These are the oldest {listing.value.items.length}. Show more
+          Show more (the {listing.value.items.length} oldest entries are shown)
         </button>
       )}
     </>

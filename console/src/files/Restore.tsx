@@ -12,8 +12,8 @@ function Permissions({ total, paths }: { total: number; paths: string[] }) {
   return total === 0 ? null : (
     <>
       <p>
-        <strong>Owner, group, mode or ACL go back for {count(total, "path")}.</strong> Whoever gains access by that can also read the past
-        there, with the deleted files.
+        <strong>Warning: this reverts the owner, group, mode or ACL of {count(total, "path")}.</strong> Users who regain access can also
+        read the history of these paths, including deleted files.
       </p>
       <ul class="changes">
         {paths.map((path) => (
@@ -46,7 +46,7 @@ function Changes({ of }: { of: Difference }) {
         </ul>
       )}
       <Permissions total={of.permissions ?? 0} paths={(of.permissionPaths ?? []).slice(0, pathsMax)} />
-      {of.splitFiles > 0 && <p>Separated from hard links outside this path: {count(of.splitFiles, "file")}.</p>}
+      {of.splitFiles > 0 && <p>Hard links to names outside this path are broken for {count(of.splitFiles, "file")}.</p>}
     </>
   );
 }
@@ -55,14 +55,16 @@ function restore(volume: string, path: string, at: string, difference: Differenc
   const name = path.split("/").filter(Boolean).pop() ?? volume;
   const asksName = path === "/" || difference.removed > 0;
   return action<string>({
-    title: path === "/" ? `Restore the whole volume ${volume}` : `Restore ${path}`,
-    intro: `It becomes what it was at ${moment(difference.at)}. What is replaced or removed stays in the history.`,
+    title: path === "/" ? `Restore volume ${volume}` : `Restore ${path}`,
+    intro: `Restores the state of ${moment(difference.at)}. Files that are replaced or removed remain in the history.`,
     details: <Changes of={difference} />,
     verb: "Restore",
     grave: true,
     fields: {
-      ...(asksName && { name: { label: "Type its name", optional: true, hint: `Type ${name} to confirm. A copy needs no name.` } }),
-      to: { label: "Or put a copy at", optional: true, fixed: !may("administrator"), hint: "A path that does not exist yet." },
+      ...(asksName && {
+        name: { label: "Confirm name", optional: true, hint: `Type ${name} to confirm. Not required when restoring to a new path.` },
+      }),
+      to: { label: "Restore to a new path instead", optional: true, fixed: !may("administrator"), hint: "The path must not exist yet." },
     },
     command: ({ to }) => command("restore", [path], { at, to, volume }),
     async run({ name: typed, to }) {
@@ -74,7 +76,8 @@ function restore(volume: string, path: string, at: string, difference: Differenc
           {done.difference && <Changes of={done.difference} />}
           {done.difference?.replaces && (
             <p>
-              The state before that is at {moment(done.undo)}. <Restore label="Undo" volume={volume} path={path} at={utc(done.undo)} />
+              The previous state is in the history at {moment(done.undo)}.{" "}
+              <Restore label="Undo" volume={volume} path={path} at={utc(done.undo)} />
             </p>
           )}
         </>
@@ -83,7 +86,7 @@ function restore(volume: string, path: string, at: string, difference: Differenc
   });
 }
 
-/** A button that finds out what a restore would change, and then asks. */
+/** A button that previews what a restore would change, and asks for confirmation. */
 export function Restore({ label, volume, path, at }: { label: string; volume: string; path: string; at: string }) {
   async function preview(button: HTMLButtonElement) {
     if (button.ariaBusy) return;

@@ -12,7 +12,7 @@ export interface Upload {
   error?: Refusal;
 }
 
-/** They go on while the visitor looks at other pages. One that has failed stays until it is dismissed. */
+/** Uploads continue while the user is on other pages. A failed one stays listed until it is dismissed. */
 export const uploads = new Store<Upload[]>([]);
 let queue = Promise.resolve();
 
@@ -29,7 +29,7 @@ export function dismiss(one: Upload) {
   uploads.set(uploads.value.filter((other) => other !== one));
 }
 
-// Not by fetch, which does not tell how much is sent.
+// XMLHttpRequest, because fetch does not report upload progress.
 async function send(one: Upload) {
   if (!uploads.value.includes(one)) return;
 

@@ -28,7 +28,7 @@ export function Audit() {
     <>
       <Search key={query} asked={asked} />
       <Card
-        title="Who did what"
+        title="Audit trail"
         tools={
           <button type="button" onClick={() => saveCsv(query).catch(showFailure)}>
             <Icon of={Download} />
@@ -38,19 +38,19 @@ export function Audit() {
       >
         <Table
           of={records}
-          empty="No record matches."
+          empty="No matching records."
           columns={{
-            When: (record) => <time>{when(record.time)}</time>,
-            Who: (record) => record.user,
-            From: (record) => `${record.from} ${record.by}`,
-            Did: (record) => record.did,
-            What: ({ volume, path, to, detail }) => [path && volume + path, to && `→ ${to}`, detail].filter(Boolean).join(" "),
+            Time: (record) => <time>{when(record.time)}</time>,
+            User: (record) => record.user,
+            Client: (record) => `${record.from} ${record.by}`,
+            Action: (record) => record.did,
+            Object: ({ volume, path, to, detail }) => [path && volume + path, to && `→ ${to}`, detail].filter(Boolean).join(" "),
             Result: ({ result }) => <Badge tone={result === "ok" ? "good" : "bad"} text={result} />,
           }}
         />
         {last && (
           <a class="button" href={link("audit", { ...asked, before: last.time })}>
-            Older
+            Older records
           </a>
         )}
       </Card>
@@ -69,9 +69,9 @@ function Search({ asked }: { asked: { path: string; user: string; did: string } 
     <form class="card" onSubmit={submit}>
       <div class="filters">
         <Field form={{ label: "Path", optional: true }} value={draft.path} change={(path) => setDraft({ ...draft, path })} />
-        <Field form={{ label: "Person", optional: true }} value={draft.user} change={(user) => setDraft({ ...draft, user })} />
+        <Field form={{ label: "User", optional: true }} value={draft.user} change={(user) => setDraft({ ...draft, user })} />
         <Field
-          form={{ label: "Did", choices: [["", "anything"], ...verbs] }}
+          form={{ label: "Action", choices: [["", "any"], ...verbs] }}
           value={draft.did}
           change={(did) => setDraft({ ...draft, did })}
         />

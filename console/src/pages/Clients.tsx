@@ -11,11 +11,11 @@ import { Table } from "../ui/Table";
 type Client = Api["ClientReport"];
 
 export const clientColumns = {
-  Who: (client: Client) => <Person name={client.user} />,
-  From: (client: Client) => client.from,
-  By: (client: Client) => client.protocol,
-  Open: (client: Client) => client.opens,
-  For: (client: Client) => age(client.since),
+  User: (client: Client) => <Person name={client.user} />,
+  Address: (client: Client) => client.from,
+  Protocol: (client: Client) => client.protocol,
+  "Open files": (client: Client) => client.opens,
+  Connected: (client: Client) => age(client.since),
 };
 
 const end = (list: string, verb: string, id: string, what: string, intro: string) => (
@@ -33,23 +33,23 @@ const end = (list: string, verb: string, id: string, what: string, intro: string
   />
 );
 
-const loss = "What the client has not saved may be lost.";
+const loss = "Unsaved changes on the client may be lost.";
 
 export function Clients() {
   const [find, setFind] = useState("");
   return (
     <>
-      <Field form={{ label: "Find a person, an address or a file", type: "search", optional: true }} value={find} change={setFind} />
-      <Card title="Connected">
+      <Field form={{ label: "Filter by user, address or file", type: "search", optional: true }} value={find} change={setFind} />
+      <Card title="Sessions">
         <Table
           of={useResource<Api["GatheredClientReport"]>("clients")}
           keyOf={(client) => client.id}
           arrange={(all) => all.filter((client) => `${client.user} ${client.from}`.toLowerCase().includes(find.toLowerCase()))}
-          empty={find ? "No client matches." : "Nobody is connected."}
-          columns={{ ...clientColumns, Protection: (client: Client) => client.protection }}
+          empty={find ? "No matching clients." : "No clients are connected."}
+          columns={{ ...clientColumns, Security: (client: Client) => client.protection }}
           actions={({ id, user, protocol }) =>
             protocol.startsWith("SMB") &&
-            end("clients", "Disconnect", id, user, `${loss} It can log on again, unless you disable the person.`)
+            end("clients", "Disconnect", id, user, `${loss} The client can reconnect unless you disable the user.`)
           }
         />
       </Card>
@@ -57,12 +57,12 @@ export function Clients() {
         <Table
           of={useResource<Api["GatheredOpenReport"]>(url`opens?find=${find}`)}
           keyOf={(open) => open.id}
-          empty={find ? "No open file matches." : "No file is open over SMB. NFS does not tell."}
+          empty={find ? "No matching open files." : "No files are open over SMB. NFSv3 does not track open files."}
           columns={{
             File: (open) => open.volume + open.path,
-            Who: (open) => open.user,
-            From: (open) => (open.isAway ? "away" : open.from),
-            For: (open) => (open.writes ? "writing" : "reading"),
+            User: (open) => open.user,
+            Address: (open) => (open.isAway ? "disconnected" : open.from),
+            Access: (open) => (open.writes ? "write" : "read"),
           }}
           actions={(open) => end("opens", "Close", open.id, open.path, loss)}
         />
@@ -70,17 +70,17 @@ export function Clients() {
       <Card title="Locks">
         <Table
           of={useResource<Api["GatheredLockReport"]>(url`locks?find=${find}`)}
-          empty={find ? "No lock matches." : "Nothing is locked."}
+          empty={find ? "No matching locks." : "No locks are held."}
           columns={{
             File: (lock) => lock.volume + lock.path,
-            Who: (lock) => `${lock.user} ${lock.from}`,
-            By: (lock) => lock.protocol,
-            Bytes: (lock) => `${lock.range}, ${lock.exclusive ? "exclusive" : "shared"}`,
+            Holder: (lock) => `${lock.user} ${lock.from}`,
+            Protocol: (lock) => lock.protocol,
+            Range: (lock) => `${lock.range}, ${lock.exclusive ? "exclusive" : "shared"}`,
           }}
           actions={({ holder, protocol, from, path }) =>
             protocol === "NFS"
-              ? end("locks", "Release", holder, `all locks of ${from}`, "The host is not told. Do this only if it is dead.")
-              : end("locks", "Release", holder, `the locks on ${path}`, `The file is closed for this client. ${loss}`)
+              ? end("locks", "Release", holder, `all locks of ${from}`, "The host is not notified. Do this only if it is down.")
+              : end("locks", "Release", holder, `the locks on ${path}`, `This closes the file for the client. ${loss}`)
           }
         />
       </Card>

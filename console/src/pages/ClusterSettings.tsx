@@ -11,29 +11,35 @@ type Settings = Api["SettingsReport"];
 
 const setMail = ({ mail }: Settings) =>
   action({
-    title: "Alerts by mail",
+    title: "Email alerts",
     verb: "Save",
     fields: {
-      server: { label: "Mail server", value: mail?.server, hint: "host, or host:port if that is not 587" },
+      server: { label: "SMTP server", value: mail?.server, hint: "host or host:port. The default port is 587." },
       from: { label: "From", value: mail?.from },
-      to: { label: "To", value: mail?.to, hint: "Separate addresses by commas." },
-      user: { label: "User", value: mail?.user, optional: true },
-      password: { label: "Password", type: "password", autocomplete: "new-password", optional: true, hint: "Leave it empty to keep it." },
-      startTls: { label: "Encrypt by STARTTLS", type: "checkbox", value: mail?.startTls ?? true },
+      to: { label: "To", value: mail?.to, hint: "Separate addresses with commas." },
+      user: { label: "Username", value: mail?.user, optional: true },
+      password: {
+        label: "Password",
+        type: "password",
+        autocomplete: "new-password",
+        optional: true,
+        hint: "Leave empty to keep the current password.",
+      },
+      startTls: { label: "Use STARTTLS", type: "checkbox", value: mail?.startTls ?? true },
     },
     command: ({ server, from, to, user, startTls }) => command("setting mail", [server], { from, to, user, "no-tls": !startTls }),
     run: (values) => ask("PATCH settings/mail", { ...values, password: values.password || undefined, startTls: !!values.startTls }),
   });
 
 const setWebhook = action({
-  title: "Alerts by webhook",
+  title: "Webhook alerts",
   verb: "Save",
   fields: {
-    url: { label: "URL", type: "url", hint: "It is kept secret. Only its host is shown again." },
+    url: { label: "URL", type: "url", hint: "The URL is stored as a secret. Only its host name is displayed later." },
     format: {
       label: "Format",
       choices: [
-        ["", "As the host needs it"],
+        ["", "Detect from the URL"],
         ["json", "JSON, Slack"],
         ["teams", "Microsoft Teams"],
         ["discord", "Discord"],
@@ -47,25 +53,25 @@ const setWebhook = action({
 
 const setSyslog = ({ syslog }: Settings) =>
   action({
-    title: "Audit trail to syslog",
+    title: "Audit forwarding to syslog",
     verb: "Save",
     fields: {
-      server: { label: "Syslog server", value: syslog?.server, hint: "host, or host:port if that is not 6514. It must speak TLS." },
+      server: { label: "Syslog server", value: syslog?.server, hint: "host or host:port. The default port is 6514. TLS is required." },
       authority: {
-        label: "Its authority",
+        label: "CA certificate",
         type: "lines",
         value: syslog?.authority,
         optional: true,
-        hint: "A certificate in PEM. Leave it empty for those of the system.",
+        hint: "In PEM format. Leave empty to use the system's trust store.",
       },
       certificate: {
         label: "Client certificate",
         type: "lines",
         value: syslog?.certificate,
         optional: true,
-        hint: "If the server asks for one.",
+        hint: "Only if the server requires one.",
       },
-      key: { label: "Its key", type: "lines", optional: true, hint: "In PEM. Leave it empty while the certificate stays." },
+      key: { label: "Client key", type: "lines", optional: true, hint: "In PEM format. Leave empty if the certificate is unchanged." },
     },
     command: ({ server, authority, key }) =>
       command("setting syslog", [server], { authority: authority && "authority.pem", cert: key && "client.pem", key: key && "client.key" }),
@@ -75,28 +81,28 @@ const setSyslog = ({ syslog }: Settings) =>
 
 const setReads = (settings: Settings) =>
   action({
-    title: "Audit of reads",
+    title: "Read auditing",
     verb: "Save",
-    fields: { on: { label: "Record who reads which file", type: "checkbox", value: settings.auditsReads } },
+    fields: { on: { label: "Record file reads in the audit trail", type: "checkbox", value: settings.auditsReads } },
     command: ({ on }) => command("setting audit-reads", [on || "off"]),
     run: ({ on }) => ask("PUT settings/audit-reads", { on: !!on }),
   });
 
 const setNetwork = (settings: Settings) =>
   action({
-    title: "Network",
-    intro: "All clients have to connect again. Most do that by themselves.",
+    title: "Network access",
+    intro: "All clients are disconnected. Most reconnect automatically.",
     verb: "Save",
     fields: { network: networkField(settings) },
     command: ({ network }) => command("setting network", [network]),
     run: ({ network }) => ask("PUT settings/network", { on: network === "on" }),
   });
 
-const turnOff = (name: string) =>
+const disable = (name: string) =>
   action({
-    title: `Turn ${name} off`,
-    intro: "Its settings are forgotten.",
-    verb: "Turn off",
+    title: `Disable ${name}`,
+    intro: "Its configuration is deleted.",
+    verb: "Disable",
     grave: true,
     command: () => command("setting remove", [name]),
     run: () => ask(`DELETE settings/${name}`),
@@ -105,25 +111,25 @@ const turnOff = (name: string) =>
 const test = action({ title: "Send a test alert", verb: "Send", command: () => command("alert test"), run: () => ask("POST alerts/test") });
 
 const rowsOf = (all: Settings): { change: Action; value?: string | null; name?: string }[] => [
-  { change: setNetwork(all), value: all.servesNetwork ? "Other computers may mount" : "Only the gateway's computer may mount" },
+  { change: setNetwork(all), value: all.servesNetwork ? "Local network" : "Gateway machine only" },
   { change: setMail(all), value: all.mail?.to, name: "mail" },
   { change: setWebhook, value: all.webhookHost, name: "webhook" },
   { change: setSyslog(all), value: all.syslog?.server, name: "syslog" },
-  { change: setReads(all), value: all.auditsReads ? "on" : null },
+  { change: setReads(all), value: all.auditsReads ? "enabled" : null },
 ];
 
 export function ClusterSettings() {
   const { value, error } = useResource<Settings>("settings", 10);
   return (
-    <Card title="The cluster" tools={<Do needs="administrator" label="Send a test alert" action={test} />}>
+    <Card title="Cluster settings" tools={<Do needs="administrator" label="Send a test alert" action={test} />}>
       <Table
         of={{ value: value && rowsOf(value), error }}
         empty=""
-        columns={{ Setting: (row) => row.change.title, Now: (row) => row.value ?? "off" }}
+        columns={{ Setting: (row) => row.change.title, Value: (row) => row.value ?? "disabled" }}
         actions={(row) => (
           <>
-            {row.value && row.name && <Do needs="administrator" label="Turn off" action={turnOff(row.name)} />}
-            <Do needs="administrator" label="Change" action={row.change} />
+            {row.value && row.name && <Do needs="administrator" label="Disable" action={disable(row.name)} />}
+            <Do needs="administrator" label="Edit" action={row.change} />
           </>
         )}
       />

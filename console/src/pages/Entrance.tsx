@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { type Api, ask, logOn, origin } from "../api";
+import { type Api, ask, logIn, origin } from "../api";
 import { useResource } from "../polling";
 import { command } from "../text";
 import { action, Form } from "../ui/Form";
@@ -8,41 +8,43 @@ import { Mounts } from "./Mounts";
 
 const firstUser = "nas";
 
-export function LogOn({ error }: { error?: Error }) {
+export function Login({ error }: { error?: Error }) {
   const form = action({
-    title: "Log on",
-    verb: "Log on",
+    title: "Log in",
+    verb: "Log in",
     fields: {
-      name: { label: "Name", autocomplete: "username" },
+      name: { label: "Username", autocomplete: "username" },
       password: {
         label: "Password",
         type: "password",
         autocomplete: "current-password",
-        hint: "Forgotten? Run nasgate console on the gateway's machine.",
+        hint: "Forgot your password? Run nasgate console on the gateway machine.",
       },
     },
     command: ({ name }) => command("login", [`https://${location.host}`], { user: name }),
-    run: (proof) => logOn(proof),
+    run: (credentials) => logIn(credentials),
   });
   return (
     <main class="entrance">
       <Brand />
-      <h1>Log on</h1>
+      <h1>Log in</h1>
       <Failure error={error} />
-      {/* A gateway takes passwords only from its own page. */}
-      <div class="card">{origin.value === location.origin ? <Form of={form} /> : <a href={origin.value}>Go on at {origin.value}</a>}</div>
+      {/* A gateway accepts passwords only from its own page. */}
+      <div class="card">
+        {origin.value === location.origin ? <Form of={form} /> : <a href={origin.value}>Continue at {origin.value}</a>}
+      </div>
     </main>
   );
 }
 
 export const networkField = ({ servesNetwork, mayChooseNetwork }: Api["SettingsReport"]) => ({
-  label: "Who may mount",
+  label: "Allow access from",
   value: servesNetwork ? "on" : "off",
-  choices: Object.entries({ off: "Only the gateway's computer", on: "My network" }),
+  choices: Object.entries({ off: "Gateway machine only", on: "Local network" }),
   fixed: !mayChooseNetwork,
   hint: mayChooseNetwork
-    ? "SMB asks for a password. NFS trusts every computer with a private address, until you narrow that under Shares."
-    : "The gateway's option --listen decides this.",
+    ? "SMB requires a password. NFS trusts every client with a private IP address until you restrict the export under Shares."
+    : "Set by the gateway's --listen option.",
 });
 
 const setUp = (settings: Api["SettingsReport"]) =>
@@ -55,7 +57,7 @@ const setUp = (settings: Api["SettingsReport"]) =>
         type: "password",
         autocomplete: "new-password",
         pattern: ".{8,}",
-        hint: "At least 8 characters. It opens the drive and this console.",
+        hint: "At least 8 characters. Used for the SMB share and for this console.",
       },
       network: networkField(settings),
     },
@@ -66,7 +68,7 @@ const setUp = (settings: Api["SettingsReport"]) =>
     async run({ password, network }) {
       if (settings.mayChooseNetwork) await ask("PUT settings/network", { on: network === "on" });
       await ask(`PATCH users/${firstUser}`, { password, role: "administrator" });
-      await logOn({ name: firstUser, password });
+      await logIn({ name: firstUser, password });
     },
   });
 

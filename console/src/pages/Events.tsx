@@ -11,10 +11,10 @@ const tones = { notice: "calm", warning: "warning", critical: "bad" } as const;
 
 const silence = ({ id, summary }: Api["Alert"]) =>
   action({
-    title: "Silence an alert",
-    intro: `${summary}. No mail and no webhook is sent about this meanwhile.`,
+    title: "Silence alert",
+    intro: `${summary}. No email or webhook notifications are sent for this alert while it is silenced.`,
     verb: "Silence",
-    fields: { hours: { label: "Hours", value: 8, hint: "Or a duration, such as 2d. 0 ends the silence." } },
+    fields: { hours: { label: "Hours", value: 8, hint: "A number of hours, or a duration such as 2d. 0 removes the silence." } },
     command: (options) => command("alert silence", [id], options),
     run: ({ hours }) => ask("POST alerts/silence", { id, hours }),
   });
@@ -22,9 +22,9 @@ const silence = ({ id, summary }: Api["Alert"]) =>
 export const EventTable = ({ limit }: { limit: number }) => (
   <Table
     of={useResource<Api["GatheredGatewayEvent"]>(`events?limit=${limit}`, 5)}
-    empty="Nothing has happened yet."
+    empty="No events yet."
     columns={{
-      When: (event) => <time>{when(event.time)}</time>,
+      Time: (event) => <time>{when(event.time)}</time>,
       Event: ({ severity, text }) => (
         <span>
           {severity !== "notice" && <Badge tone={tones[severity]} text={severity} />} <Name of={text} />
@@ -40,7 +40,7 @@ export const Events = ({ cluster }: PageProps) => (
       <Table
         of={{ value: cluster.alerts }}
         keyOf={(alert) => alert.id}
-        empty="Nothing is wrong."
+        empty="No active alerts."
         columns={{
           Alert: (alert) => (
             <div>
@@ -50,13 +50,13 @@ export const Events = ({ cluster }: PageProps) => (
             </div>
           ),
           Severity: ({ severity }) => <Badge tone={tones[severity]} text={severity} />,
-          For: (alert) => age(alert.since),
-          State: (alert) => (alert.silencedUntil ? `silent until ${when(alert.silencedUntil)}` : alert.isFiring ? "firing" : "pending"),
+          Duration: (alert) => age(alert.since),
+          State: (alert) => (alert.silencedUntil ? `silenced until ${when(alert.silencedUntil)}` : alert.isFiring ? "firing" : "pending"),
         }}
         actions={(alert) => <Do needs="operator" label="Silence" action={silence(alert)} />}
       />
     </Card>
-    <Card title="What happened">
+    <Card title="Event log">
       <EventTable limit={200} />
     </Card>
   </>

@@ -16,7 +16,7 @@ const nobody = 65534;
 
 export const placeFields = (cluster: Api["Overview"], old?: { volume: string; directory: string }) => ({
   volume: { label: "Volume", value: old?.volume, choices: cluster.volumes.map((volume) => volume.name) },
-  directory: { label: "Folder", value: old?.directory, optional: true, hint: "One that exists. Leave it empty for the whole volume." },
+  directory: { label: "Folder", value: old?.directory, optional: true, hint: "An existing folder. Leave empty for the whole volume." },
 });
 
 const format = (client: Client) =>
@@ -31,7 +31,7 @@ const format = (client: Client) =>
     .filter(Boolean)
     .join(",");
 
-/** The gateway reads each line, as it does for the command. */
+/** The gateway parses each line, as it does for the command. */
 const linesOf = (text: string) =>
   text
     .split("\n")
@@ -54,18 +54,18 @@ function setCommand(path: string, { volume, directory, clients }: Partial<Values
 
 const set = (cluster: Api["Overview"], old?: Export) =>
   action({
-    title: old ? `Change the export ${old.path}` : "Add an export",
-    intro: old && "With another volume or folder, clients must mount it again.",
+    title: old ? `Edit export ${old.path}` : "Add export",
+    intro: old && "If you change the volume or folder, clients must remount.",
     verb: "Save",
     fields: {
-      path: { label: "Path that clients mount", value: old?.path ?? "/", fixed: !!old },
+      path: { label: "Export path", value: old?.path ?? "/", fixed: !!old },
       ...placeFields(cluster, old),
       clients: {
-        label: "Who may mount",
+        label: "Allowed clients",
         type: "lines",
         value: old && valuesOf(old).clients,
         optional: true,
-        hint: "One on each line, such as 10.0.0.0/24,ro. Options: ro, root_squash, all_squash, secure, anonuid=N, anongid=N.",
+        hint: "One per line, such as 10.0.0.0/24,ro. Options: ro, root_squash, all_squash, secure, anonuid=N, anongid=N.",
       },
     },
     command: ({ path, clients, ...place }) =>
@@ -82,8 +82,8 @@ const set = (cluster: Api["Overview"], old?: Export) =>
 
 const remove = ({ path }: Export) =>
   action({
-    title: `Remove the export ${path}`,
-    intro: "Clients that have mounted it lose their access. The files stay.",
+    title: `Remove export ${path}`,
+    intro: "Clients that have mounted it lose access. No files are deleted.",
     verb: "Remove",
     grave: true,
     command: () => command("export remove", [path]),
@@ -93,19 +93,19 @@ const remove = ({ path }: Export) =>
 export function Exports({ cluster }: { cluster: Api["Overview"] }) {
   const all = useResource<Export[]>("exports", 10);
   return (
-    <Card title="Exports over NFS" tools={<Do needs="administrator" label="Add export" icon={Plus} action={set(cluster)} />}>
+    <Card title="NFS exports" tools={<Do needs="administrator" label="Add export" icon={Plus} action={set(cluster)} />}>
       <Table
         of={all}
         keyOf={(one) => one.path}
-        empty="Nothing is exported."
+        empty="No exports."
         columns={{
           Path: (one) => one.path,
           Folder: (one) => `${one.volume}/${one.directory}`,
-          Clients: (one) => one.clients.map(format).join(" · ") || "nobody",
+          Clients: (one) => one.clients.map(format).join(" · ") || "none",
         }}
         actions={(one) => (
           <>
-            <Do needs="administrator" label="Change" action={set(cluster, one)} />
+            <Do needs="administrator" label="Edit" action={set(cluster, one)} />
             <Do needs="administrator" label="Remove" action={remove(one)} />
           </>
         )}

@@ -24,18 +24,17 @@ const rename = (volume: string, directory: string, old: string) =>
   action({
     title: `Rename ${old}`,
     verb: "Rename",
-    fields: { name: { label: "Name", value: old }, folder: { label: "In the folder", value: directory } },
+    fields: { name: { label: "Name", value: old }, folder: { label: "Destination folder", value: directory } },
     command: ({ name, folder }) => command("file move", [join(directory, old), join(folder, name)], { volume }),
     run: ({ name, folder }) => ask(url`POST volumes/${volume}/rename`, { from: join(directory, old), to: join(folder, name) }),
   });
 
-const fateOfContent = (volume: Api["VolumeReport"]) =>
-  volume.history ? "You can bring it back under Snapshots." : "This cannot be undone.";
+const undoHint = (volume: Api["VolumeReport"]) => (volume.history ? "You can restore it under Snapshots." : "This cannot be undone.");
 
 const remove = (volume: Api["VolumeReport"], path: string, recursive: boolean) =>
   action({
     title: `Delete ${path}`,
-    intro: `${recursive ? "Everything in the folder is deleted too. " : ""}${fateOfContent(volume)}`,
+    intro: `${recursive ? "Everything in the folder is deleted too. " : ""}${undoHint(volume)}`,
     verb: "Delete",
     grave: true,
     command: () => command("file remove", [path], { recursive, volume: volume.name }),
@@ -45,7 +44,7 @@ const remove = (volume: Api["VolumeReport"], path: string, recursive: boolean) =
 const replace = (volume: Api["VolumeReport"], path: string, files: File[]) =>
   action({
     title: `Replace ${count(files.length, "file")}`,
-    intro: `This overwrites the content of ${files.map((file) => file.name).join(", ")}. ${fateOfContent(volume)}`,
+    intro: `This overwrites the content of ${files.map((file) => file.name).join(", ")}. ${undoHint(volume)}`,
     verb: "Replace",
     grave: true,
     command: () =>
@@ -72,7 +71,7 @@ export function Files({ volume }: PageProps) {
     <>
       <a class="button" href={link("snapshots", { path })}>
         <Icon of={History} />
-        Earlier
+        Earlier versions
       </a>
       <Do needs="operator" label="New folder" icon={FolderPlus} action={makeFolder(volume.name, path)} />
       {may("operator") && (
@@ -87,7 +86,7 @@ export function Files({ volume }: PageProps) {
   return (
     <>
       <Uploads />
-      <Card title="As they are now" tools={tools}>
+      <Card title="Current files" tools={tools}>
         <Directory
           of={directory}
           actions={(entry, whole) => (
@@ -112,7 +111,7 @@ function Uploads() {
         columns={{
           File: (one) => one.path,
           Progress: (one) =>
-            one.error ? <Failure error={one.error} /> : <progress aria-label="Sent" value={one.sent} max={one.file.size || 1} />,
+            one.error ? <Failure error={one.error} /> : <progress aria-label="Uploaded" value={one.sent} max={one.file.size || 1} />,
         }}
         actions={(one) => (
           <button type="button" onClick={() => dismiss(one)}>

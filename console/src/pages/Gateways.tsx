@@ -9,13 +9,13 @@ import { Table } from "../ui/Table";
 const drill = (volume: string, standbys: string[]) =>
   action({
     title: `Failover drill for ${volume}`,
-    intro: "A test client writes while the volume changes its gateway. All clients wait for a few seconds, as in a real failure.",
-    verb: "Run the drill",
+    intro: "A test client writes while the volume fails over. All clients pause for a few seconds, as in a real failure.",
+    verb: "Run drill",
     grave: true,
     fields: {
       to: {
-        label: "How",
-        choices: [["", "As by a crash"], ...standbys.map((name): [string, string] => [name, `In good order, to ${name}`])],
+        label: "Method",
+        choices: [["", "Simulated crash"], ...standbys.map((name): [string, string] => [name, `Planned move to ${name}`])],
       },
     },
     command: ({ to }) => command("drill failover", [], { to, volume }),
@@ -23,8 +23,8 @@ const drill = (volume: string, standbys: string[]) =>
       const report = await ask<Api["DrillReport"]>(url`POST volumes/${volume}/drill`, values);
       return (
         <p class={`note ${report.contentIsRight ? "good" : "bad"}`}>
-          The client waited {number(report.longestGapMilliseconds / 1000)} s at most in {count(report.acknowledged, "write")}.{" "}
-          {report.contentIsRight ? "Nothing was lost." : "An acknowledged write was lost."}
+          Longest pause: {number(report.longestGapMilliseconds / 1000)} s in {count(report.acknowledged, "write")}.{" "}
+          {report.contentIsRight ? "No data was lost." : "An acknowledged write was lost."}
         </p>
       );
     },
@@ -32,7 +32,7 @@ const drill = (volume: string, standbys: string[]) =>
 
 const move = (volume: string, to: string) =>
   action({
-    title: `Let ${to} serve ${volume}`,
+    title: `Move volume ${volume} to ${to}`,
     verb: "Move",
     command: () => command("volume move", [volume], { to }),
     run: () => ask(url`POST volumes/${volume}/move`, { to }),
@@ -48,8 +48,8 @@ export function Gateways({ cluster, volume }: PageProps) {
         empty=""
         columns={{
           Gateway: (gateway) => gateway.name,
-          Serves: ({ status }) => status.volumes.flatMap((one) => (one.role === "owner" ? one.name : [])).join(", ") || "stands by",
-          "Up for": ({ status }) => duration(status.uptimeSeconds),
+          Serving: ({ status }) => status.volumes.flatMap((one) => (one.role === "owner" ? one.name : [])).join(", ") || "none (standby)",
+          Uptime: ({ status }) => duration(status.uptimeSeconds),
           Console: (gateway) => gateway.console && <a href={gateway.console}>{gateway.console}</a>,
         }}
         actions={({ name }) => standbys.includes(name) && <Do needs="operator" label="Move here" action={move(volume.name, name)} />}

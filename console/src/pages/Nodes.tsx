@@ -15,11 +15,9 @@ type Node = Api["NodeReport"];
 export const nodeColumns = {
   Node: (node: Node) => (node.role === "member" ? node.id : `${node.id} (${node.role})`),
   State: (node: Node) => <Badge tone={node.state === "up" ? "good" : "bad"} text={node.state} />,
-  Content: (node: Node) =>
+  Data: (node: Node) =>
     node.problem ||
-    (node.owedSlices
-      ? `${count(node.owedSlices, "slice")} to check or copy`
-      : node.state === "up" && node.role === "member" && "has everything"),
+    (node.owedSlices ? `${count(node.owedSlices, "slice")} to check or copy` : node.state === "up" && node.role === "member" && "in sync"),
   Free: (node: Node) => node.state !== "down" && size(node.availableBytes),
 };
 
@@ -27,14 +25,14 @@ const change = (volume: string, members: Partial<Api["MemberChange"]>) => ask(ur
 
 const join = (volume: string, leaves?: string) =>
   action({
-    title: leaves ? `Replace ${leaves}` : "Add a node",
-    intro: "Start nasgate node on the new machine first. Clients go on while the content is copied.",
+    title: leaves ? `Replace ${leaves}` : "Add node",
+    intro: "Start nasgate node on the new machine first. The volume stays online while data is copied.",
     verb: leaves ? "Replace" : "Add",
     fields: {
-      joins: { label: "Name of the new node" },
-      address: { label: "Address", optional: true, hint: "host:port. Leave it empty if the node has registered in etcd." },
-      rate: { label: "Copy at most MiB per second", type: "number", optional: true },
-      witness: { label: "A witness: it votes, and keeps no content", type: "checkbox" },
+      joins: { label: "New node name" },
+      address: { label: "Address", optional: true, hint: "host:port. Leave empty if the node is registered in etcd." },
+      rate: { label: "Rate limit (MiB/s)", type: "number", optional: true },
+      witness: { label: "Witness (votes, but stores no file data)", type: "checkbox" },
     },
     command: ({ joins, address, rate, witness }) =>
       command(leaves ? `node replace ${leaves}` : "node add", [address ? `${joins}=${address}` : joins], {
@@ -49,7 +47,7 @@ const join = (volume: string, leaves?: string) =>
 const drain = (volume: string, leaves: string) =>
   action({
     title: `Drain ${leaves}`,
-    intro: "The node leaves the volume once the others have all content. The volume then has one copy less.",
+    intro: "The node is removed from the volume once the other nodes have all data. The volume then has one replica fewer.",
     verb: "Drain",
     grave: true,
     command: () => command("node remove", [leaves], { volume }),
@@ -58,8 +56,8 @@ const drain = (volume: string, leaves: string) =>
 
 const cancel = (volume: string) =>
   action({
-    title: "Give up the change of nodes",
-    verb: "Give up",
+    title: "Abort membership change",
+    verb: "Abort",
     command: () => command("node cancel", [], { volume }),
     run: () => change(volume, { cancels: true }),
   });
@@ -67,7 +65,7 @@ const cancel = (volume: string) =>
 const verify = (volume: string) =>
   action({
     title: `Verify ${volume}`,
-    intro: "This reads every copy of every file, and counts the quotas again. It may take hours.",
+    intro: "Reads every replica of every file and recounts quota usage. This can take hours.",
     verb: "Verify",
     command: () => command("verify"),
     async run() {
@@ -75,8 +73,8 @@ const verify = (volume: string) =>
       return (
         <Table
           of={{ value: report.differences }}
-          empty={`All copies are equal. ${size(report.bytesRead)} were read.`}
-          columns={{ Node: (one) => one.node, What: (one) => one.what, Problem: (one) => one.problem }}
+          empty={`All replicas match (${size(report.bytesRead)} read).`}
+          columns={{ Node: (one) => one.node, Object: (one) => one.what, Problem: (one) => one.problem }}
         />
       );
     },
@@ -86,11 +84,11 @@ function Progress({ volume, of }: { volume: string; of: Api["ChangeReport"] }) {
   const most = useRef(1);
   most.current = Math.max(most.current, of.bytesLeft);
   return (
-    <Card title={`Changing to ${of.members.join(", ")}`} tools={<Do needs="administrator" label="Give up" action={cancel(volume)} />}>
+    <Card title={`Changing members to ${of.members.join(", ")}`} tools={<Do needs="administrator" label="Abort" action={cancel(volume)} />}>
       <progress aria-label="Copied" value={most.current - of.bytesLeft} max={most.current} />
       <p>
-        The change is {of.phase}: {size(of.bytesLeft)} to copy at {size(of.bytesPerSecond)}/s
-        {of.secondsLeft !== null && `, about ${duration(of.secondsLeft)} left`}. {of.reason && `It waits: ${of.reason}`}
+        Phase: {of.phase}. {size(of.bytesLeft)} to copy at {size(of.bytesPerSecond)}/s
+        {of.secondsLeft !== null && `, about ${duration(of.secondsLeft)} left`}. {of.reason && `Waiting: ${of.reason}`}
       </p>
     </Card>
   );
@@ -110,7 +108,7 @@ export function Nodes({ cluster, volume }: PageProps) {
         <Table
           of={{ value: volume.nodes }}
           keyOf={(node) => node.id}
-          empty="The volume waits for its nodes."
+          empty="The volume is waiting for its nodes."
           columns={{ ...nodeColumns, Address: (node: Node) => node.address }}
           actions={(node) => (
             <>

@@ -41,7 +41,7 @@ function Figure({ title, value, children }: { title: string; value: string; chil
   );
 }
 
-/** Asks only for what is new. The last samples come again, because the part of another gateway may have been missing. */
+/** Fetches only new samples. The last two are fetched again, because another gateway's share of them may have been missing. */
 const useLoad = (day: boolean) =>
   usePolling<Api["LoadSample"][]>(`load ${day}`, day ? 30 : 1, async (signal, known = []) => {
     const kept = known.slice(day ? -1440 : -600, -2);
@@ -59,8 +59,8 @@ export function Overview({ volume }: PageProps) {
   return (
     <>
       <div class="figures">
-        <Figure title="Room left" value={volume.totalBytes ? size(volume.availableBytes) : "?"}>
-          <Meter label="Room used" used={used} of={volume.totalBytes} />
+        <Figure title="Free space" value={volume.totalBytes ? size(volume.availableBytes) : "?"}>
+          <Meter label="Space used" used={used} of={volume.totalBytes} />
           {size(used)} of {size(volume.totalBytes)} used
         </Figure>
         <Figure title="Requests" value={`${number(load.at(-1)?.requests ?? 0)} /s`}>
@@ -72,8 +72,8 @@ export function Overview({ volume }: PageProps) {
             "open file",
           )}
         </Figure>
-        <Figure title="Damage found" value={`${volume.damageFound}`}>
-          {volume.damageFound ? `${volume.damageRepaired} repaired` : "Copies are checked in the background"}
+        <Figure title="Corruption found" value={`${volume.damageFound}`}>
+          {volume.damageFound ? `${volume.damageRepaired} repaired` : "Replicas are scrubbed in the background"}
         </Figure>
       </div>
       <div class="pair" key={period}>
@@ -83,29 +83,29 @@ export function Overview({ volume }: PageProps) {
           unit="MiB/s"
           lines={[
             { name: "read", colour: "#4f6bff", values: load.map((sample) => sample.readBytes / 2 ** 20) },
-            { name: "written", colour: "#e8971e", values: load.map((sample) => sample.writtenBytes / 2 ** 20) },
+            { name: "write", colour: "#e8971e", values: load.map((sample) => sample.writtenBytes / 2 ** 20) },
           ]}
         />
         <Chart
           {...axis}
-          title="How long clients wait"
+          title="Latency"
           unit="ms"
           logarithmic
           lines={[
-            { name: "slowest 1 %", colour: "#b585f0", values: load.map((sample) => sample.slowWait || null) },
-            { name: "typical", colour: "#14a38f", values: load.map((sample) => sample.typicalWait || null) },
+            { name: "99th percentile", colour: "#b585f0", values: load.map((sample) => sample.slowWait || null) },
+            { name: "median", colour: "#14a38f", values: load.map((sample) => sample.typicalWait || null) },
           ]}
         />
       </div>
       <div class="pair">
-        <Card title="Who is here" tools={<a href={link("clients")}>All clients and locks</a>}>
-          <Table of={clients} arrange={(all) => all.slice(0, 6)} columns={clientColumns} empty="Nobody is connected." />
+        <Card title="Connected clients" tools={<a href={link("clients")}>All clients and locks</a>}>
+          <Table of={clients} arrange={(all) => all.slice(0, 6)} columns={clientColumns} empty="No clients are connected." />
         </Card>
         <Mounts volume={volume.name} />
-        <Card title="Nodes" tools={<a href={link("nodes")}>Add or replace</a>}>
-          <Table of={{ value: volume.nodes }} columns={nodeColumns} empty="The volume waits for its nodes." />
+        <Card title="Nodes" tools={<a href={link("nodes")}>Manage nodes</a>}>
+          <Table of={{ value: volume.nodes }} columns={nodeColumns} empty="The volume is waiting for its nodes." />
         </Card>
-        <Card title="What happened" tools={<a href={link("events")}>All events</a>}>
+        <Card title="Recent events" tools={<a href={link("events")}>All events</a>}>
           <EventTable limit={4} />
         </Card>
       </div>

@@ -14,25 +14,30 @@ const sizeField = (label: string, hint: string, bytes = 0) => ({
   label,
   hint,
   value: exactSize(bytes),
-  // The gateway reads the size. A number without a unit would be bytes, which is rarely meant.
+  // The gateway parses the size. A number without a unit would be bytes, which is rarely meant.
   pattern: "0|.*[A-Za-z] *",
   optional: true,
 });
 
-/** Limits that are not named stay, also those of a quota that "Add" meets. So a field that was emptied must be named. */
+/** Omitted limits are left unchanged, also when "Add" hits an existing quota. So a cleared field must be sent as 0. */
 const orNone = (text: string, old?: number) => text || (old ? "0" : undefined);
 
 const set = (volume: string, old?: Quota) =>
   action({
-    title: old ? `Limit ${old.name}` : "Add a quota",
+    title: old ? `Edit quota for ${old.name}` : "Add quota",
     verb: "Save",
     fields: {
-      kind: { label: "For a", value: old?.kind, choices: ["directory", "user", "group"], fixed: !!old },
+      kind: { label: "Type", value: old?.kind, choices: ["directory", "user", "group"], fixed: !!old },
       name: { label: "Path or name", value: old?.name, fixed: !!old },
-      hard: sizeField("Hard limit", "With a unit, such as 50G or 1.5T. Nothing more can be written.", old?.limits.hardBytes),
-      soft: sizeField("Soft limit", "With a unit. It may be passed for seven days.", old?.limits.softBytes),
-      hardFiles: { label: "Hard limit of files", hint: "Such as 50000 or 1M.", value: old?.limits.hardFiles, optional: true },
-      softFiles: { label: "Soft limit of files", value: old?.limits.softFiles, optional: true },
+      hard: sizeField("Hard limit", "With a unit, such as 50G or 1.5T. Writes beyond this limit fail.", old?.limits.hardBytes),
+      soft: sizeField("Soft limit", "With a unit. Can be exceeded for a grace period of seven days.", old?.limits.softBytes),
+      hardFiles: {
+        label: "Hard file limit",
+        hint: "A number of files, such as 50000 or 1M.",
+        value: old?.limits.hardFiles,
+        optional: true,
+      },
+      softFiles: { label: "Soft file limit", value: old?.limits.softFiles, optional: true },
     },
     command: ({ kind, name, hard, soft, hardFiles, softFiles }) =>
       command("quota set", [kind, name], {
@@ -43,7 +48,7 @@ const set = (volume: string, old?: Quota) =>
         volume,
       }),
     async run({ kind, name, hard, soft, hardFiles, softFiles }) {
-      if (![hard, soft, hardFiles, softFiles].some((text) => /[1-9]/.test(text))) throw new Error("name at least one limit");
+      if (![hard, soft, hardFiles, softFiles].some((text) => /[1-9]/.test(text))) throw new Error("enter at least one limit");
 
       const limits = {
         hardBytes: orNone(hard, old?.limits.hardBytes),
@@ -57,7 +62,7 @@ const set = (volume: string, old?: Quota) =>
 
 const remove = (volume: string, { kind, name }: Quota) =>
   action({
-    title: `Remove the quota of ${name}`,
+    title: `Remove quota for ${name}`,
     verb: "Remove",
     command: () => command("quota remove", [kind, name], { volume }),
     run: () => ask(url`DELETE volumes/${volume}/quotas/${kind}?name=${name}`),
@@ -77,23 +82,23 @@ export function Quotas({ volume: { name: volume } }: PageProps) {
   const quotas = useResource<Api["QuotaList"]>(url`volumes/${volume}/quotas`);
   return (
     <Card title="Limits and usage" tools={<Do needs="operator" label="Add quota" icon={Plus} action={set(volume)} />}>
-      {quotas.value?.isCounting && <p class="note calm">The files that were there before are still being counted.</p>}
+      {quotas.value?.isCounting && <p class="note calm">Usage of existing files is still being calculated.</p>}
       <Table
         of={quotas}
         keyOf={(quota) => quota.kind + quota.name}
         arrange={(all) => all.toSorted((one, other) => other.bytes - one.bytes)}
-        empty="There is no quota. After the first one, this also shows what each person and group uses."
+        empty="No quotas. Once you add one, usage per user and group is shown here too."
         columns={{
           Name: (quota) => quota.name,
-          Kind: (quota) => (quota.isMissing ? "removed directory" : quota.kind),
-          Size: ({ bytes, limits }) => usage(bytes, limits.softBytes, limits.hardBytes, size),
+          Type: (quota) => (quota.isMissing ? "deleted directory" : quota.kind),
+          Space: ({ bytes, limits }) => usage(bytes, limits.softBytes, limits.hardBytes, size),
           Files: ({ files, limits }) => usage(files, limits.softFiles, limits.hardFiles, number),
-          Grace: ({ graceEnds }) => graceEnds && <Badge tone="warning" text={`until ${moment(graceEnds).slice(0, 10)}`} />,
+          "Grace period": ({ graceEnds }) => graceEnds && <Badge tone="warning" text={`until ${moment(graceEnds).slice(0, 10)}`} />,
         }}
         actions={(quota) => (
           <>
             {Object.values(quota.limits).some(Boolean) && <Do needs="operator" label="Remove" action={remove(volume, quota)} />}
-            {!quota.isMissing && <Do needs="operator" label="Limit" action={set(volume, quota)} />}
+            {!quota.isMissing && <Do needs="operator" label="Edit" action={set(volume, quota)} />}
           </>
         )}
       />

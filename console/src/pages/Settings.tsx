@@ -21,29 +21,31 @@ export function Settings({ cluster }: PageProps) {
       <Card title="Certificates">
         <div>
           <small>
-            The SHA-256 of this console's public key. Compare it when a browser warns. --https-cert sets a certificate of your own.
+            SHA-256 fingerprint of this console's public key. Compare it if your browser shows a certificate warning. To use your own
+            certificate, set --https-cert.
           </small>
           <Copyable text={cluster.gateways[0]?.fingerprint ?? ""} />
         </div>
         <Table
           of={{ value: certificates }}
-          empty="No certificate needs your care."
+          empty="No certificates to manage."
           columns={{
-            Of: (one) => `${one.role} ${one.name}`,
-            "Valid until": (one) => moment(one.expires),
+            Certificate: (one) => `${one.role} ${one.name}`,
+            Expires: (one) => moment(one.expires),
             State: ({ state }) => <Badge tone={state === "valid" ? "good" : "bad"} text={state} />,
           }}
         />
         {certificates.some((one) => one.role !== "console") && (
           <div>
-            <small>Renew those of gateways and nodes where you keep the authority's key:</small>
+            <small>To renew gateway and node certificates, run this on the machine that has the CA key:</small>
             <Copyable text={command("cluster renew", [], { out: "DIR" })} />
           </div>
         )}
       </Card>
-      <Card title="This browser" tools={<Tabs label="Colours" of={["system", "light", "dark"]} chosen={colours} choose={choose} />}>
+      <Card title="This browser" tools={<Tabs label="Theme" of={["system", "light", "dark"]} chosen={colours} choose={choose} />}>
         <p>
-          Everything here uses the <a href="api/v1/openapi.json">API</a>, and so can your scripts. <a href="licenses.txt">Licences</a>.
+          The console uses the <a href="api/v1/openapi.json">REST API</a>, which is also available to scripts.{" "}
+          <a href="licenses.txt">Licences</a>.
         </p>
       </Card>
     </>

@@ -16,18 +16,18 @@ type Change = Api["SharingChangeShareOptions"];
 
 /** The field, its default, its label, and the option of the command for the other value. */
 const switches = [
-  ["readOnly", false, "Read only", "ro"],
-  ["encrypt", false, "Only encrypted connections", "encrypt"],
-  ["continuous", false, "Open files outlive a failover", "continuous"],
-  ["accessBased", false, "People see only what they may read", "accessbased"],
-  ["timeMachine", true, "Offer it for Time Machine", "notimemachine"],
-  ["macOS", true, "Extensions for macOS", "nomacos"],
+  ["readOnly", false, "Read-only", "ro"],
+  ["encrypt", false, "Require encryption", "encrypt"],
+  ["continuous", false, "Continuous availability (open files survive a failover)", "continuous"],
+  ["accessBased", false, "Access-based enumeration (hide what a user cannot read)", "accessbased"],
+  ["timeMachine", true, "Time Machine support", "notimemachine"],
+  ["macOS", true, "macOS extensions", "nomacos"],
   ["streams", true, "Named streams", "nostreams"],
   ["followLinks", true, "Follow symbolic links", "nofollow"],
-  ["keepInherited", false, "Keep the auto-inherited flag of access lists", "keepinherited"],
-  ["bypassTraverse", false, "Pass through folders that a Windows list closes", "bypasstraverse"],
-  ["macModes", false, "Let macOS set permission bits", "macmodes"],
-  ["writeBack", false, "Answer writes before they are durable", "writeback"],
+  ["keepInherited", false, "Keep the auto-inherited flag of ACLs", "keepinherited"],
+  ["bypassTraverse", false, "Bypass traverse checking for Windows ACLs", "bypasstraverse"],
+  ["macModes", false, "Allow macOS to set permission bits", "macmodes"],
+  ["writeBack", false, "Write-back (acknowledge writes before they are durable)", "writeback"],
 ] as const;
 type Switch = (typeof switches)[number][0];
 
@@ -39,14 +39,14 @@ const patternsOf = (text: string) => text.split("/").filter(Boolean);
 
 const set = (cluster: Api["Overview"], old?: Share) =>
   action({
-    title: old ? `Change the share ${old.name}` : "Add a share",
-    intro: old && "People who use it are disconnected, unless only the comment changes.",
+    title: old ? `Edit share ${old.name}` : "Add share",
+    intro: old && "Clients of this share are disconnected, unless only the comment changes.",
     verb: "Save",
     fields: {
       name: { label: "Name", value: old?.name, fixed: !!old },
       ...placeFields(cluster, old),
       comment: { label: "Comment", value: old?.comment, optional: true },
-      hide: { label: "Hidden names", value: old?.hide.join("/"), optional: true, hint: "Patterns, separated by /, such as .*/*.tmp" },
+      hide: { label: "Hidden names", value: old?.hide.join("/"), optional: true, hint: "Patterns separated by /, such as .*/*.tmp" },
       ...(Object.fromEntries(
         switches.map(([name, usual, label]) => [name, { label, type: "checkbox", value: old?.[name] ?? usual }]),
       ) as Record<Switch, FieldForm>),
@@ -67,8 +67,8 @@ const set = (cluster: Api["Overview"], old?: Share) =>
 
 const remove = ({ name }: Share) =>
   action({
-    title: `Remove the share ${name}`,
-    intro: "People who use it are disconnected. The files stay.",
+    title: `Remove share ${name}`,
+    intro: "Clients of this share are disconnected. No files are deleted.",
     verb: "Remove",
     grave: true,
     command: () => command("share remove", [name]),
@@ -79,11 +79,11 @@ export function Shares({ cluster }: PageProps) {
   const shares = useResource<Share[]>("shares", 10);
   return (
     <>
-      <Card title="Shares over SMB" tools={<Do needs="administrator" label="Add share" icon={Plus} action={set(cluster)} />}>
+      <Card title="SMB shares" tools={<Do needs="administrator" label="Add share" icon={Plus} action={set(cluster)} />}>
         <Table
           of={shares}
           keyOf={(share) => share.name}
-          empty="Nothing is shared."
+          empty="No shares."
           columns={{
             Name: (share) => share.name,
             Folder: (share) => `${share.volume}/${share.directory}`,
@@ -92,7 +92,7 @@ export function Shares({ cluster }: PageProps) {
           }}
           actions={(share) => (
             <>
-              <Do needs="administrator" label="Change" action={set(cluster, share)} />
+              <Do needs="administrator" label="Edit" action={set(cluster, share)} />
               <Do needs="administrator" label="Remove" action={remove(share)} />
             </>
           )}

@@ -1,6 +1,6 @@
 import { plain, quote } from "../text";
 
-/** What a change means for access. Nothing if there is nothing to say, so that the form closes. */
+/** How a change affects access. Null if there is nothing to report, so that the form closes. */
 export const review = ({ removed, warnings }: { removed: string[]; warnings: string[] }) =>
   removed.length + warnings.length === 0 ? null : (
     <>
@@ -16,7 +16,7 @@ export const review = ({ removed, warnings }: { removed: string[]; warnings: str
     </>
   );
 
-/** The values that differ from those the form began with, so that what somebody else has changed meanwhile stays. */
+/** The values that differ from the form's initial ones, so that concurrent changes to other fields are preserved. */
 export const changed = <Values extends object>(values: Values, old: Values) =>
   Object.fromEntries(
     Object.entries(values).filter(([name, value]) => JSON.stringify(value) !== JSON.stringify(old[name as keyof Values])),

@@ -11,9 +11,9 @@ import { Timeline } from "./Timeline";
 
 const take = (volume: string) =>
   action({
-    title: "Take a snapshot",
-    intro: "It keeps the files as they are now, until you delete it.",
-    verb: "Take",
+    title: "Create snapshot",
+    intro: "A snapshot preserves the current state of all files until you delete it.",
+    verb: "Create",
     fields: { name: { label: "Name" } },
     command: ({ name }) => command("snapshot create", [name], { volume }),
     run: ({ name }) => ask(url`PUT volumes/${volume}/snapshots/${name}`),
@@ -21,7 +21,7 @@ const take = (volume: string) =>
 
 const remove = (volume: string, name: string) =>
   action({
-    title: `Delete the snapshot ${name}`,
+    title: `Delete snapshot ${name}`,
     intro: "This cannot be undone.",
     verb: "Delete",
     grave: true,
@@ -31,8 +31,8 @@ const remove = (volume: string, name: string) =>
 
 const plan = (volume: string, schedule: Api["ScheduleReport"]) =>
   action({
-    title: "Take snapshots by a schedule",
-    intro: "Say how many of each kind are kept. Older ones are deleted.",
+    title: "Snapshot schedule",
+    intro: "Set how many snapshots of each kind to keep. Older ones are deleted.",
     verb: "Save",
     fields: Object.fromEntries(
       Object.entries(schedule).map(([label, kept]) => [label, { label, type: "number" as const, value: `${kept}` }]),
@@ -49,14 +49,14 @@ const withUnit = (days: string) => (/\d\s*$/.test(days) ? `${days.trim()}d` : da
 
 const keep = ({ name: volume, history }: Api["VolumeReport"]) =>
   action({
-    title: "Keep every second",
-    intro: "What is older is forgotten, unless a snapshot has it. That cannot be undone.",
+    title: "History retention",
+    intro: "Files can be restored to any second of this period. Older history is permanently deleted, except for snapshots.",
     verb: "Save",
     fields: {
       days: {
         label: "Days",
         value: history ? exactDays(history.windowSeconds) : 7,
-        hint: "A number of days, or a duration such as 12h or 4w. 0 keeps no past.",
+        hint: "A number of days, or a duration such as 12h or 4w. 0 disables history.",
       },
     },
     command: ({ days }) =>
@@ -72,27 +72,27 @@ export function Snapshots({ volume }: PageProps) {
   const planned = Object.entries(schedule ?? {}).flatMap(([kind, kept]) => (kept ? `${kept} ${kind}` : []));
   const tools = (
     <>
-      <Do needs="administrator" label="History" action={keep(volume)} />
+      <Do needs="administrator" label="Retention" action={keep(volume)} />
       {history && schedule && <Do needs="administrator" label="Schedule" action={plan(name, schedule)} />}
-      {history && <Do needs="operator" label="Take snapshot" icon={Camera} action={take(name)} />}
+      {history && <Do needs="operator" label="Create snapshot" icon={Camera} action={take(name)} />}
     </>
   );
   return (
     <>
       {history && <Timeline volume={name} since={Date.parse(history.since) + 1000} snapshots={snapshots.value?.items ?? []} />}
-      <Card title="What is kept" tools={tools}>
+      <Card title="History and snapshots" tools={tools}>
         <p>
           {history
-            ? `Every second since ${moment(history.since)}, for ${duration(history.windowSeconds)}. That takes ${size(history.bytes)}.`
-            : "The past is not kept."}
+            ? `History goes back to ${moment(history.since)}, is kept for ${duration(history.windowSeconds)} and uses ${size(history.bytes)}.`
+            : "History is disabled."}
           {planned.length > 0 && ` The schedule keeps ${planned.join(", ")}.`}
         </p>
         <Table
           of={snapshots}
           keyOf={(one) => one.name}
           arrange={(all) => all.toReversed()}
-          empty="There is no snapshot."
-          columns={{ Snapshot: (one) => one.name, Taken: (one) => when(one.made), "Would free": (one) => size(one.bytes) }}
+          empty="No snapshots."
+          columns={{ Snapshot: (one) => one.name, Created: (one) => when(one.made), "Freed if deleted": (one) => size(one.bytes) }}
           actions={(one) => (
             <>
               <a class="button" href={link("snapshots", { path: parameter("path"), at: one.name })}>

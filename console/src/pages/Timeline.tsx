@@ -11,7 +11,7 @@ import { Field } from "../ui/Field";
 import { Card } from "../ui/parts";
 import { Table } from "../ui/Table";
 
-/** A directory at any second from the first one that is whole, which is given in milliseconds. */
+/** A directory at any point in time from `since` on: the first complete second of the history, in milliseconds. */
 export function Timeline({ volume, since, snapshots }: { volume: string; since: number; snapshots: Api["SnapshotReport"][] }) {
   const [first] = useState(Math.max(since, Date.now() - 3600_000));
   const [dragged, setDragged] = useState<number | null>(null);
@@ -26,8 +26,8 @@ export function Timeline({ volume, since, snapshots }: { volume: string; since: 
   return (
     <>
       <Card
-        title={snapshot ? `In the snapshot ${plain(at)}` : "As they were"}
-        tools={<Restore label={path === "/" ? "Restore the volume" : "Restore this folder"} volume={volume} path={path} at={at} />}
+        title={snapshot ? `Files in snapshot ${plain(at)}` : "Earlier versions"}
+        tools={<Restore label={path === "/" ? "Restore volume" : "Restore folder"} volume={volume} path={path} at={at} />}
       >
         <div class="timeline">
           <div>
@@ -52,7 +52,7 @@ export function Timeline({ volume, since, snapshots }: { volume: string; since: 
             <small>now</small>
           </div>
           <Field
-            form={{ label: "Moment", type: "datetime-local" }}
+            form={{ label: "Point in time", type: "datetime-local" }}
             value={moment(time).replace(" ", "T")}
             change={(text) => go(Date.parse(text))}
           />
@@ -62,7 +62,7 @@ export function Timeline({ volume, since, snapshots }: { volume: string; since: 
           actions={(entry, whole) => (
             <>
               {entry.fate === "changed" && entry.type === "file" && (
-                <button type="button" onClick={() => show(`Changes of ${entry.name}`, <Comparison volume={volume} path={whole} at={at} />)}>
+                <button type="button" onClick={() => show(`Changes to ${entry.name}`, <Comparison volume={volume} path={whole} at={at} />)}>
                   Compare
                 </button>
               )}
@@ -78,17 +78,17 @@ export function Timeline({ volume, since, snapshots }: { volume: string; since: 
 
 function Deleted({ volume, path }: { volume: string; path: string }) {
   return (
-    <Card title="Deleted in this folder">
+    <Card title="Deleted from this folder">
       <Table
         of={useResource<Api["DeletedReport"][]>(url`volumes/${volume}/deleted?path=${path}`, 0)}
-        empty="Nothing was deleted here."
+        empty="No deleted files."
         columns={{ Name: (one) => one.name, Size: (one) => (one.isDirectory ? "folder" : size(one.size)), Deleted: (one) => when(one.at) }}
         actions={(one) => (
           <>
             <a class="button" href={link("audit", { path: join(path, one.name) })}>
-              Who did it
+              Audit trail
             </a>
-            <Restore label="Bring back" volume={volume} path={join(path, one.name)} at={utc(one.at)} />
+            <Restore label="Restore" volume={volume} path={join(path, one.name)} at={utc(one.at)} />
           </>
         )}
       />

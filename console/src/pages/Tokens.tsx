@@ -7,22 +7,23 @@ import { action } from "../ui/Form";
 import { Card, Copyable } from "../ui/parts";
 import { Table } from "../ui/Table";
 
-export const roleHint = "Viewers look. Operators also restore, disconnect and set quotas. Administrators do everything.";
+export const roleHint =
+  "Viewers have read-only access. Operators can also restore, disconnect clients and set quotas. Administrators have full access.";
 
 const create = action({
-  title: "Make a token",
-  verb: "Make",
+  title: "Create token",
+  verb: "Create",
   fields: {
     name: { label: "Name" },
     role: { label: "Role", choices: roles.slice(1), hint: roleHint },
-    days: { label: "Valid for days", value: 90, hint: "Or a duration, such as 4w or 1y." },
+    days: { label: "Lifetime in days", value: 90, hint: "A number of days, or a duration such as 4w or 1y." },
   },
   command: ({ name, ...options }) => command("token create", [name], options),
   async run(values) {
     const { token } = await ask<Api["Session"]>("POST tokens", values);
     return (
       <>
-        <p>Copy it now. It is not shown again.</p>
+        <p>Copy the token now. It will not be shown again.</p>
         <Copyable text={token ?? ""} />
       </>
     );
@@ -31,8 +32,8 @@ const create = action({
 
 const revoke = (name: string) =>
   action({
-    title: `Revoke the token ${name}`,
-    intro: "Scripts that use it are refused. This cannot be undone.",
+    title: `Revoke token ${name}`,
+    intro: "Scripts that use this token lose access. This cannot be undone.",
     verb: "Revoke",
     grave: true,
     command: () => command("token revoke", [name]),
@@ -40,12 +41,12 @@ const revoke = (name: string) =>
   });
 
 export const Tokens = () => (
-  <Card title="Tokens for scripts" tools={<Do needs="administrator" label="Make token" icon={Plus} action={create} />}>
+  <Card title="API tokens" tools={<Do needs="administrator" label="Create token" icon={Plus} action={create} />}>
     <Table
       of={useResource<Api["Session"][]>("tokens", 10)}
       keyOf={(token) => token.name}
-      empty="There is no token."
-      columns={{ Name: (token) => token.name, Role: (token) => token.role, "Valid until": (token) => when(token.expires) }}
+      empty="No tokens."
+      columns={{ Name: (token) => token.name, Role: (token) => token.role, Expires: (token) => when(token.expires) }}
       actions={(token) => <Do needs="administrator" label="Revoke" action={revoke(token.name)} />}
     />
   </Card>

@@ -7,8 +7,8 @@ import { Badge, Card } from "../ui/parts";
 import { Table } from "../ui/Table";
 
 const create = action({
-  title: "Add a volume",
-  intro: "A volume has its own files, history and quotas. Afterwards, see under Shares who may reach it.",
+  title: "Add volume",
+  intro: "A volume has its own files, history and quotas. After adding it, review who can access it under Shares.",
   verb: "Add",
   fields: { name: { label: "Name" } },
   command: ({ name }) => command("volume create", [name]),
@@ -17,14 +17,17 @@ const create = action({
 
 const remove = (volume: string) =>
   action({
-    title: `Delete the volume ${volume}`,
+    title: `Delete volume ${volume}`,
     intro: "All its files and snapshots are deleted on all nodes. This cannot be undone.",
     verb: "Delete",
     grave: true,
-    fields: { name: { label: "Type its name" }, force: { label: "Even if clients use it", type: "checkbox" } },
+    fields: {
+      name: { label: "Confirm name", hint: `Type ${volume} to confirm.` },
+      force: { label: "Force (even if clients are connected)", type: "checkbox" },
+    },
     command: ({ force }) => command("volume delete", [volume], { force: !!force }),
     async run({ name, force }) {
-      if (name !== volume) throw new Error("that is not its name");
+      if (name !== volume) throw new Error(`type ${volume} to confirm`);
       await ask(url`DELETE volumes/${volume}?force=${!!force}`);
     },
   });

@@ -53,14 +53,14 @@ function optionsOf({ lines, span, logarithmic }: Props): uPlot.Options {
   };
 }
 
-/** The mean of each value with those before it. A line of single seconds is too jagged to read. */
+/** A moving average. A line of per-second values is too jagged to read. */
 const smooth = (values: (number | null)[]) =>
   values.map((_, at) => {
     const near = values.slice(Math.max(0, at - Math.ceil(values.length / 60)), at + 1).filter((value) => value !== null);
     return near.length > 0 ? near.reduce((sum, value) => sum + value) / near.length : null;
   });
 
-/** Lines over time. Their newest values stand above them as text. */
+/** Lines over time. The legend shows their latest values. */
 export function Chart(props: Props) {
   const { title, unit, times, lines } = props;
   const box = useRef<HTMLDivElement>(null);

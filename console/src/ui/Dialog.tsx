@@ -26,10 +26,10 @@ export function show(title: string, result: ComponentChildren) {
   shown.set({ title, content });
 }
 
-export const showFailure = (error: Error) => show("That did not work", <Failure error={error} />);
+export const showFailure = (error: Error) => show("Operation failed", <Failure error={error} />);
 
 export function begin(action: Action) {
-  // A long action goes on when its form is hidden, and must still report its end.
+  // A long action continues when its form is hidden, and must still report a failure.
   const run: Action["run"] = (values) =>
     action.run(values).catch((error) => {
       if (shown.value !== own) showFailure(error);
@@ -45,7 +45,7 @@ export function begin(action: Action) {
   shown.set(own);
 }
 
-/** A button that opens the form of an action. People with a lesser role do not see it. */
+/** A button that opens the form of an action. Users with a lower role do not see it. */
 export function Do({ needs, label, icon, action }: { needs: Role; label: string; icon?: IconNode; action: Action }) {
   return may(needs) ? (
     <button type="button" title={plain(action.title)} onClick={() => begin(action)}>

@@ -5,7 +5,7 @@ import { plain } from "../text";
 import { Field, type FieldForm, firstValue } from "./Field";
 import { Copyable, Failure } from "./parts";
 
-/** Something that a person can do. Each has a command that does the same. */
+/** An operation that a user can start. Each has an equivalent command. */
 export interface Action<Name extends string = string> {
   title: string;
   intro?: string;
@@ -13,10 +13,10 @@ export interface Action<Name extends string = string> {
   details?: ComponentChildren;
   fields?: Record<Name, FieldForm>;
   verb: string;
-  /** It cannot be undone, or disturbs people. */
+  /** It cannot be undone, or disrupts clients. */
   grave?: boolean;
   command(values: Record<Name, string>): string;
-  /** An element as the result is shown in place of the form. */
+  /** If the result is an element, it is shown in place of the form. */
   run(values: Record<Name, string>): Promise<unknown>;
 }
 
@@ -59,7 +59,7 @@ export function Form({ of, done, cancel }: { of: Action; done?: (result: Compone
         </button>
       </div>
       <div class="command">
-        <small>The same as a command</small>
+        <small>Equivalent command</small>
         <Copyable text={of.command(values)} />
       </div>
     </form>

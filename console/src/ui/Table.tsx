@@ -28,7 +28,7 @@ export function Table<T>({ of: { value, error }, columns, keyOf, actions, arrang
   return (
     <>
       {error?.status !== 0 && <Failure error={error} />}
-      {silent.length > 0 && <p class="note warning">This may be incomplete. No answer from {silent.join(", ")}.</p>}
+      {silent.length > 0 && <p class="note warning">This list may be incomplete: no response from {silent.join(", ")}.</p>}
       {rows.length === 0 ? (
         <p class="empty">{empty}</p>
       ) : (

@@ -72,7 +72,7 @@ export function Copyable({ text }: { text: string }) {
       await navigator.clipboard.writeText(text);
       setCopied(text);
     } catch {
-      // The browser refuses. The visitor can still copy what is selected.
+      // The browser denied clipboard access. Select the text so that the user can copy it.
       if (code.current) getSelection()?.selectAllChildren(code.current);
     }
   }

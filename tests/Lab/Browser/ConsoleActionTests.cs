@@ -10,7 +10,7 @@ namespace Gateway.Lab.Browser;
 [TestFixture, Category("Browser")]
 public sealed class ConsoleActionTests : ConsoleFixture
 {
-    private const string Now = "As they are now";
+    private const string Now = "Current files";
     private const string Markup = "<script>alert(1)<script><img src=x onerror=alert(2)> \"it's\" & 100%#?";
 
     [Test]
@@ -54,13 +54,13 @@ public sealed class ConsoleActionTests : ConsoleFixture
 
         await using (var stranger = await Browser.OpenAsync(Address))
         {
-            await ConsolePage.SubmitAsync(stranger.Main, "Name==1+<b>x</b>", "Password=guess");
+            await ConsolePage.SubmitAsync(stranger.Main, "Username==1+<b>x</b>", "Password=guess");
             await Expect(stranger.Main).ToContainTextAsync("is wrong");
         }
 
         await Console.GoAsync("Audit");
-        await SeeAsync("Who did what", "onerror", shown);
-        await SeeAsync("Who did what", "=1+<b>x</b>", "denied");
+        await SeeAsync("Audit trail", "onerror", shown);
+        await SeeAsync("Audit trail", "=1+<b>x</b>", "denied");
         var csv = System.Text.Encoding.UTF8.GetString(await DownloadAsync(Console.Main, "CSV", "audit.csv"));
         Assert.That(csv, Does.Contain($"\"/{name.Replace("\"", "\"\"")}\"").And.Contain("\"'=1+"));
     }
@@ -72,48 +72,48 @@ public sealed class ConsoleActionTests : ConsoleFixture
         smb.WriteAll("plan.txt", "one\ntwo\n"u8);
         smb.WriteAll("lost.txt", "lost"u8);
         await Console.GoAsync("Snapshots");
-        await DoAsync("Take snapshot", "Name=before");
+        await DoAsync("Create snapshot", "Name=before");
         smb.WriteAll("plan.txt", "one\nthree\n"u8);
         smb.CloseFile(smb.CreateFile("lost.txt", access: 0x13019F, options: 0x1000));
 
         await Console.FollowAsync("Browse");
-        await SeeAsync("In the snapshot", "lost.txt", "deleted");
-        await ConsolePage.PressAsync(Console.Row("In the snapshot", "plan.txt"), "Compare");
+        await SeeAsync("Files in snapshot", "lost.txt", "deleted");
+        await ConsolePage.PressAsync(Console.Row("Files in snapshot", "plan.txt"), "Compare");
         await Expect(Console.Dialog).ToContainTextAsync("-two+three");
         await Console.InspectAsync("Compare");
         await ConsolePage.PressAsync(Console.Dialog, "Close");
-        Assert.That(await Console.TryAsync(Console.Row("In the snapshot", "plan.txt"), "Restore"), Does.Contain("Restored 1 file"));
-        Assert.That(await Console.TryAsync(Console.Row("Deleted in", "lost.txt"), "Bring back"), Does.Contain("Restored 1 file"));
+        Assert.That(await Console.TryAsync(Console.Row("Files in snapshot", "plan.txt"), "Restore"), Does.Contain("Restored 1 file"));
+        Assert.That(await Console.TryAsync(Console.Row("Deleted from", "lost.txt"), "Restore"), Does.Contain("Restored 1 file"));
         Assert.That(smb.ReadAll("plan.txt", 100), Is.EqualTo("one\ntwo\n"u8.ToArray()));
         Assert.That(smb.ReadAll("lost.txt", 100), Is.EqualTo("lost"u8.ToArray()));
 
         smb.WriteAll("later.txt", "later"u8);
         var card = Console.Page.Locator("body");
-        Assert.That(await Console.TryAsync(card, "Restore the volume"), Does.Contain("ype files to confirm"));
-        await ConsolePage.PressAsync(card, "Restore the volume");
+        Assert.That(await Console.TryAsync(card, "Restore volume"), Does.Contain("ype files to confirm"));
+        await ConsolePage.PressAsync(card, "Restore volume");
         await Expect(Console.Dialog).ToContainTextAsync("removed /later.txt");
         await Console.InspectAsync("Restore");
-        await Console.Dialog.GetByLabel("Type its name").FillAsync("files");
+        await Console.Dialog.GetByLabel("Confirm name").FillAsync("files");
         await ConsolePage.PressAsync(Console.Dialog, "Restore");
         await ConsolePage.PressAsync(Console.Dialog, "Undo");
         await Expect(Console.Dialog).ToContainTextAsync("added /later.txt");
-        await Console.Dialog.GetByLabel("Type its name").FillAsync("files");
+        await Console.Dialog.GetByLabel("Confirm name").FillAsync("files");
         await ConsolePage.PressAsync(Console.Dialog, "Restore");
         await ConsolePage.PressAsync(Console.Dialog, "Close");
         Assert.That(smb.ReadAll("later.txt", 100), Is.EqualTo("later"u8.ToArray()));
 
         await Console.Page.GetByLabel("Timeline").PressAsync("Home");
-        await SeeAsync("As they were", "plan.txt", "new");
-        await DoInRowAsync("What is kept", "before", "Delete");
-        await DoAsync("History", "Days=3");
+        await SeeAsync("Earlier versions", "plan.txt", "new");
+        await DoInRowAsync("History and snapshots", "before", "Delete");
+        await DoAsync("Retention", "Days=3");
         await DoAsync("Schedule", "monthly=2");
         await Expect(Console.Main).ToContainTextAsync("for 3 days");
         await Expect(Console.Main).ToContainTextAsync("2 monthly");
 
         await Console.GoAsync("Audit");
-        await ConsolePage.SubmitAsync(Console.Main, "Path=/lost.txt", "Did=remove");
-        await Expect(Console.Row("Who did what", "ok")).ToHaveCountAsync(1);
-        await SeeAsync("Who did what", "lost.txt", $"admin{LabNetwork.HostAddress} SMB");
+        await ConsolePage.SubmitAsync(Console.Main, "Path=/lost.txt", "Action=remove");
+        await Expect(Console.Row("Audit trail", "ok")).ToHaveCountAsync(1);
+        await SeeAsync("Audit trail", "lost.txt", $"admin{LabNetwork.HostAddress} SMB");
     }
 
     [Test]
@@ -121,56 +121,56 @@ public sealed class ConsoleActionTests : ConsoleFixture
     {
         await Console.GoAsync("Shares");
         await DoAsync("Add share", "Name=archive", $"Comment={Markup}");
-        await SeeAsync("Shares over SMB", "archive", Markup);
+        await SeeAsync("SMB shares", "archive", Markup);
         Assert.That(
-            await Console.TryAsync(Console.Row("Shares over SMB", "archive"), "Change", "Read only=on"),
+            await Console.TryAsync(Console.Row("SMB shares", "archive"), "Edit", "Read-only=on"),
             Does.Contain("the share files has the same files without ro"));
         Assert.That(
-            await Console.TryAsync(Console.Main, "Add export", "Path that clients mount=/second", "Who may mount=10.77.0.*, root_squash"),
+            await Console.TryAsync(Console.Main, "Add export", "Export path=/second", "Allowed clients=10.77.0.*, root_squash"),
             Does.Contain("the export /files has the same files"));
-        await SeeAsync("Exports", "/second", "10.77.0.0/24,root_squash");
+        await SeeAsync("NFS exports", "/second", "10.77.0.0/24,root_squash");
         using (var smb = Admin.Open(share: "archive")) Assert.That(() => smb.WriteAll("no", "x"u8), Throws.TypeOf<SmbStatusException>());
         Network.Mount(1000, path: "/second").Dispose();
 
         Assert.That(
-            await Console.TryAsync(Console.Row("Exports", "/second"), "Change", "Who may mount=10.99.0.0/24"),
+            await Console.TryAsync(Console.Row("NFS exports", "/second"), "Edit", "Allowed clients=10.99.0.0/24"),
             Does.Contain("Removed: the refusal of 10.99.0.0/24"));
-        await DoInRowAsync("Shares over SMB", "archive", "Remove");
+        await DoInRowAsync("SMB shares", "archive", "Remove");
         Assert.That(() => Network.Mount(2000, path: "/second"), Throws.TypeOf<IOException>());
-        await DoInRowAsync("Exports", "/second", "Remove");
+        await DoInRowAsync("NFS exports", "/second", "Remove");
         Assert.That(() => Admin.Open(share: "archive"), Throws.TypeOf<SmbStatusException>());
         await ReplayAsync();
     }
 
     [Test]
-    public async Task People_groups_and_tokens_come_and_go()
+    public async Task Users_groups_and_tokens_come_and_go()
     {
-        const string people = "Who may log on";
+        const string users = "Local users";
         var clerk = new SmbTarget(Network, SmbUser.New(Directory, "clerk"));
-        await Console.GoAsync("People");
+        await Console.GoAsync("Users");
         await DoAsync("Add group", "Name=accounts");
         await SeeAsync("Groups", "accounts");
-        await DoAsync("Add person", "Name=clerk", "Password=first", "Member of accounts=on");
+        await DoAsync("Add user", "Username=clerk", "Password=first", "Member of accounts=on");
         await SeeAsync("Groups", "accounts", "clerk");
-        await DoInRowAsync(people, "clerk", "Password", $"Password={clerk.User.Password}");
-        await DoInRowAsync(people, "clerk", "Change", "Role in the console=operator", "Member of accounts=off");
+        await DoInRowAsync(users, "clerk", "Password", $"Password={clerk.User.Password}");
+        await DoInRowAsync(users, "clerk", "Edit", "Console role=operator", "Member of accounts=off");
         await using var own = await OpenAsync(clerk.User);
 
-        await DoInRowAsync(people, "clerk", "Disable");
-        await Expect(own.Main).ToContainTextAsync("Forgotten?");
+        await DoInRowAsync(users, "clerk", "Disable");
+        await Expect(own.Main).ToContainTextAsync("Forgot your password?");
         Assert.That(() => clerk.Open(), Throws.TypeOf<SmbStatusException>());
-        await DoInRowAsync(people, "clerk", "Enable");
+        await DoInRowAsync(users, "clerk", "Enable");
         clerk.Open().Dispose();
-        await DoInRowAsync(people, "clerk", "Remove");
+        await DoInRowAsync(users, "clerk", "Remove");
         await DoInRowAsync("Groups", "accounts", "Remove");
-        Assert.That(await Console.TryAsync(Console.Main, "Make token", "Name=backup"), Does.Contain("nasgate_"));
+        Assert.That(await Console.TryAsync(Console.Main, "Create token", "Name=backup"), Does.Contain("nasgate_"));
         await DoInRowAsync("Tokens", "backup", "Revoke");
         await SeeNoAsync("Tokens", "backup");
 
         foreach (var command in Console.Commands)
             await Nasgate.ShellAsync(command.Contains("user add") || command.Contains("passwd") ? $"echo x | {command} --password-stdin" : command);
-        await ConsolePage.PressAsync(Console.Page.GetByLabel("Pages"), "Log off");
-        await Expect(Console.Main).ToContainTextAsync("Forgotten?");
+        await ConsolePage.PressAsync(Console.Page.GetByLabel("Pages"), "Log out");
+        await Expect(Console.Main).ToContainTextAsync("Forgot your password?");
     }
 
     [Test]
@@ -183,12 +183,12 @@ public sealed class ConsoleActionTests : ConsoleFixture
         smb.WriteAll(@"small\a", new byte[4096]);
         Assert.That(Assert.Throws<SmbStatusException>(() => smb.WriteAll(@"small\b", new byte[5000]))!.Status, Is.EqualTo(NtStatus.DiskFull));
         await SeeAsync("Limits", "/small", "4 KiB of 8 KiB");
-        await DoInRowAsync("Limits", "/small", "Limit", "Hard limit=1M");
+        await DoInRowAsync("Limits", "/small", "Edit", "Hard limit=1M");
         smb.WriteAll(@"small\b", new byte[5000]);
 
         await Console.GoAsync("Events");
         await DoInRowAsync("Alerts", "/small", "Silence");
-        await SeeAsync("Alerts", "/small", "silent until");
+        await SeeAsync("Alerts", "/small", "silenced until");
         await Console.GoAsync("Quotas");
         await DoInRowAsync("Limits", "/small", "Remove");
         await SeeNoAsync("Limits", "/small");
@@ -204,14 +204,14 @@ public sealed class ConsoleActionTests : ConsoleFixture
         smb.Ask(Smb2Command.Lock, Bodies.Lock(locked, (0UL, 100UL, 0x12u))).Require(NtStatus.Success);
 
         await Console.GoAsync("Clients");
-        await Console.Page.GetByLabel("Find a person").FillAsync("holder");
-        await SeeNoAsync("Connected", "admin");
+        await Console.Page.GetByLabel("Filter by user").FillAsync("holder");
+        await SeeNoAsync("Sessions", "admin");
         await SeeAsync("Locks", "locked.db", "0-99, exclusive");
         await DoInRowAsync("Locks", "locked.db", "Release");
         other.Ask(Smb2Command.Lock, Bodies.Lock(other.CreateFile("locked.db"), (0UL, 100UL, 0x12u))).Require(NtStatus.Success);
         await DoInRowAsync("Open files", "open.odt", "Close");
         smb.Ask(Smb2Command.Flush, Bodies.Flush(open)).Require(NtStatus.FileClosed);
-        await DoInRowAsync("Connected", "holder", "Disconnect");
+        await DoInRowAsync("Sessions", "holder", "Disconnect");
         Assert.That(() => smb.CreateFile("more"), Throws.InstanceOf<IOException>());
     }
 
@@ -219,28 +219,28 @@ public sealed class ConsoleActionTests : ConsoleFixture
     public async Task Volumes_are_made_verified_and_deleted()
     {
         await Console.GoAsync("Nodes");
-        Assert.That(await Console.TryAsync(Console.Main, "Verify"), Does.Contain("All copies are equal"));
+        Assert.That(await Console.TryAsync(Console.Main, "Verify"), Does.Contain("All replicas match"));
         await DoAsync("Add volume", "Name=scratch");
         await SeeAsync("Volumes", "scratch", "serving");
         await Console.Page.GetByLabel("Volume", new() { Exact = true }).SelectOptionAsync("scratch");
         await SeeAsync("Nodes of scratch", "node1", "up");
-        Assert.That(await Console.TryAsync(Console.Row("Volumes", "scratch"), "Delete", "Type its name=files"), Does.Contain("not its name"));
-        await DoInRowAsync("Volumes", "scratch", "Delete", "Type its name=scratch");
+        Assert.That(await Console.TryAsync(Console.Row("Volumes", "scratch"), "Delete", "Confirm name=files"), Does.Contain("ype scratch to confirm"));
+        await DoInRowAsync("Volumes", "scratch", "Delete", "Confirm name=scratch");
         await SeeNoAsync("Volumes", "scratch");
     }
 
     [Test]
     public async Task Settings_are_kept_and_a_failed_test_says_why()
     {
-        const string card = "The cluster";
+        const string card = "Cluster settings";
         await Console.GoAsync("Settings");
-        await DoInRowAsync(card, "by mail", "Change", "Mail server=127.0.0.1:2525", "From=nas@example.org", "To=ops@example.org");
-        await DoInRowAsync(card, "by webhook", "Change", "URL=http://127.0.0.1:2526/secret");
-        await DoInRowAsync(card, "to syslog", "Change", "Syslog server=127.0.0.1:2527");
-        await DoInRowAsync(card, "of reads", "Change", "Record who reads which file=on");
+        await DoInRowAsync(card, "Email alerts", "Edit", "SMTP server=127.0.0.1:2525", "From=nas@example.org", "To=ops@example.org");
+        await DoInRowAsync(card, "Webhook alerts", "Edit", "URL=http://127.0.0.1:2526/secret");
+        await DoInRowAsync(card, "to syslog", "Edit", "Syslog server=127.0.0.1:2527");
+        await DoInRowAsync(card, "Read auditing", "Edit", "Record file reads in the audit trail=on");
         Assert.That(await Nasgate.ShellAsync("nasgate setting list"), Does.Contain("ops@example.org").And.Contain(":2527").And.Not.Contain("secret"));
         Assert.That(await Console.TryAsync(Console.Main, "Send a test alert"), Does.Contain("mail: ").And.Contain("webhook: "));
-        foreach (var row in new[] { "by mail", "by webhook", "to syslog" }) await DoInRowAsync(card, row, "Turn off");
+        foreach (var row in new[] { "Email alerts", "Webhook alerts", "to syslog" }) await DoInRowAsync(card, row, "Disable");
 
         await ConsolePage.PressAsync(Console.Main, "dark");
         await Console.Page.ReloadAsync();

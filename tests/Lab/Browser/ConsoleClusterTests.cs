@@ -70,24 +70,24 @@ public sealed class ConsoleClusterTests
         await using var page = await OpenAsync(1 - await OwnerAsync());
         var dead = LabCluster.IdOf(2);
         await _cluster.KillNodeAsync(2);
-        await Expect(page.Main).ToContainTextAsync($"No other node may fail now. Bring it back, or replace it: nasgate node replace {dead}");
+        await Expect(page.Main).ToContainTextAsync($"cannot tolerate another node failure. Bring the node back online, or replace it: nasgate node replace {dead}");
         await page.InspectAsync("Warning");
 
         await page.GoAsync("Nodes");
-        await page.DoAsync(page.Main, "Add node", "Name of the new node=absent", "Address=127.0.0.1:7009");
-        await page.DoAsync(page.Card("Changing to"), "Give up");
-        await Expect(page.Card("Changing to")).ToHaveCountAsync(0);
+        await page.DoAsync(page.Main, "Add node", "New node name=absent", "Address=127.0.0.1:7009");
+        await page.DoAsync(page.Card("Changing members to"), "Abort");
+        await Expect(page.Card("Changing members to")).ToHaveCountAsync(0);
 
         using var spare = await _cluster.Nasgate.NodeAsync("spare", _directory["spare"], 7008, LabEtcd.Options);
-        await page.DoAsync(page.Row("Nodes of", dead), "Replace", "Name of the new node=spare", "Copy at most MiB per second=4");
-        await Expect(page.Card("Changing to")).ToContainTextAsync(" left");
+        await page.DoAsync(page.Row("Nodes of", dead), "Replace", "New node name=spare", "Rate limit (MiB/s)=4");
+        await Expect(page.Card("Changing members to")).ToContainTextAsync(" left");
         await page.InspectAsync("Replacing");
-        await Expect(page.Card("Changing to")).ToHaveCountAsync(0);
-        await Expect(page.Row("Nodes of", "spare")).ToContainTextAsync("has everything");
+        await Expect(page.Card("Changing members to")).ToHaveCountAsync(0);
+        await Expect(page.Row("Nodes of", "spare")).ToContainTextAsync("in sync");
 
         await page.DoAsync(page.Row("Nodes of", "spare"), "Drain");
         await Expect(page.Row("Nodes of", "spare")).ToHaveCountAsync(0);
-        await Expect(page.Card("Changing to")).ToHaveCountAsync(0);
+        await Expect(page.Card("Changing members to")).ToHaveCountAsync(0);
     }
 
     [Test, DependsOnTest(nameof(A_dead_node_is_named_and_replaced_and_others_are_added_and_drained), AllowFailure = true)]
@@ -98,7 +98,7 @@ public sealed class ConsoleClusterTests
         await page.GoAsync("Nodes");
         await page.DoAsync(page.Row("Gateways", $"gw{1 - owner}"), "Move here");
         await Expect(page.Row("Gateways", $"gw{1 - owner}")).ToContainTextAsync("files");
-        Assert.That(await page.TryAsync(page.Main, "Failover drill"), Does.Contain("Nothing was lost"));
+        Assert.That(await page.TryAsync(page.Main, "Failover drill"), Does.Contain("No data was lost"));
     }
 
     [Test, DependsOnTest(nameof(A_volume_is_moved_and_drilled), AllowFailure = true)]
@@ -108,7 +108,7 @@ public sealed class ConsoleClusterTests
         await using var page = await OpenAsync(owner);
         await _cluster[owner].KillAsync();
 
-        await Expect(page.Main).ToContainTextAsync($"This page goes on at gateway gw{1 - owner}");
+        await Expect(page.Main).ToContainTextAsync($"Now connected to gateway gw{1 - owner}");
         await Expect(page.Main).ToContainTextAsync($"Gateway gw{owner} is gone");
         await page.InspectAsync("Failover");
         await page.GoAsync("Files");
@@ -116,7 +116,7 @@ public sealed class ConsoleClusterTests
         using var smb = new SmbTarget(_cluster.Network, _admin, LabGateways.SmbPortOf(1 - owner)).Open();
         smb.WriteAll(@"afterwards\note", "written"u8);
         await page.FollowAsync("afterwards");
-        var download = await page.Page.RunAndWaitForDownloadAsync(() => ConsolePage.PressAsync(page.Row("As they are now", "note"), "Download"));
+        var download = await page.Page.RunAndWaitForDownloadAsync(() => ConsolePage.PressAsync(page.Row("Current files", "note"), "Download"));
         Assert.That(await File.ReadAllTextAsync(await download.PathAsync()), Is.EqualTo("written"));
     }
 
@@ -125,7 +125,7 @@ public sealed class ConsoleClusterTests
     private async Task<ConsolePage> OpenAsync(int gateway)
     {
         var page = await _browser.OpenAsync(LabGateways.ConsoleOf(gateway));
-        await page.LogOnAsync(_admin);
+        await page.LogInAsync(_admin);
         return page;
     }
 }

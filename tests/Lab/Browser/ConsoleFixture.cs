@@ -2,7 +2,7 @@ using static Microsoft.Playwright.Assertions;
 
 namespace Gateway.Lab.Browser;
 
-/// <summary>A gateway on the network, and for each test a page on which an administrator is logged on.</summary>
+/// <summary>A gateway on the network, and for each test a page on which an administrator is logged in.</summary>
 public abstract class ConsoleFixture
 {
     protected const string Address = $"https://{LabNetwork.HostAddress}:8443";
@@ -34,7 +34,7 @@ public abstract class ConsoleFixture
     }
 
     [SetUp]
-    public async Task LogOn() => Console = await OpenAsync(Admin.User);
+    public async Task LogIn() => Console = await OpenAsync(Admin.User);
 
     [TearDown]
     public async Task ClosePage() => await Console.DisposeAsync();
@@ -51,7 +51,7 @@ public abstract class ConsoleFixture
     private protected async Task<ConsolePage> OpenAsync(SmbUser user)
     {
         var page = await Browser.OpenAsync(Address);
-        await page.LogOnAsync(user);
+        await page.LogInAsync(user);
         return page;
     }
 

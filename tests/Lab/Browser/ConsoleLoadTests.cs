@@ -56,14 +56,14 @@ public sealed class ConsoleLoadTests : ConsoleFixture
         var flood = Task.WhenAll(Enumerable.Range(0, 48).Select(_ => FloodAsync(stop.Token)));
         await using (var page = await OpenAsync(Admin.User)) await page.GoAsync("Clients");
         await Console.GoAsync("Files");
-        await SeeAsync("As they are now", ".nasgate-upload-");
+        await SeeAsync("Current files", ".nasgate-upload-");
         Assert.That(await bystander.GoesOnAsync(Soon), bystander.Error);
         await stop.CancelAsync();
         await TestContext.Out.WriteLineAsync($"measured: {(await flood).Sum() / TimeProvider.System.GetElapsedTime(began).TotalSeconds:0} log-ons a second");
         Assert.That(Gateway.OwnBytes, Is.LessThan(600 << 20));
 
         half.Close();
-        await SeeNoAsync("As they are now", ".nasgate-upload-");
+        await SeeNoAsync("Current files", ".nasgate-upload-");
         using var smb = Admin.Open();
         Assert.That(smb.Exists("half"), Is.False);
     }

@@ -46,10 +46,10 @@ internal sealed class ConsolePage : IAsyncDisposable
 
     public ILocator Row(string card, string text) => Card(card).Locator("tbody tr", new() { HasText = text });
 
-    public async Task LogOnAsync(SmbUser user)
+    public async Task LogInAsync(SmbUser user)
     {
-        await SubmitAsync(Main, $"Name={user.Name}", $"Password={user.Password}");
-        await Expect(Card("Who is here")).ToBeVisibleAsync();
+        await SubmitAsync(Main, $"Username={user.Name}", $"Password={user.Password}");
+        await Expect(Card("Connected clients")).ToBeVisibleAsync();
     }
 
     public async Task GoAsync(string title)

@@ -10,7 +10,7 @@ namespace Gateway.Lab.Browser;
 public sealed class ConsoleScreenTests : ConsoleFixture
 {
     private static readonly string[] Screens =
-        ["Audit", "Files", "Snapshots", "Shares", "People", "Quotas", "Clients", "Nodes", "Events", "Settings", "Overview"];
+        ["Audit", "Files", "Snapshots", "Shares", "Users", "Quotas", "Clients", "Nodes", "Events", "Settings", "Overview"];
 
     private SmbTarget _viewer = null!;
     private SmbSession _session = null!;
@@ -75,14 +75,14 @@ public sealed class ConsoleScreenTests : ConsoleFixture
         foreach (var key in new[] { "Tab", "Tab", "Enter" }) await Console.Page.Keyboard.PressAsync(key);
         await Expect(Console.Dialog.GetByLabel("Name")).ToBeFocusedAsync();
         await Console.Page.Keyboard.TypeAsync("typed\n");
-        await SeeAsync("As they are now", "typed");
+        await SeeAsync("Current files", "typed");
         await Expect(Console.Main.GetByRole(AriaRole.Button, new() { Name = "New folder" })).ToBeFocusedAsync();
     }
 
     private async Task InspectAllAsync()
     {
         await Console.GoAsync("Shares");
-        await ConsolePage.PressAsync(Console.Row("Shares over SMB", "accounts"), "Change");
+        await ConsolePage.PressAsync(Console.Row("SMB shares", "accounts"), "Edit");
         await Console.InspectAsync("Form");
         await ConsolePage.PressAsync(Console.Dialog, "Cancel");
         foreach (var screen in Screens)
@@ -92,8 +92,8 @@ public sealed class ConsoleScreenTests : ConsoleFixture
             await Console.InspectAsync(screen);
         }
 
-        await Expect(Console.Main).ToContainTextAsync("Every file is on 3 nodes. 1 may fail");
-        await SeeAsync("Who is here", "NFS 3");
-        await SeeAsync("Who is here", "design", "SMB 3.1.1");
+        await Expect(Console.Main).ToContainTextAsync("Every file is on 3 nodes. Tolerates 1 failure");
+        await SeeAsync("Connected clients", "NFS 3");
+        await SeeAsync("Connected clients", "design", "SMB 3.1.1");
     }
 }

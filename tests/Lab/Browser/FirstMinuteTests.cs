@@ -23,9 +23,9 @@ public sealed class FirstMinuteTests
         var user = SmbUser.New(directory, "nas");
         await using var browser = await LabBrowser.StartAsync(network, directory);
         await using var page = await browser.OpenAsync(link, "Mozilla/5.0 (Windows NT 10.0; Win64; x64)");
-        await Expect(page.Main).ToContainTextAsync("Who may mount");
+        await Expect(page.Main).ToContainTextAsync("Allow access from");
         await page.InspectAsync("Welcome");
-        await ConsolePage.SubmitAsync(page.Main, $"Password for \"nas\"={user.Password}", "Who may mount=My network");
+        await ConsolePage.SubmitAsync(page.Main, $"Password for \"nas\"={user.Password}", "Allow access from=Local network");
         await Expect(page.Main).ToContainTextAsync($@"net use Z: \\{LabNetwork.HostAddress}\files /user:nas");
         await page.InspectAsync("Ready");
         await ConsolePage.PressAsync(page.Main, "Linux");
@@ -36,10 +36,10 @@ public sealed class FirstMinuteTests
         await using (var second = await browser.OpenAsync(link))
         {
             await Expect(second.Main).ToContainTextAsync("this link is used");
-            await second.InspectAsync("LogOn");
+            await second.InspectAsync("Login");
         }
 
-        await using (var remote = await browser.OpenAsync($"https://{LabNetwork.HostAddress}:8443")) await remote.LogOnAsync(user);
+        await using (var remote = await browser.OpenAsync($"https://{LabNetwork.HostAddress}:8443")) await remote.LogInAsync(user);
         guest.Go("line");
         (await guest.ReportAsync(Nasgate.StartMax)).AssertPassed("typed");
         using (var smb = new SmbTarget(network, user).Open()) Assert.That(smb.Exists("hello"));
@@ -51,7 +51,7 @@ public sealed class FirstMinuteTests
 
         await page.FollowAsync("Open the console");
         await page.GoAsync("Settings");
-        await page.DoAsync(page.Row("The cluster", "Network"), "Change", "Who may mount=off");
+        await page.DoAsync(page.Row("Cluster settings", "Network"), "Edit", "Allow access from=off");
         Assert.That(() => network.Mount(200), Throws.Exception);
     }
 }

@@ -18,14 +18,14 @@ const password = {
   autocomplete: "new-password",
   hint: "Administrators need at least 8 characters.",
 } as const;
-const nameOf = (group: Group) => group.name ?? (group.gid === teamGid ? "the team" : `${group.gid}`);
+const nameOf = (group: Group) => group.name ?? (group.gid === teamGid ? "default group" : `${group.gid}`);
 const gidsOf = (values: Record<string, string>) =>
   Object.keys(values)
     .filter((name) => name.startsWith("group ") && values[name])
     .map((name) => Number(name.slice(6)));
 
 const rightsFields = (groups: Group[], user?: User) => ({
-  role: { label: "Role in the console", value: user?.role, choices: roles, hint: roleHint },
+  role: { label: "Console role", value: user?.role, choices: roles, hint: roleHint },
   ...Object.fromEntries(
     groups
       .filter((group) => group.gid !== (user?.gid ?? teamGid))
@@ -38,12 +38,17 @@ const rightsFields = (groups: Group[], user?: User) => ({
 
 const add = (groups: Group[]) =>
   action({
-    title: "Add a person",
+    title: "Add user",
     verb: "Add",
     fields: {
-      name: { label: "Name" },
+      name: { label: "Username" },
       password,
-      uid: { label: "User id", type: "number", optional: true, hint: "As on the NFS clients. Leave it empty for one that nobody has had." },
+      uid: {
+        label: "UID",
+        type: "number",
+        optional: true,
+        hint: "Must match the UID on NFS clients. Leave empty to assign one that has never been used.",
+      },
       ...rightsFields(groups),
     },
     command: ({ name, uid, role, ...rest }) =>
@@ -54,7 +59,7 @@ const add = (groups: Group[]) =>
 
 const change = (user: User, groups: Group[]) =>
   action({
-    title: `Change ${user.name}`,
+    title: `Edit ${user.name}`,
     verb: "Save",
     fields: rightsFields(groups, user),
     command: (values) => command("user set", [user.name], { role: values.role, groups: [gidsOf(values).join()] }),
@@ -63,8 +68,8 @@ const change = (user: User, groups: Group[]) =>
 
 const setPassword = ({ name }: User) =>
   action({
-    title: `Set the password of ${name}`,
-    intro: "All sessions of this person end.",
+    title: `Set password for ${name}`,
+    intro: "All sessions of this user are closed.",
     verb: "Save",
     fields: { password },
     command: () => command("user passwd", [name]),
@@ -74,7 +79,7 @@ const setPassword = ({ name }: User) =>
 const toggle = ({ name, disabled }: User) =>
   action({
     title: `${disabled ? "Enable" : "Disable"} ${name}`,
-    intro: disabled ? "This person can log on again." : "All sessions of this person end, and no new one begins.",
+    intro: disabled ? "The user can log in again." : "All sessions of this user are closed, and the user can no longer log in.",
     verb: disabled ? "Enable" : "Disable",
     command: () => command(disabled ? "user enable" : "user disable", [name]),
     run: () => ask(url`PATCH users/${name}`, { disabled: !disabled }),
@@ -83,7 +88,7 @@ const toggle = ({ name, disabled }: User) =>
 const remove = (kind: "user" | "group", name: string) =>
   action({
     title: `Remove ${name}`,
-    intro: "The files stay. This cannot be undone.",
+    intro: "No files are deleted. This cannot be undone.",
     verb: "Remove",
     grave: true,
     command: () => command(`${kind} remove`, [name]),
@@ -91,30 +96,30 @@ const remove = (kind: "user" | "group", name: string) =>
   });
 
 const addGroup = action({
-  title: "Add a group",
+  title: "Add group",
   verb: "Add",
   fields: {
     name: { label: "Name" },
-    gid: { label: "Group id", type: "number", optional: true, hint: "Leave it empty for one that no group has had." },
+    gid: { label: "GID", type: "number", optional: true, hint: "Leave empty to assign one that has never been used." },
   },
   command: ({ name, gid }) => command("group add", [name], { gid }),
   run: ({ name, gid }) => ask("POST groups", { name, gid: gid ? Number(gid) : null }),
 });
 
-export function People() {
+export function Users() {
   const users = useResource<User[]>("users", 10);
   const groups = useResource<Group[]>("groups", 10);
   const known = groups.value;
   return (
     <>
-      <Card title="Who may log on" tools={known && <Do needs="administrator" label="Add person" icon={Plus} action={add(known)} />}>
+      <Card title="Local users" tools={known && <Do needs="administrator" label="Add user" icon={Plus} action={add(known)} />}>
         <Table
           of={users}
           keyOf={(user) => user.name}
-          empty="There is nobody yet."
+          empty="No users."
           columns={{
             Name: (user) => <Person name={user.name} />,
-            Id: (user) => user.uid,
+            UID: (user) => user.uid,
             Groups: (user) =>
               known
                 ?.filter((group) => group.members.includes(user.name))
@@ -124,7 +129,7 @@ export function People() {
           }}
           actions={(user) => (
             <>
-              {known && <Do needs="administrator" label="Change" action={change(user, known)} />}
+              {known && <Do needs="administrator" label="Edit" action={change(user, known)} />}
               <Do needs="administrator" label="Password" action={setPassword(user)} />
               <Do needs="administrator" label={toggle(user).verb} action={toggle(user)} />
               <Do needs="administrator" label="Remove" action={remove("user", user.name)} />
@@ -136,8 +141,8 @@ export function People() {
         <Table
           of={groups}
           keyOf={(group) => `${group.gid}`}
-          empty="There is no group."
-          columns={{ Name: nameOf, Id: (group) => group.gid, Members: (group) => group.members.join(", ") }}
+          empty="No groups."
+          columns={{ Name: nameOf, GID: (group) => group.gid, Members: (group) => group.members.join(", ") }}
           actions={({ name }) => name && <Do needs="administrator" label="Remove" action={remove("group", name)} />}
         />
       </Card>
