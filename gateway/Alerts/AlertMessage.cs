@@ -7,19 +7,19 @@ internal sealed class AlertMessage(Alert alert, string gateway)
 {
     private readonly HashSet<string> _mailed = [];
 
-    /// <summary>Some recipient has the mail. Another attempt goes only to the others.</summary>
+    /// <summary>At least one recipient has received the mail. A retry goes only to the others.</summary>
     public bool IsMailed => _mailed.Count > 0;
 
-    private string Headline => PlainText.Of(alert.IsFiring ? alert.Summary : $"Over: {alert.Summary}");
+    private string Headline => PlainText.Of(alert.IsFiring ? alert.Summary : $"Resolved: {alert.Summary}");
 
     public Task MailAsync(MailSettings mail, CancellationToken cancellation)
     {
         var advice = alert.IsFiring ? PlainText.Of(alert.Advice) + "\n" : "";
-        var text = $"{Headline}.\n{advice}\nSince {alert.Since:u}, seen by {gateway}.\n";
+        var text = $"{Headline}.\n{advice}\nSince {alert.Since:u}, reported by gateway {gateway}.\n";
         return Mail.SendAsync(mail, $"Nasgate: {Headline}", text, _mailed, cancellation);
     }
 
-    /// <param name="format">Null for the one that the host is known to need.</param>
+    /// <param name="format">Null to detect the format from the URL.</param>
     public Task PostAsync(Uri url, WebhookFormat? format, CancellationToken cancellation) =>
         WebhookPost.SendAsync(url, WebhookBody.Of(format ?? WebhookBody.FormatOf(url), alert, Headline, gateway), cancellation);
 }

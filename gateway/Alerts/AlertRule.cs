@@ -1,8 +1,8 @@
 namespace Gateway.Alerts;
 
 /// <summary>A kind of alert. Those of <c>container/alerts.yml</c> have the same names and times.</summary>
-/// <param name="For">How long it must last before people are told.</param>
-/// <param name="IsSeenByAll">Every gateway finds it, so only one of them tells.</param>
+/// <param name="For">How long it must last before notifications are sent.</param>
+/// <param name="IsSeenByAll">Every gateway detects it, so only one of them sends notifications.</param>
 internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, bool IsSeenByAll = false)
 {
     public static readonly AlertRule NobodyServes = new(nameof(NobodyServes), Severity.Critical, TimeSpan.FromSeconds(10), true);
@@ -19,14 +19,14 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule ClockWentBack = new(nameof(ClockWentBack), Severity.Notice, TimeSpan.Zero);
     public static readonly AlertRule OverQuota = new(nameof(OverQuota), Severity.Notice, TimeSpan.Zero);
 
-    /// <summary>The worst first.</summary>
+    /// <summary>Most severe first.</summary>
     public static readonly AlertRule[] All =
     [
         NobodyServes, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, Unreachable, Damage, LittleRoom, DirectoryMissing, Owed,
         CertificateEnds, AuditNotShipped, ClockWentBack, OverQuota,
     ];
 
-    /// <summary>The place of an alert's rule in <see cref="All"/>.</summary>
+    /// <summary>The index of an alert's rule in <see cref="All"/>.</summary>
     public static int RankOf(Alert alert) => Array.FindIndex(All, rule => rule.Name == alert.Rule);
 
     public static AlertRule Of(Alert alert) => All[RankOf(alert)];

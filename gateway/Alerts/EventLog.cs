@@ -59,7 +59,7 @@ internal sealed partial class EventLog(string file, string gateway, TimeProvider
         }
     }
 
-    [LoggerMessage(220, LogLevel.Warning, "The events in {File} do not outlast a restart: {Cause}")]
+    [LoggerMessage(220, LogLevel.Warning, "Cannot use the event log {File}; events will not survive a restart: {Cause}")]
     private static partial void LogNotKept(ILogger logger, string file, string cause);
 }
 

@@ -9,7 +9,7 @@ internal sealed record Health(HealthState State, string Summary, string Reason)
     /// <param name="gateways">The host of each running gateway; null if it cannot be reached from elsewhere.</param>
     public static Health Of(IReadOnlyList<VolumeReport> volumes, IEnumerable<Alert> alerts, IReadOnlyList<string?> gateways)
     {
-        if (volumes.Count == 0) return new Health(HealthState.Failing, "There is no volume yet", "The gateway is starting.");
+        if (volumes.Count == 0) return new Health(HealthState.Failing, "No volumes yet", "The gateway is starting.");
 
         var unserved = volumes.Where(StatusAlerts.IsUnserved);
         var worst = unserved.Select(StatusAlerts.NotServed).Concat(alerts).Where(alert => alert.Severity > Severity.Notice)
@@ -19,11 +19,11 @@ internal sealed record Health(HealthState State, string Summary, string Reason)
         if (volumes.FirstOrDefault(volume => volume.Role != "owner") is { } unknown)
         {
             return new Health(
-                HealthState.Warning, $"Gateway {unknown.Owner} does not answer",
-                $"It served {unknown.Name}. If it has failed, another gateway takes over. Otherwise check that its HTTPS port is open.");
+                HealthState.Warning, $"Gateway {unknown.Owner} is not responding",
+                $"It was serving {unknown.Name}. If it has failed, a standby takes over. Otherwise, check that its HTTPS port is open.");
         }
 
-        return new Health(HealthState.Well, "Everything is well", Tolerance.Describe(volumes, gateways));
+        return new Health(HealthState.Well, "Healthy", Tolerance.Describe(volumes, gateways));
     }
 }
 

@@ -1,4 +1,4 @@
 namespace Gateway.Alerts;
 
-/// <summary>A path that the text of an alert or event names. The API hides it there from those who may not see it.</summary>
+/// <summary>A path that the text of an alert or event names. The API hides it there from users without access to it.</summary>
 internal sealed record NamedPath(string Volume, string Path);

@@ -4,13 +4,15 @@ using Gateway.Cluster;
 
 namespace Gateway.Alerts;
 
-/// <summary>Sends alerts by mail and by webhook, in order. A way that fails is tried again, and holds up only itself. Any thread.</summary>
+/// <summary>
+/// Sends alerts by mail and by webhook, in order. A failed delivery is retried, and delays only its own channel. Any thread.
+/// </summary>
 internal sealed class Notifier : IAsyncDisposable
 {
     private const int QueuedMax = 256;
     private const int AttemptsMax = 6;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan SendTimeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource _stopping = new();
@@ -38,11 +40,11 @@ internal sealed class Notifier : IAsyncDisposable
     {
         foreach (var way in _ways)
         {
-            if (!way.Queue.Writer.TryWrite(message)) _events.Add(Severity.Warning, $"An alert was not sent by {way.Name}: too many wait");
+            if (!way.Queue.Writer.TryWrite(message)) _events.Add(Severity.Warning, $"Failed to send an alert by {way.Name}: queue full");
         }
     }
 
-    /// <summary>Sends once by all ways that are set, and returns what went wrong.</summary>
+    /// <summary>Sends once on every configured channel, and returns the errors.</summary>
     public async Task<List<string>> TryAsync(AlertMessage message) =>
         [.. (await Task.WhenAll(_ways.Select(way => TrySendAsync(way, message)))).OfType<string>()];
 
@@ -67,12 +69,12 @@ internal sealed class Notifier : IAsyncDisposable
                     problem = await TrySendAsync(way, message);
                 }
 
-                if (problem is not null) _events.Add(Severity.Warning, $"An alert was not sent by {problem}");
+                if (problem is not null) _events.Add(Severity.Warning, $"Failed to send an alert by {problem}");
             }
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
-            // The gateway ends. An alert that still holds is sent after its next start.
+            // The gateway is stopping. An alert that is still active is sent after its next start.
         }
     }
 
@@ -90,7 +92,7 @@ internal sealed class Notifier : IAsyncDisposable
     private async Task<string?> TrySendAsync(Way way, AlertMessage message)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);
-        limit.CancelAfter(Patience);
+        limit.CancelAfter(SendTimeout);
         try
         {
             await way.Send(message, limit.Token);
@@ -98,7 +100,7 @@ internal sealed class Notifier : IAsyncDisposable
         }
         catch (Exception error) when (error is IOException or HttpRequestException or FormatException or OperationCanceledException)
         {
-            return $"{way.Name}: {(limit.IsCancellationRequested ? "no answer in time" : error.GetBaseException().Message)}";
+            return $"{way.Name}: {(limit.IsCancellationRequested ? "timed out" : error.GetBaseException().Message)}";
         }
     }
 

@@ -16,8 +16,8 @@ internal sealed class StatusAlerts
         where certificate.SecondsLeft < CertificateWarning.TotalSeconds
         select AlertRule.CertificateEnds.Raise(
             $"{certificate.Role}/{certificate.Name}",
-            $"The certificate of {certificate.Role} {certificate.Name} is valid until {certificate.Expires:yyyy-MM-dd}",
-            certificate.Role == "console" ? "Replace the file of --https-cert." : "Renew it: nasgate cluster renew --out DIR");
+            $"The certificate of {certificate.Role} {certificate.Name} expires on {certificate.Expires:yyyy-MM-dd}",
+            certificate.Role == "console" ? "Replace the --https-cert file." : "Renew it: nasgate cluster renew --out DIR");
 
     /// <summary>How many more nodes may fail before the volume stops.</summary>
     public static int CountSpareNodes(VolumeReport volume)
@@ -29,9 +29,9 @@ internal sealed class StatusAlerts
     public static bool IsUnserved(VolumeReport volume) => volume.Role == "owner" ? volume.State != "serving" : volume.Owner is null;
 
     public static Alert NotServed(VolumeReport volume) => AlertRule.NobodyServes.Raise(
-        volume.Name, $"Volume {volume.Name} cannot be reached",
-        (volume.Waits.Length > 0 ? $"It waits for {volume.Waits}. " : "")
-        + "Start the nodes and gateways that are down. Clients wait meanwhile.");
+        volume.Name, $"Volume {volume.Name} is unavailable",
+        (volume.Waits.Length > 0 ? $"Waiting for {volume.Waits}. " : "")
+        + "Start the nodes and gateways that are down. Client I/O is blocked until then.");
 
     public IEnumerable<Alert> Find(VolumeReport volume, DateTimeOffset now)
     {
@@ -42,8 +42,8 @@ internal sealed class StatusAlerts
         if (volume.AvailableBytes < volume.TotalBytes / 10)
         {
             yield return AlertRule.LittleRoom.Raise(
-                volume.Name, $"Volume {volume.Name} is more than nine tenths full",
-                "Delete files or snapshots, or replace the nodes by larger ones.");
+                volume.Name, $"Volume {volume.Name} is more than 90% full",
+                "Delete files or snapshots, or replace the nodes with larger ones.");
         }
 
         if (volume.ClockStep is { } step)
@@ -51,7 +51,7 @@ internal sealed class StatusAlerts
             var span = TimeSpan.FromSeconds(step.Seconds).ToString(@"d\d\ hh\:mm\:ss", CultureInfo.InvariantCulture);
             yield return AlertRule.ClockWentBack.Raise(
                 volume.Name, $"The clock of volume {volume.Name} went back by {span} at {step.At:u}",
-                "Check the time on all gateways. Files and snapshots from while it was wrong keep their wrong times.");
+                "Check the time on all gateways. Files and snapshots created while the clock was wrong keep their timestamps.");
         }
     }
 
@@ -60,15 +60,16 @@ internal sealed class StatusAlerts
         var subject = $"{volume.Name}/{node.Id}";
         if (node.State != "up")
         {
-            var risk = CountSpareNodes(volume) == 0 ? "No other node may fail now. " : "";
+            var risk = CountSpareNodes(volume) == 0 ? "The volume cannot tolerate another node failure. " : "";
             yield return AlertRule.NodeAway.Raise(
                 subject, $"Node {node.Id} of volume {volume.Name} is {node.State}",
-                $"{risk}Bring it back, or replace it: nasgate node replace {node.Id} NEW --volume {volume.Name}");
+                $"{risk}Bring the node back online, or replace it: nasgate node replace {node.Id} NEW --volume {volume.Name}");
         }
         else if (node.OwedSlices > 0 && volume.Change is null)
         {
             yield return AlertRule.Owed.Raise(
-                subject, $"{node.Id} lacks some content of {volume.Name}", "It is copied in the background. To hurry: nasgate heal --now");
+                subject, $"Node {node.Id} of volume {volume.Name} needs healing",
+                "Missing data is copied in the background. To speed this up: nasgate heal --now");
         }
 
         if (node.DamageFound == 0) _damage.Remove(subject);
@@ -76,8 +77,8 @@ internal sealed class StatusAlerts
         if (_damage.TryGetValue(subject, out var last) && now - last.At < DamageShown)
         {
             yield return AlertRule.Damage.Raise(
-                subject, $"Content of {volume.Name} was damaged on {node.Id}",
-                "It is repaired from the other nodes. Check the disk, then run: nasgate verify");
+                subject, $"Corrupt data found on node {node.Id} of volume {volume.Name}",
+                "It is repaired automatically from the other nodes. Check the disk, then run: nasgate verify");
         }
     }
 }

@@ -4,7 +4,7 @@ using Gateway.Sockets;
 
 namespace Gateway.Alerts;
 
-/// <summary>Says which failures a healthy cluster outlives. Machines are told apart by their addresses.</summary>
+/// <summary>Describes which failures a healthy cluster tolerates. Machines are identified by their addresses.</summary>
 internal static class Tolerance
 {
     private const string ThisMachine = "localhost";
@@ -14,18 +14,22 @@ internal static class Tolerance
     {
         var copies = volumes.Min(volume => volume.Nodes.Count(node => node.Role == "member"));
         var spare = volumes.Min(StatusAlerts.CountSpareNodes);
-        var nodes = $"Every file is on {copies} node{(copies == 1 ? "" : "s")}. {(spare > 0 ? spare : "None")} may fail.";
-        if (volumes.All(volume => volume.Nodes.All(node => MachineOf(node) == ThisMachine))) return $"{nodes} All are on this machine.";
+        var tolerance = spare > 0 ? $"Tolerates {spare} failure{(spare == 1 ? "" : "s")}." : "Cannot tolerate a node failure.";
+        var nodes = $"Every file is on {copies} node{(copies == 1 ? "" : "s")}. {tolerance}";
+        if (volumes.All(volume => volume.Nodes.All(node => MachineOf(node) == ThisMachine)))
+            return $"{nodes} All nodes are on this machine.";
 
-        var shared = spare > 0 && volumes.Any(HangsOnOneMachine) ? " But too many share a machine: without it, clients wait." : "";
-        var gateway = gateways.Count < 2 ? "There is only one gateway: without it or its machine, clients wait."
+        var shared = spare > 0 && volumes.Any(DependsOnOneMachine)
+            ? " However, too many nodes share one machine, which is a single point of failure."
+            : "";
+        var gateway = gateways.Count < 2 ? "There is only one gateway, which is a single point of failure."
             : gateways.All(host => host is not null) && gateways.DistinctBy(host => MachineOf(host!)).Count() == 1
-                ? "All gateways share a machine: without it, clients wait."
+                ? "All gateways share one machine, which is a single point of failure."
             : "If a gateway fails, another takes over.";
         return $"{nodes}{shared} {gateway}";
     }
 
-    private static bool HangsOnOneMachine(VolumeReport volume) =>
+    private static bool DependsOnOneMachine(VolumeReport volume) =>
         volume.Nodes.Where(node => node.Role != "learner").CountBy(MachineOf).Max(machine => machine.Value)
         > StatusAlerts.CountSpareNodes(volume);
 

@@ -7,7 +7,7 @@ namespace Gateway.Alerts;
 /// <summary>An alert in the format of a webhook.</summary>
 internal static class WebhookBody
 {
-    /// <summary>Discord takes 2,000, and Google Chat more.</summary>
+    /// <summary>Discord accepts 2,000 characters, Google Chat more.</summary>
     private const int LettersMax = 1900;
 
     public static WebhookFormat FormatOf(Uri url)
@@ -15,7 +15,7 @@ internal static class WebhookBody
         if (IsIn("chat.googleapis.com")) return WebhookFormat.Google;
         if (IsIn("logic.azure.com") || IsIn("api.powerplatform.com")) return WebhookFormat.Teams;
 
-        // With this ending, Discord takes the format of Slack.
+        // With this suffix, Discord accepts Slack's format.
         if (url.AbsolutePath.TrimEnd('/').EndsWith("/slack", StringComparison.Ordinal)) return WebhookFormat.Json;
         return IsIn("discord.com") || IsIn("discordapp.com") ? WebhookFormat.Discord : WebhookFormat.Json;
 
@@ -47,7 +47,7 @@ internal static class WebhookBody
         return body;
     }
 
-    // Users choose the names of directories, and chat servers take these signs for links and mentions.
+    // Users choose the names of directories, and chat servers interpret these characters as links and mentions.
     private static string WithoutMarkup(string text) =>
         text.Replace('<', '‹').Replace('>', '›').Replace("](", "] (", StringComparison.Ordinal);
 

@@ -9,11 +9,11 @@ internal static class WebhookPost
     private const int ReadBytesMax = 4096;
     private const int ShownLettersMax = 300;
 
-    /// <summary>Shorter parts of a URL are taken for words, not for secrets.</summary>
+    /// <summary>Shorter parts of a URL are treated as ordinary words, not as secrets.</summary>
     private const int SecretLettersMin = 6;
 
     /// <param name="url">A name and password in it are sent by basic authentication (RFC 7617).</param>
-    /// <exception cref="IOException">The server has refused. The message has the beginning of its answer.</exception>
+    /// <exception cref="IOException">The server returned an error. The message includes the start of its response.</exception>
     public static async Task SendAsync(Uri url, JsonObject body, CancellationToken cancellation)
     {
         using var client = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false });
@@ -30,7 +30,7 @@ internal static class WebhookPost
         var words = WithoutSecrets(Encoding.UTF8.GetString(answer, 0, count), url)
             .Split(default(char[]), StringSplitOptions.RemoveEmptyEntries);
         var text = PlainText.Of(string.Concat(string.Join(' ', words).EnumerateRunes().Take(ShownLettersMax)));
-        throw new IOException($"{url.Host} has answered {(int)response.StatusCode}{(text.Length > 0 ? $": {text}" : "")}");
+        throw new IOException($"{url.Host} returned HTTP {(int)response.StatusCode}{(text.Length > 0 ? $": {text}" : "")}");
     }
 
     private static string CredentialsOf(Uri url) => Convert.ToBase64String(

@@ -20,7 +20,7 @@ public sealed class AlertBookTests
         Assert.That(Look(14, Away), Is.EqualTo("n1 is down"));
         Assert.That(Look(309, Away), Is.Empty);
         Assert.That(Look(310, Away) + Look(999, Away), Is.EqualTo("firing"));
-        Assert.That(Look(1000), Is.EqualTo("Over: n1 is down, resolved"));
+        Assert.That(Look(1000), Is.EqualTo("Resolved: n1 is down, resolved"));
         Assert.That(_book.Shown, Is.Empty);
     }
 

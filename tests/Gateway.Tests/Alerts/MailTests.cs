@@ -43,7 +43,7 @@ public sealed class MailTests
             var heard = TakeAsync(server);
             await Assert.ThatAsync(
                 () => Mail.SendAsync(mail, "subject", "text", served, default),
-                Throws.TypeOf<IOException>().With.Message.StartWith("gone@example.org was refused (550 no such user)"));
+                Throws.TypeOf<IOException>().With.Message.StartWith("gone@example.org was rejected (550 no such user)"));
             return await heard;
         }
 

@@ -47,7 +47,7 @@ public sealed class NotifierTests : ApiFixture
             Assert.That(await MailTests.TakeAsync(smtp).WaitAsync(Patience), Does.Contain(summary));
         }
 
-        Assert.That(events.Events[^1].Text, Does.Contain("gone@example.org was refused"));
+        Assert.That(events.Events[^1].Text, Does.Contain("gone@example.org was rejected"));
     }
 
     private sealed class StoppedTime : TimeProvider

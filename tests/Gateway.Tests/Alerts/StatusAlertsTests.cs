@@ -44,21 +44,21 @@ public sealed class StatusAlertsTests
     [Test]
     public void The_sentence_names_the_worst()
     {
-        Assert.That(SentenceOf(With(Up)), Is.EqualTo("Everything is well"));
+        Assert.That(SentenceOf(With(Up)), Is.EqualTo("Healthy"));
         Assert.That(SentenceOf(With(Up with { OwedSlices = 1 })), Does.Contain("lacks"));
-        Assert.That(SentenceOf(With(Up with { OwedSlices = 1 }) with { AvailableBytes = 9 }), Does.Contain("nine tenths"));
+        Assert.That(SentenceOf(With(Up with { OwedSlices = 1 }) with { AvailableBytes = 9 }), Does.Contain("90% full"));
         Assert.That(SentenceOf(With(Up with { DamageFound = 1 }) with { AvailableBytes = 9 }), Does.Contain("damaged"));
         Assert.That(SentenceOf(With(Up with { DamageFound = 1, State = "down" })), Does.Contain("is down"));
-        Assert.That(SentenceOf(With(Up with { State = "down" }) with { State = "waiting" }), Does.Contain("cannot be reached"));
-        Assert.That(SentenceOf(With(Up) with { Role = "standby", Owner = "gw2" }), Does.Contain("gw2 does not answer"));
+        Assert.That(SentenceOf(With(Up with { State = "down" }) with { State = "waiting" }), Does.Contain("is unavailable"));
+        Assert.That(SentenceOf(With(Up) with { Role = "standby", Owner = "gw2" }), Does.Contain("gw2 is not responding"));
     }
 
-    [TestCase("a b c", "a", "1 may fail. There is only one gateway: without it or its machine, clients wait.")]
-    [TestCase("a b c", "a b", "1 may fail. If a gateway fails, another takes over.")]
-    [TestCase("a b c", "d d", "1 may fail. All gateways share a machine: without it, clients wait.")]
-    [TestCase("a a c", "a c", "1 may fail. But too many share a machine: without it, clients wait. If a gateway fails, another takes over.")]
-    [TestCase("a a b b c", "a c", "2 may fail. If a gateway fails, another takes over.")]
-    [TestCase("127.0.0.1 127.0.0.2 localhost", "a b", "1 may fail. All are on this machine.")]
+    [TestCase("a b c", "a", "Tolerates 1 failure. There is only one gateway, which is a single point of failure.")]
+    [TestCase("a b c", "a b", "Tolerates 1 failure. If a gateway fails, another takes over.")]
+    [TestCase("a b c", "d d", "Tolerates 1 failure. All gateways share one machine, which is a single point of failure.")]
+    [TestCase("a a c", "a c", "Tolerates 1 failure. However, too many nodes share one machine, which is a single point of failure. If a gateway fails, another takes over.")]
+    [TestCase("a a b b c", "a c", "Tolerates 2 failures. If a gateway fails, another takes over.")]
+    [TestCase("127.0.0.1 127.0.0.2 localhost", "a b", "Tolerates 1 failure. All nodes are on this machine.")]
     public void The_tolerance_counts_machines_and_gateways(string nodes, string gateways, string expected)
     {
         var volume = With(Up) with { Nodes = [.. nodes.Split(' ').Select((host, at) => Up with { Address = $"{host}:{7001 + at}" })] };

@@ -48,7 +48,7 @@ public sealed class WebhookTests
 
         await Assert.ThatAsync(
             () => WebhookPost.SendAsync(new Uri($"http://nas:p%40ss@{server.LocalEndpoint}/hook/T0ps3cret"), [], default),
-            Throws.TypeOf<IOException>().With.Message.EqualTo("127.0.0.1 has answered 404: no such hook: /hook/… for …"));
+            Throws.TypeOf<IOException>().With.Message.EqualTo("127.0.0.1 returned HTTP 404: no such hook: /hook/… for …"));
 
         Assert.That((await heard).Headers, Does.Contain($"Authorization: Basic {Convert.ToBase64String("nas:p@ss"u8)}"));
     }
