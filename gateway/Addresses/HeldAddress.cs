@@ -111,7 +111,7 @@ internal sealed class HeldAddress
             await Task.Delay(RenewalInterval, _time, _released.Token);
             if (!await IsOwnedAsync())
             {
-                Report("its volume is not known to be owned here");
+                Report("cannot confirm that this gateway owns its volume");
                 continue;
             }
 

@@ -47,7 +47,7 @@ internal static class HookProgram
         }
         catch (Win32Exception error)
         {
-            return ("", $"it cannot be started: {error.Message}");
+            return ("", $"cannot start it: {error.Message}");
         }
 
         using var timeout = new CancellationTokenSource(Timeout, time);
@@ -64,7 +64,7 @@ internal static class HookProgram
         catch (OperationCanceledException) when (timeout.IsCancellationRequested && !cancellation.IsCancellationRequested)
         {
             process.Kill(entireProcessTree: true);
-            return (Text(output), $"it did not end within {Timeout.TotalSeconds:0} s");
+            return (Text(output), $"timed out after {Timeout.TotalSeconds:0} s");
         }
         catch (OperationCanceledException)
         {
@@ -78,7 +78,7 @@ internal static class HookProgram
 
         return (Text(output), process.ExitCode == 0
             ? ""
-            : string.Create(CultureInfo.InvariantCulture, $"it ended with {process.ExitCode}"));
+            : string.Create(CultureInfo.InvariantCulture, $"exit code {process.ExitCode}"));
     }
 
     /// <summary>Reads to the end, or until cancelled.</summary>

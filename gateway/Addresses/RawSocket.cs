@@ -59,7 +59,7 @@ internal sealed partial class RawSocket : IDisposable
     {
         ReadOnlySpan<long> oneSecond = [1, 0];
         if (SetOption(_handle, SocketLevel, option, MemoryMarshal.AsBytes(oneSecond), 2 * sizeof(long)) != 0)
-            throw new NetworkRefusedException("bound the waiting of a socket", Marshal.GetLastPInvokeError());
+            throw new NetworkRefusedException("set a socket timeout", Marshal.GetLastPInvokeError());
     }
 
     [LibraryImport("libc", EntryPoint = "socket", SetLastError = true)]

@@ -46,7 +46,7 @@ internal static class RouteLink
     private static void Order(byte[] request, string what)
     {
         if (!RouteMessage.TryReadError(Ask(request, what), Sequence, out var errno))
-            throw new IOException($"cannot {what}: the kernel's answer is not understood");
+            throw new IOException($"cannot {what}: unexpected reply from the kernel");
         if (errno != 0) throw new NetworkRefusedException(what, errno);
     }
 

@@ -20,7 +20,7 @@ internal static class TickleAck
     /// <exception cref="NetworkRefusedException">The segment was not sent.</exception>
     public static void Send(IEnumerable<ClientConnection> connections)
     {
-        const string What = "tell a client that its connection is over";
+        const string What = "send a tickle ACK to a client";
         foreach (var family in connections.GroupBy(connection => connection.Client.AddressFamily))
         {
             var isIPv6 = family.Key == AddressFamily.InterNetworkV6;

@@ -42,7 +42,7 @@ internal sealed class BlockReader(AuditQuery query) : IDisposable
                 continue;
 
             var record = AuditLines.TryParse(Encoding.UTF8.GetString(line));
-            records.Add(record ?? throw new InvalidDataException("A line is no record."));
+            records.Add(record ?? throw new InvalidDataException("A line is not a valid record."));
         }
 
         return records;

@@ -65,7 +65,7 @@ internal sealed class SyslogShipper : IAsyncDisposable
             {
                 if (_stopping.IsCancellationRequested) return;
 
-                var problem = error is OperationCanceledException ? "The server does not answer." : error.GetBaseException().Message;
+                var problem = error is OperationCanceledException ? "The server is not responding." : error.GetBaseException().Message;
                 if (Problem is null) Log.NotShipped(_logger, problem);
                 pause = Problem is null ? Pause : TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, PauseMax.Ticks));
                 Problem = problem;

@@ -62,7 +62,7 @@ internal sealed class Administration : IAsyncDisposable
             var next = change(Learn(value).WithoutExpired(_time.GetUtcNow()));
             int[] counts = [next.Groups.Count, next.Tokens.Count, next.EndedSessions.Count, next.Silences.Count];
             if (counts.Max() > AdministrationRecord.EntriesMax)
-                throw new StartException($"there are {AdministrationRecord.EntriesMax} of these already, which is the limit");
+                throw new StartException($"the limit of {AdministrationRecord.EntriesMax} entries has been reached");
 
             var json = ClusterJson.Write(next, ClusterJson.TypeWithDefaults<AdministrationRecord>());
             written = await _control.CompareAndSetAsync(AdministrationRecord.Key, value?.Version ?? 0, json, cancellation);

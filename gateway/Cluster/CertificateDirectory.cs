@@ -32,7 +32,7 @@ internal sealed class CertificateDirectory(string directory, TimeProvider time)
     public IReadOnlyList<CertificateNote> Make(string? secretFile, CertificateHolders holders, TimeSpan life) => Try(() =>
     {
         if (Directory.Exists(directory) && Directory.EnumerateFileSystemEntries(directory).Any())
-            throw new StartException($"{directory} is not empty; nothing is overwritten");
+            throw new StartException($"{directory} is not empty; refusing to overwrite it");
 
         // An incomplete directory would look complete. So it is created under another name, and renamed at the end.
         var parent = Path.GetDirectoryName(directory)!;
@@ -97,7 +97,7 @@ internal sealed class CertificateDirectory(string directory, TimeProvider time)
         foreach (var file in CertificateFiles())
         {
             if (!authority.HasIssued(File.ReadAllText(file)))
-                throw new StartException($"{file} is still of an older authority: nasgate cluster renew, and let it be read first");
+                throw new StartException($"{file} was issued by an older CA: run nasgate cluster renew and deploy the result first");
         }
 
         Write(AuthoritiesFile, authority.CertificatePem, Everybody);
@@ -125,7 +125,7 @@ internal sealed class CertificateDirectory(string directory, TimeProvider time)
     private LinkAuthority ReadAuthority()
     {
         var (certificates, key) = (Path.Combine(directory, AuthoritiesFile), Path.Combine(directory, AuthorityKeyFile));
-        if (!File.Exists(key)) throw new StartException($"there is no {key}: nasgate cluster init makes one");
+        if (!File.Exists(key)) throw new StartException($"{key} does not exist: nasgate cluster init creates it");
         return LinkAuthority.Read(File.ReadAllText(certificates), File.ReadAllText(key));
     }
 

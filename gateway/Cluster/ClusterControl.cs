@@ -92,8 +92,8 @@ internal sealed class ClusterControl : IDisposable
                 if (record.Format == ClusterRecord.FormatNow && record.Cluster == _cluster) return;
 
                 throw new StartException(record.Cluster == _cluster
-                    ? $"the control plane has the form {record.Format}, of another version of this program"
-                    : $"the control plane is of the cluster {record.Cluster}, and the secret of {_cluster}");
+                    ? $"the control plane has format {record.Format}, which this version of nasgate does not support"
+                    : $"the control plane belongs to cluster {record.Cluster}, but the secret belongs to {_cluster}");
             }
 
             var first = new ClusterRecord { Format = ClusterRecord.FormatNow, Cluster = _cluster };

@@ -37,15 +37,15 @@ internal sealed record ClusterDocument(Guid Cluster, IReadOnlyDictionary<string,
     /// <exception cref="StartException">The text is not an exported cluster.</exception>
     public static ClusterDocument Parse(string text)
     {
-        if (text.Length > CharactersMax) throw new StartException("that is too long for an exported cluster");
+        if (text.Length > CharactersMax) throw new StartException("the input is too large for a cluster export");
         try
         {
             if (JsonNode.Parse(text, documentOptions: WrittenJson.Options) is not JsonObject root)
-                throw Wrong("it has to be one object: { … }");
+                throw Wrong("expected a single object: { … }");
             if (root["format"] is not JsonValue format || !format.TryGetValue(out int number) || number != FormatNow)
-                throw new StartException($"that is no exported cluster, or one of another version: \"format\" is not {FormatNow}");
+                throw new StartException($"not a cluster export, or an unsupported version: \"format\" is not {FormatNow}");
             if (root["cluster"] is not JsonValue id || !id.TryGetValue(out Guid cluster))
-                throw Wrong("\"cluster\" is not the id of a cluster");
+                throw Wrong("\"cluster\" is not a valid cluster ID");
             if (root["values"] is not JsonObject all) throw Wrong("\"values\" is not an object: { … }");
 
             var values = new SortedDictionary<string, JsonNode>(StringComparer.Ordinal);
@@ -84,5 +84,5 @@ internal sealed record ClusterDocument(Guid Cluster, IReadOnlyDictionary<string,
         }
     }
 
-    private static StartException Wrong(string problem, Exception? cause = null) => new($"that is no exported cluster: {problem}", cause);
+    private static StartException Wrong(string problem, Exception? cause = null) => new($"not a valid cluster export: {problem}", cause);
 }

@@ -21,7 +21,7 @@ internal static class ClusterImport
         if (document.Cluster != cluster)
         {
             throw new StartException(
-                $"the file is of cluster {document.Cluster}, and the secret of cluster {cluster}: name the --secret-file of the former");
+                $"the file belongs to cluster {document.Cluster}, but the secret to cluster {cluster}: use the matching --secret-file");
         }
 
         RecordCheck.RequireReadable(document);
@@ -33,14 +33,14 @@ internal static class ClusterImport
         var others = changes.Where(change => change is { Before: not null, Key: not RetiredIds.Key })
             .Select(change => change.Key).ToArray();
         if (others.Length > 0 && !overwrites)
-            throw new StartException($"there are other values already: {string.Join(", ", others)}; --overwrite replaces them");
+            throw new StartException($"keys already exist with different values: {string.Join(", ", others)}; --overwrite replaces them");
 
         // Retired ids only grow. They come first, because an interrupted import may have replaced their users already.
         foreach (var change in changes.OrderBy(change => change.Key != RetiredIds.Key))
         {
             var version = change.Before?.Version ?? 0;
             if (await control.CompareAndSetAsync(change.Key, version, change.Json.ToJsonString(), cancellation) is null)
-                throw new StartException($"{change.Key} was changed by somebody else meanwhile: look, and do it again");
+                throw new StartException($"{change.Key} was changed concurrently: check it, then repeat the import");
         }
 
         return changes.Count(change => document.Values.ContainsKey(change.Key));
@@ -62,7 +62,7 @@ internal static class ClusterImport
     private static void RequireNobodyRuns(ControlView present)
     {
         if (present.Values.Keys.FirstOrDefault(ClusterDocument.IsPresence) is { } running)
-            throw new StartException($"a gateway runs, or has ended just now: {running}");
+            throw new StartException($"a gateway is running, or stopped moments ago: {running}");
     }
 
     // Nodes refuse older members and epochs. So a volume with an older record could not be served any more.
@@ -77,7 +77,7 @@ internal static class ClusterImport
             {
                 throw new StartException(
                     $"{key} is at epoch {now.Epoch} and generation {now.Generation}, "
-                    + $"and in the file at {then.Epoch} and {then.Generation}: "
+                    + $"but the file has {then.Epoch} and {then.Generation}: "
                     + "the file is older, nothing was changed");
             }
         }
@@ -92,7 +92,7 @@ internal static class ClusterImport
 
             var deleted = DeletedVolumes.Key(id);
             if (present.Values.ContainsKey(deleted) && !document.Values.ContainsKey(deleted))
-                throw new StartException($"{key} is of a volume that was deleted since: the file is older, nothing was changed");
+                throw new StartException($"{key} belongs to a volume that has since been deleted: the file is older, nothing was changed");
         }
     }
 

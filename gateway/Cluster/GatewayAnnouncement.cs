@@ -60,7 +60,7 @@ internal sealed class GatewayAnnouncement : IAsyncDisposable
         {
             await using var presence = await _control.AnnounceAsync(
                 GatewayRecord.Prefix + _gateway, _json, TimeToLive, _stopping.Token);
-            if (presence is null) return "one of this name runs, or has ended just now";
+            if (presence is null) return "a gateway with this name is running, or stopped moments ago";
 
             Log.Announced(_logger, _gateway);
             await presence.Lost.WaitAsync(_stopping.Token);

@@ -11,7 +11,7 @@ namespace Gateway.Cluster;
 internal sealed class NodeRegistry(IControlPlane control, ILogger logger)
 {
     /// <summary>The secret names the cluster, and one etcd can hold several.</summary>
-    private const string OtherCluster = "a node that runs and is missing here has another secret or another control plane";
+    private const string OtherCluster = "if a missing node is running, it uses a different secret or control plane";
 
     /// <summary>Registers the address of a node, and keeps the other properties of its record.</summary>
     /// <param name="address">Where gateways and other nodes reach it.</param>
@@ -75,14 +75,14 @@ internal sealed class NodeRegistry(IControlPlane control, ILogger logger)
             }
 
             var present = members.Count - missing.Length;
-            var names = missing.Length == 0 ? "" : $", but not {string.Join(", ", missing)}";
-            var reason = $"{wanted} nodes to register: {present} have{names}; {OtherCluster}";
+            var names = missing.Length == 0 ? "" : $", missing {string.Join(", ", missing)}";
+            var reason = $"{wanted} nodes to register: {present} registered{names}; {OtherCluster}";
             waits(reason);
             if (!isTold) Log.WaitsForNodes(logger, volume, reason);
             isTold = true;
         }
 
-        throw new ControlPlaneException("The nodes are no longer told.");
+        throw new ControlPlaneException("The watch of the node registrations has ended.");
     }
 
     /// <exception cref="StartException">The value is not the record of a node.</exception>
@@ -91,7 +91,7 @@ internal sealed class NodeRegistry(IControlPlane control, ILogger logger)
     /// <exception cref="StartException">The node's registered address is invalid.</exception>
     public static HostPort PlaceOf(string name, NodeRecord node) => HostPort.TryParse(node.Address, out var place)
         ? place
-        : throw new StartException($"node {name} is registered at '{node.Address}', which is no address");
+        : throw new StartException($"node {name} is registered at '{node.Address}', which is not a valid address");
 
     // Treats a record that cannot be read like a missing one: logs it once, and waits for a better one.
     private Dictionary<string, NodeAddress> ReadAll(ControlView view, HashSet<string> told)

@@ -40,7 +40,7 @@ internal static class RecordCheck
 
     private static void RequireReadable(Guid cluster, string key, ControlValue value)
     {
-        if (ClusterDocument.IsPresence(key)) throw Wrong(key, "only a running process announces that it runs");
+        if (ClusterDocument.IsPresence(key)) throw Wrong(key, "this key can only be written by a running process");
 
         if (key == ClusterRecord.Key) RequireCluster(cluster, value);
         else if (key == ExportsRecord.Key) SharingRecords.ReadExports(value, Source);
@@ -57,21 +57,22 @@ internal static class RecordCheck
     private static void RequireCluster(Guid cluster, ControlValue value)
     {
         var record = ClusterJson.Read(ClusterRecord.Key, value, ClusterJson.Default.ClusterRecord, Source);
-        if (record.Format != ClusterRecord.FormatNow) throw Wrong(ClusterRecord.Key, "it has the form of another version of this program");
-        if (record.Cluster != cluster) throw Wrong(ClusterRecord.Key, $"it is of {record.Cluster}, and the file of {cluster}");
+        if (record.Format != ClusterRecord.FormatNow)
+            throw Wrong(ClusterRecord.Key, "its format is not supported by this version of nasgate");
+        if (record.Cluster != cluster) throw Wrong(ClusterRecord.Key, $"it belongs to cluster {record.Cluster}, but the file to {cluster}");
     }
 
     private static void RequireUsers(ControlValue value)
     {
         if (UserList.Parse(value.Json).RepeatedNames() is [var name, ..])
-            throw Wrong(UserDirectory.Key, $"two users are called '{UserName.ForLog(name)}', in which upper and lower case are the same");
+            throw Wrong(UserDirectory.Key, $"duplicate user name '{UserName.ForLog(name)}' (names are case-insensitive)");
     }
 
     private static void RequireVolume(string volume, ControlValue value)
     {
         var record = VolumeRecords.Read(volume, value);
         if (record.Members is not { Count: > 0 } || record.AllMembers().Any(member => string.IsNullOrEmpty(member.NodeId)))
-            throw Wrong(VolumeRecords.Prefix + volume, "it has no members, or one without a name");
+            throw Wrong(VolumeRecords.Prefix + volume, "it has no members, or a member without a name");
     }
 
     private static JsonTypeInfo? TypeOf(string key) => key switch

@@ -35,7 +35,7 @@ internal static partial class SharedSecret
         catch (FormatException)
         {
             throw new StartException(
-                $"the secret file {path} must hold {SecretBytes} bytes as hex: copy it again from a machine of the cluster that works");
+                $"the secret file {path} must contain {SecretBytes} bytes in hex: copy it again from a working machine of the cluster");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or DiskException)
         {

@@ -46,7 +46,7 @@ internal static class SharingRecords
         try
         {
             if (exports.Any(export => export is null || export.Clients.Any(client => client is null)))
-                throw new ExportException("one of them, or of their clients, is null");
+                throw new ExportException("an export or one of its clients is null");
 
             ExportTable.Check(exports, _ => true);
             return exports;
@@ -66,7 +66,7 @@ internal static class SharingRecords
     {
         var shares = ClusterJson.Read(SharesRecord.Key, value, ClusterJson.TypeWithDefaults<SharesRecord>(), source).Shares;
         var problem = shares.Any(share => share is null || share.Hide.Any(pattern => pattern is null))
-            ? "one of them, or of the names they hide, is null"
+            ? "a share or one of its hidden names is null"
             : ShareSettings.Problem(shares);
         return problem is null ? shares : throw new StartException($"{SharesRecord.Key} in {source}: {problem}");
     }

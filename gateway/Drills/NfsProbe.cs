@@ -41,7 +41,7 @@ internal sealed class NfsProbe : IDisposable
         {
             client.Dispose();
             cancellation.ThrowIfCancellationRequested();
-            throw new IOException($"{server} does not answer: {error.Message}", error);
+            throw new IOException($"{server} is not responding: {error.Message}", error);
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed class NfsProbe : IDisposable
             writer => new DirPathArgs { Path = Encoding.UTF8.GetBytes(export) }.Write(writer), cancellation);
         return MntRes.TryParse(result.Span, out var mounted) && mounted.Status == MountStatus.Ok
             ? new Nfs3Handle(mounted.Handle)
-            : throw new IOException($"{export} cannot be mounted");
+            : throw new IOException($"cannot mount {export}");
     }
 
     /// <summary>Calls an NFS procedure, and returns the encoded result.</summary>
@@ -77,11 +77,11 @@ internal sealed class NfsProbe : IDisposable
             var record = await ReadAsync(stream, either.Token);
             return RpcReplyHeader.TryParse(record.Span, out var header) && header.Succeeded && header.Xid == xid
                 ? record[header.HeaderBytes..]
-                : throw new IOException("what answers is no NFS server");
+                : throw new IOException("the peer is not an NFS server");
         }
         catch (OperationCanceledException error) when (!cancellation.IsCancellationRequested)
         {
-            throw new IOException("there was no answer in time", error);
+            throw new IOException("the request timed out", error);
         }
     }
 
@@ -106,7 +106,7 @@ internal sealed class NfsProbe : IDisposable
             await stream.ReadExactlyAsync(mark, cancellation);
             var fragment = BinaryPrimitives.ReadUInt32BigEndian(mark);
             var bytes = (int)(fragment & 0x7FFF_FFFF);
-            if (record.Length + bytes > ReplyBytesMax) throw new IOException("an answer is too long");
+            if (record.Length + bytes > ReplyBytesMax) throw new IOException("the reply is too long");
             var content = new byte[bytes];
             await stream.ReadExactlyAsync(content, cancellation);
             record.Write(content);

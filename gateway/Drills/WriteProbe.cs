@@ -37,7 +37,7 @@ internal sealed class WriteProbe(
     public async Task BeginAsync(CancellationToken cancellation)
     {
         var status = await UntilAnsweredAsync(MakeAsync, cancellation);
-        if (status != Nfs3Status.Ok) throw new IOException($"no file can be made in {export}: {status}");
+        if (status != Nfs3Status.Ok) throw new IOException($"cannot create a file in {export}: {status}");
         _lastAcknowledged = time.GetTimestamp();
     }
 
@@ -114,9 +114,9 @@ internal sealed class WriteProbe(
                 Attributes = new Nfs3SetAttributes { Mode = 0x180 },
             }.Write(writer),
             cancellation);
-        if (!NewObjectRes.TryParse(result.Span, out var made)) throw new IOException("what answers is no NFS server");
+        if (!NewObjectRes.TryParse(result.Span, out var made)) throw new IOException("the peer is not an NFS server");
         if (made.Status != Nfs3Status.Ok) return made.Status;
-        if (made.Handle is not { } handle) throw new IOException("a file was made without a handle");
+        if (made.Handle is not { } handle) throw new IOException("CREATE returned no file handle");
 
         _file = handle;
         return Nfs3Status.Ok;
@@ -160,7 +160,7 @@ internal sealed class WriteProbe(
             }.Write(writer),
             cancellation);
         if (!WriteRes.TryParse(result.Span, out var written) || written.Status != Nfs3Status.Ok)
-            throw new IOException($"a write was refused: {written.Status}");
+            throw new IOException($"a write failed: {written.Status}");
 
         var now = time.GetTimestamp();
         var gap = time.GetElapsedTime(_lastAcknowledged, now);

@@ -137,7 +137,7 @@ internal sealed partial class SmbRequest
     private void LoadElement()
     {
         if (!Smb2Header.TryParse(Memory.Bytes.AsSpan(_elementStart, _end - _elementStart), out _header))
-            throw new InvalidOperationException("An element that was checked before.");
+            throw new InvalidOperationException("A validated compound element cannot be parsed.");
 
         _elementEnd = _header.NextCommand == 0 ? _end : _elementStart + (int)_header.NextCommand;
         Message = Memory.Bytes.AsMemory(_elementStart, _elementEnd - _elementStart);

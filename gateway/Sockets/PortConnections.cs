@@ -74,6 +74,6 @@ internal sealed partial class PortConnections(Func<TcpConnection, Task> serve, I
         }
     }
 
-    [LoggerMessage(1401, LogLevel.Error, "The connection of {Client} has failed.")]
+    [LoggerMessage(1401, LogLevel.Error, "The connection from {Client} failed.")]
     private static partial void LogFailed(ILogger logger, IPEndPoint client, Exception error);
 }

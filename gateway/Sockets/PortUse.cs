@@ -57,22 +57,22 @@ internal sealed record PortUse(string Purpose, string Setting, int UsualPort = 0
         {
             SocketError.AddressAlreadyInUse => InUse(listen.Port),
             SocketError.AccessDenied when listen.Port <= PrivilegedMax =>
-                $"only root, or a program with CAP_NET_BIND_SERVICE, may use a port below {PrivilegedMax + 1}. {Other}",
+                $"ports below {PrivilegedMax + 1} require root or CAP_NET_BIND_SERVICE. {Other}",
             SocketError.AddressNotAvailable =>
-                "this machine does not have that address. Name one that it has by --listen, or 0.0.0.0 for all",
+                "this machine does not have that address. Set --listen to a local address, or to 0.0.0.0 for all",
             _ => error.Message,
         };
         return new StartException($"cannot listen on {listen} for {Purpose}: {problem}", error);
     }
 
-    private string Other => Setting.Length == 0 ? "Leave out --portmap" : $"Choose another port by {Setting}";
+    private string Other => Setting.Length == 0 ? "Omit --portmap" : $"Choose another port with {Setting}";
 
     private string InUse(int port)
     {
         var owner = port == UsualPort ? $"probably {UsualOwner}" : "perhaps another nasgate";
         var stop = Setting.Length == 0
-            ? "Leave out --portmap, and rpcbind is told where NFS is"
-            : $"Stop that, or choose another port by {Setting}";
-        return string.Create(CultureInfo.InvariantCulture, $"another program has port {port}, {owner}. {stop}");
+            ? "Omit --portmap to register NFS with rpcbind instead"
+            : $"Stop it, or choose another port with {Setting}";
+        return string.Create(CultureInfo.InvariantCulture, $"port {port} is already in use ({owner}). {stop}");
     }
 }

@@ -157,7 +157,7 @@ internal sealed class TcpConnection : IValueTaskSource, IDisposable
     private static IPEndPoint Plain(EndPoint? endPoint) =>
         endPoint is IPEndPoint known ? known.Unmapped : throw new SocketException((int)SocketError.NotConnected);
 
-    private static IOException Broken(SocketError error) => new($"The connection has ended: {error}.");
+    private static IOException Broken(SocketError error) => new($"The connection was lost: {error}.");
 
     // The caller may hold locks.
     private static void ResumeLater(Action? resume)

@@ -18,7 +18,7 @@ internal sealed class CertificateMetrics : IDisposable
         "nasgate.certificate.expires",
         () => certificate() is { } term ? [Of(term, time.GetUtcNow())] : Array.Empty<Measurement<double>>(),
         "s",
-        "Time until the certificate for links ends; negative when it has ended");
+        "Time until the link certificate expires; negative once it has expired");
 
     public void Dispose() => _meter.Dispose();
 

@@ -10,19 +10,19 @@ internal static partial class Log
     [LoggerMessage(1200, LogLevel.Debug, "SMB connection {Connection} from {Address} opened.")]
     public static partial void SmbConnectionOpened(this ILogger logger, long connection, IPEndPoint address);
 
-    [LoggerMessage(1201, LogLevel.Debug, "SMB connection {Connection} ended.")]
+    [LoggerMessage(1201, LogLevel.Debug, "SMB connection {Connection} closed.")]
     public static partial void SmbConnectionEnded(this ILogger logger, long connection);
 
-    [LoggerMessage(1202, LogLevel.Debug, "SMB connection {Connection} from {Address} broke the protocol: {Reason}")]
+    [LoggerMessage(1202, LogLevel.Debug, "SMB connection {Connection} from {Address} violated the protocol: {Reason}")]
     public static partial void SmbViolation(this ILogger logger, long connection, IPEndPoint address, string reason);
 
-    [LoggerMessage(1203, LogLevel.Warning, "SMB connection from {Address} refused: too many are open.")]
+    [LoggerMessage(1203, LogLevel.Warning, "SMB connection from {Address} refused: too many connections.")]
     public static partial void SmbConnectionRefused(this ILogger logger, IPAddress address);
 
     [LoggerMessage(1204, LogLevel.Error, "SMB command {Command} failed.")]
     public static partial void SmbCommandFailed(this ILogger logger, Exception error, Smb2Command command);
 
-    [LoggerMessage(1205, LogLevel.Error, "SMB connection {Connection} was given up.")]
+    [LoggerMessage(1205, LogLevel.Error, "SMB connection {Connection} was aborted after an error.")]
     public static partial void SmbConnectionFailed(this ILogger logger, Exception error, long connection);
 
     [LoggerMessage(1206, LogLevel.Debug, "SMB connection {Connection} from {Address} closed: {Reason}")]
@@ -34,10 +34,10 @@ internal static partial class Log
     [LoggerMessage(1207, LogLevel.Warning, "SMB connection {Connection} from {Address}: a request was refused: {Cause}.")]
     public static partial void SmbRefused(this ILogger logger, long connection, IPAddress address, SmbRefusal cause);
 
-    [LoggerMessage(1209, LogLevel.Error, "Opens by {Shares} could not be closed when that was no longer shared.")]
+    [LoggerMessage(1209, LogLevel.Error, "Failed to close the open files of the removed shares {Shares}.")]
     public static partial void ShareEndFailed(this ILogger logger, Exception error, string shares);
 
     [LoggerMessage(1210, LogLevel.Warning, "The device at {Address} was refused: it offers only SMB1, which Nasgate does not support. "
-        + "Turn on SMB2 or SMB3 in its settings, or update its firmware. On Linux, remove the mount option vers=1.0.")]
+        + "Enable SMB2 or SMB3 in its settings, or update its firmware. On Linux, remove the mount option vers=1.0.")]
     public static partial void Smb1Refused(this ILogger logger, IPAddress address);
 }

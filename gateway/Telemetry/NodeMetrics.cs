@@ -15,17 +15,17 @@ internal sealed class NodeMetrics : IDisposable
     public NodeMetrics(Func<IEnumerable<NodeCopy>> copies, TimeProvider time)
     {
         _copies = new ScrapeReading<NodeCopy>(copies, time);
-        Gauge("nasgate.node.copies", "1 for each copy that is open and whole", static copy => IsWhole(copy) ? 1 : 0);
+        Gauge("nasgate.node.copies", "1 for each replica that is open and intact", static copy => IsWhole(copy) ? 1 : 0);
         Gauge("nasgate.node.stalled", "1 while a flush has been running for more than 10 s", static copy => copy.Stalled ? 1 : 0);
-        Gauge("nasgate.node.full", "1 while nothing is taken but what frees space", static copy => copy.Full ? 1 : 0);
+        Gauge("nasgate.node.full", "1 while only writes that free space are accepted", static copy => copy.Full ? 1 : 0);
         Gauge("nasgate.node.flush.duration", "Moving average of a journal flush, microseconds", static copy => copy.FlushMicroseconds);
-        Gauge("nasgate.node.journal.first", "Index of the first journal entry kept", static copy => (long)copy.BaseIndex + 1);
+        Gauge("nasgate.node.journal.first", "Index of the oldest retained journal entry", static copy => (long)copy.BaseIndex + 1);
         Gauge("nasgate.node.journal.last", "Index of the last journal entry", static copy => (long)copy.LastIndex);
-        Gauge("nasgate.node.slices", "Slices kept", static copy => copy.SliceCount);
-        Gauge("nasgate.node.slices.size", "Bytes of slices kept", static copy => copy.SliceBytes, "By");
+        Gauge("nasgate.node.slices", "Number of stored slices", static copy => copy.SliceCount);
+        Gauge("nasgate.node.slices.size", "Total size of stored slices", static copy => copy.SliceBytes, "By");
         Gauge("nasgate.node.damaged", "Slices and entries known to be damaged", static copy => copy.DamagedSlices + copy.DamagedEntries);
-        Gauge("nasgate.node.disk.size", "Bytes of the file system", static copy => copy.TotalBytes, "By");
-        Gauge("nasgate.node.disk.available", "Bytes left beyond the reserve", static copy => copy.AvailableBytes, "By");
+        Gauge("nasgate.node.disk.size", "Size of the node's file system", static copy => copy.TotalBytes, "By");
+        Gauge("nasgate.node.disk.available", "Free space, excluding the reserve", static copy => copy.AvailableBytes, "By");
     }
 
     public void Dispose() => _meter.Dispose();

@@ -15,28 +15,28 @@ internal sealed class VolumeMetrics : IDisposable
     public VolumeMetrics(Func<IEnumerable<VolumeStatus>> volumes, TimeProvider time)
     {
         _volumes = new ScrapeReading<VolumeStatus>(volumes, time);
-        Gauge("nasgate.volume.owned", "1 where the gateway owns the volume", static volume => IsOwned(volume) ? 1 : 0);
+        Gauge("nasgate.volume.owned", "1 if this gateway owns the volume", static volume => IsOwned(volume) ? 1 : 0);
         Gauge(
             "nasgate.volume.serving",
-            "1 where the gateway owns the volume and a majority of nodes acknowledges",
+            "1 if this gateway owns the volume and a majority of nodes acknowledges",
             static volume => IsOwned(volume) && volume.State == "serving" ? 1 : 0);
-        Gauge("nasgate.volume.epoch", "Epoch, which each takeover raises", static volume => (long)volume.Epoch);
+        Gauge("nasgate.volume.epoch", "Current epoch; each takeover increases it", static volume => (long)volume.Epoch);
         Gauge("nasgate.volume.behind", "Committed entries that a standby has not applied", static volume => volume.BehindEntries);
         OwnedGauge("nasgate.volume.committed", "Index of the last committed entry", static volume => (long)volume.CommitIndex);
         OwnedGauge("nasgate.volume.checkpoint", "Index of the last checkpoint", static volume => (long)volume.CheckpointIndex);
-        OwnedGauge("nasgate.volume.size", "Bytes in all", static volume => volume.Space.TotalBytes, "By");
-        OwnedGauge("nasgate.volume.available", "Bytes that clients can use", static volume => volume.Space.AvailableBytes, "By");
-        OwnedGauge("nasgate.volume.rows", "Rows of names, attributes and locks", static volume => volume.Rows);
-        OwnedCounter("nasgate.volume.read", "Content read from nodes or cache", static volume => volume.ReadBytes, "By");
-        OwnedCounter("nasgate.volume.written", "Content written to nodes", static volume => volume.WrittenBytes, "By");
-        OwnedCounter("nasgate.volume.healed", "Content copied to nodes that lacked it", static volume => volume.HealedBytes, "By");
-        OwnedCounter("nasgate.volume.scrubbed", "Content whose checksums were verified", static volume => volume.ScrubbedBytes, "By");
-        NodeGauge("nasgate.volume.node.up", "1 where the node answers and takes what is sent", static node => node.State == "up" ? 1 : 0);
-        NodeGauge("nasgate.volume.node.journal", "The node has the journal durably up to here", static node => (long)node.MatchIndex);
-        NodeGauge("nasgate.volume.node.owed", "Slices that the node lacks", static node => node.OwedSlices);
-        NodeGauge("nasgate.volume.node.available", "Bytes left on the node", static node => node.AvailableBytes, "By");
-        NodeCounter("nasgate.volume.node.damage.found", "Damaged copies found", static node => node.DamageFound);
-        NodeCounter("nasgate.volume.node.damage.repaired", "Damaged copies repaired", static node => node.DamageRepaired);
+        OwnedGauge("nasgate.volume.size", "Total capacity", static volume => volume.Space.TotalBytes, "By");
+        OwnedGauge("nasgate.volume.available", "Free space available to clients", static volume => volume.Space.AvailableBytes, "By");
+        OwnedGauge("nasgate.volume.rows", "Metadata rows: names, attributes and locks", static volume => volume.Rows);
+        OwnedCounter("nasgate.volume.read", "Data read from nodes or cache", static volume => volume.ReadBytes, "By");
+        OwnedCounter("nasgate.volume.written", "Data written to nodes", static volume => volume.WrittenBytes, "By");
+        OwnedCounter("nasgate.volume.healed", "Data copied to nodes by heal", static volume => volume.HealedBytes, "By");
+        OwnedCounter("nasgate.volume.scrubbed", "Data verified by scrub", static volume => volume.ScrubbedBytes, "By");
+        NodeGauge("nasgate.volume.node.up", "1 if the node responds and accepts writes", static node => node.State == "up" ? 1 : 0);
+        NodeGauge("nasgate.volume.node.journal", "Last journal index durable on the node", static node => (long)node.MatchIndex);
+        NodeGauge("nasgate.volume.node.owed", "Slices missing on the node", static node => node.OwedSlices);
+        NodeGauge("nasgate.volume.node.available", "Free space on the node", static node => node.AvailableBytes, "By");
+        NodeCounter("nasgate.volume.node.damage.found", "Corrupt replicas found", static node => node.DamageFound);
+        NodeCounter("nasgate.volume.node.damage.repaired", "Corrupt replicas repaired", static node => node.DamageRepaired);
     }
 
     public void Dispose() => _meter.Dispose();

@@ -90,7 +90,7 @@ public sealed class NdrWriter
     {
         var start = (Length + alignment - 1) & -alignment;
         var end = start + count;
-        if (end > LengthMax) throw new InvalidOperationException($"An answer grew past the bound of {LengthMax} bytes.");
+        if (end > LengthMax) throw new InvalidOperationException($"The response exceeds the limit of {LengthMax} bytes.");
 
         // New memory is zero, so padding is.
         if (end > _buffer.Length) Array.Resize(ref _buffer, Math.Max(end, 2 * _buffer.Length));

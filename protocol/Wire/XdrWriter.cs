@@ -180,7 +180,7 @@ public class XdrWriter : IBufferWriter<byte>, IDisposable
     {
         var needed = (long)_end + count;
         if (needed > LengthMax)
-            throw new InvalidOperationException($"A message of {needed} bytes is past the bound of {LengthMax}.");
+            throw new InvalidOperationException($"A message of {needed} bytes exceeds the limit of {LengthMax}.");
 
         var larger = Rent((int)needed, (int)Math.Max(needed, Math.Min(LengthMax, 2L * _end)));
         _buffer.AsSpan(0, _end).CopyTo(larger);

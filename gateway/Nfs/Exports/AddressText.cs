@@ -13,7 +13,7 @@ namespace Gateway.Nfs.Exports;
 /// </remarks>
 internal static class AddressText
 {
-    private const string Forms = "write an address such as 10.0.0.7, a network such as 10.0.0.0/24, or * for everybody";
+    private const string Forms = "use an address such as 10.0.0.7, a network such as 10.0.0.0/24, or * for all clients";
 
     /// <returns>The prefix is null for a single address.</returns>
     /// <exception cref="ExportException">The text has no meaning, or several. The message says what to write.</exception>
@@ -23,7 +23,7 @@ internal static class AddressText
         var mask = parts.Length > 1 ? parts[1] : null;
         if (parts[0].Contains(':', StringComparison.Ordinal)) return ReadVersion6(text, parts[0], mask);
         if (text.StartsWith('@')) throw Wrong(text, $"netgroups are not supported; {Forms}");
-        if (parts[0].Any(char.IsLetter)) throw Wrong(text, $"host names are not looked up; {Forms}");
+        if (parts[0].Any(char.IsLetter)) throw Wrong(text, $"host names are not resolved; {Forms}");
         return ReadVersion4(text, parts[0], mask);
     }
 
@@ -51,7 +51,7 @@ internal static class AddressText
 
         int? bits = mask is null ? null : ReadMask(text, mask);
         if ((bits ?? 32) > written) throw Wrong(text, $"it has fewer than four numbers; for a network, write {address}/{bits ?? written}");
-        return bits is null && address.Equals(IPAddress.Any) ? throw Wrong(text, "write * for everybody") : (address, bits);
+        return bits is null && address.Equals(IPAddress.Any) ? throw Wrong(text, "use * for all clients") : (address, bits);
     }
 
     /// <summary>Numbers that are missing at the end are zero.</summary>
@@ -61,7 +61,7 @@ internal static class AddressText
         for (var at = 0; at < numbers.Length; at++)
         {
             if (!byte.TryParse(numbers[at], NumberStyles.None, CultureInfo.InvariantCulture, out bytes[at])) throw Wrong(text, Forms);
-            if (numbers[at] is ['0', _, ..]) throw Wrong(text, "leave out the leading zeros, which some programs read as octal");
+            if (numbers[at] is ['0', _, ..]) throw Wrong(text, "remove the leading zeros, which some programs read as octal");
         }
 
         return new IPAddress(bytes);
@@ -81,5 +81,5 @@ internal static class AddressText
             ? bits
             : throw Wrong(text, $"after the slash, write a prefix length from 0 to {bitsMax}");
 
-    private static ExportException Wrong(string text, string advice) => new($"'{text}' is no address or network: {advice}");
+    private static ExportException Wrong(string text, string advice) => new($"'{text}' is not a valid address or network: {advice}");
 }

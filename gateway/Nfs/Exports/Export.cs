@@ -35,10 +35,10 @@ internal sealed class Export
             throw new ExportException($"The export path '{options.Path}' must begin with '/'.");
 
         if (!ExportPath.TrySplit(Encoding.UTF8.GetBytes(options.Path), out var path) || path.Count == 0)
-            throw new ExportException($"'{options.Path}' cannot be an export path.");
+            throw new ExportException($"'{options.Path}' is not a valid export path.");
 
         if (!ExportPath.TrySplit(Encoding.UTF8.GetBytes(options.Directory), out var directory))
-            throw new ExportException($"'{options.Directory}' is no directory below the root of a volume.");
+            throw new ExportException($"'{options.Directory}' is not a valid directory within a volume.");
 
         return (path, directory, [.. options.Clients.Select(client => new ExportClient(client))]);
     }

@@ -32,7 +32,7 @@ internal static partial class ExportClientText
     public static IReadOnlyList<ExportClientOptions> Read(ExportClientOptions written)
     {
         if (written.Match.AsSpan().ContainsAny(',', '(') && written with { Match = "" } != Plain)
-            throw new ExportException($"'{written.Match}' has options, and so have the fields beside it; give them in one place");
+            throw new ExportException($"'{written.Match}' has options both inline and in separate fields; use only one form");
 
         var words = Spaces().Split(SpacesInList().Replace(written.Match.Trim(), ""));
         return [.. words.SelectMany(word => ReadWord(word, written))];
@@ -56,9 +56,9 @@ internal static partial class ExportClientText
         var parts = word.Split(',', 2);
         if (word.Split('(') is [var host, [.. var list, ')']]) (parts, client) = ([host, list], Classic);
         if (parts[0].Length == 0)
-            throw new ExportException($"'{word}' names no client; write the address or network first, with no space before its options");
+            throw new ExportException($"'{word}' has no address; write the address or network first, with no space before its options");
         if (Opposites.Any(pair => pair.One == parts[0] || pair.Other == parts[0]))
-            throw new ExportException($"'{parts[0]}' is an option, and belongs behind its client: write 10.0.0.7,{parts[0]}");
+            throw new ExportException($"'{parts[0]}' is an option and must follow a client: write 10.0.0.7,{parts[0]}");
 
         var options = parts is [_, var all] ? all.Split(',', StringSplitOptions.RemoveEmptyEntries) : [];
         foreach (var (one, other) in Opposites)
@@ -87,11 +87,11 @@ internal static partial class ExportClientText
         "anonuid" => client with { AnonymousUserId = IdIn(option) },
         "anongid" => client with { AnonymousGroupId = IdIn(option) },
         "fsid" => client,
-        "sec" => throw new ExportException($"'{option}' is not supported; there is only sec=sys"),
-        "subtree_check" => throw new ExportException("'subtree_check' is not supported; leave it out"),
+        "sec" => throw new ExportException($"'{option}' is not supported; only sec=sys is available"),
+        "subtree_check" => throw new ExportException("'subtree_check' is not supported; remove it"),
         _ when AddressRange.TryParse(option, out _) =>
             throw new ExportException($"'{option}' is a client, not an option; separate clients with a space, not with a comma"),
-        _ => throw new ExportException($"'{option}' is not an option of a client; there are {Options}"),
+        _ => throw new ExportException($"'{option}' is not a valid client option; valid options are {Options}"),
     };
 
     private static uint IdIn(string option) =>

@@ -140,7 +140,7 @@ internal sealed class ClientCallbacks
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stop);
         patience.CancelAfter(_owner.Timings.AttemptMax);
         grant.Attempts++;
-        var trouble = "it does not answer";
+        var trouble = "no response";
         try
         {
             if (grant.ByMessage)
@@ -155,7 +155,7 @@ internal sealed class ClientCallbacks
             }
             else
             {
-                trouble = "its lock manager refuses the call";
+                trouble = "its lock manager rejected the call";
                 link.Answered();
             }
         }

@@ -144,7 +144,7 @@ internal sealed class GrantCallbacks : IAsyncDisposable
         if (!Take(grant)) return;
 
         _logger.GrantDelivered(grant.Address, status);
-        if (status != Nlm4Status.Granted) await GiveUpAsync(grant, "it denies that it wants the lock");
+        if (status != Nlm4Status.Granted) await GiveUpAsync(grant, "it no longer wants the lock");
     }
 
     /// <summary>The client could not be told, for long enough.</summary>
@@ -164,7 +164,7 @@ internal sealed class GrantCallbacks : IAsyncDisposable
 
         var request = grant.Request;
         var status = await grant.Locks.UnlockAsync(request.Inode, request.Owner, request.Range);
-        if (status == FileStatus.Unavailable) _logger.GrantUndeliverable(grant.Address, "its lock cannot be freed now", true);
+        if (status == FileStatus.Unavailable) _logger.GrantUndeliverable(grant.Address, "the lock cannot be released now", true);
     }
 
     private bool Take(Grant grant)

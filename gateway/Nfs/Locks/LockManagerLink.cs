@@ -36,7 +36,7 @@ internal sealed class LockManagerLink(IPAddress address, IPAddress from, int por
 
             return Nlm4Result.TryParse(answer.Results.Span, out var result)
                 ? result.Status
-                : throw new ProtocolViolationException("The answer to GRANTED cannot be read.");
+                : throw new ProtocolViolationException("Malformed reply to GRANTED.");
         }
         catch
         {
@@ -89,7 +89,7 @@ internal sealed class LockManagerLink(IPAddress address, IPAddress from, int por
             : await GetPortAsync(mapper, cancellation);
         return port is > 0 and <= ushort.MaxValue
             ? port
-            : throw new IOException("The client's port mapper knows no lock manager on TCP.");
+            : throw new IOException("No TCP lock manager is registered with the client's port mapper.");
     }
 
     private static async Task<int> GetPortAsync(RpcClient mapper, CancellationToken cancellation)

@@ -88,9 +88,9 @@ internal sealed class RecordAssembler(RpcContextPool contexts) : IMessageAssembl
         var mark = RecordMark.Read(input);
         input = input[RecordMark.Bytes..];
         if (++_fragments > RpcLimits.FragmentsMax)
-            throw new ProtocolViolationException("A record of too many fragments.");
+            throw new ProtocolViolationException("A record has too many fragments.");
         if (mark.FragmentBytes > RpcLimits.RecordBytesMax - (_record?.RequestBytes ?? 0))
-            throw new ProtocolViolationException($"A record of more than {RpcLimits.RecordBytesMax} bytes.");
+            throw new ProtocolViolationException($"A record exceeds {RpcLimits.RecordBytesMax} bytes.");
 
         _fragmentRest = mark.FragmentBytes;
         _lastFragment = mark.Last;

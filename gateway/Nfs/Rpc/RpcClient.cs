@@ -51,7 +51,7 @@ internal sealed class RpcClient : IDisposable
         {
             var record = await ReceiveAsync(cancellation);
             if (!RpcReplyHeader.TryParse(record, out var header))
-                throw new ProtocolViolationException("The peer's answer is not a reply.");
+                throw new ProtocolViolationException("The peer's message is not an RPC reply.");
 
             // A reply to an earlier one-way message is not ours.
             if (header.Xid == xid) return new RpcAnswer(header, record.AsMemory(header.HeaderBytes));
@@ -129,7 +129,7 @@ internal sealed class RpcClient : IDisposable
             await FillAsync(header, cancellation);
             var mark = RecordMark.Read(header);
             if (mark.FragmentBytes > ReplyBytesMax - record.Length || (mark.FragmentBytes == 0 && !mark.Last))
-                throw new ProtocolViolationException("The peer's answer is too long.");
+                throw new ProtocolViolationException("The peer's reply is too long.");
 
             var before = record.Length;
             Array.Resize(ref record, before + mark.FragmentBytes);

@@ -83,12 +83,12 @@ internal sealed class RpcConnection : IDisposable
     {
         if (_server.IsOver(_reader.PartialSince, now, _server.StallMax))
         {
-            _server.ReportStall(Peer, "it stopped in the middle of a record");
+            _server.ReportStall(Peer, "the client stalled in the middle of a record");
             Abort();
         }
         else if (_server.IsOver(_replies.SendingSince, now, _server.StallMax))
         {
-            _server.ReportStall(Peer, "it does not take its replies");
+            _server.ReportStall(Peer, "the client is not reading its replies");
             Abort();
         }
         else if (_replies.IsIdle && _server.IsOver(_reader.LastReadAt, now, _server.Limits.IdleMax))
@@ -107,7 +107,7 @@ internal sealed class RpcConnection : IDisposable
         if (routing == RpcRouting.Unanswerable)
         {
             _server.Discard(call);
-            throw new ProtocolViolationException("A record that is not a call.");
+            throw new ProtocolViolationException("A record is not an RPC call.");
         }
 
         if (program is null)

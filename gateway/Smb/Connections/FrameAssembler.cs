@@ -81,12 +81,12 @@ internal sealed class FrameAssembler(SmbRequestPool requests) : IMessageAssemble
     {
         var word = BinaryPrimitives.ReadUInt32BigEndian(input);
         input = input[ResponseWriter.FrameLengthBytes..];
-        if (word >> 24 != 0) throw new SmbViolationException("A frame of another protocol.");
+        if (word >> 24 != 0) throw new SmbViolationException("Not an SMB frame.");
         if (word < MessageBytesMin) throw new SmbViolationException("A frame without a message.");
 
         // An encrypted message is longer by its header.
         if (word > MessageBytesMax + TransformHeader.Bytes)
-            throw new SmbViolationException($"A message of {word} bytes where {MessageBytesMax} are the most.");
+            throw new SmbViolationException($"A message of {word} bytes exceeds the limit of {MessageBytesMax}.");
 
         _length = _rest = (int)word;
         _inFrame = true;

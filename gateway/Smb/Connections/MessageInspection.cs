@@ -41,22 +41,22 @@ internal static class MessageInspection
     private static string? TryOpen(SmbRequest request)
     {
         var connection = request.Connection;
-        if (!TransformHeader.TryParse(request.Received, out var header)) return "a transform header that cannot be";
+        if (!TransformHeader.TryParse(request.Received, out var header)) return "an invalid transform header";
         if (!connection.Server.Sessions.TryGet(header.SessionId, out var session)
             || session.ChannelOf(connection) is null
             || session.Decryptor is not { } decryptor)
         {
-            return "a sealed message of no session";
+            return "an encrypted message for an unknown session";
         }
 
         if (!decryptor.TryOpen(request.Received))
         {
             connection.Server.ReportRefusal(connection, SmbRefusal.WrongSeal);
-            return "a sealed message that was tampered with";
+            return "an encrypted message that fails authentication";
         }
 
         request.Unwrap(session);
-        return request.Received.Length < Smb2Header.Bytes ? "a sealed message without a header" : null;
+        return request.Received.Length < Smb2Header.Bytes ? "an encrypted message without a header" : null;
     }
 
     private static string? Walk(SmbRequest request)
@@ -65,14 +65,14 @@ internal static class MessageInspection
         ulong sessionId = 0;
         for (var element = 0; ; element++)
         {
-            if (element == SmbLimits.CompoundElementsMax) return "a compound of too many elements";
-            if (!Smb2Header.TryParse(rest, out var header) || header.IsResponse) return "a message without a request's header";
+            if (element == SmbLimits.CompoundElementsMax) return "a compound with too many elements";
+            if (!Smb2Header.TryParse(rest, out var header) || header.IsResponse) return "a message without a request header";
 
-            if (!CanFollow(header.NextCommand, rest.Length)) return "a compound whose elements do not follow each other";
+            if (!CanFollow(header.NextCommand, rest.Length)) return "a compound with an invalid NextCommand offset";
 
             var length = header.NextCommand == 0 ? rest.Length : (int)header.NextCommand;
             if (!header.IsRelated || element == 0) sessionId = header.SessionId;
-            if (request.Opener is { } opener && sessionId != opener.Id) return "a session sealed by another";
+            if (request.Opener is { } opener && sessionId != opener.Id) return "a request encrypted with another session's key";
             if (header.IsSigned && !request.IsEncrypted)
                 request.NoteSignature(element, Verify(request, sessionId, header.Command, rest[..length]));
             if (header.NextCommand == 0) return null;

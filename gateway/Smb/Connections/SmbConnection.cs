@@ -133,7 +133,7 @@ internal sealed partial class SmbConnection : IDisposable
         PretendsSilence || _connection.IsPeerSilent(Server.Time.GetElapsedTime(timestamp));
 
     /// <summary>Ends the connection because its peer is silent.</summary>
-    public void Lose() => Stall("it does not acknowledge what it is sent");
+    public void Lose() => Stall("the client is not acknowledging data");
 
     /// <summary>How many credits a request costs.</summary>
     public int ChargeOf(in Smb2Header header) => IsMultiCredit ? Math.Max((int)header.CreditCharge, 1) : 1;
@@ -150,11 +150,11 @@ internal sealed partial class SmbConnection : IDisposable
     {
         var limits = Server.Limits;
         if (!_hasAuthenticated && Server.IsOver(_openedTimestamp, now, limits.UnauthenticatedMax))
-            Stall("nobody has logged on");
+            Stall("no logon within the time limit");
         else if (Server.IsOver(_reader.PartialSince, now, Server.StallMax))
-            Stall("it stopped in the middle of a message");
+            Stall("the client stalled in the middle of a message");
         else if (Server.IsOver(_responses.SendingSince, now, Server.StallMax))
-            Stall("it does not take its responses");
+            Stall("the client is not reading its responses");
     }
 
     public long Requests => Volatile.Read(ref _requests);

@@ -83,12 +83,12 @@ public sealed class VolumeHooksTests
         var run = HookProgram.RunAsync(program, new Dictionary<string, string?>(), _time, default);
         var child = (await LinesAsync(1))[0];
         _time.Advance(HookProgram.Timeout);
-        Assert.That((await run.WaitAsync(StepMax)).Trouble, Is.EqualTo("it did not end within 10 s"));
+        Assert.That((await run.WaitAsync(StepMax)).Trouble, Is.EqualTo("timed out after 10 s"));
         await PollAsync(() => !File.Exists($"/proc/{child}/cmdline") || File.ReadAllText($"/proc/{child}/cmdline").Length == 0);
     }
 
     [TestCase(0, "")]
-    [TestCase(3, "it ended with 3")]
+    [TestCase(3, "exit code 3")]
     public async Task A_program_has_ended_although_one_that_it_started_goes_on(int exitCode, string trouble)
     {
         var program = Program($"sleep 1000 & echo $! > out; echo started; exit {exitCode}");
@@ -102,7 +102,7 @@ public sealed class VolumeHooksTests
     public async Task A_program_that_cannot_be_started_is_a_failure()
     {
         var run = await HookProgram.RunAsync(Path.Combine(_directory, "none"), new Dictionary<string, string?>(), _time, default);
-        Assert.That(run.Trouble, Does.StartWith("it cannot be started"));
+        Assert.That(run.Trouble, Does.StartWith("cannot start it"));
     }
 
     [Test]

@@ -31,7 +31,7 @@ public sealed class SharingTests : ApiFixture
         Assert.That(said, Does.StartWith("export /media: directory /media of the volume files\nclients: 192.168.1.0/24\nremoved: ro for 192.168.1.0/24\n"));
         Assert.That(said, Does.Not.Contain("does not exist"));
         Assert.That(await RunAsync(0, "export", "set", "/media", "--directory", "media"), Does.Contain("clients: 192.168.1.0/24\n"));
-        Assert.That(await RunAsync(2, "export", "set", "/media", "--client", "*.lan"), Does.Contain("write an address"));
+        Assert.That(await RunAsync(2, "export", "set", "/media", "--client", "*.lan"), Does.Contain("use an address"));
 
         said = await RunAsync(0, "export", "set", "/media", "--no-clients", "--json");
         var answer = JsonNode.Parse(said[..(said.LastIndexOf('}') + 1)])!;

@@ -46,11 +46,11 @@ public sealed class StartErrorsTests
     [TestCase("http-port")]
     [TestCase("metrics-port")]
     [TestCase("ready-port")]
-    public Task A_port_in_use(string setting) => ExpectAsync(Up([setting], $"--{setting}={TakenPort}"), $"has port {TakenPort}", $"--{setting}");
+    public Task A_port_in_use(string setting) => ExpectAsync(Up([setting], $"--{setting}={TakenPort}"), $"port {TakenPort} is already in use", $"--{setting}");
 
     [Test]
     public Task A_port_of_a_node_in_use() =>
-        ExpectAsync(["node", "--data", Data, "--secret-file", $"{Data}/secret", "--id", "a", "--listen", $"127.0.0.1:{TakenPort}"], "has port", "--listen");
+        ExpectAsync(["node", "--data", Data, "--secret-file", $"{Data}/secret", "--id", "a", "--listen", $"127.0.0.1:{TakenPort}"], "is already in use", "--listen");
 
     [Test]
     public Task An_address_that_this_machine_does_not_have() =>

@@ -105,7 +105,7 @@ public sealed class CertificateDirectoryTests
         Open().FollowAuthority();
         Assert.That(Read("ca.pem"), Does.EndWith(first).And.Not.EqualTo(first));
         await AssertUsableAsync(notes);
-        Assert.That(() => Open().RetireAuthorities(), Throws.TypeOf<StartException>().With.Message.Contains("older authority"));
+        Assert.That(() => Open().RetireAuthorities(), Throws.TypeOf<StartException>().With.Message.Contains("older CA"));
 
         Open().Renew(new CertificateHolders([], []), Life);
         await AssertUsableAsync(notes);

@@ -32,7 +32,7 @@ public sealed class ClusterControlTests
         Assert.That(() => other.WaitAsync(default), Throws.TypeOf<StartException>().With.Message.Contains("secret"));
     }
 
-    [TestCase("{\"format\":2,\"cluster\":\"00112233-4455-6677-8899-aabbccddeeff\"}", "another version")]
+    [TestCase("{\"format\":2,\"cluster\":\"00112233-4455-6677-8899-aabbccddeeff\"}", "this version of nasgate")]
     [TestCase("{\"form\":1}", "cannot be read")]
     public async Task A_form_that_is_not_known_is_left_alone(string json, string complaint)
     {

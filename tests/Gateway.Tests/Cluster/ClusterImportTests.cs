@@ -73,7 +73,7 @@ public sealed class ClusterImportTests
         var document = Document(("volumes/files", Volume(epoch, generation)), ("a", "{}"));
         Assert.That(
             () => ImportAsync(document, overwrites: true),
-            Throws.TypeOf<StartException>().With.Message.Contains($"epoch 5 and generation 3, and in the file at {epoch} and {generation}"));
+            Throws.TypeOf<StartException>().With.Message.Contains($"epoch 5 and generation 3, but the file has {epoch} and {generation}"));
         Assert.That(await Control.ReadAsync("a", default), Is.Null);
     }
 
@@ -91,7 +91,7 @@ public sealed class ClusterImportTests
         var record = Volume(5, 3);
         Assert.That(
             () => ImportAsync(Document(("volumes/more", record)), overwrites: true),
-            Throws.TypeOf<StartException>().With.Message.Contains("volumes/more is of a volume that was deleted"));
+            Throws.TypeOf<StartException>().With.Message.Contains("volumes/more belongs to a volume that has since been deleted"));
 
         // The file also contains the deletion, which was interrupted before it took effect.
         Assert.That(await ImportAsync(Document(("volumes/more", record), ("deleted/" + Id, "{}"))), Is.EqualTo(1));
@@ -112,8 +112,8 @@ public sealed class ClusterImportTests
             Throws.TypeOf<StartException>().With.Message.Contains("secret"));
 
     [TestCase("", "line 1")]
-    [TestCase("[]", "one object")]
-    [TestCase("null", "one object")]
+    [TestCase("[]", "a single object")]
+    [TestCase("null", "a single object")]
     [TestCase("{\"format\":2}", "\"format\"")]
     [TestCase("{\"format\":{}}", "\"format\"")]
     [TestCase("{\"format\":1,\"cluster\":\"x\",\"values\":{}}", "\"cluster\"")]
@@ -131,7 +131,7 @@ public sealed class ClusterImportTests
     [TestCase("volumes/more", "{}", "volumeId")]
     [TestCase("volumes/more", "{\"volumeId\":{}}", "$.volumeId")]
     [TestCase("volumes/more", "{\"volumeId\":\"\\ud800\"}", "surrogate")]
-    [TestCase("cluster", "{\"format\":9,\"cluster\":\"00112233-4455-6677-8899-aabbccddeeff\"}", "another version")]
+    [TestCase("cluster", "{\"format\":9,\"cluster\":\"00112233-4455-6677-8899-aabbccddeeff\"}", "this version of nasgate")]
     [TestCase("cluster", "{\"format\":1,\"cluster\":\"6f1d7a35-4fd0-4b8c-bc60-0b6f1f0a6c01\"}", "it is of 6f1d7a35")]
     [TestCase("exports", "{\"exports\":[{\"path\":\"a\"}]}", "'a'")]
     [TestCase("shares", "{\"shares\":[{\"name\":\"a\"},{\"name\":\"A\"}]}", "two shares")]

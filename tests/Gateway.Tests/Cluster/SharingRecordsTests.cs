@@ -42,7 +42,7 @@ public sealed class SharingRecordsTests
         await ForgetAsync();
         Assert.That(SharingRecords.ReadExports(await ReadAsync("exports")), Has.Count.EqualTo(1));
         Assert.That(SharingRecords.ReadShares(await ReadAsync("shares")), Has.Count.EqualTo(2));
-        Assert.That(_log.CountOf("still names volume more"), Is.EqualTo(2));
+        Assert.That(_log.CountOf("still refers to the deleted volume more"), Is.EqualTo(2));
     }
 
     [Test]

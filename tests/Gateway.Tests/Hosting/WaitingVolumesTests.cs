@@ -59,7 +59,7 @@ public sealed class WaitingVolumesTests
         Assert.That(_volumes.Statuses.Count(), Is.EqualTo(1));
         await request.CancelAsync();
         await Assert.ThatAsync(() => creating, Throws.InstanceOf<OperationCanceledException>());
-        Assert.That(WaitsOf("files"), Does.Contain("nodes to register").And.Contain("has another secret"));
+        Assert.That(WaitsOf("files"), Does.Contain("nodes to register").And.Contain("uses a different secret"));
     }
 
     [Test]

@@ -98,12 +98,12 @@ public sealed class WrittenFilesTests
         Assert.That(ClusterDocument.Parse(ClusterFile.Read(Write(text, encoding))).Values["exports"]["a"]!.GetValue<string>(), Is.EqualTo("ü"));
     }
 
-    [TestCase("", "no exported cluster")]
-    [TestCase("[]", "no exported cluster")]
+    [TestCase("", "cluster export")]
+    [TestCase("[]", "cluster export")]
     [TestCase("{ \"format\": 1, \"format\": 1 }", "format")]
     [TestCase("{ \"format\": 1,\n \"cluster\" }", "line 2")]
-    [TestCase("{ \"format\": 1, \"cluster\": 5, \"values\": {} }", "no exported cluster")]
-    [TestCase("{ \"format\": 1, \"cluster\": null, \"values\": null }", "no exported cluster")]
+    [TestCase("{ \"format\": 1, \"cluster\": 5, \"values\": {} }", "cluster export")]
+    [TestCase("{ \"format\": 1, \"cluster\": null, \"values\": null }", "cluster export")]
     public void What_is_no_exported_cluster_is_refused(string text, string says) =>
         Assert.That(() => ClusterDocument.Parse(text), Throws.TypeOf<StartException>().With.Message.Contains(says));
 

@@ -41,7 +41,7 @@ public sealed class ClientChecksTests : RequestHost
             Assert.That(await client.IsClosedAsync());
         }
 
-        Assert.That(Host.Log.Lines.Single(), Does.Contain("127.0.0.1").And.Contain("only SMB1").And.Contain("Turn on SMB2"));
+        Assert.That(Host.Log.Lines.Single(), Does.Contain("127.0.0.1").And.Contain("only SMB1").And.Contain("Enable SMB2"));
     }
 
     [Test]
@@ -57,7 +57,7 @@ public sealed class ClientChecksTests : RequestHost
         var last = await client.AskAsync(Smb2Command.SessionSetup, SmbTestClient.SetupBody(answer));
 
         Assert.That(SmbTestClient.Status(last), Is.EqualTo(NtStatus.LogonFailure));
-        Assert.That(Host.Log.Lines.Single(), Does.Contain("alice from 127.0.0.1").And.Contain("NTLMv1").And.Contain("Turn on NTLMv2"));
+        Assert.That(Host.Log.Lines.Single(), Does.Contain("alice from 127.0.0.1").And.Contain("NTLMv1").And.Contain("Enable NTLMv2"));
     }
 
     [Test]
