@@ -36,7 +36,7 @@ groups:
             increase(nasgate_volume_node_damage_found_total[1h]) > 0
               or (nasgate_volume_node_damage_found_total > 0 unless nasgate_volume_node_damage_found_total offset 1h))
         annotations:
-          summary: "content of {{ $labels.volume }} was damaged on {{ $labels.node }}, and is being repaired from other replicas"
+          summary: "corrupt data of {{ $labels.volume }} was found on {{ $labels.node }}, and is being repaired from other replicas"
       # `nasgate up` has no jobs for nodes and etcd. So a job counts as missing only for a day after it was last seen.
       - alert: Unreachable
         expr: |

@@ -5,7 +5,7 @@ using System.Text;
 namespace Gateway.Protocol.Ntlm;
 
 /// <summary>The computations of NTLMv2, and the session key that comes out of them (MS-NLMP 3.3.2, 3.4.5).</summary>
-[SuppressMessage("Security", "CA5351", Justification = "The protocol knows nothing stronger than HMAC-MD5.")]
+[SuppressMessage("Security", "CA5351", Justification = "NTLMv2 requires HMAC-MD5.")]
 public static class NtlmV2
 {
     public const int KeyBytes = 16;

@@ -49,7 +49,7 @@ internal sealed class ExportTable
         foreach (var options in exports)
         {
             if (!isVolume(options.Volume))
-                throw new ExportException($"The export '{options.Path}' names the unknown volume '{options.Volume}'.");
+                throw new ExportException($"The export '{options.Path}' refers to the unknown volume '{options.Volume}'.");
 
             Export.Check(options);
         }

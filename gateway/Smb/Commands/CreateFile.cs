@@ -6,7 +6,7 @@ using Gateway.Smb.Opens;
 namespace Gateway.Smb.Commands;
 
 /// <summary>Opens files, directories and their streams for CREATE.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "An open asks about everything that a file has.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "CREATE touches every kind of file metadata.")]
 internal static class CreateFile
 {
     public static async ValueTask<NtStatus> OpenAsync(CreateCall call)

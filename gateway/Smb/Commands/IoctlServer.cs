@@ -25,7 +25,7 @@ internal static class IoctlServer
         if (call.OutputMax < ValidateNegotiateResponse.Bytes)
         {
             call.Request.IsDropped = true;
-            call.Request.Connection.Violate("no room for the answer to VALIDATE_NEGOTIATE_INFO");
+            call.Request.Connection.Violate("a VALIDATE_NEGOTIATE_INFO whose output buffer is too small");
             return NtStatus.BufferTooSmall;
         }
 
@@ -40,7 +40,7 @@ internal static class IoctlServer
         {
             call.Request.IsDropped = true;
             call.Request.Server.ReportRefusal(connection, SmbRefusal.Downgraded);
-            connection.Violate("the negotiation was not what the client sent");
+            connection.Violate("a VALIDATE_NEGOTIATE_INFO that does not match the negotiation");
             return NtStatus.AccessDenied;
         }
 

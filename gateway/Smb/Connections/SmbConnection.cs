@@ -13,7 +13,7 @@ namespace Gateway.Smb.Connections;
 /// <remarks>
 /// Threading: one thread at a time starts messages, in the order of their arrival. They may end on any thread.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Where the parts of a connection meet.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "It composes the parts of a connection.")]
 internal sealed partial class SmbConnection : IDisposable
 {
     private readonly TcpConnection _connection;

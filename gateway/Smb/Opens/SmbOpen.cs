@@ -13,7 +13,7 @@ namespace Gateway.Smb.Opens;
 /// Threading: any. Each change of its state is made under its own lock, and only one of those who want to end it gets to.
 /// What a command keeps with an open is in a part of this class of its own.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Each part names what one command keeps with an open.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "Each part holds the per-open state of one command.")]
 internal sealed partial class SmbOpen
 {
     private readonly SmbOpenTable _table;
@@ -71,7 +71,7 @@ internal sealed partial class SmbOpen
     /// Another one after the client of a durable open came back. Not to be asked for of one whose client has not come back
     /// since the server started.
     /// </summary>
-    public TreeConnect Tree => _tree ?? throw new InvalidOperationException("No client has come back for the open.");
+    public TreeConnect Tree => _tree ?? throw new InvalidOperationException("No client has reconnected the open.");
 
     /// <summary>It came, or came back, by this tree.</summary>
     public bool IsOf(TreeConnect tree) => _tree == tree;

@@ -1,4 +1,4 @@
-# promtool test rules: what rings, and what does not, when those who would tell are dead. "_" is a sample that is missing.
+# promtool test rules: which alerts fire, and which do not, when the processes that report the metrics are down. "_" is a sample that is missing.
 rule_files: [../../../container/alerts.yml]
 evaluation_interval: 5s
 tests:
@@ -24,7 +24,7 @@ tests:
         exp_alerts:
           - {exp_labels: {job: gateway, instance: a}, exp_annotations: {summary: "gateway a is unreachable"}}
       - {eval_time: 10m, alertname: EtcdHasNoLeader}
-  - name: nobody has ever told anything
+  - name: no metrics were ever reported
     interval: 5s
     input_series: []
     alert_rule_test:
@@ -60,7 +60,7 @@ tests:
         alertname: EtcdHasNoLeader
         exp_alerts:
           - {exp_annotations: {summary: "etcd has no leader: volumes are served, but cannot fail over"}}
-  - name: a volume that was deleted is missed by nobody, one that waits is
+  - name: a deleted volume raises no alert, an unavailable one does
     interval: 5s
     input_series:
       - {series: 'nasgate_volume_serving{volume="files",instance="a"}', values: '1x11 0x100'}
@@ -80,7 +80,7 @@ tests:
         alertname: NobodyServes
         exp_alerts:
           - {exp_labels: {volume: files}, exp_annotations: {summary: "clients of files are waiting: no gateway serves it"}}
-  - name: the owner changes while a node is away, owed content and full
+  - name: the owner changes while a node is offline, needs healing and is full
     interval: 5s
     input_series:
       - {series: 'nasgate_volume_node_up{volume="files",node="n1",instance="a"}', values: '0x35 _x800'}
@@ -101,7 +101,7 @@ tests:
       - eval_time: 5m5s
         alertname: LittleRoom
         exp_alerts: [{exp_labels: {volume: files}, exp_annotations: {summary: "files is more than 90% full"}}]
-  - name: damage that was found before the first question
+  - name: corruption found before the first scrape
     interval: 5s
     input_series:
       - {series: 'nasgate_volume_node_damage_found_total{volume="files",node="n1",instance="a"}', values: '_x11 2x1500'}
@@ -111,5 +111,5 @@ tests:
         alertname: Damage
         exp_alerts:
           - exp_labels: {volume: files, node: n1}
-            exp_annotations: {summary: "content of files was damaged on n1, and is being repaired from other replicas"}
+            exp_annotations: {summary: "corrupt data of files was found on n1, and is being repaired from other replicas"}
       - {eval_time: 2h, alertname: Damage}

@@ -83,7 +83,7 @@ public sealed class ConsoleClusterTests
         await Expect(page.Card("Changing members to")).ToContainTextAsync(" left");
         await page.InspectAsync("Replacing");
         await Expect(page.Card("Changing members to")).ToHaveCountAsync(0);
-        await Expect(page.Row("Nodes of", "spare")).ToContainTextAsync("in sync");
+        await Expect(page.Row("Nodes of", "spare")).ToContainTextAsync("caught up");
 
         await page.DoAsync(page.Row("Nodes of", "spare"), "Drain");
         await Expect(page.Row("Nodes of", "spare")).ToHaveCountAsync(0);
