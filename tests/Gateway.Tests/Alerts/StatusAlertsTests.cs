@@ -45,7 +45,7 @@ public sealed class StatusAlertsTests
     public void The_sentence_names_the_worst()
     {
         Assert.That(SentenceOf(With(Up)), Is.EqualTo("Healthy"));
-        Assert.That(SentenceOf(With(Up with { OwedSlices = 1 })), Does.Contain("lacks"));
+        Assert.That(SentenceOf(With(Up with { OwedSlices = 1 })), Does.Contain("needs healing"));
         Assert.That(SentenceOf(With(Up with { OwedSlices = 1 }) with { AvailableBytes = 9 }), Does.Contain("90% full"));
         Assert.That(SentenceOf(With(Up with { DamageFound = 1 }) with { AvailableBytes = 9 }), Does.Contain("damaged"));
         Assert.That(SentenceOf(With(Up with { DamageFound = 1, State = "down" })), Does.Contain("is down"));

@@ -58,7 +58,7 @@ public sealed class ClusterImportTests
         await SetAsync("a", "{\"x\":0}");
         await SetAsync("c", "{}");
         var document = Document(("a", "{\"x\":1}"), ("b", "{}"));
-        Assert.That(() => ImportAsync(document), Throws.TypeOf<StartException>().With.Message.Contains("already: a;"));
+        Assert.That(() => ImportAsync(document), Throws.TypeOf<StartException>().With.Message.Contains("different values: a;"));
         Assert.That(await Control.ReadAsync("b", default), Is.Null);
         Assert.That(await ImportAsync(document, overwrites: true), Is.EqualTo(2));
         Assert.That((await Control.ReadAsync("a", default))!.Json, Does.Contain("1"));
@@ -132,7 +132,7 @@ public sealed class ClusterImportTests
     [TestCase("volumes/more", "{\"volumeId\":{}}", "$.volumeId")]
     [TestCase("volumes/more", "{\"volumeId\":\"\\ud800\"}", "surrogate")]
     [TestCase("cluster", "{\"format\":9,\"cluster\":\"00112233-4455-6677-8899-aabbccddeeff\"}", "this version of nasgate")]
-    [TestCase("cluster", "{\"format\":1,\"cluster\":\"6f1d7a35-4fd0-4b8c-bc60-0b6f1f0a6c01\"}", "it is of 6f1d7a35")]
+    [TestCase("cluster", "{\"format\":1,\"cluster\":\"6f1d7a35-4fd0-4b8c-bc60-0b6f1f0a6c01\"}", "belongs to cluster 6f1d7a35")]
     [TestCase("exports", "{\"exports\":[{\"path\":\"a\"}]}", "'a'")]
     [TestCase("shares", "{\"shares\":[{\"name\":\"a\"},{\"name\":\"A\"}]}", "two shares")]
     [TestCase("nodes/n1", "{\"address\":7}", "$.address")]

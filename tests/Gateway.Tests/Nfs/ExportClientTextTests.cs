@@ -50,7 +50,7 @@ public sealed class ExportClientTextTests
     [TestCase("10.0.0.7(ro", "use an address such as")]
     [TestCase("10.0.0.7,10.0.0.8", "separate clients with a space")]
     [TestCase("10.0.0.7,ro,rw", "both ro and rw")]
-    [TestCase("10.0.0.7,readonly", "there are ro, rw")]
+    [TestCase("10.0.0.7,readonly", "valid options are ro, rw")]
     [TestCase("10.0.0.7,anonuid=nobody", "needs a number")]
     [TestCase("10.0.0.7(sec=krb5p)", "only sec=sys")]
     [TestCase("10.0.0.7(subtree_check)", "not supported")]

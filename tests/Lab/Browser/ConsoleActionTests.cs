@@ -134,7 +134,7 @@ public sealed class ConsoleActionTests : ConsoleFixture
 
         Assert.That(
             await Console.TryAsync(Console.Row("NFS exports", "/second"), "Edit", "Allowed clients=10.99.0.0/24"),
-            Does.Contain("Removed: the refusal of 10.99.0.0/24"));
+            Does.Match(@"Removed: .* 10\.99\.0\.0/24"));
         await DoInRowAsync("SMB shares", "archive", "Remove");
         Assert.That(() => Network.Mount(2000, path: "/second"), Throws.TypeOf<IOException>());
         await DoInRowAsync("NFS exports", "/second", "Remove");
