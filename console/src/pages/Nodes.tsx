@@ -17,7 +17,9 @@ export const nodeColumns = {
   State: (node: Node) => <Badge tone={node.state === "up" ? "good" : "bad"} text={node.state} />,
   Data: (node: Node) =>
     node.problem ||
-    (node.owedSlices ? `${count(node.owedSlices, "slice")} to check or copy` : node.state === "up" && node.role === "member" && "caught up"),
+    (node.owedSlices
+      ? `${count(node.owedSlices, "slice")} to check or copy`
+      : node.state === "up" && node.role === "member" && "caught up"),
   Free: (node: Node) => node.state !== "down" && size(node.availableBytes),
 };
 
