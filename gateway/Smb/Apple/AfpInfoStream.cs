@@ -5,10 +5,10 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Apple;
 
-/// <summary>Content of the stream AFP_AfpInfo: always of the one form and length, whatever is written and cut.</summary>
+/// <summary>The content of the AFP_AfpInfo stream. Its format and length are fixed, regardless of writes and truncation.</summary>
 internal static class AfpInfoStream
 {
-    /// <summary>Fills in what an empty stream reads as; gives how many bytes.</summary>
+    /// <summary>Fills in the default content of an empty stream, and returns its length.</summary>
     public static int ReadBlank(long offset, Span<byte> destination)
     {
         if (offset >= AfpMetadata.Bytes) return 0;
@@ -22,8 +22,8 @@ internal static class AfpInfoStream
     }
 
     /// <summary>
-    /// A write that is not signed, or is neither from the beginning nor whole, is refused; one that ends before FinderInfo
-    /// changes nothing; what is beyond the structure is left out.
+    /// Rejects a write that lacks the signature, or that neither starts at offset 0 nor is complete. A write that ends before FinderInfo
+    /// changes nothing. Bytes beyond the structure are ignored.
     /// </summary>
     public static async ValueTask<NtStatus> WriteAsync(
         Open file, long offset, ReadOnlyMemory<byte> data, WriteStability stability)
@@ -43,7 +43,7 @@ internal static class AfpInfoStream
         return (await file.WriteAsync(0, new ReadOnlySequence<byte>(content), stability)).Status.ToNtStatus();
     }
 
-    /// <summary>The stream cannot be longer than its structure, and is not cut.</summary>
+    /// <summary>The stream cannot grow beyond its structure, and is never truncated.</summary>
     public static NtStatus SetSize(long size) =>
         size > AfpMetadata.Bytes ? NtStatus.AllottedSpaceExceeded : NtStatus.Success;
 }

@@ -8,9 +8,9 @@ using Gateway.Smb.Trees;
 namespace Gateway.Smb.Apple;
 
 /// <summary>
-/// The two streams that macOS keeps beside a file's content. A client makes them before it knows whether it has something to write.
-/// While they contain nothing, they are hidden from clients that list or open streams, and they are removed with their last open. Any
-/// other stream is removed in the same way when a client that negotiated AAPL has cut it to nothing.
+/// The two streams that macOS keeps beside a file's content. A client creates them before it knows whether it has anything to write. While
+/// empty, they are hidden from clients that list or open streams, and are deleted when their last open closes. Any other stream is deleted
+/// in the same way when a client that negotiated AAPL has truncated it to zero.
 /// </summary>
 internal static class AppleStreams
 {
@@ -20,14 +20,14 @@ internal static class AppleStreams
     public static bool IsAfpInfo(Share share, Open file) =>
         file.IsStream && share.IsApple && CaseFolding.AreEqual(file.StreamName.Span, AfpInfoName);
 
-    /// <summary>To be called when a stream was opened or made.</summary>
+    /// <summary>Call after a stream is opened or created.</summary>
     public static void Opened(Share share, Open file)
     {
         if (file.IsStream && share.IsApple && IsOfApple(file.StreamName.Span))
             file.KeepStreamIf(last => IsKeptAsync(share, last));
     }
 
-    /// <summary>To be called when a client that negotiated AAPL has cut a stream to nothing. For that client the stream is gone.</summary>
+    /// <summary>Call after a client that negotiated AAPL truncates a stream to zero. For that client the stream no longer exists.</summary>
     public static void Emptied(Open file)
     {
         if (!file.StreamMayGo) file.KeepStreamIf(static async last => await SizeOfAsync(last) != 0);
@@ -37,7 +37,7 @@ internal static class AppleStreams
     public static long ShownSize(Share share, Open file, long size) =>
         size == 0 && IsAfpInfo(share, file) ? AfpMetadata.Bytes : size;
 
-    /// <summary>False for a stream of macOS that contains nothing, or nothing valid.</summary>
+    /// <summary>False for a macOS stream that is empty or invalid.</summary>
     public static ValueTask<bool> IsShownAsync(
         Share share, FileReader reader, InodeId stream, ReadOnlyMemory<byte> name, long size, Caller caller)
     {

@@ -4,18 +4,18 @@ using Gateway.FileSystem.Security;
 namespace Gateway.Smb.Apple;
 
 /// <summary>
-/// Entries by which macOS reads and sets a file's owner, group and mode within its access control list, once AAPL has
-/// agreed on NFS_ACE: they grant and deny nothing, and are never stored.
+/// The ACEs through which macOS reads and sets a file's owner, group and mode, once AAPL has negotiated NFS_ACE. They neither grant nor
+/// deny access, and are never stored.
 /// </summary>
 internal static class NfsAccessEntries
 {
-    /// <summary>S-1-5-88, the authority of NFS identities; behind it the kind, and the number.</summary>
+    /// <summary>S-1-5-88, the authority of NFS identities. The subauthorities that follow are the kind and the number.</summary>
     private const uint NfsAuthority = 88;
     private const uint User = 1;
     private const uint Group = 2;
     private const uint Mode = 3;
 
-    /// <summary>The list as macOS reads it.</summary>
+    /// <summary>The ACL as macOS reads it.</summary>
     public static SecurityDescriptor Show(SecurityDescriptor descriptor, in InodeAttributes attributes)
     {
         if (descriptor.Dacl is not { } list) return descriptor;
@@ -29,7 +29,7 @@ internal static class NfsAccessEntries
         return descriptor with { Dacl = new AccessControlList(entries) };
     }
 
-    /// <summary>True for a list of nothing else. Stored, it would lock everybody out.</summary>
+    /// <summary>True for an ACL that has only such entries. Storing it would deny all access.</summary>
     public static bool AreAll(SecurityDescriptor given)
     {
         if (given.Dacl is not { Entries.Length: > 0 } list) return false;
@@ -41,7 +41,7 @@ internal static class NfsAccessEntries
         return true;
     }
 
-    /// <summary>The list without them, and the permission bits that one of them sets.</summary>
+    /// <summary>The ACL without these entries, and the permission bits that one of them sets.</summary>
     public static SecurityDescriptor Take(SecurityDescriptor given, out uint? mode)
     {
         mode = null;

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Smb.Authentication;
 
-/// <summary>Lets users in by NTLMv2. One for the server.</summary>
+/// <summary>Authenticates users with NTLMv2. One instance per server.</summary>
 /// <remarks>Threading: any.</remarks>
 internal sealed class Authenticator
 {
@@ -25,10 +25,10 @@ internal sealed class Authenticator
     private readonly GatewayMetrics _metrics;
     private readonly ILogger _logger;
 
-    /// <param name="users">Who may log on.</param>
-    /// <param name="hostName">What the server is called.</param>
-    /// <param name="metrics">Where log-ons are counted.</param>
-    /// <param name="time">Clock of delays, and of the date that clients are told.</param>
+    /// <param name="users">The users that may log on.</param>
+    /// <param name="hostName">The name of the server.</param>
+    /// <param name="metrics">Counts the logons.</param>
+    /// <param name="time">The clock for delays, and for the time that is sent to clients.</param>
     /// <param name="logger">Failures and their causes.</param>
     public Authenticator(UserDirectory users, string hostName, GatewayMetrics metrics, TimeProvider time, ILogger logger)
     {
@@ -41,7 +41,7 @@ internal sealed class Authenticator
         NetBiosName = label.Length > NetBiosLettersMax ? label[..NetBiosLettersMax] : label;
     }
 
-    /// <summary>Who may log on.</summary>
+    /// <summary>The users that may log on.</summary>
     public UserDirectory Users => _users;
 
     public AuditTrail? Audit { private get; init; }
@@ -52,19 +52,19 @@ internal sealed class Authenticator
 
     public TimeProvider Time { get; }
 
-    /// <summary>For the NEGOTIATE response: what a client may begin with.</summary>
+    /// <summary>The mechanism hints for the NEGOTIATE response.</summary>
     public byte[] Hints { get; } = SpnegoWriter.NegotiateHints();
 
-    /// <summary>Whether what the user proved still holds: it has not been disabled or removed, nor its password changed.</summary>
+    /// <summary>True if the logon is still valid: the user has not been disabled or removed, and the password is unchanged.</summary>
     public bool IsCurrent(AuthenticatedUser user) => _users.IsCurrent(user);
 
-    /// <summary>Begins a log-on: one for each sequence of SESSION_SETUP requests, also of a user who is in already.</summary>
+    /// <summary>Begins a logon. Each sequence of SESSION_SETUP requests needs one, including a reauthentication.</summary>
     public LogonExchange Begin(IPAddress client) => new(this, client);
 
-    /// <summary>Checks what a client proves about its password, at the pace that earlier failures leave it.</summary>
+    /// <summary>Verifies the client's response, after the delay that earlier failures impose.</summary>
     /// <param name="attempt">What the client sent.</param>
     /// <param name="client">Where from.</param>
-    /// <param name="cancellation">The client has gone.</param>
+    /// <param name="cancellation">Cancelled when the client disconnects.</param>
     public async ValueTask<LogonResult> LogOnAsync(LogonAttempt attempt, IPAddress client, CancellationToken cancellation)
     {
         if (attempt.IsAnonymous) return AdmitAnonymous(attempt);
@@ -82,7 +82,7 @@ internal sealed class Authenticator
             return Admit(attempt, client, user!);
         }
 
-        // Only who knows the password is told that the user is disabled.
+        // Only a client that knows the password learns that the user is disabled.
         var status = failure switch
         {
             LogonFailure.Disabled => NtStatus.AccountDisabled,
@@ -94,8 +94,8 @@ internal sealed class Authenticator
     }
 
     /// <summary>
-    /// Counts and logs a failure that is no guess of a password: it slows nobody down. Logged are the first, second,
-    /// fourth, … of a cause.
+    /// Counts and logs a failure that is not a password guess, and so causes no delay. The first, second, fourth, … failure of each cause
+    /// is logged.
     /// </summary>
     public void Refused(IPAddress client, LogonFailure cause)
     {
@@ -103,7 +103,7 @@ internal sealed class Authenticator
         if (long.IsPow2(_metrics.LogonFailuresOf(cause))) _logger.LogonRefused(client, cause);
     }
 
-    // The same steps whether there is such a user or not: the decoy's secret is opened and the proof computed.
+    // Takes the same steps whether or not the user exists: for an unknown user, a decoy secret is decrypted and the proof computed.
     private async ValueTask<(LogonFailure Failure, UserRecord? User)> CheckAsync(
         LogonAttempt attempt, CancellationToken cancellation)
     {
@@ -152,7 +152,7 @@ internal sealed class Authenticator
         LogonAttempt attempt, IPAddress client, NtStatus status, LogonFailure cause, bool isWorthLogging = false)
     {
         _metrics.LogonFailed(cause);
-        // Attempts that the throttle refuses come fast enough to push the rest out of the trail.
+        // Throttled attempts arrive fast enough to push other records out of the audit trail.
         if (cause != LogonFailure.Throttled)
             Audit?.Note(new Origin("SMB", UserName.ForLog(attempt.User), client.ToPlainText()), "logon", "denied");
         if (cause == LogonFailure.LegacyResponse) ReportLegacy(attempt, client);

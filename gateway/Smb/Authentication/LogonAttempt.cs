@@ -3,7 +3,7 @@ using Gateway.Telemetry;
 
 namespace Gateway.Smb.Authentication;
 
-/// <summary>The three messages of an NTLM log-on, the last of them parsed (MS-NLMP 3.2.5.1.2).</summary>
+/// <summary>The three messages of an NTLM logon, the last of them parsed (MS-NLMP 3.2.5.1.2).</summary>
 /// <remarks>For one thread at a time.</remarks>
 internal sealed class LogonAttempt
 {
@@ -30,7 +30,7 @@ internal sealed class LogonAttempt
 
     public required bool IsAnonymous { get; init; }
 
-    /// <summary>The exported session key, once the proof was right.</summary>
+    /// <summary>The exported session key, set once the proof is verified.</summary>
     public byte[] SessionKey { get; } = new byte[NtlmV2.KeyBytes];
 
     /// <summary>
@@ -78,7 +78,7 @@ internal sealed class LogonAttempt
             : LogonFailure.Altered;
     }
 
-    /// <summary>An anonymous client proves nothing, but may have chosen a key, encrypted with a base key of zeros (3.2.5.1.2).</summary>
+    /// <summary>An anonymous client sends no proof, but may have chosen a key, encrypted with a base key of zeros (3.2.5.1.2).</summary>
     public bool TryExportAnonymousKey() =>
         NtlmAuthenticate.TryParse(_authenticate, out var message)
         && NtlmV2.TryExportKey(message.Flags, new byte[NtlmV2.KeyBytes], message.EncryptedSessionKey, SessionKey);

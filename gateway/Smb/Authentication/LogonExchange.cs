@@ -7,7 +7,7 @@ using Gateway.Telemetry;
 
 namespace Gateway.Smb.Authentication;
 
-/// <summary>One log-on from its first token to success or failure: NTLM in SPNEGO (RFC 4178, MS-SPNG), or raw NTLM.</summary>
+/// <summary>One logon from its first token to success or failure: NTLM in SPNEGO (RFC 4178, MS-SPNG), or raw NTLM.</summary>
 /// <remarks>
 /// <code>
 ///               NTLM preferred, or raw                              AUTHENTICATE
@@ -23,7 +23,9 @@ internal sealed class LogonExchange(Authenticator authenticator, IPAddress clien
     private Stage _stage = Stage.Begin;
     private bool _isRaw;
 
-    /// <summary>Somebody might have removed the client's first choice from its list. So the client must sign the list.</summary>
+    /// <summary>
+    /// An attacker might have removed the client's first choice from its mechanism list, so the client must sign the list.
+    /// </summary>
     private bool _requiresMic;
     private byte[] _mechanismList = [];
     private byte[] _negotiate = [];
@@ -34,7 +36,7 @@ internal sealed class LogonExchange(Authenticator authenticator, IPAddress clien
     {
         Begin,
 
-        /// <summary>The client was told to use NTLM and has not started with it.</summary>
+        /// <summary>The server has selected NTLM, and the client has not sent its first NTLM token.</summary>
         Chosen,
         Challenged,
         Done,

@@ -3,5 +3,5 @@ using Gateway.Users;
 
 namespace Gateway.Smb.Authentication;
 
-/// <summary>What came of an attempt. User and key are there with success.</summary>
+/// <summary>The result of an attempt. User and key are set on success.</summary>
 internal readonly record struct LogonResult(NtStatus Status, AuthenticatedUser? User, byte[] SessionKey);

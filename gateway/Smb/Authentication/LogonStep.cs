@@ -3,11 +3,11 @@ using Gateway.Users;
 
 namespace Gateway.Smb.Authentication;
 
-/// <summary>What the server answers to one token of a client.</summary>
-/// <param name="Status">Success, MoreProcessingRequired, or why not.</param>
-/// <param name="Token">For the client; empty with a failure.</param>
+/// <summary>The server's response to one token of a client.</summary>
+/// <param name="Status">Success, MoreProcessingRequired, or the error.</param>
+/// <param name="Token">The token for the client; empty on failure.</param>
 /// <param name="User">With success.</param>
-/// <param name="SessionKey">With success: 16 bytes.</param>
+/// <param name="SessionKey">16 bytes, on success.</param>
 internal readonly record struct LogonStep(NtStatus Status, byte[] Token, AuthenticatedUser? User, byte[] SessionKey)
 {
     public static LogonStep More(byte[] token) => new(NtStatus.MoreProcessingRequired, token, null, []);

@@ -4,12 +4,12 @@ using System.Net.Sockets;
 namespace Gateway.Smb.Authentication;
 
 /// <summary>
-/// Makes guessing passwords slow: after a few failures, attempts on a user from an address wait for each other, longer each
-/// time, and so do all attempts from an address with many failures. Nobody else waits.
+/// Slows down password guessing. After a few failures, attempts for one user from one address are serialized with an increasing delay, as
+/// are all attempts from an address with many failures. Other clients are not delayed.
 /// </summary>
 /// <remarks>
-/// Names count whether there is such a user or not, so nothing can be learnt from the delay. What is kept is bounded: the
-/// oldest failure gives way. Threading: any.
+/// Names are counted whether or not the user exists, so the delay reveals nothing. The table is bounded: the oldest failure is evicted.
+/// Threading: any.
 /// </remarks>
 internal sealed class LogonThrottle(TimeProvider time)
 {
@@ -21,7 +21,7 @@ internal sealed class LogonThrottle(TimeProvider time)
     /// <summary>Attempts that would have to wait longer are refused at once, so that few wait at a time.</summary>
     private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(6);
 
-    /// <summary>What Windows takes between failed attempts of one client.</summary>
+    /// <summary>The delay that Windows imposes between failed attempts of one client.</summary>
     private static readonly TimeSpan DelayMax = TimeSpan.FromSeconds(2);
 
     private static readonly TimeSpan DelayMin = TimeSpan.FromMilliseconds(100);
@@ -39,7 +39,7 @@ internal sealed class LogonThrottle(TimeProvider time)
         }
     }
 
-    /// <summary>How long an attempt has to wait before it is looked at; null when it is refused.</summary>
+    /// <summary>The delay before an attempt is checked; null if it is refused.</summary>
     public TimeSpan? Reserve(string user, IPAddress address)
     {
         var network = Network(address);
@@ -57,7 +57,7 @@ internal sealed class LogonThrottle(TimeProvider time)
         }
     }
 
-    /// <summary>Counts a failure; true when it is worth a line in the log: the first, second, fourth, … of its kind.</summary>
+    /// <summary>Counts a failure. True if it should be logged: the first, second, fourth, … of its kind.</summary>
     public bool Failed(string user, IPAddress address)
     {
         var network = Network(address);
@@ -70,7 +70,9 @@ internal sealed class LogonThrottle(TimeProvider time)
         }
     }
 
-    /// <summary>The user is forgiven; the address is not, or one good account would pay for any number of guesses.</summary>
+    /// <summary>
+    /// Resets the failures of the user but not of the address. Otherwise one valid account would allow unlimited guesses.
+    /// </summary>
     public void Succeeded(string user, IPAddress address)
     {
         lock (_gate) _users.Remove((user, Network(address)));
@@ -103,7 +105,7 @@ internal sealed class LogonThrottle(TimeProvider time)
         return entry.Failures;
     }
 
-    // The next attempt goes behind this one, if the failures of this entry are what slows them down.
+    // Queues the next attempt behind this one, if this entry's failures cause the delay.
     private void Occupy(Entry? entry, int free, long now, TimeSpan wait)
     {
         if (entry is null || Delay(entry.Failures, free) is not { Ticks: > 0 } delay) return;
@@ -126,7 +128,7 @@ internal sealed class LogonThrottle(TimeProvider time)
 
     private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
 
-    // Whoever has one address of IPv6 has 2^64 of them.
+    // A host with one IPv6 address has 2^64 of them.
     private static IPAddress Network(IPAddress address)
     {
         if (address.IsIPv4MappedToIPv6) return address.MapToIPv4();
@@ -142,10 +144,10 @@ internal sealed class LogonThrottle(TimeProvider time)
     {
         public int Failures { get; set; }
 
-        /// <summary>When the latest failure was.</summary>
+        /// <summary>The time of the latest failure.</summary>
         public long Latest { get; set; }
 
-        /// <summary>When the next attempt may be looked at.</summary>
+        /// <summary>The earliest time at which the next attempt is checked.</summary>
         public long Free { get; set; }
     }
 

@@ -6,16 +6,15 @@ using Gateway.Protocol.Smb2;
 namespace Gateway.Smb.Commands;
 
 /// <summary>
-/// The copy that macOS requests by a FSCTL_SRV_COPYCHUNK without chunks, once AAPL has agreed on OSX_COPYFILE: the target gets the
-/// content of the source and all its streams. The streams are opened for this. So clients that have them open or cached are asked
-/// first, as for any other open.
+/// The whole-file copy that macOS requests with an FSCTL_SRV_COPYCHUNK without chunks, once AAPL has negotiated OSX_COPYFILE. It copies the
+/// content and all streams. The streams are opened normally, so share modes and lease breaks apply.
 /// </summary>
 internal sealed class AppleFileCopy(Open source, Open target)
 {
-    /// <summary>The target is cut first, because it must have no more than the source.</summary>
+    /// <summary>Truncates the target first, so that it ends up no longer than the source.</summary>
     private static readonly AttributeChanges Empty = new() { Size = 0 };
 
-    /// <summary>Called before the copy waits for other clients to give up their caching of a stream.</summary>
+    /// <summary>Called before the copy waits for a lease or oplock break on a stream.</summary>
     public Action? Pending { get; init; }
 
     /// <summary>Returns the length of the main content.</summary>
@@ -50,7 +49,7 @@ internal sealed class AppleFileCopy(Open source, Open target)
         if (read.Open is not { } from) return read.Status.ToNtStatus();
         try
         {
-            // For macOS a stream without content does not exist, so none is made.
+            // For macOS a stream without content does not exist, so none is created.
             var isEmpty = read.Attributes.Size == 0;
             var written = await target.OpenStreamAsync(
                 name, AccessMask.WriteData, isEmpty ? OpenDisposition.Open : OpenDisposition.OpenIf, Pending, cancellation);

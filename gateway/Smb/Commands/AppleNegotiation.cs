@@ -2,15 +2,15 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>The create context AAPL: what macOS wants to know of the server, once for each session.</summary>
+/// <summary>The AAPL create context, with which macOS queries the server's capabilities once per session.</summary>
 internal static class AppleNegotiation
 {
     /// <summary>Chooses a server's icon in the Finder.</summary>
     private const string Model = "MacSamba";
 
     /// <summary>
-    /// From here on the session's listings carry what the Finder would otherwise ask for each file by itself. FLUSH
-    /// reaches a majority of disks, which is what Time Machine asks of a volume that it offers for backups.
+    /// From now on, the session's listings include what the Finder would otherwise query for each file. FLUSH reaches a majority of disks,
+    /// which Time Machine requires of a backup volume.
     /// </summary>
     public static AppleAnswer? Answer(CreateCall call)
     {

@@ -9,7 +9,7 @@ using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>CHANGE_NOTIFY (MS-SMB2 3.3.5.19): waits for something to happen in a directory.</summary>
+/// <summary>CHANGE_NOTIFY (MS-SMB2 3.3.5.19): waits for a change in a directory.</summary>
 internal static class ChangeNotifyCommand
 {
     public static ValueTask<NtStatus> RunAsync(SmbRequest request)
@@ -27,7 +27,7 @@ internal static class ChangeNotifyCommand
         return status == NtStatus.Success ? WaitAsync(request, open, asked) : new(status);
     }
 
-    /// <summary>A filter that lets nothing through is allowed: what counts is that of the first request.</summary>
+    /// <summary>An empty filter is allowed: only the filter of the first request applies.</summary>
     private static NtStatus Check(SmbOpen open)
     {
         if (open.File is not { IsDirectory: true } directory) return NtStatus.InvalidParameter;

@@ -4,7 +4,7 @@ using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>CLOSE (MS-SMB2 3.3.5.10): answered when what was written through the open is durable.</summary>
+/// <summary>CLOSE (MS-SMB2 3.3.5.10). Completes when the data written through the open is durable.</summary>
 internal static class CloseCommand
 {
     public static ValueTask<NtStatus> RunAsync(SmbRequest request)
@@ -24,7 +24,7 @@ internal static class CloseCommand
         {
             await file.SettleWriteTimeAsync();
 
-            // Attributes that cannot be read are left out: the open ends in any case.
+            // Attributes that cannot be read are omitted: the open is closed regardless.
             var read = await file.GetAttributesAsync();
             if (read.Status == FileStatus.Ok)
                 response = new CloseResponse { Attributes = CreateAnswer.Show(open.Show(read.Attributes)) };

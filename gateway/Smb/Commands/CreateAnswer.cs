@@ -6,7 +6,7 @@ using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>The answer of a CREATE for an open and the contexts that were asked for (MS-SMB2 3.3.5.9, "the response").</summary>
+/// <summary>The CREATE response for an open, with the requested contexts (MS-SMB2 3.3.5.9, "the response").</summary>
 internal static class CreateAnswer
 {
     public static CreateResponse Of(
@@ -32,7 +32,7 @@ internal static class CreateAnswer
         };
     }
 
-    /// <summary>The same for an open that its client has just taken up: <see cref="SmbOpen.TakenUp"/>.</summary>
+    /// <summary>The same for an open that its client has just reconnected: <see cref="SmbOpen.TakenUp"/>.</summary>
     public static CreateResponse OfTakenUp(CreateCall call, SmbOpen open, Open file, in InodeAttributes attributes)
     {
         var answer = Of(call, open, file, attributes, file.Access);
@@ -45,7 +45,7 @@ internal static class CreateAnswer
         call.Request.Response.Write(response.ToBytes());
     }
 
-    /// <summary>Times, sizes and attributes as CREATE and CLOSE tell them.</summary>
+    /// <summary>Times, sizes and attributes as CREATE and CLOSE report them.</summary>
     public static OpenAttributes Show(in InodeAttributes attributes) => new()
     {
         CreationTime = attributes.BirthTime.ToFileTime(),
@@ -57,7 +57,7 @@ internal static class CreateAnswer
         FileAttributes = attributes.ToSmb(),
     };
 
-    /// <summary>MS-SMB2 3.3.5.9.5: a client that knows the file of this time already need not be told again.</summary>
+    /// <summary>MS-SMB2 3.3.5.9.5: the access mask is omitted if the client's timestamp shows that it is up to date.</summary>
     private static (NtStatus Status, uint Access)? MaximalAccess(
         CreateCall call, in OpenAttributes shown, AccessMask maximalAccess) =>
         call.Contexts.MaximalAccessTimestamp is { } timestamp && timestamp != (ulong)shown.LastWriteTime

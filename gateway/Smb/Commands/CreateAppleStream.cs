@@ -4,10 +4,10 @@ using Gateway.Smb.Apple;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>CREATE of a stream that macOS keeps.</summary>
+/// <summary>CREATE of a macOS metadata stream.</summary>
 internal static class CreateAppleStream
 {
-    /// <summary>True when a request that makes no streams has opened one without content. For this client it does not exist.</summary>
+    /// <summary>True if a request that does not create streams has opened an empty one. For this client it does not exist.</summary>
     public static async ValueTask<bool> IsUnsaidAsync(CreateCall call, OpenResult result)
     {
         if (result.Open is not { IsStream: true } file) return false;

@@ -10,8 +10,8 @@ namespace Gateway.Smb.Commands;
 internal static class CreateApplication
 {
     /// <summary>
-    /// MS-SMB2 3.3.5.9.13: an application that has moved to another client takes its file along. The open of the former client is closed
-    /// if the user may read the file. FileForcedClosed when that open has a version, and the request has no higher one.
+    /// MS-SMB2 3.3.5.9.13: an application instance that has moved to another client takes over its file. The previous client's open is
+    /// closed if the user may read the file. Returns FileForcedClosed if that open has a version and the request has no higher one.
     /// </summary>
     public static async ValueTask<NtStatus> CloseFormerAsync(CreateCall call, Guid instance)
     {

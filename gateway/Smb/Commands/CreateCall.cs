@@ -7,16 +7,16 @@ using Gateway.Smb.Names;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>A CREATE in progress: what was asked for, read from the message once.</summary>
+/// <summary>A CREATE in progress, with its request parsed once.</summary>
 internal sealed class CreateCall
 {
-    /// <summary>Bits of CreateOptions that exist (MS-SMB2 2.2.13).</summary>
+    /// <summary>The defined bits of CreateOptions (MS-SMB2 2.2.13).</summary>
     private const CreateOptions KnownOptions = (CreateOptions)0x00FFFFFF;
 
-    /// <summary>Bits of DesiredAccess that are no right (MS-SMB2 2.2.13.1).</summary>
+    /// <summary>The undefined bits of DesiredAccess (MS-SMB2 2.2.13.1).</summary>
     private const uint UndefinedAccess = 0x0CE0FE00;
 
-    /// <summary>Options that no SMB2 server carries out (MS-SMB2 3.3.5.9).</summary>
+    /// <summary>Options that no SMB2 server supports (MS-SMB2 3.3.5.9).</summary>
     private const CreateOptions UnsupportedOptions =
         CreateOptions.CreateTreeConnection | CreateOptions.OpenByFileId | CreateOptions.ReserveOpFilter;
 
@@ -57,13 +57,15 @@ internal sealed class CreateCall
     /// <summary>The root when the name was not valid.</summary>
     public SmbPath Path { get; }
 
-    /// <summary>Where the path leads when the file is to be opened as it was; null for the present.</summary>
+    /// <summary>Where the path leads when an earlier version is opened; null for the current version.</summary>
     public HistoryPlace? Past { get; set; }
 
     /// <summary>The file system that the file is in.</summary>
     public FileTree Files => Past?.Tree ?? Request.Tree.Files;
 
-    /// <summary>The application that takes the open along to other clients. It writes, so it has no use for the past.</summary>
+    /// <summary>
+    /// The application instance that moves the open between clients. It writes, so it does not apply to earlier versions.
+    /// </summary>
     public Guid? Application => Past is null && IsSmb3 ? Contexts.AppInstanceId : null;
 
     /// <summary>Grows each time the application moves. Only 3.1.1 has it.</summary>
@@ -72,27 +74,27 @@ internal sealed class CreateCall
             ? new UInt128(version.High, version.Low)
             : null;
 
-    /// <summary>What is asked for in the terms of the dialect and the share.</summary>
+    /// <summary>The requested caching, as far as the dialect and the share allow it.</summary>
     public CachingRequest Caching { get; }
 
-    /// <summary>The links that the server follows, as for clients that do not know any.</summary>
+    /// <summary>The links that the server follows, for clients without support for symbolic links.</summary>
     public LinkUse Links => !Request.Tree.Share.FollowsLinks ? LinkUse.None : IsLook ? LinkUse.OnTheWay : LinkUse.All;
 
-    /// <summary>DH2Q; older dialects do not know it.</summary>
+    /// <summary>DH2Q; older dialects do not support it.</summary>
     public DurableRequestV2? DurableV2 => IsSmb3 ? Contexts.DurableRequestV2 : null;
 
-    /// <summary>DH2C; older dialects do not know it.</summary>
+    /// <summary>DH2C; older dialects do not support it.</summary>
     public DurableReconnectV2? ReconnectV2 => IsSmb3 ? Contexts.DurableReconnectV2 : null;
 
-    /// <summary>Bytes that AlSi asks for (MS-SMB2 2.2.13.2.3); 0 when it does not.</summary>
+    /// <summary>The allocation size requested by AlSi (MS-SMB2 2.2.13.2.3); 0 if absent.</summary>
     public long AllocationBytes => (long)Math.Min(Contexts.AllocationSize ?? 0, long.MaxValue);
 
     public bool IsReconnect => ReconnectV2 is not null || Contexts.DurableReconnect is not null;
 
     /// <summary>
-    /// A look at what stands under a name, which is to be told of a link: for attributes only, with the file's id, and with the
-    /// question about the file in the same message. So the kernel of Linux asks before it asks for the link itself by
-    /// FILE_OPEN_REPARSE_POINT. Libraries that know no links leave the id out.
+    /// True for a probe of a name that must report a symbolic link instead of following it: it requests only attributes and the file id,
+    /// and is compounded with a query. The Linux kernel probes like this before it opens the link itself with FILE_OPEN_REPARSE_POINT.
+    /// Libraries without link support do not request the id.
     /// </summary>
     private bool IsLook =>
         Request.HasNext
@@ -102,7 +104,7 @@ internal sealed class CreateCall
 
     private bool IsSmb3 => Request.Connection.Dialect >= Smb2Dialect.Smb300;
 
-    /// <summary>Contexts about durable opens exclude each other (MS-SMB2 3.3.5.9.6, .7, .10 and .12).</summary>
+    /// <summary>The durable handle contexts are mutually exclusive (MS-SMB2 3.3.5.9.6, .7, .10 and .12).</summary>
     public NtStatus CheckContexts()
     {
         var isAnyV2 = DurableV2 is not null || ReconnectV2 is not null;
@@ -112,7 +114,7 @@ internal sealed class CreateCall
             : NtStatus.Success;
     }
 
-    /// <summary>What is wrong whatever the name leads to. A reconnect ignores all of these fields.</summary>
+    /// <summary>The checks that do not depend on the file. A reconnect ignores all of these fields.</summary>
     public NtStatus CheckFields()
     {
         if (_pathStatus != NtStatus.Success)
@@ -122,7 +124,7 @@ internal sealed class CreateCall
         if (_impersonation > ImpersonationLevel.Delegate)
             return NtStatus.BadImpersonationLevel;
 
-        // Before the rest, as Windows: wrong rights are worse than wrong attributes.
+        // As on Windows, invalid access bits take precedence over invalid attributes.
         if ((Access & UndefinedAccess) != 0)
             return NtStatus.AccessDenied;
         if ((Options & UnsupportedOptions) != 0)
@@ -135,7 +137,7 @@ internal sealed class CreateCall
             return NtStatus.InvalidParameter;
         }
 
-        // There is nothing to encrypt a file with; said, because the client would think that it is.
+        // File encryption is not supported. Fail, because the client would otherwise assume that the file is encrypted.
         return (Attributes & Smb2FileAttributes.Encrypted) != 0 && Disposition != CreateDisposition.Open
             ? NtStatus.AccessDenied
             : NtStatus.Success;
@@ -146,11 +148,11 @@ internal sealed class CreateCall
         if (Path.EndsInSeparator && (Options & CreateOptions.NonDirectoryFile) != 0)
             return false;
 
-        // A file system without streams has no names with a colon, not even that of the content.
+        // Without streams, no name may contain a colon, not even that of the default stream.
         return Request.Tree.Share.HasStreams || !Path.HasStreamSuffix;
     }
 
-    /// <summary>MS-SMB2 3.3.5.9.8 and .11: contexts that the dialect does not know do not exist.</summary>
+    /// <summary>MS-SMB2 3.3.5.9.8 and .11: contexts that the dialect does not define are ignored.</summary>
     private CachingRequest ReadCaching()
     {
         if (!Request.Tree.Share.IsCaching)

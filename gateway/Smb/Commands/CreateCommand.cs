@@ -2,7 +2,7 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>CREATE (MS-SMB2 3.3.5.9): opens, makes or overwrites a file, directory or stream, or opens a pipe.</summary>
+/// <summary>CREATE (MS-SMB2 3.3.5.9): opens, creates or overwrites a file, directory or stream, or opens a pipe.</summary>
 internal static class CreateCommand
 {
     public static ValueTask<NtStatus> RunAsync(SmbRequest request)
@@ -29,7 +29,7 @@ internal static class CreateCommand
         return CreateInHistory.IsMeant(call) ? CreateInHistory.OpenAsync(call) : OpenAsync(call);
     }
 
-    /// <summary>Opens a file when it is known in which file system.</summary>
+    /// <summary>Opens a file once its file system is known.</summary>
     public static ValueTask<NtStatus> OpenAsync(CreateCall call) =>
         call.DurableV2 is { } durable && durable.CreateGuid != Guid.Empty
             ? CreateReplay.OpenAsync(call, durable.CreateGuid)

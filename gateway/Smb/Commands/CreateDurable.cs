@@ -3,15 +3,13 @@ using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>Which opens become durable.</summary>
+/// <summary>Decides which opens become durable.</summary>
 internal static class CreateDurable
 {
-    /// <summary>How long a durable open of the first version waits for its client: as Windows does.</summary>
+    /// <summary>The timeout of a durable v1 open, as on Windows.</summary>
     private static readonly TimeSpan DurableTimeout = TimeSpan.FromMinutes(16);
 
-    /// <summary>
-    /// MS-SMB2 3.3.5.9.6 and .10: only a client that caches the open itself needs it back, where the open is not persistent.
-    /// </summary>
+    /// <summary>MS-SMB2 3.3.5.9.6 and .10: unless the open is persistent, it is durable only with handle caching.</summary>
     public static DurableGrant? Grant(CreateCall call, Open file)
     {
         var owner = call.Request.Session.Token.User;

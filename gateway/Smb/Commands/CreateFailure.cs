@@ -6,7 +6,7 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>Translates why a file could not be opened into an answer to CREATE.</summary>
+/// <summary>Translates a failure to open a file into a CREATE response.</summary>
 internal static class CreateFailure
 {
     public static async ValueTask<NtStatus> TellAsync(CreateCall call, OpenResult result)
@@ -28,7 +28,7 @@ internal static class CreateFailure
         }
     }
 
-    /// <summary>MS-SMB2 2.2.2.2.1: the client itself continues from where the link leads.</summary>
+    /// <summary>MS-SMB2 2.2.2.2.1: the client resolves the link itself.</summary>
     private static async ValueTask<byte[]> DescribeLinkAsync(CreateCall call, OpenResult result)
     {
         var link = await call.Files.Links.ReadAsync(result.Attributes.Inode, Caller.Root);
@@ -47,7 +47,7 @@ internal static class CreateFailure
         var start = text.Length;
         while (start > 0)
         {
-            // Dots and a separator at the end are no names, and belong to the rest.
+            // Trailing dots and a trailing separator are not names, and belong to the unparsed part.
             var separator = text[..start].LastIndexOfAny('\\', '/');
             var isName = text[(separator + 1)..start] is not ("" or ".");
             if (isName && namesLeft-- == 0) break;

@@ -59,7 +59,8 @@ internal static class CreateFile
         return NtStatus.Success;
     }
 
-    // When the connection ends, the client may repeat the CREATE on another one. So such a CREATE ends only with its session or tree.
+    // When the connection ends, the client may replay the CREATE on another one. So such a CREATE is cancelled only with its session or
+    // tree.
     private static async ValueTask<OpenResult> OpenAsync(CreateCall call, SmbOpen open, OpenRequest asked)
     {
         var request = call.Request;

@@ -6,9 +6,7 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>
-/// CREATE of a file as it was: at the time of the context TWrp (MS-SMB2 2.2.13.2.7), or at one that the path names.
-/// </summary>
+/// <summary>CREATE of an earlier version: at the time of the context TWrp (MS-SMB2 2.2.13.2.7), or at one that the path names.</summary>
 internal static class CreateInHistory
 {
     public static bool IsMeant(CreateCall call) => call.Contexts.Snapshot is not null || HistoryPath.IsMeant(call.Path.Names);
@@ -28,24 +26,24 @@ internal static class CreateInHistory
 
         if (call.Contexts.Snapshot is not null || !Makes(call.Disposition)) return Translate(status);
 
-        // Without a history the name is as any other.
+        // Without history, this is an ordinary name.
         return history.IsKept ? NtStatus.MediaWriteProtected : await CreateCommand.OpenAsync(call);
     }
 
-    /// <summary>Says why a file of the past could not be opened.</summary>
+    /// <summary>Translates a failure to open an earlier version.</summary>
     public static NtStatus Translate(FileStatus status) => status switch
     {
-        // The directory where the path begins was not there.
+        // The starting directory of the path did not exist then.
         FileStatus.Stale => NtStatus.ObjectNameNotFound,
 
-        // Old values are still being loaded. The client is to ask again (MS-SMB2 3.2.5.7 and 3.3.4.4).
+        // The history is still loading. The client must retry (MS-SMB2 3.2.5.7 and 3.3.4.4).
         FileStatus.Unavailable => NtStatus.ServerUnavailable,
         _ => status.ToNtStatus(),
     };
 
     /// <summary>
-    /// An open of <c>.snapshots</c> that can do nothing but set attributes is meant for a real directory, see <see cref="FolderClaim"/>.
-    /// It is made now, because the open cannot move there later. File managers ask for more rights, and get the list of times.
+    /// An open of <c>.snapshots</c> that can do nothing but set attributes is meant for a real directory, see <see cref="FolderClaim"/>. It
+    /// is created now, because the open cannot move there later. File managers ask for more rights, and get the list of times.
     /// </summary>
     private static ValueTask<bool> TryClaimAsync(CreateCall call, HistoryPlace? place)
     {

@@ -4,13 +4,13 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>CREATE in a share whose directory is a snapshot, or lies in one.</summary>
+/// <summary>CREATE in a share whose directory is a snapshot, or is inside one.</summary>
 internal static class CreateInSnapshot
 {
-    /// <summary>Looks for the snapshot each time: it may have been deleted, or taken again under its name.</summary>
+    /// <summary>Looks up the snapshot each time: it may have been deleted, or recreated with the same name.</summary>
     public static async ValueTask<NtStatus> OpenAsync(CreateCall call)
     {
-        // The share gives one time, and no way to others.
+        // The share shows one point in time, and gives no access to others.
         if (call.Contexts.Snapshot is not null) return NtStatus.ObjectNameNotFound;
         if ((call.Options & CreateOptions.DeleteOnClose) != 0) return NtStatus.MediaWriteProtected;
 

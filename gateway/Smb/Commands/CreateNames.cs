@@ -20,7 +20,7 @@ internal static class CreateNames
         return call.Request.Tree.Share.FollowsLinks && await ReachAsync(call, file);
     }
 
-    /// <summary>True when the path leads to the file, and every directory on the way lets the user pass.</summary>
+    /// <summary>True if the path leads to the file, and the user may traverse every directory on it.</summary>
     public static async ValueTask<bool> ReachAsync(CreateCall call, Open file)
     {
         var tree = call.Request.Tree;

@@ -3,19 +3,19 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>Opens that outlive the gateway: when they are asked for, and by what name.</summary>
+/// <summary>Persistent opens, which survive a gateway failure: when they are requested, and how they are identified.</summary>
 internal static class CreatePersistent
 {
-    /// <summary>MS-SMB2 3.3.5.9.10: when the client leaves it to the server.</summary>
+    /// <summary>MS-SMB2 3.3.5.9.10: used when the client requests no timeout.</summary>
     private static readonly TimeSpan TimeoutDefault = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(5);
 
-    /// <summary>The share has persistent opens, and the client knows of them.</summary>
+    /// <summary>True if both the share and the client support persistent opens.</summary>
     public static bool IsOffered(CreateCall call) =>
         call.Request.Tree.Share.IsContinuous
         && (call.Request.Connection.Negotiation.ServerCapabilities & Smb2Capabilities.PersistentHandles) != 0;
 
-    /// <summary>How long an open of the second version waits for its client.</summary>
+    /// <summary>The timeout of a durable v2 open.</summary>
     public static TimeSpan TimeoutOf(DurableRequestV2 durable)
     {
         if (durable.TimeoutMilliseconds == 0)
@@ -25,8 +25,8 @@ internal static class CreatePersistent
     }
 
     /// <summary>
-    /// MS-SMB2 3.3.5.9.10: what is asked of the file system when the client wants a persistent open and can have it; null
-    /// otherwise, or when the volume is not available.
+    /// MS-SMB2 3.3.5.9.10: the request to the file system for a persistent open. Null if the client does not want or cannot have one, or if
+    /// the volume is unavailable.
     /// </summary>
     public static async ValueTask<PersistentGrant?> AskAsync(CreateCall call)
     {
@@ -51,7 +51,7 @@ internal static class CreatePersistent
         };
     }
 
-    /// <summary>A client that has not seen the answer does not know the id, but what it called the CREATE (MS-SMB2 3.3.5.9.12).</summary>
+    /// <summary>A client that missed the response knows only its CreateGuid, not the file id (MS-SMB2 3.3.5.9.12).</summary>
     public static bool IsNamed(CreateCall call, DurableReconnectV2 reconnect, out Guid create)
     {
         create = reconnect.CreateGuid;

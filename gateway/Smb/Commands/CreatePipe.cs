@@ -7,7 +7,7 @@ namespace Gateway.Smb.Commands;
 /// <summary>Opens the pipes of the share IPC$ for CREATE (MS-SMB2 3.3.5.9, last part).</summary>
 internal static class CreatePipe
 {
-    /// <summary>What a pipe on Windows says of itself.</summary>
+    /// <summary>The allocation size that Windows reports for a pipe.</summary>
     private const int PipeAllocationBytes = 4096;
 
     public static async ValueTask<NtStatus> OpenAsync(CreateCall call)

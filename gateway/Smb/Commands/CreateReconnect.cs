@@ -5,7 +5,7 @@ using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>Durable and persistent opens: how their clients come back for them.</summary>
+/// <summary>Reconnects durable and persistent opens.</summary>
 internal static class CreateReconnect
 {
     /// <summary>
@@ -37,13 +37,13 @@ internal static class CreateReconnect
     }
 
     /// <summary>
-    /// Only the owner of the volume knows that an open is not there: a gateway that was paused and has lost the volume would make
-    /// the client give up what the next owner keeps for it.
+    /// Only the owner of the volume can confirm that an open does not exist. A gateway that was paused and has lost the volume would make
+    /// the client abandon an open that the next owner still holds.
     /// </summary>
     private static async ValueTask<NtStatus> RefuseAsync(CreateCall call, NtStatus refusal) =>
         await call.Request.Tree.Share.Files!.ConfirmOwnedAsync(call.Request.Aborted) ? refusal : FileStatus.Unavailable.ToNtStatus();
 
-    /// <summary>A client that does not know the id, as it has not seen the answer, may name a persistent open.</summary>
+    /// <summary>A client that missed the response, and so lacks the id, may identify a persistent open by its CreateGuid.</summary>
     private static SmbOpen? Find(CreateCall call)
     {
         var opens = call.Request.Server.Opens;
@@ -58,14 +58,14 @@ internal static class CreateReconnect
 
     private static bool IsMeant(CreateCall call, SmbOpen open, Open file)
     {
-        // A handle of the first version has no name but zero; one of the second may be asked for as if it were the first.
+        // A v1 handle has a zero CreateGuid. A v2 handle may also be reconnected as v1.
         var isSame = call.ReconnectV2 is not { } reconnect || open.Durable!.CreateGuid == reconnect.CreateGuid;
         if (!isSame || open.Share != call.Request.Tree.Share)
             return false;
         if (open.IsPersistent && ((call.ReconnectV2?.Flags ?? default) & DurableFlags.Persistent) == 0)
             return false;
 
-        // The lease must be named, and only the client that has it may.
+        // The request must name the lease, and come from the client that holds it.
         if (file.Lease is not { } lease)
             return call.Contexts.Lease is null;
         return call.Contexts.Lease is { } named

@@ -5,10 +5,10 @@ using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>A CREATE whose answer the client has not seen, and sends again.</summary>
+/// <summary>A replayed CREATE, whose first response the client did not receive.</summary>
 internal static class CreateReplay
 {
-    /// <summary>MS-SMB2 3.3.5.9.10: a CREATE with this name is carried out once.</summary>
+    /// <summary>MS-SMB2 3.3.5.9.10: a CREATE with this CreateGuid is executed only once.</summary>
     public static async ValueTask<NtStatus> OpenAsync(CreateCall call, Guid createGuid)
     {
         var replays = call.Request.Server.Opens.Replays;
@@ -20,8 +20,8 @@ internal static class CreateReplay
             return made is null ? NtStatus.FileNotAvailable : await AnswerAgainAsync(call, made);
         }
 
-        // The client sends it again when it loses this connection: until the answer is known, that must not be a second
-        // open that waits behind the first.
+        // The client replays the request if it loses this connection. Until the result is known, the replay must not become a second open
+        // that waits behind the first.
         var status = NtStatus.Unsuccessful;
         call.Request.MayOutliveConnection = !call.Request.HasNext;
         try
@@ -37,7 +37,10 @@ internal static class CreateReplay
         return status;
     }
 
-    /// <summary>By the session and tree that it was made by; a persistent one whose client is away by any of its share.</summary>
+    /// <summary>
+    /// An open is reachable through the session and tree that created it. A disconnected persistent open is reachable through any tree of
+    /// its share.
+    /// </summary>
     private static bool IsReached(CreateCall call, SmbOpen open) =>
         open.Session is { } session
             ? session == call.Request.Session && open.IsOf(call.Request.Tree)
@@ -59,7 +62,7 @@ internal static class CreateReplay
         var isAway = open.Session is null;
         if (isAway)
         {
-            // The client lost its connection, or its gateway, before it saw the answer: it takes the open up with it.
+            // The client lost its connection or its gateway before it received the response, so the replay reconnects the open.
             var status = await call.Request.Server.Opens.ReattachAsync(open, call.Request.Tree);
             if (status != NtStatus.Success)
                 return status;
@@ -69,7 +72,7 @@ internal static class CreateReplay
         var answer = isAway
             ? CreateAnswer.OfTakenUp(call, open, file, attributes.Attributes)
             : CreateAnswer.Of(call, open, file, attributes.Attributes, file.Access);
-        // As Windows: the oplock is what this request asked for, though nothing is changed by it.
+        // As on Windows, the response has the oplock that this request asked for, although the open is unchanged.
         if (!isLease)
         {
             answer = answer with { OplockLevel = (Smb2OplockLevel)call.Caching.Level };

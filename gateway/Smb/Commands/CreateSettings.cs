@@ -7,7 +7,7 @@ using Gateway.Smb.Apple;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>What a file that is made begins with: the contexts SecD and ExtA (MS-SMB2 3.3.5.9.1 and .2).</summary>
+/// <summary>The initial settings of a new file: the contexts SecD and ExtA (MS-SMB2 3.3.5.9.1 and .2).</summary>
 internal static class CreateSettings
 {
     public static NtStatus TryRead(
@@ -36,8 +36,8 @@ internal static class CreateSettings
     }
 
     /// <summary>
-    /// Attributes of the file, with the space that the client wants it to have when it was made or overwritten (AlSi,
-    /// MS-SMB2 2.2.13.2.3). Where there is not as much the file is open nevertheless: the write that needs it is refused.
+    /// The file's attributes, after applying the allocation size requested for a created or overwritten file (AlSi, MS-SMB2 2.2.13.2.3). If
+    /// there is not enough space, the open still succeeds, and the write that needs the space fails.
     /// </summary>
     public static async ValueTask<InodeAttributes> AllocateAsync(CreateCall call, OpenResult result)
     {
@@ -49,7 +49,7 @@ internal static class CreateSettings
         return described.Status == FileStatus.Ok ? described.Attributes : result.Attributes;
     }
 
-    /// <summary>A descriptor whose list says nothing but a mode counts as not given, so that the file inherits.</summary>
+    /// <summary>A descriptor whose ACL contains only a mode is ignored, so that the file inherits its ACL.</summary>
     private static SecurityDescriptor? WithoutMode(CreateCall call, SecurityDescriptor given)
     {
         if (NfsAccessEntries.AreAll(given)) return null;

@@ -5,7 +5,7 @@ using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>A CREATE in the terms of the file system.</summary>
+/// <summary>Translates a CREATE into a request to the file system.</summary>
 internal static class CreateTranslation
 {
     public static OpenRequest Describe(
@@ -21,7 +21,7 @@ internal static class CreateTranslation
         if (call.Path.NamesData)
             options |= OpenOptions.NonDirectory;
 
-        // MS-FSA 2.1.5.1, phase 7: the name counts for more than the option.
+        // MS-FSA 2.1.5.1, phase 7: the name takes precedence over the option.
         if (call.Path.NamesIndex && (options & OpenOptions.Directory) == 0)
             options = (options & ~OpenOptions.NonDirectory) | OpenOptions.Directory;
         return new OpenRequest

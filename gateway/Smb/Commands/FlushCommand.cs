@@ -4,7 +4,7 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>FLUSH (MS-SMB2 3.3.5.11): what was written to the file, through any open, is durable.</summary>
+/// <summary>FLUSH (MS-SMB2 3.3.5.11): makes the data written to the file through any open durable.</summary>
 internal static class FlushCommand
 {
     public static ValueTask<NtStatus> RunAsync(SmbRequest request)
@@ -14,7 +14,7 @@ internal static class FlushCommand
         var status = request.TryGetOpen(flush.FileId, out var open);
         if (status != NtStatus.Success) return new(status);
 
-        // What was written to a pipe has been taken by who is behind it.
+        // Data written to a pipe has already been consumed by its server.
         if (open.Pipe is not null) return new(Answer(request));
         if (open.File is not { } file) return new(NtStatus.FileClosed);
 

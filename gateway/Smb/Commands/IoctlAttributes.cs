@@ -8,7 +8,7 @@ using Gateway.Protocol.Smb2.FileControl;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>FSCTLs about what a file is: sparse, compressed, identified, kept in snapshots.</summary>
+/// <summary>FSCTLs for sparse files, compression, object ids and snapshots.</summary>
 internal static class IoctlAttributes
 {
     private const ushort CompressionNone = 0;
@@ -27,7 +27,7 @@ internal static class IoctlAttributes
         _ => null,
     };
 
-    /// <summary>MS-FSA 2.1.5.9.36. The volume keeps holes anyway: the flag is what the client reads back.</summary>
+    /// <summary>MS-FSA 2.1.5.9.36. The volume always keeps holes; the flag is only stored for the client.</summary>
     private static async ValueTask<NtStatus> SetSparseAsync(IoctlCall call, Open file)
     {
         const AccessMask writing = AccessMask.WriteData | AccessMask.AppendData | AccessMask.WriteAttributes;
@@ -53,7 +53,7 @@ internal static class IoctlAttributes
         return NtStatus.Success;
     }
 
-    /// <summary>What is not compressed may be told so; more is not to be had.</summary>
+    /// <summary>Only COMPRESSION_FORMAT_NONE is accepted.</summary>
     private static NtStatus SetCompression(IoctlCall call, Open file)
     {
         if ((file.Access & AccessMask.WriteData) == 0) return NtStatus.AccessDenied;
@@ -62,7 +62,7 @@ internal static class IoctlAttributes
         return BinaryPrimitives.ReadUInt16LittleEndian(call.Input.Span) == CompressionNone ? call.Done() : NtStatus.NotSupported;
     }
 
-    /// <summary>Every file has one: its number in the volume, which no other file ever gets.</summary>
+    /// <summary>Every file has an object id: its number in the volume, which is never reused.</summary>
     private static NtStatus GetObjectId(IoctlCall call, Open file)
     {
         if (call.OutputMax < ObjectIdBuffer.Bytes) return NtStatus.InvalidParameter;
@@ -76,7 +76,8 @@ internal static class IoctlAttributes
     }
 
     /// <summary>
-    /// MS-SMB2 3.3.5.15.1. For a file, the times before its changes: each shows another version. In the past there are no versions.
+    /// MS-SMB2 3.3.5.15.1. For a file, lists the times before its changes, so that each shows a different version. An earlier version has
+    /// no versions of its own.
     /// </summary>
     private static NtStatus EnumerateSnapshots(IoctlCall call, Open file)
     {
@@ -85,7 +86,7 @@ internal static class IoctlAttributes
         IReadOnlyList<long>? times = [];
         if (file.Tree.History is { } history) times = history.ListVersions(file.File, file.Type == InodeType.Directory, SnapshotsMax);
 
-        // Old values are still being loaded. The client is to ask again (MS-SMB2 3.2.5.14 and 3.3.4.4).
+        // The history is still loading. The client must retry (MS-SMB2 3.2.5.14 and 3.3.4.4).
         if (times is null) return NtStatus.FileNotAvailable;
 
         var bytes = SnapshotArray.BytesOf(times.Count);

@@ -5,10 +5,10 @@ using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>Carries out an FSCTL on a file or directory.</summary>
+/// <summary>Executes an FSCTL on a file or directory.</summary>
 internal delegate ValueTask<NtStatus> IoctlHandler(IoctlCall call, Open file);
 
-/// <summary>An FSCTL that is being carried out.</summary>
+/// <summary>An FSCTL in progress.</summary>
 internal sealed class IoctlCall
 {
     private readonly FileId _file;
@@ -26,10 +26,10 @@ internal sealed class IoctlCall
 
     public FileControlCode Code { get; }
 
-    /// <summary>Memory of the message.</summary>
+    /// <summary>Refers to the memory of the message.</summary>
     public ReadOnlyMemory<byte> Input { get; }
 
-    /// <summary>Bytes of output that the client takes.</summary>
+    /// <summary>The maximum output size that the client accepts.</summary>
     public int OutputMax { get; }
 
     /// <summary>Null for an FSCTL that is not about a file.</summary>
@@ -42,7 +42,7 @@ internal sealed class IoctlCall
         return NtStatus.Success;
     }
 
-    /// <summary>Makes the response, with zeros to be filled in as its output.</summary>
+    /// <summary>Builds the response with zeroed output, for the caller to fill in.</summary>
     public Span<byte> Reserve(int outputBytes, int padding = 0)
     {
         var response = Request.Response;
@@ -51,14 +51,14 @@ internal sealed class IoctlCall
         return response.Reserve(outputBytes);
     }
 
-    /// <summary>Memory for output of which only <see cref="Commit"/> says how much there is.</summary>
+    /// <summary>A buffer for output whose length is passed later to <see cref="Commit"/>.</summary>
     public Memory<byte> Prepare(int outputBytesMax)
     {
         Request.Response.Reset();
         return Request.Response.GetMemory(IoctlResponse.BodyBytes + outputBytesMax)[IoctlResponse.BodyBytes..];
     }
 
-    /// <summary>Makes the response of what was written to the memory of <see cref="Prepare"/>.</summary>
+    /// <summary>Builds the response from what was written to the buffer of <see cref="Prepare"/>.</summary>
     public void Commit(int outputBytes)
     {
         IoctlResponse.WriteHead(Request.Response.GetSpan(IoctlResponse.BodyBytes), Code, _file, outputBytes);

@@ -3,7 +3,7 @@ using Gateway.Protocol.Smb2.FileControl;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>IOCTL (MS-SMB2 3.3.5.15): checks what all FSCTLs have in common, and hands them to who carries them out.</summary>
+/// <summary>IOCTL (MS-SMB2 3.3.5.15): runs the checks common to all FSCTLs, and dispatches them.</summary>
 internal static class IoctlCommand
 {
     public static ValueTask<NtStatus> RunAsync(SmbRequest request)
@@ -35,7 +35,7 @@ internal static class IoctlCommand
             : request.CheckCredits(Math.Max(sent, wanted));
     }
 
-    /// <summary>About the connection or the server: the FileId must be all ones (MS-SMB2 2.2.31).</summary>
+    /// <summary>FSCTLs for the connection or the server: the FileId must be all ones (MS-SMB2 2.2.31).</summary>
     private static bool IsWithoutFile(FileControlCode code) => code
         is FileControlCode.DfsGetReferrals
         or FileControlCode.DfsGetReferralsEx
@@ -57,11 +57,11 @@ internal static class IoctlCommand
             ?? IoctlReparsePoints.Find(call.Code);
         if (handler is null || call.Request.Tree.IsPipe) return new(Unknown(call));
 
-        // A pipe that was opened through another share is not possible; one without a file is.
+        // The open cannot be a pipe of another share, but it may have no file.
         return call.Open?.File is { } file ? handler(call, file) : new(NtStatus.InvalidDeviceRequest);
     }
 
-    /// <summary>IPC$ has no file system that could be asked.</summary>
+    /// <summary>IPC$ has no file system to pass the request to.</summary>
     private static NtStatus Unknown(IoctlCall call) =>
         call.Request.Tree.IsPipe ? NtStatus.FsDriverRequired : NtStatus.InvalidDeviceRequest;
 }

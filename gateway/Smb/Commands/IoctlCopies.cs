@@ -7,15 +7,15 @@ using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>FSCTLs that copy on the server: by chunks between any two opens of a session, and by sharing what is stored.</summary>
+/// <summary>FSCTLs for server-side copy: by chunks between any two opens of a session, and by cloning.</summary>
 internal static class IoctlCopies
 {
-    // What Windows allows, and clients count on (MS-SMB2 3.3.3).
+    // The limits of Windows, on which clients rely (MS-SMB2 3.3.3).
     private const int ChunksMax = 256;
     private const int ChunkBytesMax = 1 << 20;
     private const int CopyBytesMax = 16 << 20;
 
-    /// <summary>Who may execute a file may read it; but not so of the target, as Windows has it.</summary>
+    /// <summary>Execute access implies read access. As on Windows, this does not apply to the target.</summary>
     private const AccessMask Reading = AccessMask.ReadData | AccessMask.Execute;
 
     private const AccessMask Writing = AccessMask.WriteData | AccessMask.AppendData;
@@ -70,7 +70,7 @@ internal static class IoctlCopies
             bytes += chunk.Length;
         }
 
-        // Answered when it is durable, as a WRITE would be.
+        // As with WRITE, the response is sent when the data is durable.
         if (bytes > 0)
         {
             var flushed = await copy.FlushAsync();
@@ -80,7 +80,9 @@ internal static class IoctlCopies
         return Answer(call, status, new CopyChunkResponse(written, 0, bytes));
     }
 
-    /// <summary>How macOS asks for a whole file with its streams; other clients get nothing copied for no chunks.</summary>
+    /// <summary>
+    /// macOS requests a copy of a whole file with its streams this way. For other clients, a request without chunks copies nothing.
+    /// </summary>
     private static async ValueTask<NtStatus> CopyFileAsync(IoctlCall call, Open source, Open target)
     {
         var isSame = source.Tree == target.Tree && source.File == target.File;
@@ -120,7 +122,7 @@ internal static class IoctlCopies
         return total <= CopyBytesMax;
     }
 
-    /// <summary>The response says how far it came also when it failed (MS-SMB2 2.2.32.1).</summary>
+    /// <summary>The response reports the progress even after a failure (MS-SMB2 2.2.32.1).</summary>
     private static NtStatus Answer(IoctlCall call, NtStatus status, CopyChunkResponse response)
     {
         response.Write(call.Reserve(CopyChunkResponse.Bytes));
@@ -128,12 +130,12 @@ internal static class IoctlCopies
         return status;
     }
 
-    /// <summary>MS-FSA 2.1.5.9.5: source and target share what is stored. As on Windows, locks do not matter.</summary>
+    /// <summary>MS-FSA 2.1.5.9.5: source and target share the stored data. As on Windows, locks are ignored.</summary>
     private static async ValueTask<NtStatus> DuplicateAsync(IoctlCall call, Open target)
     {
         if (!TryParse(call, out var asked)) return NtStatus.InvalidParameter;
 
-        // Windows says this and not INVALID_PARAMETER, as MS-FSCC 2.3.8 has it.
+        // Windows returns this status, although MS-FSCC 2.3.8 specifies INVALID_PARAMETER.
         if (!TryGetSource(call, asked.Source, out var opened) || opened.File is not { } source || source.Tree != target.Tree)
             return NtStatus.InvalidHandle;
         if (source.IsDirectory || target.IsDirectory || !AreRanges(asked)) return NtStatus.InvalidParameter;
@@ -145,14 +147,14 @@ internal static class IoctlCopies
         var to = await target.GetAttributesAsync();
         if (to.Status != FileStatus.Ok) return to.Status.ToNtStatus();
 
-        // The target is never made longer; what would be beyond its end is left out.
+        // The target is never extended; data beyond its end is skipped.
         var length = Math.Min(asked.ByteCount, to.Attributes.Size - asked.TargetOffset);
         var status = CheckDuplicate(asked, source.Inode == target.Inode, length, from.Attributes, to.Attributes);
         if (status == NtStatus.Success) status = (await CloneAsync(source, target, asked, length, from.Attributes.Size)).ToNtStatus();
         return status == NtStatus.Success ? call.Done() : status;
     }
 
-    /// <summary>Windows clones whole clusters. What the last one has beyond the end of the source is zeros.</summary>
+    /// <summary>Windows clones whole clusters. The part of the last one beyond the end of the source is zeros.</summary>
     private static async ValueTask<FileStatus> CloneAsync(Open source, Open target, DuplicateExtents asked, long length, long sourceBytes)
     {
         var stored = Math.Clamp(sourceBytes - asked.SourceOffset, 0, length);

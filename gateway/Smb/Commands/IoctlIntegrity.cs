@@ -31,7 +31,7 @@ internal static class IoctlIntegrity
         return NtStatus.Success;
     }
 
-    /// <summary>MS-FSA 2.1.5.10.33 and 2.1.5.10.34. Damaged data is never returned, whatever the client asks for.</summary>
+    /// <summary>MS-FSA 2.1.5.10.33 and 2.1.5.10.34. Corrupt data is never returned, whatever the client asks for.</summary>
     private static async ValueTask<NtStatus> SetAsync(IoctlCall call, Open file)
     {
         if ((file.Access & (AccessMask.WriteData | AccessMask.WriteAttributes)) == 0) return NtStatus.AccessDenied;

@@ -15,7 +15,7 @@ internal static class IoctlPipes
         _ => null,
     };
 
-    /// <summary>MS-SMB2 3.3.5.15.10: a message there, and the one that answers it.</summary>
+    /// <summary>MS-SMB2 3.3.5.15.10: writes a message and reads the reply.</summary>
     private static ValueTask<NtStatus> TransceiveAsync(IoctlCall call)
     {
         if (!call.Request.Tree.IsPipe) return new(NtStatus.NotSupported);
@@ -38,7 +38,7 @@ internal static class IoctlPipes
         return result.Status;
     }
 
-    /// <summary>MS-SMB2 3.3.5.15.4: there are always instances to be had of the pipes there are.</summary>
+    /// <summary>MS-SMB2 3.3.5.15.4: every existing pipe always has a free instance.</summary>
     private static NtStatus Wait(IoctlCall call)
     {
         if (!call.Request.Tree.IsPipe) return NtStatus.InvalidDeviceRequest;

@@ -18,7 +18,7 @@ internal static class IoctlRanges
         _ => null,
     };
 
-    /// <summary>MS-FSA 2.1.5.9.39: what is there of the range reads as zeros, and the file gets no longer.</summary>
+    /// <summary>MS-FSA 2.1.5.9.39: zeroes the part of the range that lies within the file, without extending it.</summary>
     private static async ValueTask<NtStatus> SetZeroDataAsync(IoctlCall call, Open file)
     {
         if (file.IsDirectory) return NtStatus.InvalidParameter;
@@ -30,7 +30,7 @@ internal static class IoctlRanges
         return status == FileStatus.Ok ? call.Done() : status.ToNtStatus();
     }
 
-    /// <summary>MS-FSA 2.1.5.9.20. Of a file that is not sparse, all is said to be there.</summary>
+    /// <summary>MS-FSA 2.1.5.9.20. A file that is not sparse is reported as fully allocated.</summary>
     private static async ValueTask<NtStatus> QueryAllocatedRangesAsync(IoctlCall call, Open file)
     {
         if (file.IsDirectory) return NtStatus.InvalidParameter;
@@ -67,14 +67,14 @@ internal static class IoctlRanges
         return isCut ? NtStatus.BufferOverflow : NtStatus.Success;
     }
 
-    /// <summary>MS-FSA 2.1.5.9.8: the content is not needed any more; here it is given up at once.</summary>
+    /// <summary>MS-FSA 2.1.5.9.8: the content is no longer needed, and is freed immediately.</summary>
     private static async ValueTask<NtStatus> TrimAsync(IoctlCall call, Open file)
     {
         if (file.IsDirectory) return NtStatus.InvalidParameter;
         if ((file.Access & AccessMask.WriteData) == 0) return NtStatus.AccessDenied;
         if (!TrimRequest.TryParse(call.Input.Span, out var asked) || asked.Key != 0) return NtStatus.InvalidParameter;
 
-        // The output may be left out, but not cut short (MS-FSCC 2.3.14).
+        // The output may be omitted, but not truncated (MS-FSCC 2.3.14).
         if (call.OutputMax is > 0 and < TrimRequest.OutputBytes) return NtStatus.InvalidParameter;
 
         var done = 0u;

@@ -64,7 +64,7 @@ internal static class IoctlReparsePoints
         _ => null,
     };
 
-    /// <summary>Returns as much as fits. The head must fit whole.</summary>
+    /// <summary>Returns as much as fits. The whole header must fit.</summary>
     private static NtStatus Answer(IoctlCall call, byte[] buffer)
     {
         if (call.OutputMax < ReparseBuffer.HeadBytes) return NtStatus.BufferTooSmall;

@@ -18,7 +18,7 @@ internal static class IoctlServer
     };
 
     /// <summary>
-    /// MS-SMB2 3.3.5.15.12: a difference means that the negotiation was changed on the way. Then nothing on this connection can be trusted.
+    /// MS-SMB2 3.3.5.15.12: a difference means that the negotiation was tampered with. Then nothing on this connection can be trusted.
     /// </summary>
     private static NtStatus ValidateNegotiate(IoctlCall call)
     {
@@ -69,7 +69,7 @@ internal static class IoctlServer
         return fitting < interfaces.Count ? NtStatus.BufferOverflow : NtStatus.Success;
     }
 
-    /// <summary>MS-SMB2 3.3.5.15.2: there is no DFS here.</summary>
+    /// <summary>MS-SMB2 3.3.5.15.2: DFS is not supported.</summary>
     private static NtStatus GetReferrals(IoctlCall call)
     {
         if (!call.Request.Tree.IsPipe) return NtStatus.InvalidDeviceRequest;

@@ -5,10 +5,10 @@ using Gateway.Protocol.Smb2.FileControl;
 namespace Gateway.Smb.Commands;
 
 /// <summary>
-/// FSCTL_SMBTORTURE, with which Samba's test suite asks a server for what it does rarely or never by itself. Unknown unless
-/// the server was started for tests (<see cref="SmbServerOptions.OffersTestControls"/>).
+/// FSCTL_SMBTORTURE, with which Samba's test suite makes a server do what it rarely or never does by itself. Unsupported unless the server
+/// was started for tests (<see cref="SmbServerOptions.OffersTestControls"/>).
 /// </summary>
-/// <remarks>Nothing of it is in a specification; the codes and what they do are Samba's, libcli/smb/smb_constants.h.</remarks>
+/// <remarks>It has no specification. The codes and their meanings are Samba's, from libcli/smb/smb_constants.h.</remarks>
 internal static class IoctlTorture
 {
     private const int PaddingBytes = 8;
@@ -28,7 +28,7 @@ internal static class IoctlTorture
         };
     }
 
-    /// <summary>The test suite asks for silence by the connection alone.</summary>
+    /// <summary>The test suite requests a simulated network failure without a session.</summary>
     public static ValueTask<NtStatus> RunWithoutSessionAsync(SmbRequest request)
     {
         if (!IoctlRequest.TryParse(request.Message.Span, out var asked)) return new(NtStatus.InvalidParameter);
@@ -58,7 +58,7 @@ internal static class IoctlTorture
         return call.Done();
     }
 
-    /// <summary>A request that runs keeps its file, also when it is closed meanwhile: told by using it in the end.</summary>
+    /// <summary>A running request keeps its file even if it is closed meanwhile. Using the file afterwards tests this.</summary>
     private static async ValueTask<NtStatus> SleepAsync(IoctlCall call, FileId id)
     {
         if (call.Input.Length != 1) return NtStatus.InvalidParameter;

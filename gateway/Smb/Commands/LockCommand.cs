@@ -6,7 +6,7 @@ using Gateway.Smb.Sessions;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>LOCK (MS-SMB2 3.3.5.14): takes byte ranges of a file, or gives them back.</summary>
+/// <summary>LOCK (MS-SMB2 3.3.5.14): locks or unlocks byte ranges of a file.</summary>
 internal static class LockCommand
 {
     public static ValueTask<NtStatus> RunAsync(SmbRequest request)
@@ -28,9 +28,7 @@ internal static class LockCommand
         return UnlockAsync(request, file, asked.ToArray(), sequence);
     }
 
-    /// <summary>
-    /// Only a lock alone may wait (MS-SMB2 3.3.5.14.2), and all flags are looked at before anything is locked.
-    /// </summary>
+    /// <summary>Only a request with a single lock may wait (MS-SMB2 3.3.5.14.2). All flags are checked before anything is locked.</summary>
     private static bool MayLock(in LockRequest asked)
     {
         for (var index = 0; index < asked.Count; index++)
@@ -43,7 +41,7 @@ internal static class LockCommand
         return true;
     }
 
-    /// <summary>What was given back before one that cannot be stays given back (MS-SMB2 3.3.5.14.1).</summary>
+    /// <summary>Unlocks that precede a failing one are not rolled back (MS-SMB2 3.3.5.14.1).</summary>
     private static async ValueTask<NtStatus> UnlockAsync(
         SmbRequest request, Open file, LockElement[] elements, LockSequence sequence)
     {
@@ -84,7 +82,7 @@ internal static class LockCommand
         status = await file.LockAsync(element.Offset, element.Length, exclusive, wait: true, waiting.Begin, sequence.Number, waiting.Stop);
         return status switch
         {
-            // As on Windows: what was in the way ends with the tree or the session before the lock does, if it was its own.
+            // As on Windows: a conflicting lock of the same tree or session is released before the waiting lock is cancelled.
             FileStatus.RangeNotLocked when IsEnding(request)
                 && !file.IsLocked(element.Offset, element.Length, exclusive, other => !EndsToo(other, request)) => NtStatus.Success,
             FileStatus.Cancelled => waiting.GivenUp,

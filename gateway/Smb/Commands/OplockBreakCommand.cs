@@ -4,7 +4,7 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>OPLOCK_BREAK: the client answers a break of an oplock or a lease (MS-SMB2 3.3.5.22).</summary>
+/// <summary>OPLOCK_BREAK: the client acknowledges a break of an oplock or a lease (MS-SMB2 3.3.5.22).</summary>
 internal static class OplockBreakCommand
 {
     public static ValueTask<NtStatus> RunAsync(SmbRequest request)
@@ -35,7 +35,7 @@ internal static class OplockBreakCommand
         if (status != NtStatus.Success)
             return status;
 
-        // What the open holds now: not more than it was asked to fall back to.
+        // The level that the open now holds, at most the level of the break.
         new OplockBreak((Smb2OplockLevel)file.Oplock, open.Id).Write(request.Response.Reserve(OplockBreak.BodyBytes));
         return NtStatus.Success;
     }

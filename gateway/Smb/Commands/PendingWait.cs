@@ -3,8 +3,8 @@ using Gateway.Protocol.Smb2;
 namespace Gateway.Smb.Commands;
 
 /// <summary>
-/// Lets a handler wait for something that may never happen. The client is told when the wait begins. The wait ends with CANCEL, with
-/// the connection, or at once when no more requests may wait (MS-SMB2 3.3.4.2).
+/// Lets a handler wait indefinitely. The client gets an interim response when the wait begins. The wait ends on CANCEL, with the
+/// connection, or immediately if the limit of pending requests is reached (MS-SMB2 3.3.4.2).
 /// </summary>
 internal sealed class PendingWait : IDisposable
 {
@@ -21,10 +21,10 @@ internal sealed class PendingWait : IDisposable
     /// <summary>Ends the wait.</summary>
     public CancellationToken Stop => _stop.Token;
 
-    /// <summary>The status that the client gets when the wait was given up.</summary>
+    /// <summary>The status that is returned if the wait is abandoned.</summary>
     public NtStatus GivenUp => _refused ? NtStatus.InsufficientResources : NtStatus.Cancelled;
 
-    /// <summary>To be called when the wait begins.</summary>
+    /// <summary>Call when the wait begins.</summary>
     public void Begin()
     {
         if (_request.Connection.Flow.TryPend(_request)) return;

@@ -3,7 +3,7 @@ using Gateway.Smb.Pipes;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>READ and WRITE of a pipe: messages, whatever the offset says (MS-SMB2 3.3.5.12, 3.3.5.13).</summary>
+/// <summary>READ and WRITE of a pipe: they transfer messages, and ignore the offset (MS-SMB2 3.3.5.12, 3.3.5.13).</summary>
 internal static class PipeTransfers
 {
     /// <summary>BufferOverflow with what fits, when the message is longer; the rest is read next.</summary>

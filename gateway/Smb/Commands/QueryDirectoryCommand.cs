@@ -12,7 +12,7 @@ internal static class QueryDirectoryCommand
 {
     private const string Everything = "*";
 
-    /// <summary>More than this is not given at once, however much a client asks for: it comes again.</summary>
+    /// <summary>The most that one response returns, whatever the client requests. The client queries again for the rest.</summary>
     private const int OutputBytesMax = 1 << 20;
 
     public static ValueTask<NtStatus> RunAsync(SmbRequest request)
@@ -84,7 +84,7 @@ internal static class QueryDirectoryCommand
         var isFirst = scan.Pattern is null || (query.Flags & QueryDirectoryFlags.Reopen) != 0;
         var restarts = isFirst || (query.Flags & QueryDirectoryFlags.RestartScans) != 0;
 
-        // FileIndex is always given as zero, so there is none that a client could go on from: as NTFS, which ignores it.
+        // FileIndex is always reported as zero, so a client cannot resume from one. NTFS ignores it too.
         if (restarts) scan.Restart(query.Pattern.Length == 0 ? Everything : query.Pattern);
         return isFirst;
     }

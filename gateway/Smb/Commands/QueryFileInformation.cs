@@ -12,7 +12,7 @@ namespace Gateway.Smb.Commands;
 /// <summary>QUERY_INFO of a file, all classes but the extended attributes: MS-SMB2 3.3.5.20.1, MS-FSA 2.1.5.11.</summary>
 internal static class QueryFileInformation
 {
-    /// <summary>A length, and the one character that the structure in C ends with, padded.</summary>
+    /// <summary>A length field and the single character that ends the C structure, padded.</summary>
     private const int NameLeastBytes = 8;
 
     /// <summary>As <see cref="NameLeastBytes"/>, with the classes in front.</summary>
@@ -58,14 +58,14 @@ internal static class QueryFileInformation
         var least = LeastBytes(informationClass);
         if (least == 0) return NtStatus.InvalidInfoClass;
 
-        // MS-SMB2 3.3.5.20.1: the class came with 3.1.1.
+        // MS-SMB2 3.3.5.20.1: the class was introduced in 3.1.1.
         if (informationClass == FileInformationClass.NormalizedName && request.Connection.Dialect != Smb2Dialect.Smb311)
             return NtStatus.NotSupported;
         if (NeedsReadAttributes(informationClass) && (granted & AccessMask.ReadAttributes) == 0) return NtStatus.AccessDenied;
         return outputBytesMax < least ? NtStatus.InfoLengthMismatch : NtStatus.Success;
     }
 
-    /// <summary>What the buffer must hold at least; zero for a class that cannot be asked for.</summary>
+    /// <summary>The minimum buffer size; zero for a class that cannot be queried.</summary>
     private static int LeastBytes(FileInformationClass informationClass) => informationClass switch
     {
         FileInformationClass.Basic => FileBasicInformation.Bytes,
@@ -171,7 +171,7 @@ internal static class QueryFileInformation
         FileAttributes = attributes.ToSmb(),
     };
 
-    /// <summary>A name that goes with its last open counts no more (MS-FSA 2.1.5.11.27).</summary>
+    /// <summary>A link that is pending deletion is not counted (MS-FSA 2.1.5.11.27).</summary>
     private static FileStandardInformation Standard(SmbOpen open, in InodeAttributes attributes)
     {
         var isDoomed = open.File!.DeletePending;

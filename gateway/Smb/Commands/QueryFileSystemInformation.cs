@@ -47,7 +47,7 @@ internal static class QueryFileSystemInformation
         return InformationResponse.End(request, outputBytesMax);
     }
 
-    /// <summary>The least size of the buffer; 0 for a class that cannot be queried.</summary>
+    /// <summary>The minimum buffer size; 0 for a class that cannot be queried.</summary>
     private static int LeastBytes(FileSystemInformationClass informationClass) => informationClass switch
     {
         FileSystemInformationClass.Volume => FileFsVolumeInformation.LeastBytes,
@@ -132,7 +132,7 @@ internal static class QueryFileSystemInformation
     /// </summary>
     private static FileSystemAttributes Attributes(SmbRequest request)
     {
-        // NFS clients search with regard to case. NTFS announces this attribute for the same reason.
+        // NFS clients search case-sensitively. NTFS announces this attribute for the same reason.
         var attributes = FileSystemAttributes.CaseSensitiveSearch
             | FileSystemAttributes.CasePreservedNames
             | FileSystemAttributes.UnicodeOnDisk

@@ -30,7 +30,7 @@ internal static class QueryInfoCommand
                 request, (FileSystemInformationClass)query.InfoClass, outputBytesMax),
             InfoType.Security => QuerySecurity.RunAsync(request, file, query.AdditionalInformation, outputBytesMax),
 
-            // There are no quotas, and a client that asks for them shows none.
+            // SMB quotas are not supported, so a client that queries them shows none.
             InfoType.Quota => new(NtStatus.NotSupported),
             _ => new(NtStatus.InvalidParameter),
         };

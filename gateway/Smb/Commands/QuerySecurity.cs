@@ -31,7 +31,7 @@ internal static class QuerySecurity
         var bytes = descriptor.ToBytes(wanted);
         if (bytes.Length > outputBytesMax)
         {
-            // The client never gets a part of the descriptor. It is told how many bytes it needs.
+            // The client never gets a partial descriptor, only the size that it needs.
             var length = new byte[sizeof(uint)];
             BinaryPrimitives.WriteUInt32LittleEndian(length, (uint)bytes.Length);
             request.ErrorData = length;
@@ -42,7 +42,9 @@ internal static class QuerySecurity
         return InformationResponse.End(request, outputBytesMax);
     }
 
-    /// <summary>Label, resource attributes and scope are entries of the SACL. Whoever asks only for them gets no other entries.</summary>
+    /// <summary>
+    /// Label, resource attributes and scope are entries of the SACL. A client that requests only these gets no other entries.
+    /// </summary>
     private static SecurityDescriptor WithoutAudit(SecurityDescriptor descriptor, SecurityInformation wanted)
     {
         if (descriptor.Sacl is not { } sacl || (wanted & SecurityInformation.Sacl) != 0) return descriptor;

@@ -8,7 +8,7 @@ using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>READ (MS-SMB2 3.3.5.12): straight into the memory that goes to the socket.</summary>
+/// <summary>READ (MS-SMB2 3.3.5.12): reads directly into the send buffer.</summary>
 internal static class ReadCommand
 {
     public static ValueTask<NtStatus> RunAsync(SmbRequest request)
@@ -32,7 +32,7 @@ internal static class ReadCommand
     {
         if (file.IsDirectory) return NtStatus.InvalidDeviceRequest;
 
-        // Who may execute a file may read it: how else would a client run it (MS-SMB2 3.3.5.12, note on FILE_EXECUTE)?
+        // Execute access implies read access, because a client must read a file to run it (MS-SMB2 3.3.5.12, note on FILE_EXECUTE).
         if ((file.Access & (AccessMask.ReadData | AccessMask.Execute)) == 0) return NtStatus.AccessDenied;
 
         return TransferChecks.IsRange(read.Offset, read.Length) ? NtStatus.Success : NtStatus.InvalidParameter;

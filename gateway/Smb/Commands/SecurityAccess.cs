@@ -2,7 +2,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>What an open must have been granted to read or set a part of its security descriptor (MS-DTYP 2.4.7).</summary>
+/// <summary>The access that an open needs to read or set a part of its security descriptor (MS-DTYP 2.4.7).</summary>
 internal static class SecurityAccess
 {
     private const SecurityInformation OwnerParts =

@@ -7,9 +7,7 @@ using Gateway.Sockets;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>
-/// Copies chunks from one open to another. If both are in one volume, and in the present, no byte is moved.
-/// </summary>
+/// <summary>Copies chunks from one open to another. If both are current files of one volume, no data is moved.</summary>
 internal sealed class ServerCopy(Open source, Open target)
 {
     private const int MovedBytesMax = 1 << 20;
@@ -20,7 +18,7 @@ internal sealed class ServerCopy(Open source, Open target)
         var attributes = await source.GetAttributesAsync();
         if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
 
-        // What Windows says of a chunk that is not all there.
+        // The status that Windows returns for a chunk that extends beyond the end of the source.
         if ((long)chunk.SourceOffset + chunk.Length > attributes.Attributes.Size) return NtStatus.InvalidViewSize;
 
         return await CopyAsync((long)chunk.SourceOffset, (long)chunk.TargetOffset, chunk.Length);
@@ -40,10 +38,10 @@ internal sealed class ServerCopy(Open source, Open target)
         return status;
     }
 
-    /// <summary>Everything copied is durable.</summary>
+    /// <summary>Makes the copied data durable.</summary>
     public async ValueTask<NtStatus> FlushAsync() => (await target.FlushAsync()).ToNtStatus();
 
-    /// <summary>Read whole before it is written: within one file source and target may overlap.</summary>
+    /// <summary>Reads the whole range before writing it, because source and target may overlap within one file.</summary>
     private async ValueTask<NtStatus> MoveAsync(long from, long to, int length)
     {
         var buffer = TransferBuffers.Shared.Rent(length);

@@ -9,7 +9,7 @@ namespace Gateway.Smb.Commands;
 /// <summary>SET_INFO of times and attributes: MS-FSCC 2.4.7, MS-FSA 2.1.5.15.2.</summary>
 internal static class SetBasicInformation
 {
-    /// <summary>Attributes of which a client's "none" takes nothing away.</summary>
+    /// <summary>Attributes that a client cannot clear.</summary>
     private const DosAttributes Kept = DosAttributes.Sparse | DosAttributes.Integrity;
 
     public static ValueTask<NtStatus> RunAsync(SmbOpen open, ReadOnlySpan<byte> buffer)
@@ -41,7 +41,7 @@ internal static class SetBasicInformation
             var kept = open.IsHiddenByName ? Kept | DosAttributes.Hidden : Kept;
             var given = basic.FileAttributes.ToDos();
 
-            // A client that writes back what it was shown does not mean to hide the file by itself.
+            // A client that writes back the attributes it was shown does not intend to set the hidden attribute.
             if (open.IsHiddenByName) given &= ~DosAttributes.Hidden;
             changes = changes with { Dos = given | (described.Attributes.Dos & kept) };
         }
@@ -49,14 +49,14 @@ internal static class SetBasicInformation
         Keep(file, basic);
         if (changes != default) return (await file.SetAttributesAsync(changes)).ToNtStatus();
 
-        // Windows shows a write time that it has held back also after a client set nothing.
+        // Windows applies a delayed write time even if the request sets nothing.
         file.ShowWriteTime();
         return NtStatus.Success;
     }
 
     /// <summary>
-    /// A time that was set, and one that is frozen, is left alone by what comes by the open from now on, until it is
-    /// thawed. The creation time changes by nothing else in any case.
+    /// Once a time is set or frozen, operations through this open no longer update it until it is thawed. The creation time never changes
+    /// implicitly.
     /// </summary>
     private static void Keep(Open file, in FileBasicInformation basic)
     {

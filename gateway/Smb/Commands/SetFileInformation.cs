@@ -34,13 +34,13 @@ internal static class SetFileInformation
             FileInformationClass.EndOfFile => SetSizeAsync(request, file, buffer, mayGrow: true),
             FileInformationClass.ValidDataLength => SetValidDataLengthAsync(file, buffer),
 
-            // Short names are made of the long ones; they cannot be chosen.
+            // Short names are derived from the long ones, and cannot be set.
             FileInformationClass.ShortName => new(NtStatus.NotSupported),
             _ => new(NtStatus.InvalidInfoClass),
         };
     }
 
-    /// <summary>What the open must have been granted (MS-SMB2 3.3.5.21.1).</summary>
+    /// <summary>The access that the open needs (MS-SMB2 3.3.5.21.1).</summary>
     private static AccessMask NeededAccess(FileInformationClass informationClass) => informationClass switch
     {
         FileInformationClass.Basic => AccessMask.WriteAttributes,
@@ -64,7 +64,7 @@ internal static class SetFileInformation
     {
         if (!FileDispositionInformation.TryParse(buffer, extended, out var flags)) return new(NtStatus.InfoLengthMismatch);
 
-        // A name goes with its last open; removing it from under the others is not done, and clients then ask without.
+        // A name is deleted when its last open closes. POSIX deletion is not supported; clients then retry without the flag.
         return (flags & ~FileDispositionFlags.Delete) != 0
             ? new(NtStatus.NotSupported)
             : SetDispositionAsync(request, file, flags);
@@ -113,8 +113,7 @@ internal static class SetFileInformation
         (await file.SetAttributesAsync(new AttributeChanges { Size = size })).ToNtStatus();
 
     /// <summary>
-    /// What was never written reads as zeros here, so all of a file is valid: there is nothing to do, for those whom
-    /// NTFS would let.
+    /// Unwritten ranges read as zeros, so all of a file is valid. This does nothing, and succeeds for the callers that NTFS would allow.
     /// </summary>
     private static ValueTask<NtStatus> SetValidDataLengthAsync(Open file, ReadOnlySpan<byte> buffer)
     {

@@ -30,7 +30,7 @@ internal static class SetInfoCommand
                 request, open, (FileInformationClass)set.InfoClass, set.Buffer),
             InfoType.Security => SetSecurity.RunAsync(request, file, set.AdditionalInformation, set.Buffer),
 
-            // Labels and quotas are not kept.
+            // Labels and quotas cannot be set.
             InfoType.FileSystem or InfoType.Quota => new(NtStatus.NotSupported),
             _ => new(NtStatus.InvalidParameter),
         };

@@ -7,7 +7,7 @@ using Gateway.Smb.Names;
 
 namespace Gateway.Smb.Commands;
 
-/// <summary>SET_INFO that renames a file or adds a name to it: MS-FSA 2.1.5.15.11 and 2.1.5.15.6.</summary>
+/// <summary>SET_INFO that renames a file or creates a hard link: MS-FSA 2.1.5.15.11 and 2.1.5.15.6.</summary>
 internal static class SetNames
 {
     /// <summary>Flags for something that is not supported: removing a target while it is open.</summary>
@@ -79,7 +79,7 @@ internal static class SetNames
             : wait.StatusOf(linked);
     }
 
-    /// <summary>True when the request was carried out before and only its answer was lost.</summary>
+    /// <summary>True if the request was already executed, and only its response was lost.</summary>
     private static async ValueTask<bool> IsLinkedAsync(Open file, InodeId directory, SmbPath path)
     {
         var found = await file.Tree.Paths.WalkAsync(directory, [path.Names[^1]], NameMatch.IgnoreCase, null);

@@ -24,15 +24,15 @@ internal static class SetSecurity
 
         if (NfsAccessEntries.AreAll(given)) parts &= ~SecurityInformation.Dacl;
 
-        // Linux with the mount option modefromsid keeps such entries in the list, beside others.
+        // Linux with the mount option modefromsid keeps such entries in the ACL, beside others.
         uint? mode = null;
         if (request.Session.IsApple) given = NfsAccessEntries.Take(given, out mode);
         return mode is { } bits ? SetWithModeAsync(request, file, given, parts, bits) : SetAsync(request, file, given, parts);
     }
 
     /// <summary>
-    /// macOS sets a mode by sending back the list that it has read, with an entry for the mode. It does so after every create, which
-    /// cannot be told from a chmod. So a mode never replaces a stored list.
+    /// macOS sets a mode by sending back the ACL that it has read, with an entry for the mode. It does so after every create, which is
+    /// indistinguishable from a chmod. So a mode never replaces a stored ACL.
     /// </summary>
     private static async ValueTask<NtStatus> SetWithModeAsync(
         SmbRequest request, Open file, SecurityDescriptor given, SecurityInformation parts, uint mode)
@@ -53,7 +53,7 @@ internal static class SetSecurity
     private static async ValueTask<NtStatus> SetAsync(
         SmbRequest request, Open file, SecurityDescriptor given, SecurityInformation parts)
     {
-        // Storing what was made of permission bits would turn them into a list.
+        // Storing an ACL that was synthesized from permission bits would turn them into a real ACL.
         if ((parts & SecurityInformation.All) == 0) return NtStatus.Success;
 
         var read = await file.Tree.Security.ReadDescriptorAsync(file.File, request.Aborted);

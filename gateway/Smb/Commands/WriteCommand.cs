@@ -10,9 +10,8 @@ using Gateway.Smb.Opens;
 namespace Gateway.Smb.Commands;
 
 /// <summary>
-/// WRITE (MS-SMB2 3.3.5.13), from the memory it arrived in. Answered when the data is durable on a majority, as SMB has
-/// nothing that would tell a client of writes that got lost; a share may be set to answer at once, and then FLUSH and
-/// CLOSE make it durable.
+/// WRITE (MS-SMB2 3.3.5.13), directly from the receive buffer. The response is sent when the data is durable on a majority, because SMB
+/// cannot report lost writes to a client. A write-back share responds immediately, and FLUSH and CLOSE then make the data durable.
 /// </summary>
 internal static class WriteCommand
 {
@@ -50,7 +49,7 @@ internal static class WriteCommand
         var offset = (long)write.Offset;
         if ((file.Access & AccessMask.WriteData) == 0)
         {
-            // Who may only append leaves what is there alone (MS-SMB2 3.3.5.13).
+            // An open with append-only access cannot overwrite existing data (MS-SMB2 3.3.5.13).
             var attributes = await file.GetAttributesAsync();
             if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
             if (offset < attributes.Attributes.Size) return NtStatus.AccessDenied;
@@ -65,7 +64,7 @@ internal static class WriteCommand
         }
         else
         {
-            // A part of a message is copied, as the message would otherwise stay for the sake of it.
+            // A part of a message is copied, because it would otherwise keep the whole message in memory.
             var source = data.Length <= FileSystemLimits.TransferBytesMax ? request.Memory.SourceOf(data.Length) : null;
             for (var done = 0; done < data.Length; done += FileSystemLimits.TransferBytesMax)
             {

@@ -42,7 +42,7 @@ internal static class ChannelAddresses
 
     /// <summary>
     /// True when the server listens on the address, and the client can use it. A client on another machine cannot use the loopback, and a
-    /// client that came by the loopback needs no other address.
+    /// client that connected through the loopback needs no other address.
     /// </summary>
     internal static bool IsOffered(IPAddress address, IPAddress listen, IPAddress reached)
     {

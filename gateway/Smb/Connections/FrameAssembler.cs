@@ -4,9 +4,7 @@ using Gateway.Sockets;
 
 namespace Gateway.Smb.Connections;
 
-/// <summary>
-/// Joins the bytes of each frame in the memory of a request: a zero byte, three bytes of length, and the message (MS-SMB2 2.1).
-/// </summary>
+/// <summary>Assembles each frame in the buffer of a request: a zero byte, three bytes of length, and the message (MS-SMB2 2.1).</summary>
 /// <remarks>Threading: the connection's reader.</remarks>
 internal sealed class FrameAssembler(SmbRequestPool requests) : IMessageAssembler<SmbRequest>
 {
@@ -35,7 +33,7 @@ internal sealed class FrameAssembler(SmbRequestPool requests) : IMessageAssemble
         _rest -= bytes;
     }
 
-    /// <exception cref="SmbViolationException">The stream cannot be one of SMB messages.</exception>
+    /// <exception cref="SmbViolationException">The stream does not consist of SMB messages.</exception>
     public AssemblyStep Advance(ref ReadOnlySpan<byte> input)
     {
         if (!_inFrame)

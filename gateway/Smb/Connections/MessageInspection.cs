@@ -5,7 +5,7 @@ using Gateway.Telemetry;
 namespace Gateway.Smb.Connections;
 
 /// <summary>
-/// The first look at a message: decrypts it if it is encrypted, walks the chain of its elements, and checks their signatures
+/// The first pass over a message: decrypts it if it is encrypted, walks the chain of its elements, and checks their signatures
 /// (MS-SMB2 3.3.5.2.1, 3.3.5.2.4, 3.3.5.2.7). The result is noted in the request, which is handled later, in its turn.
 /// </summary>
 /// <remarks>Threading: any; messages of one connection are inspected at the same time.</remarks>
@@ -90,7 +90,7 @@ internal static class MessageInspection
         var connection = request.Connection;
         if (!connection.Server.Sessions.TryGet(sessionId, out var session)) return false;
 
-        // A SESSION_SETUP that binds the session to a further connection is signed with the session's own key.
+        // A SESSION_SETUP that binds the session to a new connection is signed with the session's own key.
         var signer = session.ChannelOf(connection)?.Signer;
         if (signer is null && command == Smb2Command.SessionSetup) signer = session.Signer;
         if (signer is null) return false;

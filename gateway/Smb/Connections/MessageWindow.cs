@@ -2,14 +2,10 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Connections;
 
-/// <summary>
-/// Which message ids a client may use next, and the credits that let it: CommandSequenceWindow of MS-SMB2 3.3.1.1 and
-/// 3.3.1.2.
-/// </summary>
+/// <summary>The message ids that a client may use next, and its credits: CommandSequenceWindow of MS-SMB2 3.3.1.1 and 3.3.1.2.</summary>
 /// <remarks>
-/// A credit is the right to use one more id. The ids granted run from the lowest that is unused; the window never reaches
-/// further than <see cref="SmbLimits.CreditsMax"/> from there, so a client that leaves one id out gets no more until it uses
-/// it. Threading: any.
+/// A credit is the right to use one more id. The window starts at the lowest unused id, and never extends further than
+/// <see cref="SmbLimits.CreditsMax"/> from there, so a client that skips an id gets no more until it uses it. Threading: any.
 /// </remarks>
 internal sealed class MessageWindow
 {
@@ -56,16 +52,16 @@ internal sealed class MessageWindow
     }
 
     /// <summary>Grants credits for a response; returns how many.</summary>
-    /// <param name="charge">What the request cost.</param>
-    /// <param name="requested">What it asks for.</param>
-    /// <param name="mayGrow">False: the client gets back what it paid, and no more.</param>
+    /// <param name="charge">The credit charge of the request.</param>
+    /// <param name="requested">The credits that it requests.</param>
+    /// <param name="mayGrow">If false, the client gets back only the credits that it spent.</param>
     public ushort Grant(int charge, int requested, bool mayGrow)
     {
         lock (_gate)
         {
             var more = mayGrow ? Math.Clamp(requested - 1, 0, SmbLimits.CreditsMax - charge) : 0;
 
-            // The last id belongs to messages that answer no request.
+            // The last id is reserved for unsolicited messages.
             var left = Math.Min(ulong.MaxValue - 1 - _low, SmbLimits.CreditsMax) - (ulong)_range;
             var granted = (int)Math.Min((ulong)(charge + more), left);
             _granted += granted;

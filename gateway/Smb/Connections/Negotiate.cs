@@ -18,7 +18,7 @@ internal static class Negotiate
 
     public static ValueTask<NtStatus> RunAsync(SmbRequest request) => new(Run(request));
 
-    /// <summary>The answer to SMB 1's NEGOTIATE: 2.0.2 is settled, of any other an SMB2 NEGOTIATE has to follow.</summary>
+    /// <summary>Responds to an SMB1 NEGOTIATE. Dialect 2.0.2 is final; for any other, an SMB2 NEGOTIATE must follow.</summary>
     public static NtStatus AnswerSmb1(SmbRequest request, Smb1Negotiate offer)
     {
         var connection = request.Connection;
@@ -88,7 +88,7 @@ internal static class Negotiate
 
         if (offered.Ciphers is not null)
         {
-            // Without a common one the answer names none, which ends the matter for the client too.
+            // Without a common cipher the response names none, and the client does not encrypt either.
             var cipher = Ciphers.FirstOrDefault(offered.Ciphers.Contains);
             settled = settled with { Cipher = cipher };
             answer = answer with { Ciphers = [cipher] };
@@ -108,7 +108,7 @@ internal static class Negotiate
     {
         var server = request.Server;
 
-        // Of the wildcard the sizes are those of 2.0.2's successors: the SMB2 NEGOTIATE says them again.
+        // The wildcard dialect reports the sizes of the dialects after 2.0.2. The SMB2 NEGOTIATE reports them again.
         var transferBytes = (uint)settled.TransferBytesMax;
         new NegotiateResponse
         {

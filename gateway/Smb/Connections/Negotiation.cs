@@ -3,7 +3,7 @@ using Gateway.Protocol.Smb2.Cryptography;
 
 namespace Gateway.Smb.Connections;
 
-/// <summary>What NEGOTIATE has settled for a connection (MS-SMB2 3.3.1.7).</summary>
+/// <summary>The negotiated parameters of a connection (MS-SMB2 3.3.1.7).</summary>
 internal sealed record Negotiation
 {
     /// <summary>Before NEGOTIATE.</summary>
@@ -37,8 +37,8 @@ internal sealed record Negotiation
     public bool CanEncrypt => Cipher != Smb2CipherId.None;
 
     /// <summary>
-    /// Whether what a client says it asked for is what arrived: the check of FSCTL_VALIDATE_NEGOTIATE_INFO against somebody
-    /// in between (MS-SMB2 3.3.5.15.12). If not, the connection must be closed without a response.
+    /// The check of FSCTL_VALIDATE_NEGOTIATE_INFO against a man in the middle (MS-SMB2 3.3.5.15.12): true if the client's account of its
+    /// NEGOTIATE matches what arrived. If not, the connection must be closed without a response.
     /// </summary>
     public bool Matches(
         Smb2Capabilities capabilities, Guid clientGuid, Smb2SecurityMode securityMode, IReadOnlyList<Smb2Dialect> dialects)

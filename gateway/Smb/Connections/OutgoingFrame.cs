@@ -1,7 +1,7 @@
 namespace Gateway.Smb.Connections;
 
-/// <summary>Bytes that are ready to be sent, and who gets its memory back afterwards.</summary>
-/// <param name="Bytes">The whole frame, its length in front.</param>
-/// <param name="Request">Answered by it, and over once it has left; null for messages in between.</param>
-/// <param name="Rented">Given back to the pool once it has left.</param>
+/// <summary>A frame that is ready to be sent, and the owner of its memory.</summary>
+/// <param name="Bytes">The whole frame, including its length prefix.</param>
+/// <param name="Request">The request that it answers, which ends once the frame is sent; null for other messages.</param>
+/// <param name="Rented">Returned to the pool once the frame is sent.</param>
 internal readonly record struct OutgoingFrame(ArraySegment<byte> Bytes, SmbRequest? Request, byte[]? Rented);

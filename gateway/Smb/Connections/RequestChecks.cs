@@ -31,7 +31,7 @@ internal static class RequestChecks
             return NtStatus.InvalidParameter;
         }
 
-        // The session comes first, because the answer is signed even if the command is unknown.
+        // The session comes first, because the response is signed even if the command is unknown.
         var session = FindSession(request);
         if (command is null) return NtStatus.InvalidParameter;
 

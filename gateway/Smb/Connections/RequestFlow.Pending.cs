@@ -2,15 +2,15 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Connections;
 
-// Requests that wait, and what is sent before their response.
+// Pending requests and their interim responses.
 internal sealed partial class RequestFlow
 {
     /// <summary>Requests that were answered with STATUS_PENDING and are not complete.</summary>
     public int PendingCount => _running.PendingCount;
 
     /// <summary>
-    /// For handlers that have to wait: tells the client once, by STATUS_PENDING, that the answer will take a while (MS-SMB2 3.3.4.2).
-    /// Actions that wait for the answer are run now, because the request may depend on them.
+    /// For handlers that must wait: sends STATUS_PENDING, once (MS-SMB2 3.3.4.2). Actions that were deferred until the response run now,
+    /// because the request may depend on them.
     /// </summary>
     /// <returns>
     /// False when the request may not be pending. Either too many requests are pending, and the handler then fails with

@@ -3,7 +3,7 @@ using Gateway.Telemetry;
 
 namespace Gateway.Smb.Connections;
 
-/// <summary>Carries out the messages of one connection, from their arrival to the answer.</summary>
+/// <summary>Executes the messages of one connection, from arrival to response.</summary>
 /// <remarks>
 /// Threading: any thread inspects messages. One at a time starts them, in the order of their arrival. They may end on any thread.
 /// </remarks>
@@ -22,9 +22,9 @@ internal sealed partial class RequestFlow(SmbConnection connection, ResponseQueu
     private bool _starting;
     private Action<SmbRequest, NtStatus>? _ended;
 
-    /// <summary>Carries out the message, or waits until there is room for its responses.</summary>
+    /// <summary>Executes the message, or waits until there is memory for its responses.</summary>
     /// <param name="request">A complete message.</param>
-    /// <param name="cancellation">Cancelled when the connection has ended. The wait is then given up.</param>
+    /// <param name="cancellation">Cancelled when the connection has ended. The wait is then abandoned.</param>
     public ValueTask AcceptAsync(SmbRequest request, CancellationToken cancellation)
     {
         request.Attach(connection);
@@ -48,8 +48,8 @@ internal sealed partial class RequestFlow(SmbConnection connection, ResponseQueu
     }
 
     /// <summary>
-    /// To be called when the connection has ended. Cancels all requests that run or are started from now on, except those that the client
-    /// may repeat on another connection of the session.
+    /// Call when the connection has ended. Cancels all requests that run or are started from now on, except those that the client may
+    /// replay on another connection of the session.
     /// </summary>
     public void CancelAll() => _running.CancelAll();
 
@@ -185,7 +185,7 @@ internal sealed partial class RequestFlow(SmbConnection connection, ResponseQueu
         while (Finish(request, status));
     }
 
-    // Called when a handler has ended that did not end at once.
+    // Called when a handler completes asynchronously.
     private void OnEnded(SmbRequest request, NtStatus status)
     {
         try
@@ -200,7 +200,7 @@ internal sealed partial class RequestFlow(SmbConnection connection, ResponseQueu
         }
     }
 
-    // Answers the current element. True when there is another one to carry out.
+    // Answers the current element. True when there is another one to execute.
     private bool Finish(SmbRequest request, NtStatus status)
     {
         if (request.IsPendRefused && status == NtStatus.InsufficientResources) status = NtStatus.InternalError;

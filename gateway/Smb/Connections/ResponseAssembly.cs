@@ -14,8 +14,8 @@ namespace Gateway.Smb.Connections;
 internal static class ResponseAssembly
 {
     /// <summary>
-    /// A signed request whose session is not there is answered as signed too, by nobody's key: clients look at the status
-    /// only if the flag is there.
+    /// The response to a signed request for an unknown session is flagged as signed, although there is no key: clients read the status only
+    /// if the flag is set.
     /// </summary>
     private const Smb2HeaderFlags Repeated =
         Smb2HeaderFlags.Related | Smb2HeaderFlags.PriorityMask | Smb2HeaderFlags.HasSignature;
@@ -54,8 +54,7 @@ internal static class ResponseAssembly
     }
 
     /// <summary>
-    /// Completes a frame of the elements that are done while the current one is not, in memory of its own; they are
-    /// forgotten then.
+    /// Builds a frame, in a separate buffer, from the elements that are complete while the current one is not. They are then removed.
     /// </summary>
     public static OutgoingFrame Detach(SmbRequest request, MessageWindow window)
     {
@@ -85,7 +84,7 @@ internal static class ResponseAssembly
         return new OutgoingFrame(Frame(buffer, end, request.IsEncrypted ? request.Opener : null), null, buffer);
     }
 
-    /// <summary>A message that answers no request (MS-SMB2 3.3.4.6, 3.3.4.7): not signed, but sealed where the session is.</summary>
+    /// <summary>An unsolicited message (MS-SMB2 3.3.4.6, 3.3.4.7). It is not signed, but is encrypted if the session is.</summary>
     public static OutgoingFrame Notification(SmbSession session, Smb2Command command, ReadOnlySpan<byte> body)
     {
         var end = ResponseWriter.MessageStart + Smb2Header.Bytes + body.Length;
@@ -111,7 +110,7 @@ internal static class ResponseAssembly
             var header = element.Header;
             var isLast = i == elements.Length - 1;
 
-            // What was answered with STATUS_PENDING has got its credits then. A compound gives all with its last element.
+            // A pending request got its credits with the interim response. A compound grants all credits in its last element.
             if (!header.IsAsync)
                 credits += window.Grant(element.Charge, element.Requested, MessageWindow.MayGrow(header.Command, header.Status));
             header.Credits = isLast ? (ushort)credits : (ushort)0;

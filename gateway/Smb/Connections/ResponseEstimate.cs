@@ -3,7 +3,7 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Connections;
 
-/// <summary>How much memory the responses of a message may take: what is reserved before it is started.</summary>
+/// <summary>An upper bound of the memory for a message's responses, which is reserved before the message starts.</summary>
 internal static class ResponseEstimate
 {
     public static int Of(SmbRequest request)
@@ -23,7 +23,7 @@ internal static class ResponseEstimate
         return (int)Math.Min(bytes, SmbLimits.MessageBytesMax);
     }
 
-    // Where the commands say how much they want.
+    // Reads the output size from the commands that specify one.
     private static uint Asked(Smb2Command command, ReadOnlySpan<byte> body)
     {
         var offset = command switch

@@ -2,20 +2,20 @@ using Gateway.Sockets;
 
 namespace Gateway.Smb.Connections;
 
-/// <summary>The requests of one connection from their start until their response has left.</summary>
+/// <summary>The requests of one connection from their start until their response is sent.</summary>
 internal sealed class ResponseQueue(SmbServer server, TcpConnection connection, Action abort)
     : AnswerQueue<OutgoingFrame>(connection, abort, server.Time)
 {
-    /// <summary>Counts the request in; it must be answered or forgotten exactly once.</summary>
+    /// <summary>Registers the request. It must be answered or forgotten exactly once.</summary>
     public void Admit(SmbRequest request) => Admit(request.RequestCharge + request.ResponseCharge);
 
-    /// <summary>The request is going to be answered with STATUS_PENDING; it must have its room for that. Once for each.</summary>
+    /// <summary>Call once for each request before it is answered with STATUS_PENDING. It must already have the memory for that.</summary>
     public void Suspend(SmbRequest request) => Suspend(request.RequestCharge + request.ResponseCharge);
 
     /// <summary>Sends the response that ends the request.</summary>
     public void Answer(SmbRequest request, ArraySegment<byte> response)
     {
-        // Taken before the request is given back, which may be at once.
+        // Taken before the request is returned to the pool, which may happen immediately.
         var answered = request.TakeAnswered();
         Send(new OutgoingFrame(response, request, null));
         answered?.Invoke();

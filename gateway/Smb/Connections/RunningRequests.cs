@@ -1,6 +1,6 @@
 namespace Gateway.Smb.Connections;
 
-/// <summary>The requests of a connection that are being carried out, for CANCEL and for the end of the connection.</summary>
+/// <summary>The running requests of a connection, tracked for CANCEL and for the end of the connection.</summary>
 /// <remarks>Threading: any. Callbacks of a cancellation run outside the gate.</remarks>
 internal sealed class RunningRequests
 {
@@ -67,7 +67,7 @@ internal sealed class RunningRequests
         lock (_gate) _pending.Remove(asyncId);
     }
 
-    /// <summary>Cancels the request that CANCEL names; one that has ended is not missed.</summary>
+    /// <summary>Cancels the request that CANCEL names; a request that has already ended is ignored.</summary>
     public void CancelPending(ulong asyncId)
     {
         CancellationTokenSource? cancellation = null;
@@ -97,7 +97,7 @@ internal sealed class RunningRequests
         cancellation?.Cancel();
     }
 
-    /// <summary>Cancels all but those that outlive the connection, and those that are still added.</summary>
+    /// <summary>Cancels all current and future requests, except those that outlive the connection.</summary>
     public void CancelAll()
     {
         List<CancellationTokenSource> cancellations = [];

@@ -5,10 +5,10 @@ using Gateway.Smb.Sessions;
 
 namespace Gateway.Smb.Connections;
 
-// What is agreed on a connection, the sessions that use it, and its end.
+// The negotiated state of a connection, its sessions, and its teardown.
 internal sealed partial class SmbConnection
 {
-    /// <summary>How long the end of the sessions waits for running requests, so that nothing uses their opens any more.</summary>
+    /// <summary>How long the end of the sessions waits for running requests, so that nothing uses their opens afterwards.</summary>
     private static readonly TimeSpan QuietMax = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<ulong, SmbSession> _sessions = new();
@@ -16,7 +16,7 @@ internal sealed partial class SmbConnection
     private volatile bool _hasAuthenticated;
     private bool _isMultiProtocol;
 
-    /// <summary>Sessions that are being set up on this connection, by id. Includes those that are set up again.</summary>
+    /// <summary>Sessions that are being set up on this connection, by id. Includes those that are reauthenticating.</summary>
     public ConcurrentDictionary<ulong, SetupInProgress> Setups { get; } = new();
 
     /// <summary>The hash over NEGOTIATE, with which each session setup begins its own hash. Only for 3.1.1.</summary>
@@ -27,7 +27,7 @@ internal sealed partial class SmbConnection
     /// <summary>Completes when the sessions that had no other connection have ended, with their opens. Does not fail.</summary>
     public Task Ended => _ended.Task;
 
-    /// <summary>Notes what was negotiated (MS-SMB2 3.3.5.4).</summary>
+    /// <summary>Records what was negotiated (MS-SMB2 3.3.5.4).</summary>
     public void Agree(Negotiation negotiation, PreauthHash? transcript)
     {
         NegotiateTranscript = transcript;
@@ -47,7 +47,7 @@ internal sealed partial class SmbConnection
 
     public void Leave(SmbSession session) => _sessions.TryRemove(session.Id, out _);
 
-    /// <summary>SMB 1 may be spoken once, before anything else (MS-SMB2 3.3.5.3).</summary>
+    /// <summary>SMB1 is allowed only as the first message (MS-SMB2 3.3.5.3).</summary>
     public bool TryBeginMultiProtocol()
     {
         if (_isMultiProtocol || Dialect != Smb2Dialect.None) return false;

@@ -65,10 +65,10 @@ internal sealed partial class SmbConnection : IDisposable
     /// <summary>The number of zeros before the data of READ responses. Only a client under test asks for them.</summary>
     public int ReadPaddingBytes { get; set; }
 
-    /// <summary>The peer counts as silent, whatever the kernel says. Only a client under test asks for this.</summary>
+    /// <summary>The peer is treated as unresponsive, whatever the kernel reports. Only a test client requests this.</summary>
     public bool PretendsSilence { get; set; }
 
-    /// <summary>Carries out the messages of the connection.</summary>
+    /// <summary>Executes the messages of the connection.</summary>
     internal RequestFlow Flow { get; }
 
     public bool IsAlive => Volatile.Read(ref _aborted) == 0;
@@ -113,11 +113,11 @@ internal sealed partial class SmbConnection : IDisposable
         }
         catch (ObjectDisposedException)
         {
-            // The stall check met a connection that had just ended by itself.
+            // The stall check raced with the normal end of the connection.
         }
     }
 
-    /// <summary>Sends a message that answers no request; false when the connection has ended.</summary>
+    /// <summary>Sends an unsolicited message; false when the connection has ended.</summary>
     public bool TryNotify(SmbSession session, Smb2Command command, ReadOnlySpan<byte> body) =>
         IsAlive && _responses.Send(ResponseAssembly.Notification(session, command, body));
 
@@ -132,13 +132,13 @@ internal sealed partial class SmbConnection : IDisposable
     public bool IsSilentSince(long timestamp) =>
         PretendsSilence || _connection.IsPeerSilent(Server.Time.GetElapsedTime(timestamp));
 
-    /// <summary>Ends the connection because its peer is silent.</summary>
+    /// <summary>Ends the connection because its peer is unresponsive.</summary>
     public void Lose() => Stall("the client is not acknowledging data");
 
     /// <summary>How many credits a request costs.</summary>
     public int ChargeOf(in Smb2Header header) => IsMultiCredit ? Math.Max((int)header.CreditCharge, 1) : 1;
 
-    /// <summary>Ends the connection because of what the peer has done.</summary>
+    /// <summary>Ends the connection because of a protocol violation.</summary>
     public void Violate(string reason)
     {
         if (IsAlive) Server.ReportViolation(this, reason);

@@ -27,7 +27,7 @@ internal sealed class SmbConnectionHandler : IDisposable
 
     public int OpenConnections => _connections.Count;
 
-    /// <summary>A number of the moment: connections come and go meanwhile.</summary>
+    /// <summary>A momentary count: connections open and close concurrently.</summary>
     public IEnumerable<SmbConnection> Connections => _connections.Values;
 
     public async Task ServeAsync(TcpConnection connection)

@@ -1,4 +1,4 @@
 namespace Gateway.Smb.Connections;
 
-/// <summary>The peer does what no client does: the connection is closed. The message says what.</summary>
+/// <summary>A protocol violation by the peer, which closes the connection. The message describes it.</summary>
 internal sealed class SmbViolationException(string message) : Exception(message);

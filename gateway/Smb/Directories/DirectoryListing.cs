@@ -25,7 +25,7 @@ internal sealed class DirectoryListing
     /// <summary>Set when symbolic links are followed.</summary>
     public ListedLinks? Links { get; init; }
 
-    /// <summary>Set for clients that have switched READDIR_ATTR on.</summary>
+    /// <summary>Set for clients that have enabled READDIR_ATTR.</summary>
     public AppleListing? Apple { get; init; }
 
     public bool WantsShortNames => Apple is null && InformationClass is FileInformationClass.BothDirectory
@@ -40,7 +40,7 @@ internal sealed class DirectoryListing
         return Reader is null || found is not { IsReadable: false };
     }
 
-    /// <summary>Makes the options from the request of a client, its share and its session.</summary>
+    /// <summary>Builds the options from the request, its share and its session.</summary>
     public static async ValueTask<DirectoryListing> MakeAsync(
         SmbRequest request, SmbOpen open, FileInformationClass informationClass, bool singleEntry)
     {

@@ -27,7 +27,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
     private Memory<byte> _output;
     private int _visited;
 
-    /// <summary>The cookie of the last entry that was given.</summary>
+    /// <summary>The cookie of the last entry that was returned.</summary>
     public ulong Cookie { get; private set; }
 
     /// <summary>Null before the first query.</summary>

@@ -5,7 +5,7 @@ using Gateway.Smb.Names;
 
 namespace Gateway.Smb.Directories;
 
-/// <summary>The names of one entry at a time, as a listing shows them.</summary>
+/// <summary>Converts the names of one entry at a time for a listing.</summary>
 internal sealed class EntryNames
 {
     /// <summary>A name of 255 bytes has no more characters than that.</summary>
@@ -14,16 +14,16 @@ internal sealed class EntryNames
     private readonly char[] _name = new char[NameCharsMax];
     private readonly char[] _shortName = new char[ShortName.BytesMax];
 
-    /// <summary>What is shown of a stored name, until the next one is asked for.</summary>
+    /// <summary>The wire form of a stored name. Valid until the next call.</summary>
     public ReadOnlySpan<char> Show(scoped ReadOnlySpan<byte> stored)
     {
-        // Mapped as a name, the dots would be escaped: only these two are allowed to end with one.
+        // The name mapping would escape a trailing dot, which only these two names may have.
         if (!IsDots(stored)) return _name.AsSpan(0, SmbNames.ToWire(stored, _name));
         _name.AsSpan(0, stored.Length).Fill('.');
         return _name.AsSpan(0, stored.Length);
     }
 
-    /// <summary>Its short name, until the next one is asked for; empty for a name that needs none.</summary>
+    /// <summary>The short name, valid until the next call. Empty for a name that needs none.</summary>
     public ReadOnlySpan<char> ShowShort(scoped ReadOnlySpan<byte> stored)
     {
         if (IsDots(stored) || ShortName.IsShort(stored)) return default;
