@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
-using Gateway.FileSystem;
+using Gateway.FileSystem.Services;
 using Gateway.Sockets;
 
 namespace Gateway.Addresses;

@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Services;
+using Gateway.FileSystem.Trees;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Addresses;

@@ -1,5 +1,5 @@
 using System.Net;
-using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Addresses;

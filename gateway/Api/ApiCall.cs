@@ -4,7 +4,7 @@ using System.Text.Json;
 using Gateway.Api.Access;
 using Gateway.Api.Transport;
 using Gateway.Cluster;
-using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Settings;
 using Microsoft.AspNetCore.Http;

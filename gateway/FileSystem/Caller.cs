@@ -1,6 +1,3 @@
-using Gateway.FileSystem.Audit;
-using Gateway.FileSystem.Opens;
-
 namespace Gateway.FileSystem;
 
 /// <summary>Who asks, after the protocol has squashed or mapped the identity. Uid 0 may do everything.</summary>
@@ -24,15 +21,15 @@ public readonly struct Caller(uint uid, uint gid, ReadOnlyMemory<uint> groups = 
     /// </summary>
     public bool IsTrusted { get; init; }
 
-    /// <summary>The open an operation comes by: what its own holder caches is not broken. Null for NFS.</summary>
-    public Open? Through { get; init; }
+    /// <summary>The times that the caller's open has frozen. Null without an open.</summary>
+    public IFrozenTimes? Through { get; init; }
 
     /// <summary>Null for the server itself.</summary>
     public Origin? Origin { get; init; }
 
     public bool IsRoot => Uid == 0;
 
-    /// <summary>Comes by an open that changes leave the declared change time of the file alone.</summary>
+    /// <summary>The caller's open freezes the change time that SMB clients see.</summary>
     internal bool KeepsDeclared => Through is { KeepsChangeTime: true };
 
     /// <summary>May do everything.</summary>

@@ -1,6 +1,3 @@
-using Gateway.FileSystem.Audit;
-using Gateway.FileSystem.Opens;
-
 namespace Gateway.FileSystem;
 
 /// <summary>Bounds and paces of one volume's file system.</summary>
@@ -64,7 +61,4 @@ public sealed record FileTreeOptions
 
     /// <summary>Hard links of one file.</summary>
     public int LinksMax { get; init; } = FileSystemLimits.LinksMax;
-
-    /// <summary>Hears who did what; null for nobody.</summary>
-    internal AuditListener? Audit { get; init; }
 }

@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Gateway.FileSystem.History;
 
 namespace Gateway.FileSystem;
 
@@ -14,7 +13,7 @@ namespace Gateway.FileSystem;
 /// 0      1        4           20          28            32                    48
 /// | 0x01 | zero   | volume id | inode LE  | generation  | SipHash-2-4-128 of the rest |
 /// </code>
-/// The same inode always gives the same bytes: clients compare handles. Inodes of the past have longer ones (<see cref="HistorySeal"/>).
+/// The same inode always gives the same bytes: clients compare handles. Inodes of the past have longer ones (<c>HistorySeal</c>).
 /// Thread-safe.
 /// </remarks>
 public class HandleSeal
@@ -27,6 +26,7 @@ public class HandleSeal
     public const int KeyBytes = SipHash.KeyBytes;
 
     private const byte Version = 1;
+    private protected const byte HistoryVersion = 2;
     private protected const int VolumeAt = 4;
     private protected const int InodeAt = 20;
     private protected const int GenerationAt = 28;
@@ -46,7 +46,7 @@ public class HandleSeal
     public static bool TryReadVolume(ReadOnlySpan<byte> handle, out Guid volumeId)
     {
         volumeId = default;
-        var isKnown = handle.Length == HandleBytes && handle[0] == Version || HistorySeal.IsMade(handle);
+        var isKnown = handle.Length == HandleBytes && handle[0] == Version || IsOfHistory(handle);
         if (!isKnown) return false;
 
         volumeId = new Guid(handle.Slice(VolumeAt, 16));
@@ -90,6 +90,8 @@ public class HandleSeal
         BinaryPrimitives.WriteUInt128LittleEndian(
             tag, BinaryPrimitives.ReadUInt128LittleEndian(tag) ^ Hash.Hash(handle[..^SipHash.HashBytes]));
     }
+
+    private protected static bool IsOfHistory(ReadOnlySpan<byte> handle) => handle.Length == HandleBytesMax && handle[0] == HistoryVersion;
 
     /// <summary>Compares the tag at the end of a handle.</summary>
     private protected bool IsGenuine(ReadOnlySpan<byte> handle, int tagAt)

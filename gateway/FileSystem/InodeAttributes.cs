@@ -41,7 +41,7 @@ public readonly record struct InodeAttributes
     public ulong FileId => FileIds.Of(Inode.Number, HistoryKey);
 
     /// <summary>The file system of the inode, when its name leads into another one; null for the one in which the name is.</summary>
-    public FileTree? Into { get; init; }
+    public IFileTree? Into { get; init; }
 
     public required Timestamp AccessTime { get; init; }
 

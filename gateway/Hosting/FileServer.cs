@@ -3,6 +3,7 @@ using System.Net;
 using Gateway.Audit;
 using Gateway.Cluster;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Exports;
 using Gateway.Replication.Links;
 using Gateway.Replication.Store;
@@ -188,10 +189,10 @@ internal sealed class FileServer(
             var treeOptions = new FileTreeOptions
             {
                 SidAuthority = secret.Cluster,
-                Audit = Audit?.ListenerOf(volume),
                 RootOwner = Roots is not null && FileTree.IsNew(store) ? await Roots.FindOwnerAsync(volume, cancellation) : 0,
             };
-            tree = await FileTree.OpenAsync(store, treeOptions, time, loggers.CreateLogger<FileTree>(), cancellation);
+            tree = await FileTree.OpenAsync(
+                store, treeOptions, time, loggers.CreateLogger<FileTree>(), Audit?.ListenerOf(volume), cancellation);
             if (_options.KeepsHistory && await tree.History!.KeepFromNowAsync() is var kept and not FileStatus.Ok)
                 Log.NoHistory(_logger, volume, kept);
             GuardRoots(volume, tree);

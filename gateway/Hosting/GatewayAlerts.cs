@@ -1,6 +1,6 @@
 using Gateway.Admin;
 using Gateway.Alerts;
-using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
 using Gateway.Replication.Control;
 
 namespace Gateway.Hosting;

@@ -1,7 +1,7 @@
 using Gateway.Audit;
 using Gateway.Cluster;
-using Gateway.FileSystem;
-using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Settings;

@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using Gateway.Audit;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs;
 using Gateway.Nfs.AccessLists;
 using Gateway.Nfs.Exports;

@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Trees;
 
 namespace Gateway.Hosting;
 
@@ -16,7 +16,7 @@ internal sealed record ServedFolder(string Kind, string Name, string Volume, str
     /// <param name="tree">The files of the volume.</param>
     public async Task<string?> FindProblemAsync(FileTree tree, CancellationToken cancellation)
     {
-        var root = await RootWalk.FindAsync(tree, RootWalk.Split(Directory), cancellation);
+        var root = await RootWalk.FindAsync(tree, PathNames.Split(Directory), cancellation);
         return root.Status switch
         {
             FileStatus.Ok => Kind == Share && RootWalk.IsMadeUp(root.Tree) ? "is not a single snapshot" : null,

@@ -1,8 +1,8 @@
 using System.Net;
 using Gateway.Audit;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Links;
 using Gateway.Settings;
 using Gateway.Smb;
@@ -199,7 +199,7 @@ internal sealed class SmbPresence : IAsyncDisposable
         Name = options.Name,
         Comment = options.Comment,
         Files = tree,
-        Directory = RootWalk.Split(options.Directory),
+        Directory = PathNames.Split(options.Directory),
         IsReadOnly = options.ReadOnly,
         EncryptData = options.Encrypt,
         IsWriteBack = options.WriteBack,

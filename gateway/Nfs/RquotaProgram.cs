@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Rquota;

@@ -1,7 +1,7 @@
 using System.Text;
 using Gateway.Admin;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Owner;
 
 namespace Gateway.Operations;
@@ -13,7 +13,7 @@ internal static class DeletedFiles
 
     public static async Task<VolumeAnswer> AnswerAsync(string path, FileTree tree, VolumeStatus volume, CancellationToken cancellation)
     {
-        var found = await tree.Paths.WalkAsync(tree.Root, [.. RootWalk.Split(path)], NameMatch.Exact, null, cancellation);
+        var found = await tree.Paths.WalkAsync(tree.Root, [.. PathNames.Split(path)], NameMatch.Exact, null, cancellation);
         if (found.Status != FileStatus.Ok || found.Attributes.Type != InodeType.Directory)
             return new VolumeAnswer($"{path} is no directory now; look at the one above it");
 

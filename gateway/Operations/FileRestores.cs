@@ -1,8 +1,8 @@
 using System.Text;
 using Gateway.Admin;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Restores;
+using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Replication.Owner;
 
@@ -36,7 +36,7 @@ internal static class FileRestores
     private static string ExplainMissing(RestoreResult done, RestoreOrder order)
     {
         var problem = $"{order.Path} did not exist at {DateTimeOffset.FromUnixTimeSeconds(done.Second):u}";
-        if (RootWalk.NamesOf(done.Missing).Length < RootWalk.NamesOf(order.Path).Length)
+        if (PathNames.Of(done.Missing).Length < PathNames.Of(order.Path).Length)
             problem += $": there was no directory {done.Missing}";
 
         // A path that exists now is spelled right, so the time is the reason.

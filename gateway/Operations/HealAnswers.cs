@@ -1,5 +1,6 @@
 using Gateway.Admin;
-using Gateway.FileSystem;
+using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Replicas;

@@ -1,5 +1,6 @@
 using Gateway.Admin;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Owner;
 
 namespace Gateway.Operations;

@@ -1,4 +1,6 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Replication.Owner;
 using Gateway.Settings;

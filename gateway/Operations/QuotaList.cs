@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
 
 namespace Gateway.Operations;
 

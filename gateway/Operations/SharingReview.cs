@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Names;
+using Gateway.FileSystem;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
 
@@ -60,7 +60,7 @@ internal static class SharingReview
         Holds(from, to) ? [] : [$"the limit to /{from.Directory} of the volume {from.Volume}"];
 
     private static bool Holds((string Volume, string Directory) outer, (string Volume, string Directory) inner) =>
-        outer.Volume == inner.Volume && ExportPath.IsPrefix(RootWalk.Split(outer.Directory), RootWalk.Split(inner.Directory));
+        outer.Volume == inner.Volume && ExportPath.IsPrefix(PathNames.Split(outer.Directory), PathNames.Split(inner.Directory));
 
     private static IEnumerable<string> Gains(ShareOptions first, ShareOptions second)
     {

@@ -1,6 +1,7 @@
 using Gateway.Admin;
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store.History;
 

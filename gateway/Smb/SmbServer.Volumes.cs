@@ -1,4 +1,4 @@
-using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Smb.Trees;
 using Gateway.Telemetry;
 

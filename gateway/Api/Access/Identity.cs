@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using Gateway.FileSystem.Audit;
+using Gateway.FileSystem;
 using Gateway.Users;
 
 namespace Gateway.Api.Access;

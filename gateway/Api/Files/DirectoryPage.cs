@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Names;
 
 namespace Gateway.Api.Files;
 

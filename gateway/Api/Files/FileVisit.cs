@@ -2,8 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Gateway.Api.Access;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Services;
+using Gateway.FileSystem.Trees;
 using Gateway.Settings;
 using Gateway.Users;
 
@@ -109,7 +110,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
 
     private static ReadOnlyMemory<byte>[] Split(string path) => path.Split('/').Any(name => name is "." or "..")
         ? throw ApiException.Invalid("a path must not have . or .. in it")
-        : [.. RootWalk.Split(path)];
+        : [.. PathNames.Split(path)];
 }
 
 /// <param name="Present">What has the name now; null for nothing.</param>

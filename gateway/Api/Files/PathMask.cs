@@ -1,4 +1,5 @@
-using Gateway.FileSystem.Names;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Users;
 
 namespace Gateway.Api.Files;
@@ -27,7 +28,7 @@ internal sealed class PathMask(ApiCall call)
         if (ShowsAll) return path;
 
         var tree = call.Gateway.Server.Find(volume);
-        return Cut(path, tree is null ? 0 : VisibleNames.Count(tree, [.. RootWalk.Split(path)], FileVisit.CallerOf(call)));
+        return Cut(path, tree is null ? 0 : VisibleNames.Count(tree, [.. PathNames.Split(path)], FileVisit.CallerOf(call)));
     }
 
     /// <summary>For any volume.</summary>
@@ -35,7 +36,7 @@ internal sealed class PathMask(ApiCall call)
     {
         if (ShowsAll || call.Gateway.Server.Find(volume) is not null) return Apply(volume, path);
 
-        var names = RootWalk.NamesOf(path);
+        var names = PathNames.Of(path);
         var visible = 0;
         while (visible < names.Length && await MayListAsync(volume, "/" + string.Join('/', names[..visible]))) visible++;
         return Cut(path, visible);
@@ -48,7 +49,7 @@ internal sealed class PathMask(ApiCall call)
 
     private static string Cut(string path, int visible)
     {
-        var names = RootWalk.NamesOf(path);
+        var names = PathNames.Of(path);
         return visible >= names.Length ? path : "/" + string.Join('/', [.. names[..visible], Hidden]);
     }
 

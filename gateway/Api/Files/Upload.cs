@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Trees;
 
 namespace Gateway.Api.Files;
 

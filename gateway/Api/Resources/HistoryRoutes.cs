@@ -1,6 +1,6 @@
 using Gateway.Admin;
 using Gateway.Api.Files;
-using Gateway.FileSystem.History;
+using Gateway.FileSystem.Trees;
 using Gateway.Operations;
 using Gateway.Users;
 using static Gateway.Api.Resources.VolumeRoutes;

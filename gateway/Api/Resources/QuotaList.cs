@@ -1,5 +1,4 @@
 using Gateway.Api.Files;
-using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Operations;
 using Gateway.Users;

@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using Gateway.Api.Files;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
 using Gateway.Operations;
 using Gateway.Users;
 

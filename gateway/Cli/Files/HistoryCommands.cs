@@ -3,7 +3,7 @@ using Gateway.Admin;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.FileSystem.History;
+using Gateway.FileSystem.Trees;
 using Gateway.Settings;
 using Spectre.Console;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
 using Gateway.Operations;
 using Gateway.Settings;
 

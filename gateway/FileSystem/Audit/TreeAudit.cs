@@ -1,5 +1,3 @@
-using Gateway.FileSystem.Opens;
-using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -60,24 +58,14 @@ internal sealed class TreeAudit(IVolumeStore store, AuditListener? listener, Tim
     }
 
     /// <summary>Tells of an open that was denied, as the act that it was meant for.</summary>
-    public void TellDenied(OpenRequest request)
+    public void TellDenied(AuditAction kind, InodeId root, IReadOnlyList<ReadOnlyMemory<byte>> names, in Caller caller)
     {
-        var kind = IntentOf(request);
         if (listener is null || (kind == AuditAction.Read && !listener.WantsReads)) return;
 
         using var rows = store.OpenSnapshot();
-        var path = request.Path.Aggregate(InodePath.Of(rows, request.Root.Number), (above, name) => InodePath.Join(above, name.Span));
-        var caller = request.Token.Caller;
+        var path = names.Aggregate(InodePath.Of(rows, root.Number), (above, name) => InodePath.Join(above, name.Span));
         listener.OnAudit(
             new AuditEvent(kind, caller.Origin ?? Origin.Unknown, caller.Uid, new AuditPath(path), default, FileStatus.AccessDenied));
-    }
-
-    private static AuditAction IntentOf(OpenRequest request)
-    {
-        const AccessMask writing = AccessMask.WriteData | AccessMask.AppendData | AccessMask.GenericWrite | AccessMask.GenericAll;
-        if (request.Disposition == OpenDisposition.Create) return AuditAction.Create;
-        if ((request.Access & writing) != 0) return AuditAction.Write;
-        return (request.Access & AccessMask.Delete) != 0 ? AuditAction.Remove : AuditAction.Read;
     }
 
     private AuditPath PathOf(MutationContext rows, ulong number, byte[]? name)

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;

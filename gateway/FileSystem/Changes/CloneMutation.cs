@@ -1,5 +1,4 @@
 using System.Buffers;
-using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;

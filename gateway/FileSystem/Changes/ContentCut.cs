@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 

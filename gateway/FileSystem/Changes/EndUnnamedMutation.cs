@@ -4,7 +4,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// Removes an inode without a name, unless it is open. <see cref="DetachedTrees"/> removes directories with entries,
+/// Removes an inode without a name, unless it is open. <c>DetachedTrees</c> removes directories with entries,
 /// and those that a running restore may still need.
 /// </summary>
 internal sealed class EndUnnamedMutation(VolumeContext volume, InodeId id) : TreeMutation(volume, Caller.Root, null)

@@ -1,5 +1,3 @@
-using Gateway.FileSystem.Data;
-using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 

@@ -1,6 +1,5 @@
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -20,9 +19,9 @@ internal sealed class LinkMutation(
 
     protected override AuditSubject? Subject => new(AuditAction.Link, directory, name);
 
-    protected override ValueTask YieldAsync(OpenTable opens, CancellationToken cancellation)
+    protected override ValueTask YieldAsync(IOpenFiles opens, CancellationToken cancellation)
     {
-        opens.BreakDirectory(directory, null);
+        opens.BreakDirectory(directory);
         return ValueTask.CompletedTask;
     }
 

@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Audit;
-using Gateway.FileSystem.History;
 using Gateway.FileSystem.Notices;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -17,6 +15,8 @@ internal sealed class MakeMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId directory, byte[] name, InodeDraft draft)
     : TreeMutation(volume, caller, reply)
 {
+    public byte[] Name => name;
+
     /// <summary>What to do when the name exists; only for regular files.</summary>
     public CreateMode Mode { get; init; } = CreateMode.Guarded;
 
@@ -35,12 +35,9 @@ internal sealed class MakeMutation(
 
     protected override bool Records => ToCut is null;
 
-    public override ValueTask<bool> TryClaimAsync(FileTree present, InodeId directory) =>
-        FolderClaim.TryByNameAsync(present, directory, name, Caller);
-
-    protected override ValueTask YieldAsync(OpenTable opens, CancellationToken cancellation)
+    protected override ValueTask YieldAsync(IOpenFiles opens, CancellationToken cancellation)
     {
-        opens.BreakDirectory(directory, null);
+        opens.BreakDirectory(directory);
         return ValueTask.CompletedTask;
     }
 

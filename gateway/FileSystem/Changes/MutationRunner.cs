@@ -1,11 +1,13 @@
-using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>Runs the mutations of names and attributes, with the steps before and after each of them. Thread-safe.</summary>
-internal sealed class MutationRunner(IVolumeStore store, VolumeContext volume, WriteBack writeBack)
+/// <param name="dropBuffers">Discards the buffered writes of a file that was removed.</param>
+/// <param name="redirect">Gets each mutation that the store refused. True if the client should look the name up again and retry.</param>
+internal sealed class MutationRunner(
+    IVolumeStore store, VolumeContext volume, Action<ulong> dropBuffers, Func<TreeMutation, ValueTask<bool>> redirect)
 {
     private const int UnnamedPerRound = 256;
 
@@ -30,14 +32,10 @@ internal sealed class MutationRunner(IVolumeStore store, VolumeContext volume, W
         if (outcome != StoreOutcome.Ok)
         {
             mutation.Reply?.Forget();
-
-            // The client looks the name up again, and repeats the change in the real directory.
-            if (volume.TimesFolder is { } folder && await mutation.TryClaimAsync(folder.Trees.Present, folder.Directory))
-                return new ChangeResult { Status = FileStatus.Stale };
-            return new ChangeResult { Status = StoreStatus.Of(outcome) };
+            return new ChangeResult { Status = await redirect(mutation) ? FileStatus.Stale : StoreStatus.Of(outcome) };
         }
 
-        foreach (var file in mutation.Destroyed) writeBack.Forget(file);
+        foreach (var file in mutation.Destroyed) dropBuffers(file);
 
         // If the last open ended before the mutation was committed, it could not remove the inode.
         if (mutation.Unnamed is { } unnamed) await EndUnnamedAsync(unnamed);

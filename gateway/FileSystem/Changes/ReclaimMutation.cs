@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Locks;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -41,7 +41,7 @@ internal sealed class ReclaimMutation(ulong number) : Mutation
         }
         else if (Done)
         {
-            Done = Locks.LockRows.RemoveSome(context, number);
+            Done = LockRows.RemoveSome(context, number);
         }
 
         if (!Done) return;

@@ -1,5 +1,4 @@
 using Gateway.FileSystem.Audit;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -17,10 +16,10 @@ internal sealed class RemoveMutation(
 
     protected override bool Frees => true;
 
-    protected override async ValueTask YieldAsync(OpenTable opens, CancellationToken cancellation)
+    protected override async ValueTask YieldAsync(IOpenFiles opens, CancellationToken cancellation)
     {
         await opens.YieldNameAsync(directory, name, cancellation);
-        opens.BreakDirectory(directory, null);
+        opens.BreakDirectory(directory);
     }
 
     protected override ChangeResult Run(MutationContext context)

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -36,12 +35,12 @@ internal sealed class RenameMutation(
 
     protected override AuditSubject? Subject => new(AuditAction.Rename, from, fromName, to, toName);
 
-    protected override async ValueTask YieldAsync(OpenTable opens, CancellationToken cancellation)
+    protected override async ValueTask YieldAsync(IOpenFiles opens, CancellationToken cancellation)
     {
         await opens.YieldNameAsync(from, fromName, cancellation);
         await opens.YieldNameAsync(to, toName, cancellation);
-        opens.BreakDirectory(from, null);
-        if (!_sameDirectory) opens.BreakDirectory(to, null);
+        opens.BreakDirectory(from);
+        if (!_sameDirectory) opens.BreakDirectory(to);
     }
 
     protected override ChangeResult Run(MutationContext context)

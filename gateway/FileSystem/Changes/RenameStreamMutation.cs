@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
-using Gateway.FileSystem.History;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -34,8 +34,6 @@ internal sealed class SetAttributesMutation(
     protected override bool Frees => Shrinks;
 
     protected override bool Records => !MustReclaim;
-
-    public override ValueTask<bool> TryClaimAsync(FileTree present, InodeId directory) => FolderClaim.TryAsync(present, directory, Caller);
 
     protected override ChangeResult Run(MutationContext context)
     {
@@ -75,7 +73,7 @@ internal sealed class SetAttributesMutation(
     {
         if (guard is { } time && time.Nanoseconds != inode.ChangeTime) return FileStatus.GuardMismatch;
 
-        var owner = Permissions.IsOwner(inode, Caller);
+        var owner = InodeAccess.IsOwner(inode, Caller);
         if (!MaySetOwner(inode)) return FileStatus.NotPermitted;
         if (!owner && IsForOwner()) return FileStatus.NotPermitted;
 

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Security;
@@ -21,7 +22,7 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
         var before = inode.Before();
         var status = FileStatus.Ok;
         if (inode.IsStream) status = FileStatus.InvalidArgument;
-        else if (!Permissions.IsOwner(inode, Caller)) status = FileStatus.NotPermitted;
+        else if (!InodeAccess.IsOwner(inode, Caller)) status = FileStatus.NotPermitted;
         else if (!FitsNewOwner(context, inode)) status = FileStatus.QuotaExceeded;
         if (status == FileStatus.Ok)
         {

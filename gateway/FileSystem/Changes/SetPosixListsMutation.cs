@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Security;
@@ -35,7 +36,7 @@ internal sealed class SetPosixListsMutation(
     private FileStatus Check(in Inode inode)
     {
         if (inode.IsStream || inode.Type == InodeType.SymbolicLink) return FileStatus.InvalidArgument;
-        if (!Permissions.IsOwner(inode, Caller)) return FileStatus.NotPermitted;
+        if (!InodeAccess.IsOwner(inode, Caller)) return FileStatus.NotPermitted;
         return changes.Default is null || inode.IsDirectory ? FileStatus.Ok : FileStatus.InvalidArgument;
     }
 

@@ -1,8 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Audit;
-using Gateway.FileSystem.History;
 using Gateway.FileSystem.Notices;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -22,6 +20,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     /// <summary>The outcome; set when the mutation has run.</summary>
     public ChangeResult Result { get; private set; } = null!;
 
+    public Caller Caller => caller;
+
     public RecordedReply? Reply => reply;
 
     /// <summary>For the audit trail; null if there is nothing to tell.</summary>
@@ -39,8 +39,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     /// <summary>The notices to send once the change is durable.</summary>
     public IReadOnlyList<TreeChange> Told => _told ?? (IReadOnlyList<TreeChange>)[];
 
-    /// <summary>A persistent open whose rows are removed with the change, even when the change is refused; null for none.</summary>
-    public Open? Ended { get; init; }
+    /// <summary>Deletes the rows of a persistent open in the same journal entry, even if the change is refused.</summary>
+    public Action<MutationContext>? EraseOpen { get; init; }
 
     // A retransmission gets the first answer even when the store is full.
     public sealed override bool FreesSpace => reply is not null || Frees;
@@ -54,8 +54,6 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     protected virtual AuditSubject? Subject => null;
 
     protected VolumeContext Volume => volume;
-
-    protected Caller Caller => caller;
 
     /// <summary>True when the change time that SMB clients are shown must stay, because the client has asked for that.</summary>
     protected bool KeepsDeclared => caller.KeepsDeclared;
@@ -86,18 +84,14 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     public ValueTask YieldAsync(CancellationToken cancellation) =>
         caller.IsTrusted ? ValueTask.CompletedTask : YieldAsync(volume.Opens, cancellation);
 
-    /// <summary>True if the change was meant for a real <c>.snapshots</c>, and that exists now. See <see cref="FolderClaim"/>.</summary>
-    /// <param name="directory">The present directory whose list of times the change was sent to.</param>
-    public virtual ValueTask<bool> TryClaimAsync(FileTree present, InodeId directory) => ValueTask.FromResult(false);
-
     private ChangeResult Change(MutationContext context)
     {
         if (volume.Notices.IsWanted) Place = volume.Notices.TakePlace();
-        Ended?.Erase(context);
+        EraseOpen?.Invoke(context);
         return Run(context);
     }
 
-    protected virtual ValueTask YieldAsync(OpenTable opens, CancellationToken cancellation) => ValueTask.CompletedTask;
+    protected virtual ValueTask YieldAsync(IOpenFiles opens, CancellationToken cancellation) => ValueTask.CompletedTask;
 
     protected abstract ChangeResult Run(MutationContext context);
 

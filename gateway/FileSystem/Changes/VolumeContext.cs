@@ -1,11 +1,8 @@
+using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
-using Gateway.FileSystem.Data;
-using Gateway.FileSystem.History;
-using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Notices;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Quotas;
-using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -16,11 +13,16 @@ namespace Gateway.FileSystem.Changes;
 /// <see cref="MutationContext"/>.
 /// </summary>
 internal sealed class VolumeContext(
-    IVolumeStore store, VolumeIdentity identity, InodeAccess access, OpenTable opens, DirtyFiles dirty, TreeChanges notices, int linksMax,
-    HistoryOrigin? past)
+    IVolumeStore store, VolumeIdentity identity, InodeAccess access, IOpenFiles opens, DirtyFiles dirty, TreeChanges notices, int linksMax,
+    IHistoricalView? past)
 {
     /// <summary>Makes the attributes of the answers.</summary>
     public InodeView View { get; } = new(store, past?.FileSystemId ?? identity.FileSystemId, dirty, opens, past);
+
+    public VolumeIdentity Identity => identity;
+
+    /// <summary>Written data that is not durable yet.</summary>
+    public DirtyFiles Dirty => dirty;
 
     /// <summary>Who may do what.</summary>
     public InodeAccess Access => access;
@@ -31,14 +33,8 @@ internal sealed class VolumeContext(
     /// <summary>False for the past, which cannot be changed.</summary>
     public bool IsWritable => past is null;
 
-    /// <summary>Not null in the file system that lists the times of a directory.</summary>
-    public SnapshotFolder? TimesFolder => past?.Folder as SnapshotFolder;
-
-    /// <summary>Null in the past: its directories have no times of their own.</summary>
-    public TreeHistory? History { get; init; }
-
     /// <summary>Open files outlive their last name, and persistent opens have rows that change with names.</summary>
-    public OpenTable Opens => opens;
+    public IOpenFiles Opens => opens;
 
     /// <summary>Reports changes to listeners.</summary>
     public TreeChanges Notices => notices;

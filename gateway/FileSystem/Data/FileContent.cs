@@ -1,6 +1,5 @@
+using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Changes;
-using Gateway.FileSystem.History;
-using Gateway.FileSystem.Quotas;
 using Gateway.Replication.Store;
 using Microsoft.Extensions.Logging;
 
@@ -9,24 +8,16 @@ namespace Gateway.FileSystem.Data;
 /// <summary>The parts that read, write and keep the content of the files of one volume.</summary>
 internal sealed class FileContent
 {
-    public FileContent(
-        IVolumeStore store, VolumeContext volume, DirtyFiles dirty, FileTreeOptions options, TimeProvider clock, ILogger logger)
+    public FileContent(IVolumeStore store, VolumeContext volume, FileTreeOptions options, TimeProvider clock, ILogger logger)
     {
-        Dirty = dirty;
-        Quotas = new QuotaTable(store, volume.Quotas, clock);
+        Dirty = volume.Dirty;
         AccessTimes = new AccessTimes(store, clock, options.AccessTimeDelay, options.NotesAccessTimes);
-        var settler = new Settler(store, options, clock, dirty);
-        Changes = new ContentChanges(store, settler);
-        WriteBack = new WriteBack(store, options, clock, logger, dirty, volume, Changes, settler);
+        Settler = new Settler(store, options, clock, Dirty);
+        Changes = new ContentChanges(store, Settler);
+        WriteBack = new WriteBack(store, options, clock, logger, Dirty, volume, Changes, Settler);
         DetachedTrees = new DetachedTrees(store, volume, WriteBack);
         Reader = new FileReader(store, volume, WriteBack, AccessTimes);
-        Writer = new FileWriter(store, volume, this, new WritePlacement(store, volume, options, settler));
-        Background = new BackgroundWork(this, settler, options.BackgroundPeriod, clock, logger)
-        {
-            Snapshots = volume.History is { } history ? new ScheduledSnapshots(history.Snapshots, clock) : null,
-            Restore = volume.History?.Restore,
-            Tombstones = volume.IsWritable ? new TombstoneSweep(store, clock) : null,
-        };
+        Writer = new FileWriter(store, volume, this, new WritePlacement(store, volume, options, Settler));
     }
 
     public DirtyFiles Dirty { get; }
@@ -43,7 +34,5 @@ internal sealed class FileContent
 
     public FileWriter Writer { get; }
 
-    public BackgroundWork Background { get; }
-
-    public QuotaTable Quotas { get; }
+    public Settler Settler { get; }
 }

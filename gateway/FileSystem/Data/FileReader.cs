@@ -1,6 +1,5 @@
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Changes;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;

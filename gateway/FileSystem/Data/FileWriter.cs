@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Notices;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 using Gateway.Replication.Wire;

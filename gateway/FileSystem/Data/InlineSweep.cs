@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 

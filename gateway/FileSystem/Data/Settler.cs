@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Changes;
 using Gateway.Replication;
 using Gateway.Replication.Slices;

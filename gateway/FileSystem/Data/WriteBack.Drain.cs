@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Changes;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;

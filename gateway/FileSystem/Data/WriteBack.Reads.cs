@@ -1,3 +1,5 @@
+using Gateway.FileSystem.Buffers;
+
 namespace Gateway.FileSystem.Data;
 
 internal sealed partial class WriteBack

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Changes;
 using Gateway.Replication;
 using Gateway.Replication.Store;

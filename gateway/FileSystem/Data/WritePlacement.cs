@@ -1,4 +1,5 @@
 using System.Buffers;
+using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Slices;

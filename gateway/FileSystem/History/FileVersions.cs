@@ -1,6 +1,7 @@
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
+using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.History;
 
@@ -12,7 +13,7 @@ internal sealed class FileVersions
 {
     private const long NanosecondsPerSecond = 1_000_000_000;
 
-    private readonly HistoryTrees _trees;
+    private readonly IVolumeStore _store;
     private readonly IRowReader _present;
     private readonly InodeId _file;
     private readonly ulong _directory;
@@ -20,9 +21,9 @@ internal sealed class FileVersions
     /// <summary>Null if it is not known.</summary>
     private readonly byte[]? _name;
 
-    public FileVersions(HistoryTrees trees, IRowReader present, InodeId file)
+    public FileVersions(IVolumeStore store, IRowReader present, InodeId file)
     {
-        (_trees, _present, _file) = (trees, present, file);
+        (_store, _present, _file) = (store, present, file);
         _name = NameRows.TryGetOwn(present, file.Number, out _directory, out var name) ? name : null;
     }
 
@@ -41,7 +42,7 @@ internal sealed class FileVersions
         for (var tries = 0; next is not null && tries < 2 * countMax && found.Count < countMax; tries++)
         {
             time = Math.Min(time - 1, next.Value);
-            using var rows = _trees.OpenRows(time, out var isIncomplete);
+            using var rows = HistoricalRows.Open(_store, time, out var isIncomplete);
             if (isIncomplete) return null;
 
             var before = Find(rows);
@@ -52,7 +53,7 @@ internal sealed class FileVersions
         // Behind the window there are only moments with names.
         foreach (var named in Snapshot.ReadAll(_present).Where(one => one.Second < time).Reverse().Take(countMax - found.Count))
         {
-            using var rows = _trees.OpenRows(PointInTime.Of(named), out var isIncomplete);
+            using var rows = HistoricalRows.Open(_store, PointInTime.Of(named), out var isIncomplete);
             if (isIncomplete) return null;
             Add(Find(rows), named.Second);
         }

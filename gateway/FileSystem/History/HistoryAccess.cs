@@ -1,7 +1,9 @@
+using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
+using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.History;
 
@@ -9,13 +11,12 @@ namespace Gateway.FileSystem.History;
 /// Who may do what with an inode of the past: those who were allowed to then, and are allowed to with all its <see cref="Successors"/>. So
 /// a file that is closed to somebody today is closed in the past too (history.md).
 /// </summary>
-/// <param name="trees">The volume.</param>
+/// <param name="current">The access rules of the present file system.</param>
 /// <param name="folder">Null for the file system of a time.</param>
-internal sealed class HistoryAccess(HistoryTrees trees, HistoryFolder? folder) : InodeAccess(trees.Present.Sids)
+internal sealed class HistoryAccess(IVolumeStore store, InodeAccess current, HistoryNames names, HistoryFolder? folder)
+    : InodeAccess(current.Sids)
 {
     private delegate bool Check(IRowReader rows, ulong number, in Inode inode);
-
-    private InodeAccess Now => trees.Present.Mutations.Volume.Access;
 
     public override bool Allows(IRowReader rows, ulong number, in Inode inode, in Caller caller, uint wanted)
     {
@@ -23,32 +24,33 @@ internal sealed class HistoryAccess(HistoryTrees trees, HistoryFolder? folder) :
         var who = caller;
         return caller.IsUnbound || AllowsNow(
             rows, number, who.Uid, Passes(who),
-            (IRowReader latest, ulong one, in Inode present) => Now.Allows(latest, one, present, who, wanted));
+            (IRowReader latest, ulong one, in Inode present) => current.Allows(latest, one, present, who, wanted));
     }
 
     public override bool AllowsData(
         IRowReader rows, ulong number, in Inode inode, in Caller caller, uint wanted, DataAccess access)
     {
-        if (!Now.AllowsData(rows, number, inode, caller, wanted, access)) return false;
+        if (!current.AllowsData(rows, number, inode, caller, wanted, access)) return false;
         var who = caller;
         return access == DataAccess.CheckedAtOpen || caller.IsUnbound || AllowsNow(
             rows, number, who.Uid, Passes(who),
-            (IRowReader latest, ulong one, in Inode present) => Now.AllowsData(latest, one, present, who, wanted, access));
+            (IRowReader latest, ulong one, in Inode present) => current.AllowsData(latest, one, present, who, wanted, access));
     }
 
     public override bool AllowsReading(IRowReader rows, ulong number, in Inode inode, SecurityToken token) =>
-        Now.AllowsReading(rows, number, inode, token)
-        && AllowsNow(rows, number, token, (IRowReader latest, ulong one, in Inode now) => Now.AllowsReading(latest, one, now, token));
+        current.AllowsReading(rows, number, inode, token)
+        && AllowsNow(
+            rows, number, token, (IRowReader latest, ulong one, in Inode now) => current.AllowsReading(latest, one, now, token));
 
     public override bool AllowsTraversal(IRowReader rows, ulong number, in Inode inode, SecurityToken token) =>
-        Now.AllowsTraversal(rows, number, inode, token) && AllowsNow(rows, number, token, Passes(token));
+        current.AllowsTraversal(rows, number, inode, token) && AllowsNow(rows, number, token, Passes(token));
 
     // The right to delete may come from the directory of then, and is of no use in the past.
     public override AccessMask Limit(IRowReader rows, ulong number, SecurityToken token, AccessMask rights)
     {
         var isReached = AllowsNow(rows, number, token, (IRowReader latest, ulong one, in Inode inode) =>
         {
-            rights &= AccessCheck.Granted(Now.DescriptorOf(latest, one, inode), null, token) | AccessMask.Delete;
+            rights &= AccessCheck.Granted(current.DescriptorOf(latest, one, inode), null, token) | AccessMask.Delete;
             return true;
         });
         return isReached ? rights : AccessMask.None;
@@ -56,14 +58,14 @@ internal sealed class HistoryAccess(HistoryTrees trees, HistoryFolder? folder) :
 
     public override void NoteName(IRowReader rows, ulong directory, ReadOnlySpan<byte> name, ulong number)
     {
-        if (folder is null) trees.Names.Note(rows, directory, name, number);
+        if (folder is null) names.Note(rows, directory, name, number);
     }
 
     private Check Passes(Caller caller) =>
-        (IRowReader rows, ulong number, in Inode inode) => Now.Allows(rows, number, inode, caller, Permissions.Execute);
+        (IRowReader rows, ulong number, in Inode inode) => current.Allows(rows, number, inode, caller, Permissions.Execute);
 
     private Check Passes(SecurityToken token) =>
-        (IRowReader rows, ulong number, in Inode inode) => Now.AllowsTraversal(rows, number, inode, token);
+        (IRowReader rows, ulong number, in Inode inode) => current.AllowsTraversal(rows, number, inode, token);
 
     private bool AllowsNow(IRowReader rows, ulong number, SecurityToken token, Check allows) =>
         token.IsAdministrator || AllowsNow(rows, number, token.Caller.Uid, Passes(token), allows);
@@ -73,7 +75,7 @@ internal sealed class HistoryAccess(HistoryTrees trees, HistoryFolder? folder) :
         if (folder is null) return AllowsSuccessors(rows, number, uid, passes, allows);
         if (folder.SourceOf(number) is not var (time, source)) return true;
 
-        using var then = trees.OpenRows(time, out _);
+        using var then = HistoricalRows.Open(store, time, out _);
         return AllowsSuccessors(then, source, uid, passes, allows);
     }
 
@@ -82,9 +84,9 @@ internal sealed class HistoryAccess(HistoryTrees trees, HistoryFolder? folder) :
         if (!InodeRows.TryGet(then, number, out var inode)) return false;
         if (inode.IsStream) return AllowsSuccessors(then, inode.StreamOf, uid, passes, allows);
 
-        using var present = trees.Store.OpenSnapshot();
+        using var present = store.OpenSnapshot();
         var latest = new LatestRows(present, then as IHistoryView);
-        var found = new Successors(then, latest, trees.Names, number, inode);
+        var found = new Successors(then, latest, names, number, inode);
         return found.AreReached(uid, directory => InodeRows.TryGet(latest, directory, out var one) && passes(latest, directory, one))
             && found.Inodes.TrueForAll(one => allows(latest, one.Number, one.Inode));
     }

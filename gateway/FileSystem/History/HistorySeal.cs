@@ -16,19 +16,16 @@ namespace Gateway.FileSystem.History;
 /// </remarks>
 internal sealed class HistorySeal(Guid volumeId, ReadOnlySpan<byte> key, PointInTime time) : HandleSeal(volumeId, key)
 {
-    private const byte Version = 2;
     private const int TimeAt = 32;
     private const int MomentAt = 40;
     private const int RunAt = 44;
     private const int TagAt = 48;
 
-    public static bool IsMade(ReadOnlySpan<byte> handle) => handle.Length == HandleBytesMax && handle[0] == Version;
-
     public override int Seal(InodeId inode, Span<byte> destination)
     {
         destination = destination[..HandleBytesMax];
         destination.Clear();
-        destination[0] = Version;
+        destination[0] = HistoryVersion;
         destination[1] = time.StandsAlone ? (byte)1 : (byte)0;
         VolumeId.TryWriteBytes(destination[VolumeAt..]);
         BinaryPrimitives.WriteUInt64LittleEndian(destination[InodeAt..], inode.Number);
@@ -44,7 +41,7 @@ internal sealed class HistorySeal(Guid volumeId, ReadOnlySpan<byte> key, PointIn
     public bool TryOpen(ReadOnlySpan<byte> handle, out InodeId inode, out PointInTime at)
     {
         (inode, at) = (default, default);
-        if (!IsMade(handle) || !IsGenuine(handle, TagAt)) return false;
+        if (!IsOfHistory(handle) || !IsGenuine(handle, TagAt)) return false;
 
         inode = new InodeId(
             BinaryPrimitives.ReadUInt64LittleEndian(handle[InodeAt..]),

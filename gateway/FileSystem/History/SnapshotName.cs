@@ -15,7 +15,7 @@ public static class SnapshotName
         var isGood = name.All(one => char.IsLetterOrDigit(one) || Allowed.Contains(one));
         if (!isGood || !char.IsLetterOrDigit(name[0]) || name[^1] is ' ' or '.')
             return "a snapshot's name begins with a letter or a digit, and has only letters, digits, spaces and .,_-+()";
-        if (DeletedFolder.IsName(name)) return $"'{name}' is where deleted files are; give the snapshot another name";
+        if (FolderNames.IsDeleted(name)) return $"'{name}' is where deleted files are; give the snapshot another name";
         return TimeName.TryParse(Encoding.UTF8.GetBytes(name), out _) ? "a snapshot cannot have a time as its name" : null;
     }
 }

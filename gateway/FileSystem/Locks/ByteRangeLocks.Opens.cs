@@ -15,7 +15,7 @@ public sealed partial class ByteRangeLocks
 
     /// <summary>The lock of an open that stands against one that is to be a row, in words of rows.</summary>
     internal LockRequest? ConflictWithOpens(LockRequest request) =>
-        _opens.FindLock(request.Inode, request.Range, request.Exclusive) is { } held
+        _opens.FindConflict(request.Inode, request.Range, request.Exclusive) is { } held
             ? new LockRequest(request.Inode, OpenOwner, held.Range, held.Exclusive)
             : null;
 

@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -16,10 +15,10 @@ namespace Gateway.FileSystem.Locks;
 public sealed partial class ByteRangeLocks
 {
     private readonly IVolumeStore _store;
-    private readonly OpenTable _opens;
+    private readonly IOpenLocks _opens;
     private readonly LockWaiters _waiters = new();
 
-    internal ByteRangeLocks(IVolumeStore store, OpenTable opens)
+    internal ByteRangeLocks(IVolumeStore store, IOpenLocks opens)
     {
         _store = store;
         _opens = opens;

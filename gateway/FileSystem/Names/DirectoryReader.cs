@@ -12,12 +12,14 @@ public sealed class DirectoryReader
     private readonly IVolumeStore _store;
     private readonly VolumeContext _volume;
     private readonly AccessTimes _accessTimes;
+    private readonly UnlistedLookup _unlisted;
 
-    internal DirectoryReader(IVolumeStore store, VolumeContext volume, AccessTimes accessTimes)
+    internal DirectoryReader(IVolumeStore store, VolumeContext volume, AccessTimes accessTimes, UnlistedLookup unlisted)
     {
         _store = store;
         _volume = volume;
         _accessTimes = accessTimes;
+        _unlisted = unlisted;
     }
 
     /// <summary>Finds a name, also "." and "..". The parent of the root is the root.</summary>
@@ -64,9 +66,8 @@ public sealed class DirectoryReader
             if (status != FileStatus.Ok) return new LookupResult(status, default, around);
             if (!InodeRows.TryGetLink(rows, directory.Number, name, out var link))
             {
-                InodeAttributes past = default;
-                var isHistorical = _volume.History?.TryFind(directory, name, out past) == true;
-                return new LookupResult(isHistorical ? FileStatus.Ok : FileStatus.NoEntry, past, around);
+                var isFound = _unlisted(directory, name, out var found);
+                return new LookupResult(isFound ? FileStatus.Ok : FileStatus.NoEntry, found, around);
             }
 
             number = link.Inode;
@@ -159,3 +160,6 @@ public sealed class DirectoryReader
         ? inode
         : throw new InvalidDataException("A name leads nowhere.");
 }
+
+/// <summary>Finds a name that a directory has without an entry, such as <c>.snapshots</c>.</summary>
+internal delegate bool UnlistedLookup(InodeId directory, ReadOnlySpan<byte> name, out InodeAttributes found);

@@ -1,5 +1,6 @@
+using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Changes;
-using Gateway.FileSystem.Opens;
+using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Names;
 
@@ -42,16 +43,16 @@ public sealed class InodeNames
         CancellationToken cancellation = default) =>
         RemoveAsync(directory, name, expected, caller, null, cancellation);
 
-    /// <param name="ended">A persistent open whose rows are removed with the name.</param>
+    /// <param name="eraseOpen">Deletes the rows of a persistent open together with the name.</param>
     /// <inheritdoc cref="RemoveAsync(InodeId, ReadOnlyMemory{byte}, InodeId, Caller, CancellationToken)"/>
     internal ValueTask<ChangeResult> RemoveAsync(
-        InodeId directory, ReadOnlyMemory<byte> name, InodeId expected, Caller caller, Open? ended,
+        InodeId directory, ReadOnlyMemory<byte> name, InodeId expected, Caller caller, Action<MutationContext>? eraseOpen,
         CancellationToken cancellation = default) =>
         _mutations.RunAsync(
             new RemoveMutation(Volume, caller, null, directory, name.ToArray(), ofDirectory: false)
             {
                 Expected = expected,
-                Ended = ended,
+                EraseOpen = eraseOpen,
             },
             cancellation);
 

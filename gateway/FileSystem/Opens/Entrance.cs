@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Security;
 using Gateway.Replication.Store;
 

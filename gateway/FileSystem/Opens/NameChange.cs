@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Opens;

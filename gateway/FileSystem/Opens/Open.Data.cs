@@ -95,9 +95,9 @@ public sealed partial class Open
     /// </summary>
     public void KeepChangeTime(bool keeps) => _keepsChangeTime = keeps;
 
-    internal bool KeepsAccessTime => _keepsAccessTime;
+    public bool KeepsAccessTime => _keepsAccessTime;
 
-    internal bool KeepsChangeTime => _keepsChangeTime;
+    public bool KeepsChangeTime => _keepsChangeTime;
 
     /// <summary>
     /// Tells other clients that their caches of the content are outdated, without waiting for answers. An open whose client is away

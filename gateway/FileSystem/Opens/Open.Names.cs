@@ -162,7 +162,7 @@ public sealed partial class Open
     private async ValueTask<FileStatus> RemoveStreamAsync(Func<Open, ValueTask<bool>>? isKept)
     {
         if (isKept is null || !await isKept(this))
-            return (await Tree.Streams.RemoveAsync(File, StreamName, Inode, Caller, IsPersistent ? this : null)).Status;
+            return (await Tree.Streams.RemoveAsync(File, StreamName, Inode, Caller, IsPersistent ? Erase : null)).Status;
         return IsPersistent ? StoreStatus.Of(await Content.Table.RecordAsync(Content.File, Erase)) : FileStatus.Ok;
     }
 
@@ -171,7 +171,7 @@ public sealed partial class Open
         var place = _name.Place;
         var caller = Caller with { Origin = _name.DeletedBy ?? Caller.Origin };
         var birthTime = Type == InodeType.File ? ReadBirthTime() : null;
-        var removed = await Tree.Names.RemoveAsync(place.Directory, place.Name, File, caller, IsPersistent ? this : null);
+        var removed = await Tree.Names.RemoveAsync(place.Directory, place.Name, File, caller, IsPersistent ? Erase : null);
         if (removed.Status == FileStatus.Ok && birthTime is { } time) Content.Table.Tunnel.Keep(place.Directory, place.Name, time);
         Content.Table.BreakDirectory(place.Directory, this);
         return removed.Status;

@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Locks;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Services;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Opens;
@@ -15,7 +16,7 @@ namespace Gateway.FileSystem.Opens;
 /// </remarks>
 [SuppressMessage(
     "Maintainability", "CA1506", Justification = "The facade names the arguments and results of all operations.")]
-public sealed partial class Open
+public sealed partial class Open : IFrozenTimes
 {
     private readonly OpenedName _name;
     private readonly IReadOnlyList<ReadOnlyMemory<byte>>? _historyPath;
@@ -42,7 +43,7 @@ public sealed partial class Open
         Caller = request.Token.Caller with { IsTrusted = true, Through = this };
     }
 
-    public FileTree Tree => Content.Table.Tree;
+    public TreeServices Tree => Content.Table.Tree;
 
     /// <summary>The content that is open: the file itself, or one of its streams.</summary>
     public InodeId Inode => Content.Inode;

@@ -1,4 +1,5 @@
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Services;
 
 namespace Gateway.FileSystem.Opens;
 

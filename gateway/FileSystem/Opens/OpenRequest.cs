@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Opens;
@@ -70,4 +71,16 @@ public sealed record OpenRequest
 
     /// <summary>All that the caller may do with the file, when an open of it has shown that; null asks descriptors.</summary>
     internal AccessMask? Maximal { get; init; }
+
+    /// <summary>What the open is for, as the audit trail records it if the open is denied.</summary>
+    internal AuditAction Intent
+    {
+        get
+        {
+            const AccessMask writing = AccessMask.WriteData | AccessMask.AppendData | AccessMask.GenericWrite | AccessMask.GenericAll;
+            if (Disposition == OpenDisposition.Create) return AuditAction.Create;
+            if ((Access & writing) != 0) return AuditAction.Write;
+            return (Access & AccessMask.Delete) != 0 ? AuditAction.Remove : AuditAction.Read;
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Services;
 
 namespace Gateway.FileSystem.Opens;
 
@@ -28,7 +29,7 @@ internal static class OpenRights
     /// <summary>All rights that the caller may have on an existing file.</summary>
     /// <param name="directory">The directory where the file was found; null for the root.</param>
     public static async ValueTask<(FileStatus Status, AccessMask Rights)> MaximalAsync(
-        FileTree tree, OpenRequest request, InodeAttributes inode, InodeId? directory, CancellationToken cancellation)
+        TreeServices tree, OpenRequest request, InodeAttributes inode, InodeId? directory, CancellationToken cancellation)
     {
         if (request.Maximal is { } known) return (FileStatus.Ok, known);
 
@@ -47,7 +48,7 @@ internal static class OpenRights
 
     /// <summary>The rights that the descriptors of an inode and of its directory grant to the caller.</summary>
     public static async ValueTask<(FileStatus Status, AccessMask Rights)> GrantedAsync(
-        FileTree tree, InodeId inode, InodeId? directory, SecurityToken token, CancellationToken cancellation)
+        TreeServices tree, InodeId inode, InodeId? directory, SecurityToken token, CancellationToken cancellation)
     {
         DescriptorResult around = default;
         if (directory is { } above)
@@ -61,7 +62,7 @@ internal static class OpenRights
 
     /// <summary>The same when the descriptor of the directory has been read.</summary>
     public static async ValueTask<(FileStatus Status, AccessMask Rights)> GrantedBelowAsync(
-        FileTree tree, InodeId inode, SecurityDescriptor? directory, SecurityToken token, CancellationToken cancellation)
+        TreeServices tree, InodeId inode, SecurityDescriptor? directory, SecurityToken token, CancellationToken cancellation)
     {
         var own = await tree.Security.ReadDescriptorAsync(inode, cancellation);
         if (own.Descriptor is not { } descriptor) return (own.Status, AccessMask.None);

@@ -1,3 +1,5 @@
+using Gateway.FileSystem.Changes;
+
 namespace Gateway.FileSystem.Opens;
 
 public sealed partial class OpenTable
@@ -43,11 +45,8 @@ public sealed partial class OpenTable
         return FileStatus.Ok;
     }
 
-    /// <summary>
-    /// To be called before an operation without an open. Before a read, clients write back what they have cached. Before a change, they
-    /// also give up caches that it makes outdated.
-    /// </summary>
-    internal ValueTask YieldAsync(InodeId inode, CachingUse use, CancellationToken cancellation)
+    /// <inheritdoc/>
+    public ValueTask YieldAsync(InodeId inode, CachingUse use, CancellationToken cancellation)
     {
         // NFS cannot name streams, so the inode is a file.
         if (Find(inode) is not { } entry) return ValueTask.CompletedTask;
@@ -62,8 +61,8 @@ public sealed partial class OpenTable
         return YieldAsync(entry, null, broken, awaited, null, cancellation);
     }
 
-    /// <summary>The same before an operation without an open removes or replaces a name.</summary>
-    internal ValueTask YieldNameAsync(InodeId directory, byte[] name, CancellationToken cancellation) =>
+    /// <inheritdoc/>
+    public ValueTask YieldNameAsync(InodeId directory, byte[] name, CancellationToken cancellation) =>
         Names.Find(directory, name) is { } inode
             ? YieldAsync(inode, CachingUse.Unname, cancellation)
             : ValueTask.CompletedTask;
@@ -89,6 +88,8 @@ public sealed partial class OpenTable
 
         breaks.Send();
     }
+
+    void IOpenFiles.BreakDirectory(InodeId directory) => BreakDirectory(directory, null);
 
     private async ValueTask<FileStatus> YieldHandlesAsync(
         InodeId file, Open by, Open? spared, Action? pending, CancellationToken cancellation)
@@ -150,17 +151,4 @@ public sealed partial class OpenTable
 
         return waits;
     }
-}
-
-/// <summary>The effect of an operation without an open on a file.</summary>
-internal enum CachingUse
-{
-    /// <summary>Reads the content or size, or tests locks.</summary>
-    Read,
-
-    /// <summary>Changes the content or size, or locks a range.</summary>
-    Write,
-
-    /// <summary>Removes the name.</summary>
-    Unname,
 }

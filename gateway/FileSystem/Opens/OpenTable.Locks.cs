@@ -2,17 +2,16 @@ using Gateway.FileSystem.Locks;
 
 namespace Gateway.FileSystem.Opens;
 
-public sealed partial class OpenTable
+public sealed partial class OpenTable : IOpenLocks
 {
-    /// <summary>The lock of an open that stands against one of another protocol.</summary>
-    internal OpenLock? FindLock(InodeId inode, LockRange range, bool exclusive)
+    (LockRange Range, bool Exclusive)? IOpenLocks.FindConflict(InodeId inode, LockRange range, bool exclusive)
     {
         if (Find(inode) is not { } entry) return null;
-        lock (entry.Sync) return entry.Find(inode)?.Locks.Conflict(range, exclusive);
+
+        lock (entry.Sync) return entry.Find(inode)?.Locks.Conflict(range, exclusive) is { } held ? (held.Range, held.Exclusive) : null;
     }
 
-    /// <summary>Share modes against a reservation of another protocol.</summary>
-    internal bool DeniesReservation(InodeId inode, ShareAccess access, ShareAccess deny)
+    bool IOpenLocks.DeniesReservation(InodeId inode, ShareAccess access, ShareAccess deny)
     {
         if (Find(inode) is not { } entry) return false;
         lock (entry.Sync)
@@ -22,8 +21,7 @@ public sealed partial class OpenTable
         }
     }
 
-    /// <summary>A lock row of the file went: opens that wait try again.</summary>
-    internal void WakeLocks(ulong inode)
+    void IOpenLocks.WakeLocks(ulong inode)
     {
         if (Count == 0 || !_files.TryGetValue(inode, out var entry)) return;
         lock (entry.Sync)

@@ -40,11 +40,9 @@ public sealed partial class OpenTable
     internal IEnumerable<Open> OpensBelow(InodeId directory) =>
         All().Where(open => open.File != directory && Names.IsWithin(open.Directory, directory));
 
-    /// <summary>
-    /// To be called in the mutation that changes a name: the rows of persistent opens by that name change with it. The name changes in
-    /// memory at once too, because later records use it before listeners are told.
-    /// </summary>
-    internal void RecordMove(
+    /// <inheritdoc/>
+    /// <remarks>The name changes in memory at once too, because later records use it before listeners are notified.</remarks>
+    public void RecordMove(
         MutationContext rows, InodeId inode, (InodeId Directory, byte[] Name) from, (InodeId Directory, byte[] Name) to)
     {
         if (Find(inode) is not { PersistentOpens: > 0 } entry) return;
@@ -58,8 +56,8 @@ public sealed partial class OpenTable
         }
     }
 
-    /// <summary>The same for the name of a stream.</summary>
-    internal void RecordStreamMove(MutationContext rows, InodeId file, ulong stream, byte[] toName)
+    /// <inheritdoc/>
+    public void RecordStreamMove(MutationContext rows, InodeId file, ulong stream, byte[] toName)
     {
         if (Find(file) is not { PersistentOpens: > 0 } entry) return;
         lock (entry.Sync)

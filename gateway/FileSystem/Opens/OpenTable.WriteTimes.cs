@@ -4,15 +4,12 @@ public sealed partial class OpenTable
 {
     private int _holds;
 
-    /// <summary>
-    /// The write time to show while a newer one is held back. Null when the file's own is shown. Costs one comparison while nothing is
-    /// held back.
-    /// </summary>
-    internal Timestamp? HeldWriteTime(InodeId file) =>
+    /// <inheritdoc/>
+    public Timestamp? HeldWriteTime(InodeId file) =>
         Volatile.Read(ref _holds) != 0 && Find(file)?.Hold is { } hold && IsHeld(hold) ? hold.Shown : null;
 
-    /// <summary>Shows the file's own write time again.</summary>
-    internal void ShowWriteTime(InodeId file)
+    /// <inheritdoc/>
+    public void ShowWriteTime(InodeId file)
     {
         if (Volatile.Read(ref _holds) != 0 && Find(file) is { } entry) ShowWriteTime(entry);
     }

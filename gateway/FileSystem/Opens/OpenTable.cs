@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
@@ -16,7 +18,7 @@ namespace Gateway.FileSystem.Opens;
 /// </remarks>
 [SuppressMessage(
     "Maintainability", "CA1506", Justification = "The facade names the arguments and results of all operations.")]
-public sealed partial class OpenTable
+public sealed partial class OpenTable : IOpenFiles
 {
     /// <summary>
     /// Added to all timers. They count milliseconds and may fire a little early, which would give clients too little time.
@@ -29,11 +31,9 @@ public sealed partial class OpenTable
     private readonly TimeProvider _clock;
     private int _count;
 
-    internal OpenTable(
-        FileTree tree, IVolumeStore store, OpenTableOptions options, VolumeIdentity identity, TimeProvider clock)
+    internal OpenTable(IVolumeStore store, OpenTableOptions options, VolumeIdentity identity, TimeProvider clock)
     {
         _persistentIds = new PersistentIds(new SipHash(identity.HandleKey), mutation => store.ExecuteAsync(mutation));
-        Tree = tree;
         Store = store;
         Names = new CommittedNames(store);
         Tunnel = new NameTunnel(clock);
@@ -43,8 +43,8 @@ public sealed partial class OpenTable
 
     public int Count => Volatile.Read(ref _count);
 
-    /// <summary>The file system that operations through opens use.</summary>
-    internal FileTree Tree { get; }
+    /// <summary>The operations that opens use. Set once, before the first open: they refer to this table too.</summary>
+    internal TreeServices Tree { get; set; } = null!;
 
     internal IVolumeStore Store { get; }
 
@@ -64,7 +64,8 @@ public sealed partial class OpenTable
         try
         {
             var result = await new OpenAttempt(this, request).RunAsync(cancellation);
-            if (result.Status == FileStatus.AccessDenied) Tree.Mutations.Volume.Audit.TellDenied(request);
+            if (result.Status == FileStatus.AccessDenied)
+                Tree.Mutations.Volume.Audit.TellDenied(request.Intent, request.Root, request.Path, request.Token.Caller);
             return result;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -83,8 +84,8 @@ public sealed partial class OpenTable
         lock (entry.Sync) return entry.Contents.Exists(content => content.Opens.Count > 0);
     }
 
-    /// <summary>True when writes do not move the write time of a file, because a client has set it.</summary>
-    internal bool KeepsWriteTime(ulong inode) =>
+    /// <inheritdoc/>
+    public bool KeepsWriteTime(ulong inode) =>
         Count != 0 && _files.TryGetValue(inode, out var entry) && entry.KeepsWriteTime;
 
     internal OpenedFile? Find(InodeId file) =>

@@ -1,5 +1,3 @@
-using Gateway.FileSystem.Locks;
-
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>

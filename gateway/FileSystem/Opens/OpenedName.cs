@@ -1,5 +1,3 @@
-using Gateway.FileSystem.Audit;
-
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>

@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;

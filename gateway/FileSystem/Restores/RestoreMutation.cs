@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Notices;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
@@ -14,7 +14,7 @@ namespace Gateway.FileSystem.Restores;
 internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> steps, RestoredOpens opens)
     : TreeMutation(volume, Caller.Root, null)
 {
-    protected override ValueTask YieldAsync(OpenTable table, CancellationToken cancellation) => opens.YieldAsync(
+    protected override ValueTask YieldAsync(IOpenFiles table, CancellationToken cancellation) => opens.YieldAsync(
         steps.Select(step => (step as Link)?.Replaced ?? (step as Unlink)?.Present).OfType<PresentInode>(), cancellation);
 
     protected override ChangeResult Run(MutationContext context)

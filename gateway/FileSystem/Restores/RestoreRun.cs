@@ -1,21 +1,20 @@
-using Gateway.FileSystem.History;
+using Gateway.FileSystem.Opens;
+using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
 
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>Goes through the plan of one restore.</summary>
-internal sealed class RestoreRun(HistoryTrees trees, RestoreJob job)
+internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob job)
 {
     private const int BytesPerMutation = 1 << 20;
 
-    private readonly RestoredOpens _opens = new(trees.Present);
-    private readonly RestoredQuotas _quotas = new(trees, job);
+    private readonly RestoredOpens _opens = new(opens);
+    private readonly RestoredQuotas _quotas = new(tree, job);
     private List<RestoreStep> _batch = [];
     private int _bytes;
 
     public RestoreChanges Changes { get; private set; } = new();
-
-    private FileTree Tree => trees.Present;
 
     /// <summary>Changes nothing.</summary>
     /// <param name="isByRoot">Otherwise the status is NotPermitted if the path of a served directory would change.</param>
@@ -23,7 +22,7 @@ internal sealed class RestoreRun(HistoryTrees trees, RestoreJob job)
         step =>
         {
             var place = (step as RestoreStep.Link)?.Place ?? (step as RestoreStep.Unlink)?.Place;
-            var isRefused = !isByRoot && place is not null && Tree.Names.Roots.Reserves(place.Name, () => place.Path);
+            var isRefused = !isByRoot && place is not null && tree.Names.Roots.Reserves(place.Name, () => place.Path);
             return ValueTask.FromResult(isRefused ? FileStatus.NotPermitted : FileStatus.Ok);
         },
         cancellation);
@@ -37,12 +36,12 @@ internal sealed class RestoreRun(HistoryTrees trees, RestoreJob job)
 
     private async Task<FileStatus> ForEachStepAsync(Func<RestoreStep, ValueTask<FileStatus>> take, CancellationToken cancellation)
     {
-        var outcome = trees.Store.OpenHistory(job.Moment, out var opened);
+        var outcome = tree.Store.OpenHistory(job.Moment, out var opened);
         using var past = opened;
         if (past is null) return StoreStatus.Of(outcome);
         if (!InodeRows.TryGet(past, job.Source, out _)) return FileStatus.Stale;
 
-        var plan = new RestorePlan(new RestoreScope(trees.Store, past, job));
+        var plan = new RestorePlan(new RestoreScope(tree.Store, past, job));
         Changes = plan.Changes;
         foreach (var step in plan.Steps(cancellation))
         {
@@ -65,14 +64,14 @@ internal sealed class RestoreRun(HistoryTrees trees, RestoreJob job)
         }
 
         // A directory may move between quotas only when all accounts are nested as their directories are.
-        return await Tree.Quotas.CountAsync(cancellation) ? FileStatus.Ok : FileStatus.Unavailable;
+        return await tree.Quotas.CountAsync(cancellation) ? FileStatus.Ok : FileStatus.Unavailable;
     }
 
     private async Task<FileStatus> CommitAsync(CancellationToken cancellation)
     {
         if (_batch.Count == 0) return FileStatus.Ok;
 
-        var result = await Tree.Mutations.RunAsync(new RestoreMutation(Tree.Mutations.Volume, _batch, _opens), cancellation);
+        var result = await tree.Mutations.RunAsync(new RestoreMutation(tree.Mutations.Volume, _batch, _opens), cancellation);
         (_batch, _bytes) = ([], 0);
         if (result.Status == FileStatus.Ok) await _opens.FollowAsync();
         return result.Status;

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Tables;
 
 namespace Gateway.FileSystem.Restores;
 

@@ -6,33 +6,31 @@ namespace Gateway.FileSystem.Restores;
 /// Keeps the opens of a volume right during a restore. An open of a file that is replaced or removed is closed. Otherwise its writes would
 /// succeed, and go to a file that nobody can reach.
 /// </summary>
-internal sealed class RestoredOpens(FileTree tree)
+internal sealed class RestoredOpens(OpenTable table)
 {
     private readonly HashSet<InodeId> _unlinked = [];
     private readonly HashSet<InodeId> _changed = [];
     private readonly Dictionary<InodeId, (InodeId Directory, byte[] Name)> _moved = [];
 
-    private OpenTable Table => tree.Opens;
-
     /// <summary>Makes clients write what they have cached of an inode, and of the files below it.</summary>
-    public Task CollectWritesAsync(InodeId top, CancellationToken cancellation) => Task.WhenAll(Table.All()
-        .Where(open => open.File == top || Table.Names.IsWithin(open.Directory, top))
+    public Task CollectWritesAsync(InodeId top, CancellationToken cancellation) => Task.WhenAll(table.All()
+        .Where(open => open.File == top || table.Names.IsWithin(open.Directory, top))
         .Select(open => open.File).Distinct().ToList()
-        .Select(file => Table.YieldAsync(file, CachingUse.Read, cancellation).AsTask()));
+        .Select(file => table.YieldAsync(file, CachingUse.Read, cancellation).AsTask()));
 
     /// <summary>Makes clients give up all their caches of inodes that will lose a name.</summary>
     public async ValueTask YieldAsync(IEnumerable<PresentInode> inodes, CancellationToken cancellation) => await Task.WhenAll(inodes
-        .Select(present => new InodeId(present.Number, present.Version.Inode.Generation)).Where(Table.IsOpen)
+        .Select(present => new InodeId(present.Number, present.Version.Inode.Generation)).Where(table.IsOpen)
         .Select(async inode =>
         {
-            await Table.YieldAsync(inode, CachingUse.Write, cancellation);
-            await Table.YieldAsync(inode, CachingUse.Unname, cancellation);
+            await table.YieldAsync(inode, CachingUse.Write, cancellation);
+            await table.YieldAsync(inode, CachingUse.Unname, cancellation);
         }));
 
     /// <summary>In the sequencer. An inode has lost a name.</summary>
     public void NoteUnlinked(InodeId inode)
     {
-        if (Table.IsOpen(inode)) _unlinked.Add(inode);
+        if (table.IsOpen(inode)) _unlinked.Add(inode);
     }
 
     /// <summary>In the sequencer. The entries of a directory have changed.</summary>
@@ -44,13 +42,13 @@ internal sealed class RestoredOpens(FileTree tree)
     /// <summary>To be called when a mutation is committed.</summary>
     public async Task FollowAsync()
     {
-        foreach (var open in _unlinked.Count + _moved.Count == 0 ? [] : Table.All().ToList())
+        foreach (var open in _unlinked.Count + _moved.Count == 0 ? [] : table.All().ToList())
         {
             if (_moved.TryGetValue(open.File, out var place))
             {
                 open.MoveTo(place.Directory, place.Name);
             }
-            else if (_unlinked.Contains(open.File) && !Table.Names.IsNamed(open.Directory, open.Name.Span, open.File))
+            else if (_unlinked.Contains(open.File) && !table.Names.IsNamed(open.Directory, open.Name.Span, open.File))
             {
                 await open.CloseAsync();
                 open.Holder.Closed(open);
@@ -58,8 +56,8 @@ internal sealed class RestoredOpens(FileTree tree)
         }
 
         // An open that ended before the commit could not remove its inode.
-        foreach (var inode in _unlinked) await tree.Mutations.EndUnnamedAsync(inode);
-        foreach (var directory in _changed) Table.BreakDirectory(directory, null);
+        foreach (var inode in _unlinked) await table.Tree.Mutations.EndUnnamedAsync(inode);
+        foreach (var directory in _changed) table.BreakDirectory(directory, null);
         _unlinked.Clear();
         _changed.Clear();
         _moved.Clear();

@@ -1,5 +1,4 @@
 using Gateway.FileSystem.Changes;
-using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 using static Gateway.FileSystem.Restores.RestoreStep;

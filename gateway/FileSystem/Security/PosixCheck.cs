@@ -1,5 +1,3 @@
-using Gateway.FileSystem.Tables;
-
 namespace Gateway.FileSystem.Security;
 
 /// <summary>
@@ -9,7 +7,7 @@ namespace Gateway.FileSystem.Security;
 internal static class PosixCheck
 {
     /// <summary>True when all the wanted rwx bits are granted, of a group's by one entry.</summary>
-    public static bool Allows(ReadOnlySpan<byte> entries, in Inode inode, in Caller caller, uint wanted)
+    public static bool Allows(ReadOnlySpan<byte> entries, uint owner, uint group, in Caller caller, uint wanted)
     {
         bool isNamed = false, isMember = false, grants = false;
         for (; !entries.IsEmpty; entries = entries[PosixEntry.Bytes..])
@@ -18,7 +16,7 @@ internal static class PosixCheck
             var hasAll = (entry.Permissions & wanted) == wanted;
             switch (entry.Tag)
             {
-                case PosixTag.Owner when caller.Uid == inode.Uid:
+                case PosixTag.Owner when caller.Uid == owner:
                     return hasAll;
 
                 case PosixTag.User when caller.Uid == entry.Id:
@@ -28,7 +26,7 @@ internal static class PosixCheck
 
                 // Users come before groups in the list. The groups of a user who has an entry do not count.
                 case PosixTag.OwningGroup or PosixTag.Group when !isNamed
-                    && caller.IsMember(entry.Tag == PosixTag.Group ? entry.Id : inode.Gid):
+                    && caller.IsMember(entry.Tag == PosixTag.Group ? entry.Id : group):
                     isMember = true;
                     grants |= hasAll;
                     break;

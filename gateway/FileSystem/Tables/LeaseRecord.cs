@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Gateway.FileSystem.Opens;
 
 namespace Gateway.FileSystem.Tables;
 

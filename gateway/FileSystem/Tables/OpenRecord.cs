@@ -1,6 +1,5 @@
 using System.Buffers.Binary;
 using System.Text;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Tables;

@@ -30,7 +30,7 @@ internal static class PosixListRows
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         rows.TryGet(RowKeys.One(key, RowKeys.DescriptorPrefix, number), out var row);
-        return PosixCheck.Allows(Split(row, out _), inode, caller, wanted);
+        return PosixCheck.Allows(Split(row, out _), inode.Uid, inode.Gid, caller, wanted);
     }
 
     /// <summary>Puts the lists, or nothing when the permission bits say the same. The caller puts the inode.</summary>

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Gateway.FileSystem.Names;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 

@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Security;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.Rpc;
 using Gateway.Nfs.V3;

@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Wire;
@@ -28,7 +29,7 @@ internal sealed class Admission : IAdmission
         (_rules, _past, Credentials, Caller, IsReadOnly) = (present._rules, past, present.Credentials, present.Caller, true);
         Export = present.Export;
         MayClaimFolder = !present.IsReadOnly && past.Origin?.Folder is SnapshotFolder
-            && Export?.DirectoryNames.Any(name => TreeHistory.IsFolderName(name)) != true;
+            && Export?.DirectoryNames.Any(name => FolderNames.IsSnapshots(name)) != true;
     }
 
     private Admission(AdmissionOutcome outcome)
@@ -88,7 +89,7 @@ internal sealed class Admission : IAdmission
     public Nfs3Handle HandleOf(InodeId inode) => HandleOf(Tree, inode);
 
     /// <summary>The same for an inode that was found by a name, which may lead into the past.</summary>
-    public Nfs3Handle HandleOf(in InodeAttributes found) => HandleOf(found.Into ?? Tree, found.Inode);
+    public Nfs3Handle HandleOf(in InodeAttributes found) => HandleOf(FileTree.Of(found) ?? Tree, found.Inode);
 
     /// <summary>Attributes for the answer to a refused request; null when they are not available.</summary>
     public async ValueTask<InodeAttributes?> AttributesAsync(InodeId inode)

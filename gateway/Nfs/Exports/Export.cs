@@ -1,5 +1,6 @@
 using System.Text;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
 

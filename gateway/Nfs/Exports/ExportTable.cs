@@ -1,6 +1,6 @@
 using System.Net;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Audit;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Wire;
 

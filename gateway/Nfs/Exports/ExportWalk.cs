@@ -1,6 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Trees;
 
 namespace Gateway.Nfs.Exports;
 
@@ -30,14 +31,14 @@ internal static class ExportWalk
         var first = 0;
         for (var index = 0; index < names.Count; index++)
         {
-            if (!RootWalk.IsMadeUp(tree) && !TreeHistory.IsFolderName(names[index])) continue;
+            if (!RootWalk.IsMadeUp(tree) && !FolderNames.IsSnapshots(names[index])) continue;
 
             (status, var directory) = await WalkAsync(index);
             if (status != FileStatus.Ok) return (status, tree, default);
 
             var found = await tree.Directories.LookupAsync(directory, names[index], Caller.Root);
             if (found.Status != FileStatus.Ok) return (found.Status, tree, default);
-            if (found.Attributes.Into is { } into) (tree, start, first) = (into.StandAlone(), found.Attributes.Inode, index + 1);
+            if (found.Attributes.Into is FileTree into) (tree, start, first) = (into.StandAlone(), found.Attributes.Inode, index + 1);
         }
 
         (status, var inode) = await WalkAsync(names.Count);
@@ -68,7 +69,7 @@ internal static class ExportWalk
 
         var isInside = root.Status == FileStatus.Ok
             && !at.HandleOf(directory).Equals(at.Export.HandleOf(root.Tree, root.Inode))
-            && Contains(root, found.Attributes.Into ?? at.Tree, found.Attributes.Inode);
+            && Contains(root, FileTree.Of(found.Attributes) ?? at.Tree, found.Attributes.Inode);
         return isInside ? found : found with { Attributes = found.Directory!.Value };
     }
 

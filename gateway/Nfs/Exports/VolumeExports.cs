@@ -1,4 +1,4 @@
-using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Rpc;
 
 namespace Gateway.Nfs.Exports;

@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.Rpc;
 using Microsoft.Extensions.Logging;

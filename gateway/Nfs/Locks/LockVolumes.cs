@@ -1,6 +1,7 @@
 using System.Net;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Trees;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Locks;

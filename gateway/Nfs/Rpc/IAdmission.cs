@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 
 namespace Gateway.Nfs.Rpc;
 

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Sockets;
 using Gateway.Telemetry;
 using Gateway.Users;

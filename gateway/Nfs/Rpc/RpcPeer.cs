@@ -1,5 +1,5 @@
 using System.Net;
-using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Sockets;
 
 namespace Gateway.Nfs.Rpc;

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Names;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;

@@ -1,6 +1,5 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Data;
-using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Opens;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Trees;

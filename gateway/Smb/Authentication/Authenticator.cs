@@ -1,6 +1,6 @@
 using System.Net;
 using Gateway.Audit;
-using Gateway.FileSystem.Audit;
+using Gateway.FileSystem;
 using Gateway.Protocol.Ntlm;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Spnego;

@@ -1,5 +1,4 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
 using Gateway.Protocol.Smb2;

@@ -1,7 +1,7 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.History;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Names;
 

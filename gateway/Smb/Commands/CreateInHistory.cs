@@ -2,6 +2,7 @@ using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
 using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;
@@ -49,8 +50,8 @@ internal static class CreateInHistory
     {
         var tree = call.Request.Tree;
         var onlySets = ((AccessMask)call.Access & ~(AccessMask.ReadAttributes | AccessMask.Synchronize)) == AccessMask.WriteAttributes;
-        return onlySets && !tree.Share.IsReadOnly && place?.Tree.Mutations.Volume.TimesFolder is { } folder
-            && Ascii.EqualsIgnoreCase(call.Path.Names[^1].Span, TreeHistory.FolderName)
+        return onlySets && !tree.Share.IsReadOnly && place?.Tree.Origin?.Folder is SnapshotFolder folder
+            && Ascii.EqualsIgnoreCase(call.Path.Names[^1].Span, FolderNames.Snapshots)
             ? FolderClaim.TryAsync(tree.Files, folder.Directory, tree.Token.Caller)
             : new(false);
     }

@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.History;
+using Gateway.FileSystem.Trees;
 using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Opens;
+using Gateway.FileSystem;
 using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Commands;

@@ -3,6 +3,7 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.FileControl;
 
@@ -84,7 +85,8 @@ internal static class IoctlAttributes
         if (call.OutputMax < SnapshotArray.BytesMin) return NtStatus.InvalidParameter;
 
         IReadOnlyList<long>? times = [];
-        if (file.Tree.History is { } history) times = history.ListVersions(file.File, file.Type == InodeType.Directory, SnapshotsMax);
+        if (file.Tree is FileTree { History: { } history })
+            times = history.ListVersions(file.File, file.Type == InodeType.Directory, SnapshotsMax);
 
         // The history is still loading. The client must retry (MS-SMB2 3.2.5.14 and 3.3.4.4).
         if (times is null) return NtStatus.FileNotAvailable;

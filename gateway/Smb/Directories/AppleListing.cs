@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
+using Gateway.FileSystem.Trees;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Information;
 using Gateway.Smb.Apple;
@@ -37,7 +38,7 @@ internal sealed class AppleListing(Open directory, bool isReadOnly)
         {
             // An entry that is gone meanwhile gets no rights.
             var (_, rights) = await OpenRights.GrantedBelowAsync(
-                attributes.Into ?? directory.Tree, attributes.Inode, isChild ? around : null, directory.Token, cancellation);
+                FileTree.Of(attributes) ?? directory.Tree, attributes.Inode, isChild ? around : null, directory.Token, cancellation);
             AppleDirectoryFields.WriteMaximumAccess(output.Span[record..], (uint)OpenRights.Maximal(rights, attributes, isReadOnly));
             if (!attributes.HasStreams) continue;
 

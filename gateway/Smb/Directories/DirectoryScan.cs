@@ -1,6 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Services;
+using Gateway.FileSystem.Trees;
 using Gateway.Protocol.Smb2.Information;
 using Gateway.Smb.Names;
 
@@ -83,7 +86,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
 
     /// <summary>Continues with the directory until the output is full, there are no more entries, or the request is cancelled.</summary>
     public async ValueTask<FileStatus> FillAsync(
-        FileTree files, InodeId directory, Caller caller, CancellationToken cancellation)
+        TreeServices files, InodeId directory, Caller caller, CancellationToken cancellation)
     {
         if (SoleName is { } name) return await LookUpAsync(files, directory, name, cancellation);
 
@@ -100,7 +103,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
 
     /// <summary>Looks up the one entry that a pattern without wildcards names. Searching a large directory for it would be slow.</summary>
     private async ValueTask<FileStatus> LookUpAsync(
-        FileTree files, InodeId directory, string name, CancellationToken cancellation)
+        TreeServices files, InodeId directory, string name, CancellationToken cancellation)
     {
         if (IsAtEnd) return FileStatus.Ok;
 
@@ -113,10 +116,10 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
 
         var isShown = walk.Status == FileStatus.Ok;
         var (found, shownName) = isShown ? (walk.Attributes, walk.Names[0]) : (default, stored);
-        if (!isShown) isShown = files.History?.TryFind(directory, stored, out found) == true;
+        if (!isShown) isShown = files.TryFindUnlisted(directory, stored, out found);
         if (isShown && Reader is { } reader)
         {
-            var status = await (found.Into ?? files).Security.CheckReadableAsync(found.Inode, reader, cancellation);
+            var status = await (FileTree.Of(found) ?? files).Security.CheckReadableAsync(found.Inode, reader, cancellation);
             if (status == FileStatus.Unavailable) return status;
             isShown = status == FileStatus.Ok;
         }

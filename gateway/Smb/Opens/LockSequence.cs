@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Opens;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Connections;
 using LockRequest = Gateway.Protocol.Smb2.LockRequest;

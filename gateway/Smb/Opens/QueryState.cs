@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Opens;
+using Gateway.FileSystem;
 using Gateway.Smb.Directories;
 
 namespace Gateway.Smb.Opens;

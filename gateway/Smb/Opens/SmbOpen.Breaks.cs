@@ -1,3 +1,4 @@
+using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Connections;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
+using Gateway.FileSystem.Trees;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Sessions;
 using Gateway.Smb.Trees;

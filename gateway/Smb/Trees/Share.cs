@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Trees;
 using Gateway.Smb.Names;
 
 namespace Gateway.Smb.Trees;

@@ -1,6 +1,6 @@
 using System.Collections.Frozen;
 using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 
 namespace Gateway.Smb.Trees;
 

@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
 using Gateway.Smb.Sessions;
 
 namespace Gateway.Smb.Trees;

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 
 namespace Gateway.Smb.Trees;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Gateway.Addresses;
-using Gateway.FileSystem;
+using Gateway.FileSystem.Services;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;

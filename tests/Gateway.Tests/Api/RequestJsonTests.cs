@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Gateway.Api;
 using Gateway.Api.Resources;
-using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
 using Gateway.Operations;
 using Gateway.Users;
 

@@ -1,4 +1,5 @@
 using Gateway.Audit;
+using Gateway.FileSystem;
 using Gateway.FileSystem.Audit;
 using Gateway.Replication.Tests.Store;
 using Gateway.Tests.Users;

@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using Gateway.Drills;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Names;
 using Gateway.Hosting;
 using Gateway.Replication.Store;
 using Gateway.Tests.Hosting;

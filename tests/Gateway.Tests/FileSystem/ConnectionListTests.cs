@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Services;
 
 namespace Gateway.Tests.FileSystem;
 

@@ -1,6 +1,6 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
 
 namespace Gateway.Tests.FileSystem;
 

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Text;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Store;
 using Microsoft.Extensions.Logging.Abstractions;
 

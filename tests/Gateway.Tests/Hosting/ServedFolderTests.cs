@@ -2,6 +2,7 @@ using System.Text;
 using Gateway.EtcdServer;
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Nfs.Exports;
 using Gateway.Protocol.Smb2;

@@ -1,5 +1,6 @@
 using System.Net;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Exports;
 using Gateway.Protocol.Mount;
 using Gateway.Protocol.Nfs3;

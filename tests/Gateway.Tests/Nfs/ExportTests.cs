@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Exports;
 using Gateway.Protocol.Mount;
 using Gateway.Protocol.Nfs3;

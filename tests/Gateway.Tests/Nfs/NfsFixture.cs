@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs;
 using Gateway.Nfs.AccessLists;
 using Gateway.Nfs.Exports;

@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
 using Gateway.Protocol.Smb2;
 using Gateway.Replication.Store;
 using Gateway.Smb;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Concurrent;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Store;
 using Gateway.Replication.Wire;
 
@@ -133,7 +134,7 @@ public sealed class DataTests : TreeFixture
         for (var i = 0; i < 40; i++) await WriteAsync(file, i * 1000, content[(i * 1000)..((i + 1) * 1000)]);
         Assert.That(Store.LiveSlices(), Is.Empty);
 
-        await using var settling = await Gateway.FileSystem.FileTree.OpenAsync(
+        await using var settling = await FileTree.OpenAsync(
             Store, Options with { SettleIdle = TimeSpan.Zero }, TimeProvider.System,
             Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
         await settling.RunBackgroundRoundAsync();

@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Store;
 
 namespace Gateway.Tests.FileSystem.History;
@@ -196,8 +197,8 @@ public sealed class DeletedFolderTests : HistoryFixture
         foreach (var name in new[] { "open", "closed", "inner" }) await RemoveAsync(_team, name);
 
         var (open, closed) = (await FindDeletedAsync("open"), await FindDeletedAsync("closed"));
-        Assert.That(await ReadStatusAsync(open.Into!, open.Inode, Alice), Is.EqualTo(FileStatus.Ok));
-        Assert.That(await ReadStatusAsync(closed.Into!, closed.Inode, Alice), Is.EqualTo(FileStatus.AccessDenied));
+        Assert.That(await ReadStatusAsync(FileTree.Of(open)!, open.Inode, Alice), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await ReadStatusAsync(FileTree.Of(closed)!, closed.Inode, Alice), Is.EqualTo(FileStatus.AccessDenied));
         Assert.That(await ListStatusAsync("inner"), Is.EqualTo(FileStatus.AccessDenied));
         Assert.That(await ListStatusAsync(), Is.EqualTo(FileStatus.Ok));
         await OkAsync(Tree.Attributes.SetAsync(_team, Mode(0x1C0), null, Root));
@@ -300,7 +301,7 @@ public sealed class DeletedFolderTests : HistoryFixture
             var looked = await tree.Directories.LookupAsync(inode, Bytes(name), Root);
             Assert.That(looked.Status, Is.EqualTo(FileStatus.Ok), name);
             found = looked.Attributes with { Into = looked.Attributes.Into ?? tree };
-            (tree, inode) = (found.Into!, found.Inode);
+            (tree, inode) = (FileTree.Of(found)!, found.Inode);
         }
 
         return found;
@@ -309,7 +310,7 @@ public sealed class DeletedFolderTests : HistoryFixture
     private async Task<(FileTree Tree, InodeId Inode)> EnterDeletedAsync(params string[] path)
     {
         var found = await FindDeletedAsync(path);
-        return (found.Into!, found.Inode);
+        return (FileTree.Of(found)!, found.Inode);
     }
 
     private async Task<IEnumerable<string>> DeletedAsync(params string[] path)

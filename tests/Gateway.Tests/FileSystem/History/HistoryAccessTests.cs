@@ -2,6 +2,7 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store.History;
 

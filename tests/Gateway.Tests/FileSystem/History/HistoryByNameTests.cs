@@ -1,6 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
-using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Trees;
 
 namespace Gateway.Tests.FileSystem.History;
 
@@ -66,7 +66,7 @@ public sealed class HistoryByNameTests : HistoryFixture
         foreach (var name in new[] { "mon", "tue" })
         {
             await Tree.History!.Snapshots.TakeAsync(name, default);
-            var root = await RootWalk.FindAsync(Tree, RootWalk.Split($".snapshots/{name}"), default);
+            var root = await RootWalk.FindAsync(Tree, PathNames.Split($".snapshots/{name}"), default);
             var handle = new byte[HandleSeal.HandleBytesMax];
             root.Tree.Handles.Seal(file, handle);
             Assert.That(Tree.TryOpenHistory(handle, out var past, out var inode), Is.True);

@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Restores;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Tests.Store;
@@ -75,7 +76,7 @@ public abstract class HistoryFixture : TreeFixture
         var found = await tree.Directories.LookupAsync(directory, Bytes(name), Root);
         Assert.That(found.Status, Is.EqualTo(FileStatus.Ok), name);
         Assert.That(found.Attributes.Into, Is.Not.Null, name);
-        return (found.Attributes.Into!, found.Attributes.Inode);
+        return (FileTree.Of(found.Attributes)!, found.Attributes.Inode);
     }
 
     protected static async Task<IEnumerable<string>> NamesAsync(FileTree tree, InodeId directory)

@@ -1,5 +1,6 @@
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
 
 namespace Gateway.Tests.FileSystem.History;
 

@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Trees;
 using Gateway.Replication.Store.History;
 
 namespace Gateway.Tests.FileSystem.History;
@@ -69,10 +70,10 @@ public sealed class TreeSnapshotsTests : HistoryFixture
 
     private async Task<string> ReadAsync(string snapshot)
     {
-        var folder = Tree.History!.FindFolder(Tree.Root)!.Value.Into!;
+        var folder = FileTree.Of(Tree.History!.FindFolder(Tree.Root)!.Value)!;
         var found = await folder.Directories.LookupAsync(folder.Root, Bytes(snapshot), Root);
         Assert.That(found.Status, Is.EqualTo(FileStatus.Ok));
-        var past = found.Attributes.Into!;
+        var past = FileTree.Of(found.Attributes)!;
         var file = await past.Directories.LookupAsync(past.Root, "plan"u8, Root);
         var buffer = new byte[10];
         var read = await past.Reader.ReadAsync(file.Attributes.Inode, 0, buffer, Root, DataAccess.OwnerOverride);

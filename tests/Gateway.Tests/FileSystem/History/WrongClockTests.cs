@@ -1,7 +1,7 @@
 using System.Buffers;
 using Gateway.FileSystem;
 using Gateway.FileSystem.History;
-using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store.History;
 
 namespace Gateway.Tests.FileSystem.History;

@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Opens;
 
 namespace Gateway.Tests.FileSystem.Locks;
 

@@ -1,6 +1,5 @@
 using System.Text;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Names;
 
 namespace Gateway.Tests.FileSystem.Names;
 

@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Services;
 
 namespace Gateway.Tests.FileSystem.Names;
 

@@ -1,5 +1,4 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Locks;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;

@@ -1,6 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Changes;
-using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
 using Gateway.Tests.FileSystem.History;
 
 namespace Gateway.Tests.FileSystem.Quotas;

@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 using static Gateway.FileSystem.FileStatus;
 

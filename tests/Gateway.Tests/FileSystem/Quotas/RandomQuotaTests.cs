@@ -1,5 +1,5 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
 
 namespace Gateway.Tests.FileSystem.Quotas;
 

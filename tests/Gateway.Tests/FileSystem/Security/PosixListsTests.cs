@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
 
 namespace Gateway.Tests.FileSystem.Security;

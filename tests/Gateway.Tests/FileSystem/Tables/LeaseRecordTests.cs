@@ -1,4 +1,4 @@
-using Gateway.FileSystem.Opens;
+using Gateway.FileSystem;
 using Gateway.FileSystem.Tables;
 
 namespace Gateway.Tests.FileSystem.Tables;

@@ -1,5 +1,4 @@
 using Gateway.FileSystem;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 

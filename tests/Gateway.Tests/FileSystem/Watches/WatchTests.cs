@@ -1,6 +1,6 @@
 using System.Text;
+using Gateway.FileSystem;
 using Gateway.FileSystem.Notices;
-using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Watches;
 using Gateway.Tests.FileSystem.Opens;
 

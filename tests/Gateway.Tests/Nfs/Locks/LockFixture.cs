@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Exports;
 using Gateway.Nfs.Locks;
 using Gateway.Replication.Store;

@@ -17,7 +17,7 @@ public sealed class CreateSnapshotsFolderTests : HistoryHost
 
     private InodeId _data;
 
-    private bool IsReal => Host.Tree.Opens.Names.Find(_data, TreeHistory.FolderName) is not null;
+    private bool IsReal => Host.Tree.Opens.Names.Find(_data, FolderNames.Snapshots) is not null;
 
     [SetUp]
     public void MakeDirectory()

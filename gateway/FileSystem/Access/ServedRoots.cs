@@ -1,0 +1,72 @@
+using System.Collections.Frozen;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Access;
+
+/// <summary>
+/// The directories that are served by their path. Only root may make, move or remove a name on such a path: anybody else could put a
+/// directory of their own there, and read what others save in it. Thread-safe.
+/// </summary>
+internal sealed class ServedRoots(IVolumeStore store)
+{
+    private volatile Reserved _reserved = new([], []);
+
+    /// <summary>Replaces the paths. They begin at the root of the volume, and need not exist.</summary>
+    public void Replace(IEnumerable<string> directories)
+    {
+        var (names, paths) = (new HashSet<int>(), new HashSet<string>());
+        foreach (var directory in directories)
+        {
+            var path = "/";
+            foreach (var name in PathNames.Split(directory))
+            {
+                names.Add(HashOf(name));
+                paths.Add(path = InodePath.Join(path, name));
+            }
+        }
+
+        _reserved = new Reserved(names.ToFrozenSet(), paths.ToFrozenSet());
+    }
+
+    /// <summary>True when the caller may not make, move or remove this name, whatever the permissions are.</summary>
+    public bool Forbids(IRowReader rows, InodeId directory, ReadOnlySpan<byte> name, in Caller caller)
+    {
+        var reserved = _reserved;
+        return !caller.IsRoot
+            && reserved.NameHashes.Contains(HashOf(name))
+            && reserved.Paths.Contains(InodePath.Join(InodePath.Of(rows, directory.Number), name));
+    }
+
+    /// <summary>
+    /// The same for a directory that exists, by the committed rows. It lets a request fail before it has changed anything else.
+    /// </summary>
+    public bool Forbids(InodeId directory, in Caller caller)
+    {
+        var paths = _reserved.Paths;
+        if (caller.IsRoot || paths.Count == 0) return false;
+
+        using var rows = store.OpenSnapshot();
+        return InodeRows.TryGet(rows, directory, out var inode) && inode.IsDirectory
+            && paths.Contains(InodePath.Of(rows, directory.Number));
+    }
+
+    /// <summary>True for a name on the path of a served directory.</summary>
+    public bool Reserves(ReadOnlySpan<byte> name, Func<string> path)
+    {
+        var reserved = _reserved;
+        return reserved.NameHashes.Contains(HashOf(name)) && reserved.Paths.Contains(path());
+    }
+
+    private static int HashOf(ReadOnlySpan<byte> name)
+    {
+        var hash = default(HashCode);
+        hash.AddBytes(name);
+        return hash.ToHashCode();
+    }
+
+    /// <param name="NameHashes">Of all names in the paths. They spare nearly every change the search for its path.</param>
+    /// <param name="Paths">The served directories and those above them.</param>
+    private sealed record Reserved(FrozenSet<int> NameHashes, FrozenSet<string> Paths);
+}

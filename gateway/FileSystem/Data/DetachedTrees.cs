@@ -1,0 +1,51 @@
+using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Data;
+
+/// <summary>
+/// Directories without a name, and what is below them: what a restore has left over. The background removes them while no restore
+/// runs, also after a restart. Thread-safe.
+/// </summary>
+internal sealed class DetachedTrees(IVolumeStore store, VolumeContext volume, WriteBack writeBack)
+{
+    private const int InodesPerRead = 256;
+
+    /// <summary>Removes the trees that nobody uses.</summary>
+    public async Task RemoveAsync(CancellationToken stopping)
+    {
+        foreach (var directory in Find())
+        {
+            var removal = new RemoveDetachedMutation(volume, directory);
+            do
+            {
+                if (stopping.IsCancellationRequested) return;
+                if (await store.ExecuteAsync(removal, CancellationToken.None) != StoreOutcome.Ok) return;
+                foreach (var file in removal.Destroyed) writeBack.Forget(file);
+            }
+            while (!removal.Done);
+        }
+    }
+
+    private List<InodeId> Find()
+    {
+        var found = new List<InodeId>();
+        using var rows = store.OpenSnapshot();
+        for (ulong last = 0; found.Count < InodesPerRead;)
+        {
+            var numbers = UnnamedInodes.List(rows, last, InodesPerRead);
+            foreach (var number in numbers)
+            {
+                last = number;
+                if (!InodeRows.TryGet(rows, number, out var inode) || !inode.IsDirectory) continue;
+                var directory = new InodeId(number, inode.Generation);
+                if (!volume.Opens.IsOpen(directory)) found.Add(directory);
+            }
+
+            if (numbers.Count < InodesPerRead) break;
+        }
+
+        return found;
+    }
+}

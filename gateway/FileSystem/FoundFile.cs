@@ -1,8 +1,0 @@
-using Gateway.Replication.Slices;
-
-namespace Gateway.FileSystem;
-
-/// <summary>A file that was looked for by its content.</summary>
-/// <param name="Path">From the root of the volume, with a slash in front; of a stream, <c>/file:stream</c>.</param>
-/// <param name="Slices">Those that were looked for.</param>
-public sealed record FoundFile(string Path, IReadOnlySet<SliceRef> Slices);

@@ -1,0 +1,109 @@
+using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Data;
+using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Services;
+
+/// <summary>Ranges of files: holes, content that files share, and the space that files take. Thread-safe.</summary>
+public sealed class FileRanges
+{
+    private readonly IVolumeStore _store;
+    private readonly FileContent _content;
+    private readonly AttributeTable _attributes;
+    private readonly QuotaGuard _quotas;
+
+    internal FileRanges(IVolumeStore store, FileContent content, AttributeTable attributes, QuotaGuard quotas)
+    {
+        _quotas = quotas;
+        _store = store;
+        _content = content;
+        _attributes = attributes;
+    }
+
+    /// <summary>Makes a range of a file read as zeros and frees its space. The size stays.</summary>
+    public async ValueTask<FileStatus> ZeroAsync(
+        InodeId inode, long start, long end, Caller caller, DataAccess access, CancellationToken cancellation = default)
+    {
+        if (start < 0 || end < start) return FileStatus.InvalidArgument;
+        var status = _content.Writer.Check(inode, start, 0, caller, access, out _, out _);
+        if (status != FileStatus.Ok || start == end) return status;
+
+        using var alone = await ExclusiveFiles.EnterAsync(_content.WriteBack, inode, null, cancellation);
+        if (alone.Status != FileStatus.Ok) return alone.Status;
+
+        var zero = new ZeroMutation(inode, start, end) { KeepsDeclared = caller.KeepsDeclared };
+        status = await _content.Changes.ZeroAsync(zero, cancellation);
+        if (status == FileStatus.Ok) _content.Writer.TellWritten(inode, caller);
+        return status;
+    }
+
+    /// <summary>
+    /// The parts of a range that take space, at most <paramref name="max"/> of them. What lies between them reads as zeros.
+    /// Written data is made durable first.
+    /// </summary>
+    public async ValueTask<AllocatedRangesResult> ListAllocatedAsync(
+        InodeId id, long start, long end, int max, CancellationToken cancellation = default)
+    {
+        if (start < 0 || end < start || max <= 0) return new AllocatedRangesResult(FileStatus.InvalidArgument, [], false);
+        var status = await _content.WriteBack.FlushAsync(id.Number);
+        if (status != FileStatus.Ok) return new AllocatedRangesResult(status, [], false);
+
+        AllocatedRangesResult result;
+        using (var rows = _store.OpenSnapshot())
+        {
+            if (!InodeRows.TryGet(rows, id, out var inode))
+                result = new AllocatedRangesResult(FileStatus.Stale, [], false);
+            else if (!inode.IsFile)
+                result = new AllocatedRangesResult(FileStatus.InvalidArgument, [], false);
+            else
+                result = AllocatedRanges.Find(rows, id.Number, start, Math.Min(end, inode.Size), max);
+        }
+
+        return await _store.ConfirmAsync(
+            result, new AllocatedRangesResult(FileStatus.Unavailable, [], false), cancellation);
+    }
+
+    /// <summary>
+    /// Gives a range of the target the content of a range of the source, without copying slices. The range must lie inside the
+    /// source. Both may be of one file if they do not overlap.
+    /// </summary>
+    public async ValueTask<FileStatus> CloneAsync(
+        InodeId source, long offset, InodeId target, long targetOffset, long length, Caller caller, DataAccess access,
+        CancellationToken cancellation = default)
+    {
+        if (offset < 0 || length < 0 || targetOffset < 0 || offset > FileSystemLimits.FileBytesMax - length)
+            return FileStatus.InvalidArgument;
+        if (targetOffset > FileSystemLimits.FileBytesMax - length) return FileStatus.FileTooBig;
+        if (source == target && Math.Abs(offset - targetOffset) < length) return FileStatus.InvalidArgument;
+
+        var status = _content.Writer.Check(target, targetOffset, 0, caller, access, out _, out _);
+        if (status != FileStatus.Ok || length == 0) return status;
+
+        using var alone = await ExclusiveFiles.EnterAsync(_content.WriteBack, source, target, cancellation);
+        if (alone.Status != FileStatus.Ok) return alone.Status;
+
+        var clone = new CloneMutation(_quotas, source, offset, target, targetOffset, length) { KeepsDeclared = caller.KeepsDeclared };
+        status = await _content.Changes.CloneAsync(clone, cancellation);
+        if (status == FileStatus.Ok) _content.Writer.TellWritten(target, caller);
+        return status;
+    }
+
+    /// <summary>
+    /// Sets the space that a file has (MS-FSA 2.1.5.14.1). Less than its size cuts the file. More is not reserved, but the status is
+    /// NoSpace when there is not as much.
+    /// </summary>
+    public async ValueTask<FileStatus> PreallocateAsync(
+        InodeId id, long bytes, Caller caller, DataAccess access, CancellationToken cancellation = default)
+    {
+        if (bytes < 0) return FileStatus.InvalidArgument;
+        var status = _content.Writer.Check(id, 0, 0, caller, access, out var inode, out _);
+        if (status != FileStatus.Ok) return status;
+        if (bytes >= inode.Size) return bytes - inode.Used > _store.Space.AvailableBytes ? FileStatus.NoSpace : FileStatus.Ok;
+
+        var cut = await _attributes.SetAsync(
+            id, new AttributeChanges { Size = bytes }, null, caller, null, access, cancellation);
+        return cut.Status;
+    }
+}

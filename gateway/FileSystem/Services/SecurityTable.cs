@@ -1,0 +1,116 @@
+using Gateway.FileSystem.Access;
+using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Services;
+
+/// <summary>
+/// Who may do what with the inodes of a volume, as clients see and set it: rights, security descriptors and POSIX lists.
+/// Thread-safe.
+/// </summary>
+public sealed class SecurityTable
+{
+    private readonly IVolumeStore _store;
+    private readonly MutationRunner _mutations;
+
+    internal SecurityTable(IVolumeStore store, MutationRunner mutations)
+    {
+        _store = store;
+        _mutations = mutations;
+    }
+
+    private VolumeContext Volume => _mutations.Volume;
+
+    private InodeAccess Access => _mutations.Volume.Access;
+
+    /// <summary>Reports which of the wanted rights the caller has.</summary>
+    public ValueTask<AccessResult> AccessAsync(
+        InodeId id, AccessRights wanted, Caller caller, CancellationToken cancellation = default)
+    {
+        AccessResult result;
+        using (var rows = _store.OpenSnapshot())
+        {
+            result = InodeRows.TryGet(rows, id, out var inode)
+                ? new AccessResult(
+                    FileStatus.Ok, Access.Granted(rows, id.Number, inode, caller, wanted),
+                    Volume.View.Describe(id.Number, inode))
+                : new AccessResult(FileStatus.Stale, AccessRights.None, null);
+        }
+
+        return _store.ConfirmAsync(result, new AccessResult(FileStatus.Unavailable, default, null), cancellation);
+    }
+
+    /// <summary>
+    /// Ok when the inode appears in listings that leave out what their reader may not read; otherwise AccessDenied or Stale.
+    /// </summary>
+    public ValueTask<FileStatus> CheckReadableAsync(
+        InodeId id, SecurityToken token, CancellationToken cancellation = default)
+    {
+        FileStatus status;
+        using (var rows = _store.OpenSnapshot())
+        {
+            if (!InodeRows.TryGet(rows, id, out var inode)) status = FileStatus.Stale;
+            else status = Access.AllowsReading(rows, id.Number, inode, token) ? FileStatus.Ok : FileStatus.AccessDenied;
+        }
+
+        return _store.ConfirmAsync(status, FileStatus.Unavailable, cancellation);
+    }
+
+    /// <summary>
+    /// The stored descriptor, or one that is made from the owner and the permission bits or POSIX lists. For a stream, that of its
+    /// file.
+    /// </summary>
+    public ValueTask<DescriptorResult> ReadDescriptorAsync(InodeId id, CancellationToken cancellation = default)
+    {
+        DescriptorResult result;
+        using (var rows = _store.OpenSnapshot())
+        {
+            result = InodeRows.TryGet(rows, id, out var inode)
+                ? new DescriptorResult(FileStatus.Ok, Access.DescriptorOf(rows, id.Number, inode))
+                : new DescriptorResult(FileStatus.Stale, null);
+        }
+
+        return _store.ConfirmAsync(result, new DescriptorResult(FileStatus.Unavailable, null), cancellation);
+    }
+
+    /// <inheritdoc cref="InodeAccess.Limit"/>
+    internal AccessMask Limit(InodeId inode, SecurityToken token, AccessMask rights)
+    {
+        using var rows = _store.OpenSnapshot();
+        return Access.Limit(rows, inode.Number, token, rights);
+    }
+
+    /// <summary>
+    /// Stores a whole descriptor, and sets owner, group and permission bits to match it. To set parts, read the present descriptor
+    /// and combine them.
+    /// </summary>
+    public ValueTask<ChangeResult> SetDescriptorAsync(
+        InodeId inode, SecurityDescriptor descriptor, Caller caller, CancellationToken cancellation = default) =>
+        _mutations.RunAsync(new SetDescriptorMutation(Volume, caller, inode, descriptor), cancellation);
+
+    /// <summary>The POSIX lists that were set, or the nearest ones to a descriptor or to permission bits.</summary>
+    public ValueTask<PosixListsResult> ReadPosixListsAsync(InodeId id, CancellationToken cancellation = default)
+    {
+        PosixListsResult result;
+        using (var rows = _store.OpenSnapshot())
+        {
+            result = InodeRows.TryGet(rows, id, out var inode)
+                ? new PosixListsResult(
+                    FileStatus.Ok, Access.ListsOf(rows, id.Number, inode), Volume.View.Describe(id.Number, inode))
+                : new PosixListsResult(FileStatus.Stale, null, null);
+        }
+
+        return _store.ConfirmAsync(result, new PosixListsResult(FileStatus.Unavailable, null, null), cancellation);
+    }
+
+    /// <summary>
+    /// Sets POSIX lists, and the permission bits to match them; they replace a descriptor. Only the owner and root may do it.
+    /// InvalidArgument for symbolic links, and for a default list of anything but a directory.
+    /// </summary>
+    public ValueTask<ChangeResult> SetPosixListsAsync(
+        InodeId inode, PosixListChanges changes, Caller caller, RecordedReply? reply = null,
+        CancellationToken cancellation = default) =>
+        _mutations.RunAsync(new SetPosixListsMutation(Volume, caller, reply, inode, changes), cancellation);
+}

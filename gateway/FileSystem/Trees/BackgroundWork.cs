@@ -1,0 +1,126 @@
+using Gateway.FileSystem.Data;
+using Gateway.FileSystem.History;
+using Gateway.FileSystem.Quotas;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.FileSystem.Trees;
+
+/// <summary>
+/// The work on a volume that no request waits for: it writes out buffered data and access times, frees what removed files left
+/// behind, moves small writes out of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old
+/// tombstones, and finishes an interrupted restore.
+/// </summary>
+internal sealed partial class BackgroundWork : IAsyncDisposable
+{
+    private readonly FileContent _content;
+    private readonly QuotaTable _quotas;
+    private readonly TimeProvider _clock;
+    private readonly ILogger _logger;
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Task _rounds;
+
+    /// <param name="period">Time between two rounds; zero for none except those of <see cref="RunRoundAsync"/>.</param>
+    public BackgroundWork(FileContent content, QuotaTable quotas, TimeSpan period, TimeProvider clock, ILogger logger)
+    {
+        _content = content;
+        _quotas = quotas;
+        _clock = clock;
+        _logger = logger;
+        _rounds = period == TimeSpan.Zero
+            ? Task.CompletedTask
+            : RepeatAsync(period, [WriteOutAsync, ReclaimAsync, SettleAsync, SnapshotAsync, CountAsync, SweepAsync, ResumeAsync]);
+    }
+
+    /// <summary>Null in the past.</summary>
+    public ScheduledSnapshots? Snapshots { private get; init; }
+
+    /// <summary>Null in the past.</summary>
+    public TombstoneSweep? Tombstones { private get; init; }
+
+    /// <summary>Null in the past.</summary>
+    public TreeRestore? Restore { private get; init; }
+
+    /// <summary>One round of everything; completes when it is done.</summary>
+    public async Task RunRoundAsync()
+    {
+        await WriteOutAsync();
+        await ResumeAsync();
+        await ReclaimAsync();
+        await SettleAsync();
+        await SnapshotAsync();
+        await CountAsync();
+        await SweepAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _rounds;
+        _stopping.Dispose();
+    }
+
+    private async Task WriteOutAsync()
+    {
+        _content.WriteBack.Tick();
+        await _content.AccessTimes.FlushAsync(all: false);
+    }
+
+    private async Task ReclaimAsync()
+    {
+        await _content.DetachedTrees.RemoveAsync(_stopping.Token);
+        await _content.Changes.ReclaimSomeAsync(_stopping.Token);
+    }
+
+    private Task SnapshotAsync() => Snapshots?.RunAsync() ?? Task.CompletedTask;
+
+    private Task ResumeAsync() => Restore?.ResumeAsync() ?? Task.CompletedTask;
+
+    private Task SweepAsync() => Tombstones?.RunAsync(_stopping.Token) ?? Task.CompletedTask;
+
+    private Task<bool> CountAsync() => _quotas.CountAsync(_stopping.Token);
+
+    private Task SettleAsync() => _content.Settler.RunRoundAsync(_stopping.Token);
+
+    /// <summary>One timer for all, because each time that it fires wakes threads of an idle gateway. No work waits for another.</summary>
+    private async Task RepeatAsync(TimeSpan period, Func<Task>[] works)
+    {
+        var running = Array.ConvertAll(works, _ => Task.CompletedTask);
+        using var timer = new PeriodicTimer(period, _clock);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(_stopping.Token))
+            {
+                for (var at = 0; at < works.Length; at++)
+                {
+                    if (running[at].IsCompleted) running[at] = RunAsync(works[at]);
+                }
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The file system is being closed.
+        }
+
+        await Task.WhenAll(running);
+    }
+
+    private async Task RunAsync(Func<Task> work)
+    {
+        try
+        {
+            await work();
+        }
+        catch (OperationCanceledException)
+        {
+            // The file system is being closed.
+        }
+        catch (Exception e)
+        {
+            // A volume whose rows are in doubt stops by itself. Anything else is tried again in the next round.
+            LogFailed(_logger, e);
+        }
+    }
+
+    [LoggerMessage(EventId = 3002, Level = LogLevel.Error, Message = "Background work of the file system failed")]
+    private static partial void LogFailed(ILogger logger, Exception exception);
+}

@@ -1,0 +1,133 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Access;
+using Gateway.FileSystem.Audit;
+using Gateway.FileSystem.Buffers;
+using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.History;
+using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Notices;
+using Gateway.FileSystem.Opens;
+using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Services;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.FileSystem.Trees;
+
+/// <summary>
+/// The file system of one volume, over replicated rows and slices. It is the same for all protocols. It composes the operations of
+/// <see cref="TreeServices"/> with opens, history and background work. Thread-safe.
+/// </summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Composes all parts of the file system.")]
+public sealed class FileTree : TreeServices, IAsyncDisposable
+{
+    private readonly BackgroundWork _background;
+
+    private FileTree(
+        IVolumeStore store, VolumeContext volume, OpenTable opens, HistoryOrigin? origin, FileTreeOptions options, TimeProvider clock,
+        ILogger logger)
+        : base(
+            store, volume, origin?.Seal ?? new HandleSeal(volume.Identity.VolumeId, volume.Identity.HandleKey),
+            new ByteRangeLocks(store, opens), options, clock, logger)
+    {
+        Origin = origin;
+        Opens = opens;
+        opens.Tree = this;
+        Changes.Add(new NameFollower(opens));
+        if (origin is null) History = new TreeHistory(store, new HistoryTrees(this, store, volume.Identity, clock, OpenHistory), clock);
+        _background = new BackgroundWork(Content, Quotas, options.BackgroundPeriod, clock, logger)
+        {
+            Snapshots = History is null ? null : new ScheduledSnapshots(History.Snapshots, clock),
+            Restore = History?.Restore,
+            Tombstones = History is null ? null : new TombstoneSweep(store, clock),
+        };
+
+        FileTree OpenHistory(ReadOnlyStore rows, HistoryOrigin earlier) => Create(
+            rows, volume.Identity, earlier, options with { BackgroundPeriod = TimeSpan.Zero, NotesAccessTimes = false }, clock, logger,
+            audit: null);
+    }
+
+    /// <summary>Opens with share modes, caching and deletion on close. NFS has none.</summary>
+    public OpenTable Opens { get; }
+
+    /// <summary>The volume as it was earlier. Null in the past itself.</summary>
+    internal TreeHistory? History { get; }
+
+    /// <summary>Null for the present.</summary>
+    internal HistoryOrigin? Origin { get; }
+
+    /// <summary>True when nobody has opened the file system of the volume yet, according to its committed rows.</summary>
+    public static bool IsNew(IVolumeStore store)
+    {
+        using var snapshot = store.OpenSnapshot();
+        return !snapshot.TryGet(RowKeys.Volume, out _);
+    }
+
+    /// <summary>Opens the file system of a volume. If the volume is new, creates its root directory and the key of the handles.</summary>
+    /// <exception cref="IOException">The store is not available.</exception>
+    /// <param name="audit">Receives the events for the audit trail; null for none.</param>
+    internal static async ValueTask<FileTree> OpenAsync(
+        IVolumeStore store, FileTreeOptions options, TimeProvider clock, ILogger logger, AuditListener? audit = null,
+        CancellationToken cancellation = default)
+    {
+        var found = new FoundVolumeMutation(options.RootOwner);
+        var outcome = await store.ExecuteAsync(found, cancellation);
+        if (outcome != StoreOutcome.Ok) throw new IOException($"The volume's rows cannot be read: {outcome}.");
+
+        var tree = Create(store, found.Identity, origin: null, options, clock, logger, audit);
+        await tree.History!.UpgradeAsync();
+        await tree.Opens.RestoreAsync();
+        await tree.Mutations.EndAllUnnamedAsync();
+        return tree;
+    }
+
+    /// <summary>The file system that a name has led into. Null if the inode is in the same one as the name.</summary>
+    public static FileTree? Of(in InodeAttributes found) => (FileTree?)found.Into;
+
+    /// <summary>For the root of a mount or a share: a time as a file system of its own. Any other stays as it is.</summary>
+    internal FileTree StandAlone() => Origin?.Time is { } time ? Origin.Trees.At(time with { StandsAlone = true }) : this;
+
+    /// <summary>Opens the handle of an inode as it was earlier. False when this volume did not make it.</summary>
+    public bool TryOpenHistory(ReadOnlySpan<byte> handle, out FileTree past, out InodeId inode)
+    {
+        (past, inode) = (this, default);
+        return History?.TryOpen(handle, out past, out inode) == true;
+    }
+
+    /// <summary>One round of the work that no request waits for; completes when it is done.</summary>
+    public Task RunBackgroundRoundAsync() => _background.RunRoundAsync();
+
+    /// <summary>Ends the background work. Unstable data that was not flushed is dropped.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        Opens.StopAwaiting();
+        if (History is not null) await History.Restore.DisposeAsync();
+        await _background.DisposeAsync();
+    }
+
+    internal override bool TryFindUnlisted(InodeId directory, ReadOnlySpan<byte> name, out InodeAttributes found)
+    {
+        found = default;
+        return History?.TryFind(directory, name, out found) == true;
+    }
+
+    private protected override ValueTask<bool> TryRedirectAsync(TreeMutation refused) =>
+        Origin?.Folder is SnapshotFolder folder ? FolderClaim.TryAsync(folder, refused) : ValueTask.FromResult(false);
+
+    private static FileTree Create(
+        IVolumeStore store, VolumeIdentity identity, HistoryOrigin? origin, FileTreeOptions options, TimeProvider clock, ILogger logger,
+        AuditListener? audit)
+    {
+        var opens = new OpenTable(store, options.Opens, identity, clock);
+        var dirty = new DirtyFiles(store, clock);
+        var access = origin?.Trees.AccessIn(origin.Folder) ?? new InodeAccess(new SidMap(options.SidAuthority ?? identity.VolumeId));
+        var volume = new VolumeContext(store, identity, access, opens, dirty, new TreeChanges(), options.LinksMax, origin)
+        {
+            Audit = new TreeAudit(store, audit, clock),
+            Quotas = new QuotaGuard(store, dirty, clock),
+        };
+        return new FileTree(store, volume, opens, origin, options, clock, logger);
+    }
+}

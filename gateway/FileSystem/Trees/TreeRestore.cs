@@ -1,0 +1,155 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Restores;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Trees;
+
+/// <summary>Makes files of the past present files again, one restore at a time (ADR 31). Thread-safe.</summary>
+[SuppressMessage("Usage", "CA2213", Justification = "Neither has a timer or a wait handle, and requests may outlive the tree.")]
+internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsyncDisposable
+{
+    /// <summary>Held by a restore, and by whoever takes or deletes a snapshot.</summary>
+    private readonly SemaphoreSlim _turn = new(1);
+
+    private readonly CancellationTokenSource _stopping = new();
+    private RestoreResult? _resumed;
+    private long _lastUndo;
+
+    private FileTree Tree => trees.Present;
+
+    private IVolumeStore Store => trees.Store;
+
+    private long Now => clock.GetUtcNow().ToUnixTimeSeconds();
+
+    /// <summary>
+    /// With Unavailable and an undo time, the restore has begun, and this gateway or the next one finishes it. Any other failure with an
+    /// undo time has ended it half-way.
+    /// </summary>
+    /// <param name="cancellation">Has no effect once the restore has begun.</param>
+    public async Task<RestoreResult> RunAsync(RestoreOrder order, CancellationToken cancellation)
+    {
+        if (order.IsDryRun) return (await PreviewAsync(order, cancellation)).Result;
+
+        return await TakeTurnAsync(() => BeginAsync(order, cancellation), new RestoreResult(FileStatus.Unavailable), cancellation);
+    }
+
+    /// <summary>The background's part: finishes a restore that was interrupted.</summary>
+    public Task ResumeAsync() =>
+        _turn.CurrentCount == 0 || FindJob() is null ? Task.CompletedTask : TakeTurnAsync(() => Task.FromResult(true), false, default);
+
+    /// <summary>How an interrupted restore has ended, once. Null if none has since the last call.</summary>
+    public RestoreResult? TakeResumed() => Interlocked.Exchange(ref _resumed, null);
+
+    /// <summary>
+    /// Changes the snapshots while no restore runs. A snapshot must not show half a restore, nor go while it is restored. It is not taken
+    /// in the second of an undo time either, because that time would then mean the snapshot.
+    /// </summary>
+    public Task<T> BetweenRestoresAsync<T>(Func<Task<T>> change, T unavailable) => TakeTurnAsync(
+        async () =>
+        {
+            await PassAsync(_lastUndo, _stopping.Token);
+            return await change();
+        },
+        unavailable,
+        CancellationToken.None);
+
+    /// <summary>A running restore ends after its present mutation, and keeps its row.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _turn.WaitAsync();
+        _turn.Release();
+    }
+
+    private RestoreJob? FindJob()
+    {
+        using var rows = Store.OpenSnapshot();
+        return RestoreJob.Find(rows);
+    }
+
+    private async Task<T> TakeTurnAsync<T>(Func<Task<T>> work, T unavailable, CancellationToken cancellation)
+    {
+        await _turn.WaitAsync(cancellation);
+        try
+        {
+            _stopping.Token.ThrowIfCancellationRequested();
+            if (FindJob() is { } job)
+            {
+                var result = await FinishAsync(job, new RestoreResult(FileStatus.Ok) { Path = job.Path, Second = job.Second });
+                if (result.Status == FileStatus.Unavailable) return unavailable;
+                _resumed = result;
+            }
+
+            return await work();
+        }
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        {
+            return unavailable;
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private async Task<(RestoreResult Result, RestoreJob? Job, InodeId? Replaced)> PreviewAsync(
+        RestoreOrder order, CancellationToken cancellation)
+    {
+        var (result, job, replaced) = await RestoreLookup.FindAsync(trees, order, cancellation);
+        if (job is null || (order.IsByRoot && !order.IsDryRun)) return (result, job, replaced);
+
+        // Buffered writes count as changes.
+        var (status, run) = (await Tree.FlushAsync(), new RestoreRun(Tree, Tree.Opens, job));
+        if (status == FileStatus.Ok) status = await run.PreviewAsync(order.IsByRoot, cancellation);
+        return (result with { Status = status, Changes = run.Changes }, status == FileStatus.Ok ? job : null, replaced);
+    }
+
+    private async Task<RestoreResult> BeginAsync(RestoreOrder order, CancellationToken cancellation)
+    {
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancellation, _stopping.Token);
+        var (result, job, replaced) = await PreviewAsync(order, linked.Token);
+        if (job is null) return result;
+
+        // The undo time is the next second. It shows all that clients have written, also into their caches.
+        if (replaced is { } top) await new RestoredOpens(Tree.Opens).CollectWritesAsync(top, linked.Token);
+        var flushed = await Tree.FlushAsync();
+        if (flushed == FileStatus.Ok) flushed = StoreStatus.Of(await Store.ExecuteAsync(new MomentMutation(), linked.Token));
+        if (flushed != FileStatus.Ok) return result with { Status = flushed };
+        await PassAsync(Now, linked.Token);
+
+        var begin = new RestoreJobMutation(job with { Undo = _lastUndo = Now });
+        var status = StoreStatus.Of(await Store.ExecuteAsync(begin, CancellationToken.None));
+        if (status != FileStatus.Ok) return result with { Status = status, Undo = begin.Begun?.Undo ?? 0 };
+        return begin.Begun is { } begun ? await FinishAsync(begun, result) : result with { Status = FileStatus.Exists };
+    }
+
+    private async Task<RestoreResult> FinishAsync(RestoreJob job, RestoreResult result)
+    {
+        var (status, run) = (FileStatus.Unavailable, new RestoreRun(Tree, Tree.Opens, job));
+        _lastUndo = job.Undo;
+        try
+        {
+            status = await run.ApplyAsync(_stopping.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // The volume is being closed. Its next owner goes on.
+        }
+
+        // A restore that cannot go on must not wait: it would undo the work of those who have written since.
+        if (status != FileStatus.Unavailable && await Store.ExecuteAsync(new RestoreJobMutation(null)) != StoreOutcome.Ok)
+            status = FileStatus.Unavailable;
+        if (status is not (FileStatus.Ok or FileStatus.Unavailable)) await Tree.Mutations.EndAllUnnamedAsync();
+        return result with { Status = status, Undo = job.Undo, Changes = run.Changes };
+    }
+
+    /// <summary>Waits for another second. Timers count whole milliseconds, so one may end before the second does.</summary>
+    private async Task PassAsync(long second, CancellationToken cancellation)
+    {
+        for (var now = clock.GetUtcNow(); now.ToUnixTimeSeconds() == second; now = clock.GetUtcNow())
+        {
+            var rest = TimeSpan.FromTicks(TimeSpan.TicksPerSecond - now.Ticks % TimeSpan.TicksPerSecond);
+            await Task.Delay(TimeSpan.FromMilliseconds(Math.Ceiling(rest.TotalMilliseconds)), clock, cancellation);
+        }
+    }
+}
