@@ -4,11 +4,11 @@ using Gateway.Sockets;
 namespace Gateway.Smb;
 
 /// <summary>
-/// The memory of a message whose bytes are on their way to the nodes: it goes back to the pool when the request and the
-/// slowest node are done with it. So a WRITE is not copied between its message and the slice.
+/// The memory of a message whose data is being sent to the nodes. It returns to the pool when both the request and the slowest node are
+/// done with it, so a WRITE is not copied between its message and the slice.
 /// </summary>
 /// <remarks>
-/// Threading: any. Bounds: what inodes hold beyond the end of a request counts to what they may be behind
+/// Threading: any. Bounds: memory that nodes hold after the request has ended counts towards their allowed lag
 /// (<see cref="Replication.Owner.ReplicationOptions.StragglerBytesMax"/>).
 /// </remarks>
 internal sealed class LentMessage(byte[] buffer, TransferBuffers buffers) : IPayloadSource, IPayloadLender
@@ -21,7 +21,7 @@ internal sealed class LentMessage(byte[] buffer, TransferBuffers buffers) : IPay
         return new LentPayload(bytes, this);
     }
 
-    /// <summary>By the request, and by each reader.</summary>
+    /// <summary>Called by the request, and by each reader.</summary>
     public void PayloadReleased()
     {
         if (Interlocked.Decrement(ref _users) == 0) buffers.Return(buffer);

@@ -3,7 +3,7 @@ using Gateway.Sockets;
 
 namespace Gateway.Smb;
 
-/// <summary>The contiguous memory of one message after the other: a small block of its own, or a rented buffer.</summary>
+/// <summary>Contiguous memory for one message at a time: a small block of its own, or a rented buffer.</summary>
 /// <remarks>Threading: that of the request.</remarks>
 internal sealed class ReceivedMemory
 {
@@ -36,8 +36,8 @@ internal sealed class ReceivedMemory
     }
 
     /// <summary>
-    /// Who lends that many bytes of the message beyond the end of the request; null when they are better copied, because
-    /// much of the memory holds something else.
+    /// The owner that lends that many bytes of the message beyond the end of the request. Null if copying is better, because most of the
+    /// buffer holds other data.
     /// </summary>
     public IPayloadSource? SourceOf(int bytes)
     {
@@ -46,7 +46,7 @@ internal sealed class ReceivedMemory
         return _lent ??= new LentMessage(Bytes, _buffers);
     }
 
-    /// <summary>Back to the small block; the buffer is free when nobody has borrowed of it any more.</summary>
+    /// <summary>Reverts to the small block. The buffer is freed when its last borrower releases it.</summary>
     public void Release()
     {
         if (_lent is not null) _lent.PayloadReleased();

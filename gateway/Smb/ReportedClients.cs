@@ -2,7 +2,7 @@ using System.Net;
 
 namespace Gateway.Smb;
 
-/// <summary>The clients that the log has named within the last hour. A device that keeps trying must not fill the log.</summary>
+/// <summary>The clients that were logged within the last hour. A device that keeps trying must not fill the log.</summary>
 /// <remarks>Threading: any.</remarks>
 internal sealed class ReportedClients(TimeProvider time)
 {
@@ -14,7 +14,7 @@ internal sealed class ReportedClients(TimeProvider time)
     private readonly HashSet<IPAddress> _clients = [];
     private long _since = time.GetTimestamp();
 
-    /// <summary>True when the client is to be named now.</summary>
+    /// <summary>True if the client should be logged now.</summary>
     public bool TryAdd(IPAddress client)
     {
         lock (_sync)

@@ -1,8 +1,8 @@
 namespace Gateway.Smb;
 
-/// <summary>Whether somebody still waits for a request. Reused with it; a source is made only for who asks.</summary>
+/// <summary>The cancellation state of a request, reused with it. The token source is created on demand.</summary>
 /// <remarks>Threading: any.</remarks>
-// Nothing but memory hangs on the source: it has no timer and no handle. Its callbacks may run while the request is reused.
+// The source holds only memory: no timer and no handle. Its callbacks may run while the request is reused.
 #pragma warning disable CA1001
 internal sealed class RequestCancellation
 #pragma warning restore CA1001
@@ -36,7 +36,7 @@ internal sealed class RequestCancellation
         }
     }
 
-    /// <summary>Notes that nobody waits any more; what is returned is to be cancelled outside all locks.</summary>
+    /// <summary>Marks the request as cancelled. The returned source must be cancelled outside all locks.</summary>
     public CancellationTokenSource? Mark()
     {
         lock (_gate)

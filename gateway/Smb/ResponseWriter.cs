@@ -7,17 +7,17 @@ using Gateway.Sockets;
 namespace Gateway.Smb;
 
 /// <summary>
-/// Takes the body of a response in contiguous pooled memory, with room in front for its header, the transform header and
-/// the frame's length: a READ asks for its whole count with <see cref="GetMemory"/> and the data goes to the socket, signed
-/// or sealed in place, without another copy. The responses of a compound stand one behind the other in one writer.
+/// Collects the body of a response in contiguous pooled memory, with room in front for its header, the transform header and the frame's
+/// length: a READ asks for its whole count with <see cref="GetMemory"/> and the data goes to the socket, signed or encrypted in place,
+/// without another copy. The responses of a compound follow each other in one writer.
 /// </summary>
 /// <remarks>
-/// Offsets and <see cref="Length"/> count from the first byte behind the 64-byte header. Memory handed out is valid until the
-/// next call that may grow the buffer. Threading: owned by the request.
+/// Offsets and <see cref="Length"/> count from the first byte after the 64-byte header. Memory handed out is valid until the next call that
+/// may grow the buffer. Threading: owned by the request.
 /// </remarks>
 internal sealed class ResponseWriter : IBufferWriter<byte>
 {
-    /// <summary>Where a frame's first header is: behind the length and the transform header.</summary>
+    /// <summary>The offset of a frame's first header, after the length and the transform header.</summary>
     internal const int MessageStart = FrameLengthBytes + Smb2Cipher.HeaderBytes;
 
     internal const int FrameLengthBytes = 4;
@@ -83,7 +83,7 @@ internal sealed class ResponseWriter : IBufferWriter<byte>
         if (over != 0) Reserve(alignment - over);
     }
 
-    /// <summary>Forgets what was written behind the first <paramref name="length"/> bytes of the body.</summary>
+    /// <summary>Discards everything after the first <paramref name="length"/> bytes of the body.</summary>
     public void Truncate(int length)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(length);
@@ -91,17 +91,17 @@ internal sealed class ResponseWriter : IBufferWriter<byte>
         _end = Start + length;
     }
 
-    /// <summary>Forgets the whole body.</summary>
+    /// <summary>Discards the whole body.</summary>
     public void Reset() => _end = Start;
 
-    // What follows belongs to the connection.
+    // The members below belong to the connection.
 
-    /// <summary>What is known of the elements that are done, for their headers.</summary>
+    /// <summary>The completed elements, whose headers are still to be written.</summary>
     internal List<ResponseElement> Done { get; } = new(1);
 
     internal byte[] Buffer => _buffer;
 
-    /// <summary>Has taken nothing from the pool.</summary>
+    /// <summary>True if nothing is rented from the pool.</summary>
     internal bool IsSmall => _buffer == _small;
 
     /// <summary>Offset of the current element's header in the buffer.</summary>
@@ -125,7 +125,7 @@ internal sealed class ResponseWriter : IBufferWriter<byte>
         return next;
     }
 
-    /// <summary>The current element becomes the first one: those before it were sent by themselves.</summary>
+    /// <summary>The current element becomes the first one: those before it were sent separately.</summary>
     internal void DropDone()
     {
         Done.Clear();
@@ -150,7 +150,7 @@ internal sealed class ResponseWriter : IBufferWriter<byte>
         var needed = checked(_end + count);
         if (needed <= _buffer.Length) return;
 
-        // Doubling keeps listings linear; one large request is exact at once.
+        // Doubling keeps listings linear; a single large request gets its exact size.
         var wanted = Math.Max(needed, Math.Min(2 * _buffer.Length, SmbLimits.MessageBytesMax));
         var larger = TransferBuffers.Shared.Rent(wanted);
         _buffer.AsSpan(0, _end).CopyTo(larger);

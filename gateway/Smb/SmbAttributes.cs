@@ -6,7 +6,7 @@ namespace Gateway.Smb;
 /// <summary>Attributes of an inode as SMB shows them (MS-FSCC 2.4, 2.6), in CREATE, CLOSE, QUERY_INFO and listings alike.</summary>
 internal static class SmbAttributes
 {
-    /// <summary>Of a cluster, the unit in which sizes on disk and free space are told.</summary>
+    /// <summary>The cluster size: the unit in which allocation sizes and free space are reported.</summary>
     public const int ClusterBytes = 4096;
 
     /// <summary>The largest size that can be rounded up to whole clusters.</summary>
@@ -23,7 +23,7 @@ internal static class SmbAttributes
     private const ushort SymbolicLinkMode = 0xA000;
     private const ushort SocketMode = 0xC000;
 
-    /// <summary>FILE_ATTRIBUTE_NORMAL stands for none, and never beside another.</summary>
+    /// <summary>FILE_ATTRIBUTE_NORMAL means no attributes, and is never combined with another.</summary>
     public static Smb2FileAttributes ToSmb(this in InodeAttributes attributes)
     {
         // The stored bits are those of the wire.
@@ -34,41 +34,43 @@ internal static class SmbAttributes
     }
 
     /// <summary>
-    /// The same in a listing, where a link that is followed has what its target has, and stays a reparse point for those who know
-    /// what that is.
+    /// The same for a listing. A followed link has the attributes of its target, and remains a reparse point for clients that understand
+    /// those.
     /// </summary>
     public static Smb2FileAttributes ToSmbOfLink(this in InodeAttributes attributes, InodeAttributes? target) => target is { } shown
         ? ((shown.ToSmb() | attributes.ToSmb()) & ~Smb2FileAttributes.Normal)
         : attributes.ToSmb();
 
-    /// <summary>The bits that a client may set; what the inode is does not change by them.</summary>
+    /// <summary>The bits that a client may set. They do not change the type of the inode.</summary>
     public static DosAttributes ToDos(this Smb2FileAttributes attributes) =>
         (DosAttributes)(attributes & Smb2FileAttributes.Settable);
 
-    /// <summary>Zero when the inode is no reparse point.</summary>
+    /// <summary>Zero when the inode is not a reparse point.</summary>
     public static uint ReparseTag(this in InodeAttributes attributes) =>
         attributes.Type == InodeType.SymbolicLink ? SymbolicLinkTag : 0;
 
-    /// <summary>Zero for a directory and for a link, which have no content. A stream of a directory has.</summary>
+    /// <summary>Zero for a directory and for a link, which have no content. A stream of a directory does have content.</summary>
     public static long EndOfFile(this in InodeAttributes attributes) =>
         attributes is { Type: InodeType.Directory or InodeType.SymbolicLink, IsStream: false } ? 0 : attributes.Size;
 
-    /// <summary>What the content occupies, holes not counted, or shall while it is open, in whole clusters.</summary>
+    /// <summary>
+    /// The space that the content occupies without holes, or the allocation requested while it is open, in whole clusters.
+    /// </summary>
     public static long AllocationSize(this in InodeAttributes attributes) => attributes.Type == InodeType.File || attributes.IsStream
         ? (Math.Max(attributes.Used, attributes.ReservedBytes) + ClusterBytes - 1) & -ClusterBytes
         : 0;
 
-    /// <summary>Directories have one name here, whatever POSIX counts.</summary>
+    /// <summary>Directories report one link, whatever their POSIX link count.</summary>
     public static uint ShownLinks(this in InodeAttributes attributes) =>
         attributes.Type == InodeType.Directory ? 1 : attributes.Links;
 
     /// <summary>
-    /// What a client set last, while nothing changed since (MS-FSCC 2.4.7, ChangeTime); else what POSIX has.
+    /// The change time that a client last set, if nothing has changed since (MS-FSCC 2.4.7, ChangeTime); otherwise the POSIX time.
     /// </summary>
     public static Timestamp ShownChangeTime(this in InodeAttributes attributes) =>
         attributes.DeclaredChangeTime ?? attributes.ChangeTime;
 
-    /// <summary>What open files are shown with while they are being written (MS-FSA 2.1.4.17); else what POSIX has.</summary>
+    /// <summary>The write time that is shown while an open file is being written (MS-FSA 2.1.4.17); otherwise the POSIX time.</summary>
     public static Timestamp ShownModifyTime(this in InodeAttributes attributes) =>
         attributes.HeldModifyTime ?? attributes.ModifyTime;
 

@@ -6,7 +6,7 @@ using Gateway.Smb.Trees;
 
 namespace Gateway.Smb;
 
-/// <summary>Which handler carries out which command, and what must be in order before it is called (MS-SMB2 3.3.5).</summary>
+/// <summary>The handler and the preconditions of each command (MS-SMB2 3.3.5).</summary>
 internal sealed class SmbCommands
 {
     private const int Count = (int)Smb2Command.OplockBreak + 1;
@@ -42,7 +42,7 @@ internal sealed class SmbCommands
         Add(Smb2Command.ChangeNotify, ChangeNotifyRequest.BodyBytes, SmbNeeds.Tree, ChangeNotifyCommand.RunAsync);
     }
 
-    /// <summary>Null for a code that is no command.</summary>
+    /// <summary>Null for an unknown command code.</summary>
     public SmbCommand? Find(in Smb2Header header)
     {
         if (_ioctlWithoutSession is not null && header is { Command: Smb2Command.Ioctl, SessionId: 0 }) return _ioctlWithoutSession;
@@ -56,7 +56,7 @@ internal sealed class SmbCommands
 /// <summary>What a command needs.</summary>
 internal enum SmbNeeds
 {
-    /// <summary>Nothing: the handler looks for itself.</summary>
+    /// <summary>Nothing: the handler does its own checks.</summary>
     Nothing,
     Session,
 
@@ -65,6 +65,6 @@ internal enum SmbNeeds
 }
 
 /// <param name="StructureSize">What the body of the request must begin with.</param>
-/// <param name="Needs">What must be there before the handler is called.</param>
+/// <param name="Needs">The preconditions of the handler.</param>
 /// <param name="Handler">Carries it out.</param>
 internal sealed record SmbCommand(int StructureSize, SmbNeeds Needs, SmbHandler Handler);

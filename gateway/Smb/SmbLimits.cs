@@ -1,6 +1,6 @@
 namespace Gateway.Smb;
 
-/// <summary>Named maxima of the SMB server. What is beyond them waits in the client's socket, is refused, or is closed.</summary>
+/// <summary>The limits of the SMB server. Work beyond them waits in the client's socket, is refused, or closes the connection.</summary>
 internal sealed record SmbLimits
 {
     /// <summary>Largest READ, WRITE and buffer of other commands, for dialects with multi-credit requests.</summary>
@@ -14,7 +14,7 @@ internal sealed record SmbLimits
 
     public const int MessageBytesMax = TransferBytesMax + MessageSlackBytes;
 
-    /// <summary>What a client may send before it has proved who it is.</summary>
+    /// <summary>The largest message that a client may send before it is authenticated.</summary>
     public const int UnauthenticatedMessageBytesMax = 64 << 10;
 
     /// <summary>Elements of one compound; a longer chain closes the connection.</summary>
@@ -50,7 +50,7 @@ internal sealed record SmbLimits
     /// <summary>Connections of one session (MS-SMB2 3.3.5.5.2).</summary>
     public int ChannelsOfSessionMax { get; init; } = 32;
 
-    /// <summary>Messages of one connection that are running or whose response has not left.</summary>
+    /// <summary>Messages of one connection that are running or whose response is not sent yet.</summary>
     public int ConnectionMessagesMax { get; init; } = 2048;
 
     /// <summary>Bytes of those messages and of their responses.</summary>
@@ -65,7 +65,9 @@ internal sealed record SmbLimits
     /// <summary>How long a connection may take until its first session is established.</summary>
     public TimeSpan UnauthenticatedMax { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>A peer that makes no progress for this long in the middle of a message, or takes no responses, is closed.</summary>
+    /// <summary>
+    /// A peer that makes no progress for this long in the middle of a message, or does not read its responses, is disconnected.
+    /// </summary>
     public TimeSpan StallMax { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
@@ -75,8 +77,7 @@ internal sealed record SmbLimits
     public TimeSpan StallWantedMax { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// A peer that acknowledges nothing for this long after a break was sent is taken for dead: TCP has sent it four times
-    /// then.
+    /// A peer that acknowledges nothing for this long after a break was sent is treated as dead. By then TCP has sent the break four times.
     /// </summary>
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(5);
 }

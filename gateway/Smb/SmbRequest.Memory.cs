@@ -18,10 +18,10 @@ internal sealed partial class SmbRequest
 
     public SmbRequest() => _resume = Resume;
 
-    /// <summary>What the message is in.</summary>
+    /// <summary>The buffer of the message.</summary>
     internal ReceivedMemory Memory { get; } = new();
 
-    /// <summary>What the request has reserved of the budgets.</summary>
+    /// <summary>The bytes that the request has reserved from the budgets.</summary>
     internal int RequestCharge { get; set; }
 
     internal int ResponseCharge { get; set; }
@@ -33,10 +33,10 @@ internal sealed partial class SmbRequest
 
     internal Span<byte> ReceiveFree => Memory.Bytes.AsSpan(_end);
 
-    /// <summary>The whole message; of a sealed one the transform header too until it is opened.</summary>
+    /// <summary>The whole message. For an encrypted one, it includes the transform header until decryption.</summary>
     internal Span<byte> Received => Memory.Bytes.AsSpan(_start, _end - _start);
 
-    /// <summary>The session whose key opened the message.</summary>
+    /// <summary>The session whose key decrypted the message.</summary>
     internal SmbSession? Opener { get; set; }
 
     /// <summary>Number of the current element.</summary>
@@ -46,14 +46,14 @@ internal sealed partial class SmbRequest
 
     internal bool IsElementSigned => (_signed >> ElementIndex & 1) != 0;
 
-    /// <summary>The signature of the current element is right.</summary>
+    /// <summary>The signature of the current element is valid.</summary>
     internal bool IsElementVerified => (_verified >> ElementIndex & 1) != 0;
 
     internal void Attach(SmbConnection connection) => Connection = connection;
 
     internal void AdvanceReceived(int count) => _end += count;
 
-    /// <summary>Drops the transform header of a message that has been opened.</summary>
+    /// <summary>Drops the transform header of a message that has been decrypted.</summary>
     internal void Unwrap(SmbSession opener)
     {
         _start += Smb2Cipher.HeaderBytes;
@@ -61,7 +61,7 @@ internal sealed partial class SmbRequest
         IsEncrypted = true;
     }
 
-    /// <summary>Notes whether an element was signed, and rightly.</summary>
+    /// <summary>Records whether an element was signed, and whether the signature is valid.</summary>
     internal void NoteSignature(int element, bool verified)
     {
         _signed |= 1ul << element;
@@ -77,14 +77,14 @@ internal sealed partial class SmbRequest
         ElementIndex = 0;
     }
 
-    /// <summary>The message is one of SMB 1 and stands for a NEGOTIATE with the first message id.</summary>
+    /// <summary>Treats an SMB1 message as a NEGOTIATE with the first message id.</summary>
     internal void BeginSmb1()
     {
         _header = new Smb2Header { Command = Smb2Command.Negotiate, Credits = 1, ProcessId = Smb2Header.DefaultProcessId };
         Message = Memory.Bytes.AsMemory(_start, _end - _start);
     }
 
-    /// <summary>The next element becomes the current one; a related one takes over session and tree.</summary>
+    /// <summary>The next element becomes the current one; a related one inherits session and tree.</summary>
     internal void NextElement()
     {
         var (session, tree) = (_header.SessionId, _header.TreeId);
@@ -107,10 +107,10 @@ internal sealed partial class SmbRequest
         }
     }
 
-    /// <summary>A CREATE before has failed; the related elements behind it share its fate (MS-SMB2 3.3.5.2.7.2).</summary>
+    /// <summary>An earlier CREATE has failed, so the related elements after it fail too (MS-SMB2 3.3.5.2.7.2).</summary>
     internal NtStatus ChainFailure { get; set; }
 
-    /// <summary>Back to nothing, with only the small buffers.</summary>
+    /// <summary>Resets the request, keeping only the small buffers.</summary>
     internal void Recycle()
     {
         Memory.Release();
@@ -143,7 +143,7 @@ internal sealed partial class SmbRequest
         Message = Memory.Bytes.AsMemory(_elementStart, _elementEnd - _elementStart);
     }
 
-    /// <summary>StructureSize that the body of the current element says; 0 when there is no body.</summary>
+    /// <summary>The StructureSize in the body of the current element; 0 if there is no body.</summary>
     internal int BodyStructureSize =>
         Message.Length < Smb2Header.Bytes + sizeof(ushort) ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(Body);
 }

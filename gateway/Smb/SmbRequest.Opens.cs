@@ -10,7 +10,7 @@ internal sealed partial class SmbRequest
     private uint _counted;
     private Action? _answered;
 
-    /// <summary>The open is used by this element from now on, once however often it is looked up.</summary>
+    /// <summary>Counts this element as a user of the open, once, however often it is looked up.</summary>
     private NtStatus Use(SmbOpen open)
     {
         if (_countedOpen == open)
@@ -29,13 +29,13 @@ internal sealed partial class SmbRequest
         return status;
     }
 
-    /// <summary>To be done behind the answer of the message, or when an element of it begins to wait.</summary>
+    /// <summary>Defers an action until the response is sent, or until an element of the message begins to wait.</summary>
     internal void WhenAnswered(Action then) => _answered += then;
 
-    /// <summary>An element waits, perhaps for what waits for the answer.</summary>
+    /// <summary>Runs the deferred actions, because an element is about to wait and may depend on them.</summary>
     internal void TellAnswered() => TakeAnswered()?.Invoke();
 
-    /// <summary>To be called when the answer is queued or there will be none. Null when nothing waits for it.</summary>
+    /// <summary>Call when the response is queued, or there will be none. Null if no action was deferred.</summary>
     internal Action? TakeAnswered()
     {
         var answered = _answered;
@@ -43,7 +43,7 @@ internal sealed partial class SmbRequest
         return answered;
     }
 
-    /// <summary>The element has been carried out; the connection says so, whatever came of it.</summary>
+    /// <summary>The connection calls this when the element has been executed, whatever the result.</summary>
     internal void LeaveOpen()
     {
         _countedOpen?.Channels.End(_counted);

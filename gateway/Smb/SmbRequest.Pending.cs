@@ -21,7 +21,7 @@ internal sealed partial class SmbRequest
     internal RequestCancellation Cancellation { get; } = new();
 
     /// <summary>
-    /// True when the request may continue after its connection has ended, if the session has another one. The client may repeat it there
+    /// True when the request may continue after its connection has ended, if the session has another one. The client may replay it there
     /// (MS-SMB2 3.3.5.9.10). The handler that sets this must end the request with the session.
     /// </summary>
     internal bool MayOutliveConnection { get; set; }

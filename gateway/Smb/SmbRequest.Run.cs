@@ -4,7 +4,7 @@ using Gateway.Protocol.Smb2.Cryptography;
 
 namespace Gateway.Smb;
 
-// How a request is carried out, without a state machine of its own. All of it belongs to the connection.
+// How a request is executed, without a state machine of its own. All of it belongs to the connection.
 internal sealed partial class SmbRequest
 {
     private readonly Action _resume;
@@ -29,13 +29,13 @@ internal sealed partial class SmbRequest
     /// <summary>No response is sent.</summary>
     internal bool IsDropped { get; set; }
 
-    /// <summary>Decrypted and verified, or found to be wrong.</summary>
+    /// <summary>Decrypted and verified, or found to be invalid.</summary>
     internal bool IsInspected { get; set; }
 
     /// <summary>What is wrong with the message. The connection is closed when the message has its turn.</summary>
     internal string? Violation { get; set; }
 
-    /// <summary>The thread that read the message is still carrying it out.</summary>
+    /// <summary>The thread that read the message is still executing it.</summary>
     internal bool IsOnReader { get; set; }
 
     /// <summary>Neighbours in the list of running requests.</summary>
@@ -46,9 +46,9 @@ internal sealed partial class SmbRequest
     internal bool IsRunning { get; set; }
 
     /// <summary>
-    /// True when the client must be disconnected instead of answered, because the volume is being lost here (FileStatus.Unavailable) and
-    /// the share is continuous. The client then connects again, to the gateway that serves the volume by then, and its programs see a
-    /// pause. After an answer they would report an error.
+    /// True when the client must be disconnected instead of answered, because the volume is moving away from this gateway
+    /// (FileStatus.Unavailable) and the share is continuous. The client then connects again, to the gateway that serves the volume by then,
+    /// and its programs see a pause. After an error response they would report an error.
     /// </summary>
     internal bool MustNotTell(NtStatus status) =>
         status == NtStatus.InsufficientServerResources && Tree is { IsContinuous: true };

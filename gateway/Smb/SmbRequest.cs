@@ -7,24 +7,24 @@ using Gateway.Smb.Trees;
 namespace Gateway.Smb;
 
 /// <summary>
-/// One message in progress: the element of it that is being carried out, and the response that is being built. Pooled: a
-/// handler must not use it after its task has completed.
+/// One message in progress: the element of it that is being executed, and the response that is being built. Pooled: a handler must not use
+/// it after its task has completed.
 /// </summary>
 /// <remarks>
-/// Threading: owned by the handler until its task completes, by the connection otherwise. The elements of a compound are
-/// carried out one after the other. CANCEL and the end of the connection may come at any time, on any thread.
+/// Threading: owned by the handler until its task completes, by the connection otherwise. The elements of a compound are executed one after
+/// the other. CANCEL and the end of the connection may come at any time, on any thread.
 /// </remarks>
 internal sealed partial class SmbRequest
 {
     private Smb2Header _header;
 
-    /// <summary>Of the element; session and tree ids are those of the element before when it is related.</summary>
+    /// <summary>The header of the element. A related element has the session and tree ids of the previous one.</summary>
     public ref readonly Smb2Header Header => ref _header;
 
-    /// <summary>Header and body of this element, without padding behind it. Contiguous memory of the message.</summary>
+    /// <summary>Header and body of this element, without trailing padding. Contiguous memory of the message.</summary>
     public ReadOnlyMemory<byte> Message { get; private set; }
 
-    /// <summary>What is behind the header.</summary>
+    /// <summary>The bytes after the header.</summary>
     public ReadOnlySpan<byte> Body => Message.Span[Smb2Header.Bytes..];
 
     public SmbConnection Connection { get; private set; } = null!;
@@ -37,7 +37,7 @@ internal sealed partial class SmbRequest
     /// <summary>Null for commands that need no tree.</summary>
     public TreeConnect Tree { get; internal set; } = null!;
 
-    /// <summary>Takes the body of the response.</summary>
+    /// <summary>Receives the body of the response.</summary>
     public ResponseWriter Response { get; } = new();
 
     /// <summary>ErrorData of an error response that has some: the reparse data of a symbolic link, a length that is needed.</summary>
@@ -53,7 +53,7 @@ internal sealed partial class SmbRequest
 
     public bool IsEncrypted { get; internal set; }
 
-    /// <summary>The file that related elements behind this one mean; a CREATE sets it to what it opened.</summary>
+    /// <summary>The file that later related elements refer to. A CREATE sets it to its open.</summary>
     public FileId? ChainFile { get; set; }
 
     /// <summary>The file an element names: in a related one, all ones stand for the file of the element before.</summary>
@@ -71,15 +71,13 @@ internal sealed partial class SmbRequest
         return Use(open);
     }
 
-    /// <summary>The session that the response, and related elements behind this one, belong to.</summary>
+    /// <summary>The session that the response, and later related elements, belong to.</summary>
     internal void SetSessionId(ulong id) => _header.SessionId = id;
 
-    /// <summary>The tree that the response, and related elements behind this one, belong to.</summary>
+    /// <summary>The tree that the response, and later related elements, belong to.</summary>
     internal void SetTreeId(uint id) => _header.TreeId = id;
 
-    /// <summary>
-    /// Whether the request has paid for what it sends or asks for, the larger of both (MS-SMB2 3.3.5.2.5).
-    /// </summary>
+    /// <summary>Checks that the credit charge covers the larger of the request and response sizes (MS-SMB2 3.3.5.2.5).</summary>
     public NtStatus CheckCredits(long payloadBytes)
     {
         if (!Connection.IsMultiCredit) return NtStatus.Success;

@@ -4,7 +4,7 @@ using Gateway.Telemetry;
 
 namespace Gateway.Smb;
 
-// What is counted and logged.
+// Metrics and log messages.
 internal sealed partial class SmbServer
 {
     private readonly ReportedClients _smb1Clients = new(time);
@@ -41,7 +41,7 @@ internal sealed partial class SmbServer
 
     public void ReportFault(SmbConnection connection, Exception error) => Logger.SmbConnectionFailed(error, connection.Id);
 
-    /// <summary>Counted each time; logged once for a connection and cause, as a peer that forges must not fill the log.</summary>
+    /// <summary>Counted each time, but logged once per connection and cause, so that forged messages cannot fill the log.</summary>
     public void ReportRefusal(SmbConnection connection, SmbRefusal cause)
     {
         Metrics.SmbRefused(cause);

@@ -4,13 +4,13 @@ using Gateway.Users;
 
 namespace Gateway.Smb;
 
-// What changes of the users mean to those who have logged on.
+// The effect of user changes on existing sessions.
 internal sealed partial class SmbServer
 {
-    /// <summary>Whether the user may still be in: nobody has disabled or removed it or changed its password since it logged on.</summary>
+    /// <summary>True if the logon is still valid: the user has not been disabled or removed, and the password is unchanged.</summary>
     public bool IsCurrent(AuthenticatedUser user) => Authenticator.IsCurrent(user);
 
-    /// <summary>Ends the sessions of a user who may not log on as it did. Nothing is let in when it returns.</summary>
+    /// <summary>Ends the sessions of a user whose logon is no longer valid. When it returns, they accept no more requests.</summary>
     public void EndSessionsOf(UserRecord user)
     {
         var revoked = AuthenticatedUser.Of(user);
@@ -21,7 +21,7 @@ internal sealed partial class SmbServer
         foreach (var session in sessions) _ = EndRevokedAsync(session);
     }
 
-    // Closing what is open may take its time; nobody waits for it.
+    // Closing the opens may take a while, and is not awaited.
     private async Task EndRevokedAsync(SmbSession session)
     {
         try

@@ -4,7 +4,7 @@ using Gateway.Telemetry;
 
 namespace Gateway.Smb;
 
-// What it means to clients that a volume comes, or goes to another gateway, and that other things are shared.
+// The effect on clients when a volume is acquired or released, or the shares change.
 internal sealed partial class SmbServer
 {
     private volatile bool _offersPersistent = options.OffersPersistent;
@@ -17,12 +17,12 @@ internal sealed partial class SmbServer
     }
 
     /// <summary>
-    /// From now on, these are the shares of the volumes that are served here. Trees of shares that have ended are gone for
-    /// their clients, and everything that is open by them is closed, persistent or not (MS-SMB2 3.3.4.15); sessions stay.
+    /// Replaces the shares of the volumes that are served here. The trees of ended shares are disconnected, and their opens are closed,
+    /// persistent or not (MS-SMB2 3.3.4.15). Sessions remain.
     /// </summary>
-    /// <param name="shares">All that there are.</param>
+    /// <param name="shares">The complete new list.</param>
     /// <param name="ended">
-    /// Names, case ignored, of those that are no more, or are not any more what clients have connected to.
+    /// The names of removed shares, and of those that were changed under their clients. Case-insensitive.
     /// </param>
     public async ValueTask ReplaceSharesAsync(IReadOnlyList<Share> shares, IReadOnlySet<string> ended)
     {
@@ -41,9 +41,8 @@ internal sealed partial class SmbServer
     }
 
     /// <summary>
-    /// A volume is served here from now on, by these shares. The persistent opens that it has from earlier epochs are there
-    /// for their clients before anybody can ask for them; those of a share that is no more, or is not continuous any more, end
-    /// with their time.
+    /// Starts serving a volume through these shares. Its persistent opens from earlier epochs are restored before any client can reconnect.
+    /// Those of a share that was removed, or is no longer continuous, expire with their timeout.
     /// </summary>
     public void OpenVolume(FileTree volume, IReadOnlyList<Share> shares)
     {
@@ -58,15 +57,15 @@ internal sealed partial class SmbServer
     }
 
     /// <summary>
-    /// The volume is no longer served here: its shares are gone, sessions that use it end with their connections, and nothing
-    /// of it stays open but what is persistent. Clients reconnect to where it is by then.
+    /// Stops serving the volume: its shares are removed, the sessions that use it end with their connections, and all but its persistent
+    /// opens are closed. Clients reconnect to the next owner.
     /// </summary>
     public async ValueTask EndVolumeAsync(FileTree volume)
     {
         Shares.Remove(volume);
         foreach (var session in Sessions.All.Where(session => session.Trees.HasAny(volume)).ToList())
         {
-            // First nothing is answered any more, then the opens are closed, whatever that still does.
+            // Stop responding first, then close the opens, whatever the outcome of that.
             foreach (var channel in session.Channels) channel.Connection.Abort();
             await EndSessionAsync(session, keepsDurable: true);
         }
@@ -74,7 +73,7 @@ internal sealed partial class SmbServer
         await Opens.EndAsync(volume);
     }
 
-    // Nothing is let in by then; and what is not closed now is with its volume.
+    // No requests are admitted by now. Opens that fail to close here are closed with their volume.
     private async ValueTask CloseAsync(string shares, Func<ValueTask> close)
     {
         try

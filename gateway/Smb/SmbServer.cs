@@ -31,7 +31,9 @@ internal sealed partial class SmbServer(
 
     public ShareTable Shares { get; } = shares;
 
-    /// <summary>Told which share a client wants that is not here, and the client's address. Must not block or throw.</summary>
+    /// <summary>
+    /// Called with the name of a requested share that is not served here, and the client's address. Must not block or throw.
+    /// </summary>
     public Action<string, IPAddress>? ShareMissed { get; set; }
 
     /// <summary>What the port listens on. Clients are offered no other addresses for their channels.</summary>
@@ -39,7 +41,7 @@ internal sealed partial class SmbServer(
 
     public Authenticator Authenticator { get; } = authenticator;
 
-    /// <summary>How users and groups are named to clients.</summary>
+    /// <summary>Maps users and groups to SIDs.</summary>
     public SidMap Sids { get; } = sids;
 
     public SessionTable Sessions { get; } = new();
@@ -59,18 +61,18 @@ internal sealed partial class SmbServer(
     /// <summary>Shared with other protocols.</summary>
     public TransferMemory Memory { get; } = memory;
 
-    /// <summary>What requests hold that are answered with STATUS_PENDING.</summary>
+    /// <summary>The budget for requests that were answered with STATUS_PENDING.</summary>
     public TransferBudget PendingBudget { get; } = new(options.Limits.PendingBytesMax);
 
     /// <summary>Bytes one connection may hold now.</summary>
     public long ConnectionShareBytes => Memory.ShareBytes(Limits.ConnectionBytesMax);
 
-    /// <summary>How long a connection may keep what it holds without progress: less when others wait for it.</summary>
+    /// <summary>How long a connection may hold memory without progress. Shorter while others wait for memory.</summary>
     public TimeSpan StallMax => Memory.IsWanted ? Limits.StallWantedMax : Limits.StallMax;
 
     /// <summary>
-    /// Reserves the room of a request that is going to wait, who knows how long, and gives back that of transfers; false
-    /// when there is none left.
+    /// Moves the reservation of a request that will wait indefinitely from the transfer budget to the pending budget. False if that is
+    /// exhausted.
     /// </summary>
     public bool TryHoldPending(SmbRequest request)
     {
@@ -82,7 +84,7 @@ internal sealed partial class SmbServer(
         return true;
     }
 
-    /// <summary>Gives back what the request has reserved, and its memory.</summary>
+    /// <summary>Releases the request's reservations and memory.</summary>
     public void Discard(SmbRequest request)
     {
         if (request.PendingCharge > 0)
@@ -98,14 +100,14 @@ internal sealed partial class SmbServer(
         if (request.ResponseCharge > 0) Memory.Replies.Return(request.ResponseCharge);
     }
 
-    /// <summary>Who the user is to access checks.</summary>
+    /// <summary>The user's identity for access checks.</summary>
     public SecurityToken TokenOf(AuthenticatedUser user, SmbSession session) => new(
         new Caller(user.Uid, user.Gid, user.Groups.ToArray()) { Origin = new("SMB", user.Name, session.ClientAddress.ToPlainText()) },
         Sids, user.IsAnonymous);
 
     /// <summary>
-    /// Ends a session, once: nothing is let in any more, its trees are disconnected and its opens closed, or kept for their
-    /// client to come back to (MS-SMB2 3.3.5.6, 3.3.7.1).
+    /// Ends a session, once: no more requests are admitted, its trees are disconnected, and its opens are closed or kept for a reconnect
+    /// (MS-SMB2 3.3.5.6, 3.3.7.1).
     /// </summary>
     public async ValueTask EndSessionAsync(SmbSession session, bool keepsDurable)
     {
@@ -126,8 +128,8 @@ internal sealed partial class SmbServer(
     }
 
     /// <summary>
-    /// A client has lost a session and says so before the server has noticed, or is done with its end: its opens must not
-    /// stand in the way of the new session, and the durable ones must be there to be taken up (MS-SMB2 3.3.5.5.3).
+    /// Ends the previous session of a reconnecting client, or waits until it has ended. Its opens must not block the new session, and the
+    /// durable ones must be ready to be reconnected (MS-SMB2 3.3.5.5.3).
     /// </summary>
     public async ValueTask EndPreviousAsync(ulong id, SmbSession successor)
     {
@@ -144,8 +146,8 @@ internal sealed partial class SmbServer(
     }
 
     /// <summary>
-    /// A client has closed all connections of a session and comes back for an open of it, maybe before the server has read that.
-    /// The session ends first, so that the open can be taken up.
+    /// A client that has closed all connections of a session may reconnect one of its opens before the server has noticed the close. The
+    /// session is ended first, so that the reconnect succeeds.
     /// </summary>
     public async ValueTask EndIfLeftAsync(SmbSession? session)
     {

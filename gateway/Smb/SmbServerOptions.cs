@@ -6,7 +6,7 @@ internal sealed record SmbServerOptions
     /// <summary>Identifies the server to clients, the same after every restart (MS-SMB2 3.3.1.5 ServerGuid).</summary>
     public required Guid ServerGuid { get; init; }
 
-    /// <summary>The name clients are told: NetBIOS style, upper case, at most 15 letters.</summary>
+    /// <summary>The name that is reported to clients: NetBIOS style, upper case, at most 15 letters.</summary>
     public required string ServerName { get; init; }
 
     /// <summary>Requests must be signed or encrypted; otherwise only where the client wants it.</summary>
@@ -14,7 +14,7 @@ internal sealed record SmbServerOptions
 
     public EncryptionPolicy Encryption { get; init; } = EncryptionPolicy.Off;
 
-    /// <summary>Who has no name may list the shares, and nothing else.</summary>
+    /// <summary>Anonymous clients may list the shares, and nothing else.</summary>
     public bool AllowsAnonymousList { get; init; }
 
     /// <summary>A share may be continuous, whether its volume is here or not.</summary>
@@ -29,10 +29,10 @@ internal sealed record SmbServerOptions
 /// <summary>When messages are encrypted, besides on shares that demand it.</summary>
 internal enum EncryptionPolicy
 {
-    /// <summary>When the client begins it.</summary>
+    /// <summary>When the client starts encrypting.</summary>
     Off,
 
-    /// <summary>With every client that can.</summary>
+    /// <summary>With every client that supports it.</summary>
     Desired,
 
     /// <summary>Always; clients that cannot are refused.</summary>

@@ -28,12 +28,12 @@ internal static class SmbTranslation
             FileStatus.BadCookie => NtStatus.NoMoreFiles,
             FileStatus.Cancelled => NtStatus.Cancelled,
 
-            // A majority is missing but may come back; clients report it and do not take it for a damaged file.
+            // A majority is unavailable, but may return. Clients report this status without treating the file as corrupt.
             FileStatus.Unavailable => NtStatus.InsufficientServerResources,
             _ => status.ToNtStatusOfOpen(),
         };
 
-        /// <summary>What only those meet who open a file, or have it open.</summary>
+        /// <summary>Statuses that occur only when a file is opened, or through an open.</summary>
         private NtStatus ToNtStatusOfOpen() => status switch
         {
             FileStatus.Closed => NtStatus.FileClosed,

@@ -3,7 +3,7 @@ using Gateway.FileSystem;
 namespace Gateway.Smb.Names;
 
 /// <summary>Names that a share shows with FILE_ATTRIBUTE_HIDDEN, whatever is stored: Unix hides what begins with a dot.</summary>
-/// <remarks>Only what is shown changes. A file is opened, overwritten and found as if the attribute were not there.</remarks>
+/// <remarks>This affects only the reported attributes. A file is opened, overwritten and found as if the attribute were not set.</remarks>
 internal sealed class HiddenNames
 {
     /// <summary>Every pattern is tried on every name of a listing.</summary>
@@ -21,7 +21,7 @@ internal sealed class HiddenNames
     public static bool IsPattern(string pattern) =>
         pattern.Length is > 0 and <= PatternCharsMax && !pattern.AsSpan().ContainsAny("\\/:|\0");
 
-    /// <summary>A name as it is shown; the root of a share, which has none, is not hidden, and neither are "." and "..".</summary>
+    /// <summary>Takes a name in wire form. The root of a share, which has no name, is not hidden, and neither are "." and "..".</summary>
     public bool Contains(ReadOnlySpan<char> name)
     {
         if (_patterns.Length == 0 || name is "" or "." or "..") return false;
@@ -36,7 +36,7 @@ internal sealed class HiddenNames
     /// <summary>The same for a name as it is stored.</summary>
     public bool Contains(ReadOnlySpan<byte> stored) => _patterns.Length != 0 && Contains(SmbNames.ToWire(stored));
 
-    /// <summary>What is shown of an inode that has this name.</summary>
+    /// <summary>The attributes that are shown for an inode with this name.</summary>
     public InodeAttributes Show(ReadOnlySpan<char> name, InodeAttributes attributes) =>
         Contains(name) ? attributes with { Dos = attributes.Dos | DosAttributes.Hidden } : attributes;
 }

@@ -3,14 +3,13 @@ using System.Text;
 namespace Gateway.Smb.Names;
 
 /// <summary>
-/// Targets of symbolic links: a path of bytes with slashes on the volume, UTF-16 with backslashes for clients, name by
-/// name as in any other path.
+/// Converts the targets of symbolic links, component by component: bytes with slashes on the volume, UTF-16 with backslashes for clients.
 /// </summary>
 internal static class LinkTargets
 {
     private const byte Slash = (byte)'/';
 
-    /// <summary>Before an absolute path of the kernel of Windows.</summary>
+    /// <summary>The prefix of an absolute NT path.</summary>
     private const string KernelPrefix = @"\??\";
 
     /// <summary>A target that is not relative begins with a backslash.</summary>
@@ -40,6 +39,6 @@ internal static class LinkTargets
         return [.. bytes];
     }
 
-    /// <summary>The dots of a path are no dots at the end of a name.</summary>
+    /// <summary>The components "." and ".." are not escaped like trailing dots.</summary>
     private static bool IsDots(ReadOnlySpan<byte> name) => name.SequenceEqual("."u8) || name.SequenceEqual(".."u8);
 }

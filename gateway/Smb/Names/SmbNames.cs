@@ -3,15 +3,12 @@ using System.Text;
 
 namespace Gateway.Smb.Names;
 
-/// <summary>
-/// Names of files as clients write them (UTF-16) against names as the volume has them (bytes, UTF-8 by habit).
-/// </summary>
+/// <summary>Converts file names between the wire form (UTF-16) and the stored form (bytes, by convention UTF-8).</summary>
 /// <remarks>
-/// Names that NFS made and Windows cannot show go through the private use area, to where macOS, Linux and Samba put
-/// them as well: U+F001 to U+F01F are the control characters, U+F020 to U+F027 are <c>" * : &lt; &gt; ? \ |</c>,
-/// U+F028 and U+F029 a space or a dot at the end. Bytes that are no UTF-8, and characters of a name that are in these
-/// ranges themselves, become U+F700 plus the byte. What <see cref="ToWire(ReadOnlySpan{byte})"/> makes of a name leads
-/// back to it and to no other.
+/// Characters that NFS allows and Windows does not are mapped to the private use area, as macOS, Linux and Samba do: U+F001 to U+F01F are
+/// the control characters, U+F020 to U+F027 are <c>" * : &lt; &gt; ? \ |</c>, U+F028 and U+F029 a space or a dot at the end. Invalid UTF-8
+/// bytes, and characters of a name that are in these ranges themselves, become U+F700 plus the byte. The result of
+/// <see cref="ToWire(ReadOnlySpan{byte})"/> converts back to exactly the original name.
 /// </remarks>
 internal static class SmbNames
 {
@@ -25,7 +22,7 @@ internal static class SmbNames
     /// <summary>In the order of U+F020 to U+F027.</summary>
     private const string Punctuation = "\"*:<>?\\|";
 
-    /// <summary>Bytes that are shown as themselves wherever they stand in a name but at its end.</summary>
+    /// <summary>Bytes that need no mapping, except at the end of a name.</summary>
     private static readonly SearchValues<byte> Plain = SearchValues.Create(
         " !#$%&'()+,-.0123456789;=@ABCDEFGHIJKLMNOPQRSTUVWXYZ[]^_`abcdefghijklmnopqrstuvwxyz{}~\x7F"u8);
 
@@ -33,7 +30,7 @@ internal static class SmbNames
         "\0\u0001\u0002\u0003\u0004\u0005\u0006\u0007\b\t\n\v\f\r\u000E\u000F\u0010\u0011\u0012\u0013\u0014\u0015\u0016"
         + "\u0017\u0018\u0019\u001A\u001B\u001C\u001D\u001E\u001F\"*/:<>?\\|");
 
-    /// <summary>True when a component may stand in the name of a file (MS-FSCC 2.1.5.2); wildcards may not.</summary>
+    /// <summary>True when a component is a valid file name (MS-FSCC 2.1.5.2); wildcards are not allowed.</summary>
     public static bool IsAllowed(ReadOnlySpan<char> component) => !component.ContainsAny(Forbidden);
 
     public static string ToWire(ReadOnlySpan<byte> name)

@@ -4,14 +4,14 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Names;
 
-/// <summary>What a client calls a file: names below the root of the share, and the stream (MS-FSCC 2.1.5).</summary>
+/// <summary>A client's path to a file: the components below the root of the share, and the stream (MS-FSCC 2.1.5).</summary>
 internal sealed class SmbPath
 {
     private const char Separator = '\\';
 
     /// <summary>
-    /// No name may hold it (MS-FSCC 2.1.5.2), so it can mean but the same. Samba takes it so, and programs that were tried
-    /// with Samba only write it.
+    /// No name may contain it (MS-FSCC 2.1.5.2), so it can only be a separator. Samba accepts it, and programs that were tested only with
+    /// Samba send it.
     /// </summary>
     private const char OtherSeparator = '/';
 
@@ -21,7 +21,7 @@ internal sealed class SmbPath
     /// <summary>The name of the one index that a directory has.</summary>
     private const string IndexName = "$I30";
 
-    /// <summary>Bytes of a stored name, as the volume limits them.</summary>
+    /// <summary>The volume's limit for a stored name, in bytes.</summary>
     private const int NameBytesMax = 255;
 
     private SmbPath(List<ReadOnlyMemory<byte>> names, ReadOnlyMemory<byte> stream, bool namesData)
@@ -39,7 +39,7 @@ internal sealed class SmbPath
     /// <summary>As stored; empty for the file itself.</summary>
     public ReadOnlyMemory<byte> Stream { get; }
 
-    /// <summary>The client wrote <c>::$DATA</c>: it wants the content, which a directory has not.</summary>
+    /// <summary>The client wrote <c>::$DATA</c>: it wants the content, which a directory does not have.</summary>
     public bool NamesData { get; }
 
     /// <summary>The client wrote <c>::$INDEX_ALLOCATION</c>: it wants a directory.</summary>
@@ -52,9 +52,9 @@ internal sealed class SmbPath
     public bool HasStreamSuffix => !Stream.IsEmpty || NamesData || NamesIndex;
 
     /// <summary>
-    /// Reads the UTF-16 of a request. Success, InvalidParameter for a path that begins with a separator,
-    /// ObjectPathSyntaxBad for one that goes up, ObjectNameInvalid, or NameTooLong for a name that fits into 255 characters, as Windows
-    /// counts, but not into the 255 bytes of UTF-8 that clients of NFS can list. Only a path that was read is given.
+    /// Parses the UTF-16 path of a request. Returns InvalidParameter for a leading separator, ObjectPathSyntaxBad for a path that goes
+    /// above the root, ObjectNameInvalid, or NameTooLong for a name within the 255 characters of Windows but beyond the 255 UTF-8 bytes
+    /// that NFS clients can list. The path is set only on success.
     /// </summary>
     public static NtStatus TryParse(ReadOnlySpan<byte> utf16, out SmbPath path)
     {
@@ -85,7 +85,7 @@ internal sealed class SmbPath
         }
     }
 
-    /// <summary>The path as a client writes it, without a separator in front.</summary>
+    /// <summary>The path as a client writes it, without a leading separator.</summary>
     public static string ToWire(IReadOnlyList<ReadOnlyMemory<byte>> names)
     {
         if (names.Count == 1)
@@ -167,7 +167,7 @@ internal sealed class SmbPath
             return NtStatus.ObjectNameInvalid;
         var name = SmbNames.FromWire(component);
 
-        // Looked at as stored: a mapped dot is one too.
+        // Checked in stored form, because a mapped dot counts too.
         if (name is [(byte)'.', (byte)'.'])
             return TryGoUp(names);
         if (name.Length > NameBytesMax)
@@ -178,7 +178,7 @@ internal sealed class SmbPath
         return NtStatus.Success;
     }
 
-    /// <summary>Back within the path, as Samba does: never above the share, and without following a link on the way.</summary>
+    /// <summary>Resolves ".." lexically, as Samba does: never above the share, and without following links.</summary>
     private static NtStatus TryGoUp(List<ReadOnlyMemory<byte>> names)
     {
         if (names.Count == 0)

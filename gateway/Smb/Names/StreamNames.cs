@@ -3,8 +3,8 @@ using System.Text;
 namespace Gateway.Smb.Names;
 
 /// <summary>
-/// Names of streams. Only SMB makes them, and they may hold nearly everything (MS-FSCC 2.1.5.3): they are stored as the
-/// client wrote them, so that it reads the same again.
+/// Stream names. Only SMB creates them, and they may contain almost any character (MS-FSCC 2.1.5.3). They are stored as the client sent
+/// them, so that they round-trip.
 /// </summary>
 internal static class StreamNames
 {

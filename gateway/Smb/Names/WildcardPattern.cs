@@ -3,12 +3,12 @@ using System.Buffers;
 namespace Gateway.Smb.Names;
 
 /// <summary>
-/// A search pattern as FsRtlIsNameInExpression reads it (MS-FSA 2.1.4.4): <c>*</c>, <c>?</c>, DOS_STAR <c>&lt;</c>,
-/// DOS_QM <c>&gt;</c> and DOS_DOT <c>"</c>. Letters match in both cases.
+/// A search pattern as FsRtlIsNameInExpression reads it (MS-FSA 2.1.4.4): <c>*</c>, <c>?</c>, DOS_STAR <c>&lt;</c>, DOS_QM <c>&gt;</c> and
+/// DOS_DOT <c>"</c>. Matching is case-insensitive.
 /// </summary>
 /// <remarks>
-/// All places of the pattern that the name so far may have reached are followed at once: a match takes time
-/// proportional to pattern times name, whatever the client sends.
+/// All reachable positions in the pattern are tracked at once, so a match takes time proportional to pattern length times name length,
+/// whatever the client sends.
 /// </remarks>
 internal sealed class WildcardPattern
 {
@@ -82,7 +82,7 @@ internal sealed class WildcardPattern
         return reached[^1];
     }
 
-    /// <summary>Goes past every wildcard that may stand for nothing in front of this character, or at the end.</summary>
+    /// <summary>Skips every wildcard that can match nothing before this character, or at the end.</summary>
     private void Skip(Span<bool> reached, char unit, bool atEnd = false)
     {
         for (var place = 0; place < _pattern.Length; place++)

@@ -3,8 +3,8 @@ using System.Text;
 namespace Gateway.Smb.Names;
 
 /// <summary>
-/// UTF-16 as clients send it against UTF-8, where a surrogate without its partner is written like any other code unit
-/// ("WTF-8"): Windows lets names hold them.
+/// Converts between UTF-16 and WTF-8, a form of UTF-8 that encodes an unpaired surrogate like any other code unit. Windows allows those in
+/// names.
 /// </summary>
 internal static class Wtf8
 {

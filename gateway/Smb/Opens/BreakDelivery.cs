@@ -5,11 +5,11 @@ using Gateway.Smb.Sessions;
 namespace Gateway.Smb.Opens;
 
 /// <summary>
-/// A break that the client must answer, on its way: sent on one connection after the other until one takes it (MS-SMB2
-/// 3.3.4.6, 3.3.4.7). A connection whose peer is silent for a while after that is taken for dead, as the client may have
-/// another one that works, and others wait for it otherwise until the break itself is given up.
+/// Delivers a break that the client must acknowledge, trying one connection after another (MS-SMB2 3.3.4.6, 3.3.4.7). A connection whose
+/// peer stays unresponsive after the send is treated as dead: the client may have another one that works, and other clients would otherwise
+/// wait until the break times out.
 /// </summary>
-/// <remarks>Threading: one call at a time: the first is of who breaks, further ones of the timer that it starts.</remarks>
+/// <remarks>Threading: one call at a time. The first comes from the thread that starts the break, later ones from its timer.</remarks>
 internal sealed class BreakDelivery
 {
     private readonly SmbServer _server;
@@ -21,13 +21,13 @@ internal sealed class BreakDelivery
     private ITimer? _timer;
     private long _sent;
 
-    /// <param name="server">Whose clock it is.</param>
+    /// <param name="server">The server, which provides the clock.</param>
     /// <param name="ways">Connections to the client, in the order in which they are tried.</param>
-    /// <param name="body">Of the OPLOCK_BREAK notification.</param>
-    /// <param name="isAwaited">The client has not answered yet.</param>
+    /// <param name="body">The body of the OPLOCK_BREAK notification.</param>
+    /// <param name="isAwaited">True while the client has not acknowledged the break.</param>
     /// <param name="giveUp">
-    /// Called when no connection is left and the ends of those that were tried have closed nothing that the break is about: a
-    /// client that cannot be told has lost its cache with them.
+    /// Called when no connection is left and closing those that were tried did not close the opens concerned: an unreachable client has
+    /// lost its cache.
     /// </param>
     public BreakDelivery(
         SmbServer server,
@@ -56,7 +56,7 @@ internal sealed class BreakDelivery
         _ = GiveUpAsync();
     }
 
-    // The open ends with the last connection: whoever waits for it shall find it closed, not without its oplock.
+    // The open ends with the last connection. A waiting request must find it closed, not merely without its oplock.
     private async Task GiveUpAsync()
     {
         foreach (var connection in _tried) await connection.Ended;

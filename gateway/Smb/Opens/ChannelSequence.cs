@@ -3,8 +3,8 @@ using Gateway.Protocol.Smb2;
 namespace Gateway.Smb.Opens;
 
 /// <summary>
-/// What a client sent before a channel failed must not be carried out after what it sent again: the requests that name
-/// an open, counted by the ChannelSequence they carry (MS-SMB2 3.3.5.2.10).
+/// Counts the requests on an open by their ChannelSequence (MS-SMB2 3.3.5.2.10), so that a request sent before a channel failed is not
+/// executed after its replay.
 /// </summary>
 /// <remarks>Threading: any.</remarks>
 internal sealed class ChannelSequence
@@ -12,17 +12,17 @@ internal sealed class ChannelSequence
     private readonly Lock _sync = new();
     private ushort _sequence;
 
-    /// <summary>Counts the changes of the sequence, which itself goes around.</summary>
+    /// <summary>Counts the changes of the sequence, which itself wraps around.</summary>
     private uint _generation;
     private int _running;
     private int _olderRunning;
 
     /// <summary>
-    /// FileNotAvailable when the request would change something and comes from before the last failure of a channel, or
-    /// is a replay while such requests are still running.
+    /// FileNotAvailable if the request modifies something and predates the last channel failure, or is a replay while such requests are
+    /// still running.
     /// </summary>
     /// <param name="header">Of the request.</param>
-    /// <param name="counted">To be handed to <see cref="End"/> when it is done; null when it was not counted.</param>
+    /// <param name="counted">Pass it to <see cref="End"/> when the request is done; null when it was not counted.</param>
     public NtStatus Begin(in Smb2Header header, out uint? counted)
     {
         counted = null;
@@ -57,7 +57,7 @@ internal sealed class ChannelSequence
         }
     }
 
-    /// <summary>A client that comes back counts from zero.</summary>
+    /// <summary>A client that reconnects counts from zero.</summary>
     public void Restart()
     {
         lock (_sync)

@@ -3,7 +3,7 @@ using Gateway.FileSystem.Watches;
 
 namespace Gateway.Smb.Opens;
 
-/// <summary>What CHANGE_NOTIFY keeps with the open of a directory.</summary>
+/// <summary>The CHANGE_NOTIFY state of a directory open.</summary>
 /// <remarks>Threading: any.</remarks>
 internal sealed class DirectoryWatch
 {
@@ -11,8 +11,8 @@ internal sealed class DirectoryWatch
     private Watch? _watch;
 
     /// <summary>
-    /// The watch of the directory. The first request says what is watched and how much is kept; those after it get what
-    /// has gathered (MS-FSA 2.1.5.10). Null when there are too many watches.
+    /// The directory's watch. The first request sets the filter and the buffer size; later ones get the accumulated changes
+    /// (MS-FSA 2.1.5.10). Null if there are too many watches.
     /// </summary>
     public Watch? Start(SmbOpen open, ChangedParts filter, bool subtree, int bytesMax)
     {

@@ -1,10 +1,10 @@
 namespace Gateway.Smb.Opens;
 
 /// <summary>
-/// Breaks of an open whose CREATE is not answered yet: a client passes over what it cannot assign, and whoever waits for its
-/// acknowledgement would wait in vain. They are sent behind the answer.
+/// Holds the breaks of an open until its CREATE response is sent. A client ignores a break for an open that it does not know, and the
+/// acknowledgement would never come.
 /// </summary>
-/// <remarks>Threading: any. Bounded by the levels there are to break.</remarks>
+/// <remarks>Threading: any. Bounded by the number of caching levels.</remarks>
 internal sealed class HeldBreaks
 {
     private readonly Lock _sync = new();
@@ -25,13 +25,13 @@ internal sealed class HeldBreaks
         send();
     }
 
-    /// <summary>A client that comes back does not know the open until it is told: what is sent from now on is held.</summary>
+    /// <summary>Holds breaks from now on, because a reconnecting client does not know the open until it gets the response.</summary>
     public void Hold()
     {
         lock (_sync) _held ??= [];
     }
 
-    /// <summary>The client knows the open, or never will: sends what was held, and nothing is held any more.</summary>
+    /// <summary>Sends the held breaks and stops holding: the client now knows the open, or never will.</summary>
     public void Release()
     {
         List<Action>? held;

@@ -5,7 +5,7 @@ using LockRequest = Gateway.Protocol.Smb2.LockRequest;
 
 namespace Gateway.Smb.Opens;
 
-/// <summary>Where a LOCK stands in the numbered requests of its open (MS-SMB2 3.3.5.14).</summary>
+/// <summary>The position of a LOCK in the lock sequence of its open (MS-SMB2 3.3.5.14).</summary>
 internal readonly record struct LockSequence
 {
     private readonly LockSequences? _sequences;
@@ -16,15 +16,14 @@ internal readonly record struct LockSequence
         IsReplay = sequences.IsReplay(number);
     }
 
-    /// <summary>None where numbers do not count.</summary>
+    /// <summary>None where sequence numbers do not apply.</summary>
     public LockNumber Number { get; }
 
-    /// <summary>It was carried out before, and only its answer got lost.</summary>
+    /// <summary>The request was already executed, and only its response was lost.</summary>
     public bool IsReplay { get; }
 
     /// <summary>
-    /// Numbers count only where a client may have to send again what was carried out: on a durable open, and where it may
-    /// have several connections.
+    /// Sequence numbers apply only where a client may replay an executed request: on a durable open, and with multichannel.
     /// </summary>
     public static LockSequence Of(in LockRequest asked, SmbOpen open, SmbConnection connection)
     {

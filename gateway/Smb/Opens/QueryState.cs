@@ -3,8 +3,8 @@ using Gateway.Smb.Directories;
 
 namespace Gateway.Smb.Opens;
 
-/// <summary>What QUERY_DIRECTORY, QUERY_INFO and SET_INFO keep with an open.</summary>
-/// <remarks>Threading: any; of requests at the same time on one open the last to set a value wins.</remarks>
+/// <summary>The per-open state of QUERY_DIRECTORY, QUERY_INFO and SET_INFO.</summary>
+/// <remarks>Threading: any. Among concurrent requests on one open, the last writer wins.</remarks>
 internal sealed class QueryState(SmbOpen open)
 {
     /// <summary>The options of CREATE that FileModeInformation shows (MS-FSCC 2.4.26).</summary>
@@ -21,7 +21,7 @@ internal sealed class QueryState(SmbOpen open)
     private long _position;
     private long _mode = NotSet;
 
-    /// <summary>Where its enumeration is; made when it is first needed, as most opens are of files.</summary>
+    /// <summary>The position of the enumeration. Created lazily, because most opens are of files.</summary>
     public DirectoryScan Scan => Volatile.Read(ref _scan) ?? MakeScan();
 
     /// <summary>CurrentByteOffset: kept for the client, used for nothing else (MS-FSCC 2.4.35).</summary>
@@ -31,14 +31,14 @@ internal sealed class QueryState(SmbOpen open)
         set => Volatile.Write(ref _position, value);
     }
 
-    /// <summary>FileModeInformation: what CREATE said, or what was set since.</summary>
+    /// <summary>FileModeInformation: the value from CREATE, or the one set since.</summary>
     public uint Mode
     {
         get => Volatile.Read(ref _mode) is not NotSet and var mode ? (uint)mode : (uint)((open.File?.Options ?? default) & ModeOptions);
         set => Volatile.Write(ref _mode, value);
     }
 
-    /// <summary>How many extended attributes the queries so far have given (MS-FSA 2.1.5.11.16).</summary>
+    /// <summary>How many extended attributes the queries so far have returned (MS-FSA 2.1.5.11.16).</summary>
     public int AttributesGiven { get; set; }
 
     private DirectoryScan MakeScan()

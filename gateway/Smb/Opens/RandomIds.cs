@@ -4,10 +4,10 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Opens;
 
-/// <summary>Ids of opens. They cannot be guessed: they are all that tells one client's open from another's.</summary>
+/// <summary>Ids of opens. They are unguessable, because nothing else distinguishes one client's open from another's.</summary>
 internal static class RandomIds
 {
-    /// <summary>An id that does not mean no file, as zero and all ones do.</summary>
+    /// <summary>An id other than zero and all ones, which mean no file.</summary>
     /// <param name="persistent">The persistent half; null for any.</param>
     public static FileId Next(ulong? persistent)
     {

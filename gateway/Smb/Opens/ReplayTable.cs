@@ -1,8 +1,8 @@
 namespace Gateway.Smb.Opens;
 
 /// <summary>
-/// Which CREATE of a client, named by its CreateGuid, is under way or has just been done: sent again, it must not open
-/// a second time (MS-SMB2 3.3.5.9.10). As soon as the client uses the open it has got the answer, and the entry goes.
+/// The running and recently completed CREATEs of each client, by CreateGuid, so that a replay does not open the file twice
+/// (MS-SMB2 3.3.5.9.10). An entry is removed when the client uses the open, which proves that it has the response.
 /// </summary>
 /// <remarks>Threading: any.</remarks>
 internal sealed class ReplayTable
@@ -13,8 +13,8 @@ internal sealed class ReplayTable
     private readonly Dictionary<(Guid Client, Guid Create), SmbOpen?> _creates = [];
 
     /// <summary>
-    /// True when the caller is the first: it calls <see cref="Complete"/> or <see cref="Release"/>. Else the open that
-    /// was made, or null when it still is.
+    /// True when the caller is the first: it calls <see cref="Complete"/> or <see cref="Release"/>. Otherwise returns the open, or null
+    /// while it is being created.
     /// </summary>
     public bool TryReserve(Guid client, Guid create, out SmbOpen? made)
     {
@@ -27,7 +27,7 @@ internal sealed class ReplayTable
         }
     }
 
-    /// <summary>The open that a CREATE of this name made and that may still be asked for; null for none.</summary>
+    /// <summary>The open that a CREATE with this CreateGuid produced, if it can still be replayed; otherwise null.</summary>
     public SmbOpen? Find(Guid client, Guid create)
     {
         lock (_sync) return _creates.GetValueOrDefault((client, create));
@@ -50,7 +50,7 @@ internal sealed class ReplayTable
         }
     }
 
-    /// <summary>Removes the entry of this open, but not that of a later one with the same name.</summary>
+    /// <summary>Removes the entry of this open, but not that of a later one with the same CreateGuid.</summary>
     public void Forget(Guid client, Guid create, SmbOpen open)
     {
         lock (_sync)

@@ -6,12 +6,12 @@ using Gateway.Smb.Sessions;
 
 namespace Gateway.Smb.Opens;
 
-// Tells the client what it may no longer cache (MS-SMB2 3.3.4.6 and 3.3.4.7).
+// Sends oplock and lease breaks (MS-SMB2 3.3.4.6 and 3.3.4.7).
 internal sealed partial class SmbOpen : IOpenHolder
 {
     private readonly HeldBreaks _breaks = new();
 
-    /// <summary>Asked under locks of the file system, so without one of its own.</summary>
+    /// <summary>Called under locks of the file system, so it takes no lock of its own.</summary>
     public bool IsConnected => _state is State.Opening or State.Connected;
 
     public void BreakOplock(Open open, OplockLevel to)
@@ -37,13 +37,13 @@ internal sealed partial class SmbOpen : IOpenHolder
         _breaks.Send(delivery.Send);
     }
 
-    /// <summary>The CREATE has been answered, or its message waits for something: breaks may be sent from now on.</summary>
+    /// <summary>Allows breaks to be sent: the CREATE has been answered, or its message is waiting.</summary>
     internal void ReleaseBreaks() => _breaks.Release();
 
     /// <summary>
-    /// Leases are the client's, not of one of its sessions: Windows and Samba tell it on the first connection that it has, and
-    /// clients expect all of them there. MS-SMB2 3.3.4.7 says no more than that a connection of the opens must be available.
-    /// Only the user's own connections count, as anybody may call himself by the client's name.
+    /// A lease belongs to the client, not to a session. Windows and Samba send its breaks on the client's first connection, and clients
+    /// expect them there. MS-SMB2 3.3.4.7 requires only that a connection of the opens is available. Only the user's own connections count,
+    /// because any client can claim a ClientGuid.
     /// </summary>
     private IEnumerable<(SmbSession Session, SmbConnection Connection)> WaysOfClient() =>
         _session is { } session
@@ -56,7 +56,7 @@ internal sealed partial class SmbOpen : IOpenHolder
     private static IEnumerable<(SmbSession Session, SmbConnection Connection)> Ways(SmbSession session) =>
         session.Channels.Select(channel => (session, channel.Connection));
 
-    // A client that cannot be told has lost what it cached with its connections, but for what waits for it.
+    // An unreachable client has lost its cache with its connections, except for opens that wait for it to reconnect.
     private void GiveUp(Open open)
     {
         if (!IsPersistent)

@@ -3,7 +3,7 @@ using Gateway.Smb.Apple;
 
 namespace Gateway.Smb.Opens;
 
-// What CHANGE_NOTIFY keeps with an open, and how its share shows the file.
+// The CHANGE_NOTIFY state of an open, and how its share shows the file.
 internal sealed partial class SmbOpen
 {
     public DirectoryWatch Changes { get; } = new();

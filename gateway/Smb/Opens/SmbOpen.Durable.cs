@@ -5,7 +5,7 @@ using Gateway.Smb.Trees;
 
 namespace Gateway.Smb.Opens;
 
-// The open without its client: what becomes of a durable one, and how the client comes back.
+// Disconnecting and reconnecting a durable open.
 internal sealed partial class SmbOpen
 {
     private ITimer? _timer;
@@ -13,22 +13,22 @@ internal sealed partial class SmbOpen
     /// <summary>Null unless the open is durable.</summary>
     public DurableGrant? Durable { get; internal set; }
 
-    /// <summary>The application that made the open, whatever client it runs on (MS-SMB2 3.3.5.9.13).</summary>
+    /// <summary>The application that created the open, whatever client it runs on (MS-SMB2 3.3.5.9.13).</summary>
     public Guid? AppInstanceId { get; internal set; }
 
     /// <summary>Null when the application has named none.</summary>
     public UInt128? AppInstanceVersion { get; internal set; }
 
     /// <summary>
-    /// The lease of a persistent open when its client came back. Others break it from that moment on, which the client hears of
-    /// behind the answer: an answer that told of it already would be more than clients understand.
+    /// The lease of a persistent open at the moment of reconnection. Later breaks are sent after the response, because clients do not
+    /// understand a response that already reflects them.
     /// </summary>
     public LeaseView? TakenUp { get; private set; }
 
     /// <summary>It is a row of the volume.</summary>
     public bool IsPersistent => Durable is { IsPersistent: true };
 
-    /// <summary>The client caches the open itself: only then may the open be, or stay, durable (MS-SMB2 3.3.5.9.6).</summary>
+    /// <summary>The client has handle caching: only then may the open be, or stay, durable (MS-SMB2 3.3.5.9.6).</summary>
     public static bool CachesHandle(Open file) =>
         file.Oplock == OplockLevel.Batch || (file.Lease is { } lease && (lease.State & LeaseState.Handle) != 0);
 
@@ -47,9 +47,7 @@ internal sealed partial class SmbOpen
         }
     }
 
-    /// <summary>
-    /// The session or tree ended: true when the open waits for its client from now on, false when it must be closed.
-    /// </summary>
+    /// <summary>Called when the session or tree ends. True if the open now waits for its client, false if it must be closed.</summary>
     internal bool TryDetach(TimeProvider time)
     {
         lock (_sync)
@@ -63,7 +61,7 @@ internal sealed partial class SmbOpen
             _session = null;
             if (durable.IsPersistent)
             {
-                // The file system looks after its time, as for those that outlive the server.
+                // The file system enforces the timeout, as for opens that outlive the server.
                 file.Suspend();
                 return true;
             }
@@ -74,7 +72,7 @@ internal sealed partial class SmbOpen
         }
     }
 
-    /// <summary>The client is back; false when somebody was faster.</summary>
+    /// <summary>Reconnects the open; false if another request got there first.</summary>
     internal bool TryReattach(TreeConnect tree)
     {
         lock (_sync)
@@ -90,7 +88,7 @@ internal sealed partial class SmbOpen
             if (!IsPersistent)
                 return true;
 
-            // Whoever waited for what it caches asks for that now; the client hears of it behind the answer.
+            // Requests that waited for its lease now break it. The break is sent after the response.
             _breaks.Hold();
             if (File!.TryResume(this, tree.Token, out var lease))
             {
@@ -104,7 +102,7 @@ internal sealed partial class SmbOpen
         }
     }
 
-    /// <summary>Forgets a persistent open, which is there for whoever serves the volume next.</summary>
+    /// <summary>Forgets a persistent open, which remains for the volume's next owner.</summary>
     internal void Abandon()
     {
         if (TryEnd())
@@ -112,8 +110,8 @@ internal sealed partial class SmbOpen
     }
 
     /// <summary>
-    /// What goes when its open ends does not wait for anybody: it would seem to be there after all. And a client that is
-    /// gone will not answer the break that somebody waits for.
+    /// An open that deletes its file on close does not stay, because the file would appear to still exist. Nor does one with a break in
+    /// progress, which a disconnected client cannot acknowledge.
     /// </summary>
     private static bool MayStay(Open file) =>
         !file.DeleteOnClose

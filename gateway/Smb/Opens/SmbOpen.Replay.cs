@@ -1,7 +1,7 @@
 
 namespace Gateway.Smb.Opens;
 
-// The answer of the CREATE may have been lost until the client uses the open (MS-SMB2 3.3.1.10, IsReplayEligible).
+// The CREATE response may have been lost until the client uses the open (MS-SMB2 3.3.1.10, IsReplayEligible).
 internal sealed partial class SmbOpen
 {
     private Guid? _createGuid;
@@ -18,8 +18,8 @@ internal sealed partial class SmbOpen
     }
 
     /// <summary>
-    /// The client has used the open: it will not send the CREATE again, but for a persistent one, which stays eligible (MS-SMB2
-    /// 3.3.5.2.10, IsReplayEligible).
+    /// The client has used the open, and so will not replay the CREATE. A persistent open stays eligible (MS-SMB2 3.3.5.2.10,
+    /// IsReplayEligible).
     /// </summary>
     internal void NoteUse()
     {

@@ -10,8 +10,8 @@ namespace Gateway.Smb.Opens;
 
 /// <summary>An open of a client: a file, directory or pipe (MS-SMB2 3.3.1.10).</summary>
 /// <remarks>
-/// Threading: any. Each change of its state is made under its own lock, and only one of those who want to end it gets to.
-/// What a command keeps with an open is in a part of this class of its own.
+/// Threading: any. State changes take the open's own lock, and exactly one caller ends it. The per-open state of each command is in a
+/// separate part of this class.
 /// </remarks>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Each part holds the per-open state of one command.")]
 internal sealed partial class SmbOpen
@@ -61,25 +61,24 @@ internal sealed partial class SmbOpen
         Closed,
     }
 
-    /// <summary>The same for as long as the open lives, also when its client comes back.</summary>
+    /// <summary>Constant for the life of the open, including across reconnects.</summary>
     public FileId Id { get; }
 
-    /// <summary>Whatever tree it came by.</summary>
+    /// <summary>The same for every tree through which the open is connected.</summary>
     public Share Share { get; }
 
     /// <summary>
-    /// Another one after the client of a durable open came back. Not to be asked for of one whose client has not come back
-    /// since the server started.
+    /// Changes when a durable open is reconnected. Must not be read for an open that has not been reconnected since the server started.
     /// </summary>
     public TreeConnect Tree => _tree ?? throw new InvalidOperationException("No client has reconnected the open.");
 
-    /// <summary>It came, or came back, by this tree.</summary>
+    /// <summary>True if the open was created or reconnected through this tree.</summary>
     public bool IsOf(TreeConnect tree) => _tree == tree;
 
     /// <summary>Null while a durable open waits for its client.</summary>
     public SmbSession? Session => _session;
 
-    /// <summary>Of the connection that made it.</summary>
+    /// <summary>The ClientGuid of the connection that created it.</summary>
     public Guid ClientGuid { get; }
 
     /// <summary>Null for a pipe.</summary>
@@ -94,16 +93,16 @@ internal sealed partial class SmbOpen
     /// <summary>What the CREATE did, for its replay.</summary>
     public CreateAction Action { get; private set; }
 
-    /// <summary>What the commands that query and set information keep with it.</summary>
+    /// <summary>The state of the commands that query and set information.</summary>
     public QueryState Queries { get; }
 
     public bool IsDirectory => File is { IsDirectory: true };
 
-    /// <summary>Listings through the open carry what the Finder asks for.</summary>
+    /// <summary>Listings through the open include the Finder's attributes.</summary>
     public bool ReadsAppleAttributes => _session is { ReadsAppleAttributes: true };
 
     /// <summary>
-    /// Runs the action when the open ends, or at once when it has: to end what waits on it. It must not throw.
+    /// Runs the action when the open ends, or immediately if it has ended. Used to cancel waiting requests. The action must not throw.
     /// </summary>
     public void OnClosing(Action action)
     {
@@ -119,7 +118,7 @@ internal sealed partial class SmbOpen
         action();
     }
 
-    /// <summary>Takes back an action of <see cref="OnClosing"/>.</summary>
+    /// <summary>Removes an action of <see cref="OnClosing"/>.</summary>
     public void RemoveClosing(Action action)
     {
         lock (_sync)
@@ -161,7 +160,7 @@ internal sealed partial class SmbOpen
         }
     }
 
-    /// <summary>True for the one caller that ends the open; it goes on with <see cref="TearDownAsync"/>.</summary>
+    /// <summary>True for the one caller that ends the open; it continues with <see cref="TearDownAsync"/>.</summary>
     private bool TryEnd(State? only = null)
     {
         lock (_sync)
@@ -182,7 +181,7 @@ internal sealed partial class SmbOpen
         return File is { } file ? await file.CloseAsync() : FileStatus.Ok;
     }
 
-    /// <summary>Takes a closed open out of everything but the file.</summary>
+    /// <summary>Removes a closed open from everything except the file.</summary>
     private void Leave()
     {
         _table.Remove(this);

@@ -10,9 +10,7 @@ using Gateway.Smb.Trees;
 namespace Gateway.Smb.Opens;
 
 /// <summary>All opens of the server (MS-SMB2 3.3.1.5 GlobalOpenTable).</summary>
-/// <remarks>
-/// Threading: any. Requests find their open without a lock; who belongs to which session is kept under one.
-/// </remarks>
+/// <remarks>Threading: any. Requests find their open without a lock; the per-session sets are under a lock.</remarks>
 internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
 {
     private readonly ConcurrentDictionary<ulong, SmbOpen> _byVolatile = new();
@@ -35,18 +33,18 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
         && open.Session == session
         && (tree is null || open.IsOf(tree));
 
-    /// <summary>The durable open a client comes back for: it names but the persistent half of the id.</summary>
+    /// <summary>The durable open that a client reconnects, identified only by the persistent half of the id.</summary>
     public bool TryGetDurable(ulong persistent, [NotNullWhen(true)] out SmbOpen? open) =>
         _byPersistent.TryGetValue(persistent, out open) && open.Durable is not null;
 
-    /// <summary>Opens that an application made (MS-SMB2 3.3.5.9.13).</summary>
+    /// <summary>Opens that an application created (MS-SMB2 3.3.5.9.13).</summary>
     public IEnumerable<SmbOpen> OfApplication(Guid instance) =>
         _byVolatile.Select(pair => pair.Value).Where(open => open.AppInstanceId == instance);
 
     /// <summary>
-    /// An open that a CREATE is about to fill. TooManyOpenedFiles, or what says that session or tree have ended.
+    /// Adds an open for a CREATE to fill in. Fails with TooManyOpenedFiles, or with the status for a session or tree that has ended.
     /// </summary>
-    /// <param name="tree">What it comes by.</param>
+    /// <param name="tree">The tree of the CREATE.</param>
     /// <param name="open">Null unless Success.</param>
     /// <param name="persistent">The persistent half of its id; null for any.</param>
     public NtStatus TryAdd(TreeConnect tree, out SmbOpen? open, ulong? persistent = null)
@@ -67,7 +65,7 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
             _byVolatile[added.Id.Volatile] = added;
         }
 
-        // Looked at only now: who ends them from here on finds the open.
+        // Checked only after adding, so that a concurrent end of the session or tree finds the open.
         if (session.State != SmbSessionState.Ended && !tree.IsDisconnected)
         {
             open = added;
@@ -78,7 +76,7 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
         return tree.IsDisconnected ? NtStatus.NetworkNameDeleted : NtStatus.UserSessionDeleted;
     }
 
-    /// <summary>Takes a persistent open of an earlier epoch, for its client to come back to.</summary>
+    /// <summary>Adopts a persistent open of an earlier epoch, so that its client can reconnect.</summary>
     public void Adopt(Open file, PersistentGrant grant, Share share)
     {
         var adopted = new SmbOpen(this, NewId(grant.Id), share, file, grant);
@@ -97,8 +95,8 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
     }
 
     /// <summary>
-    /// The client of a durable open comes back through this tree. ObjectNameNotFound when somebody was faster; otherwise what
-    /// says that session or tree have ended meanwhile, and the open waits on.
+    /// Reconnects a durable open through this tree. Returns ObjectNameNotFound if another request got there first. If the session or tree
+    /// has ended meanwhile, returns the status for that, and the open keeps waiting.
     /// </summary>
     public async ValueTask<NtStatus> ReattachAsync(SmbOpen open, TreeConnect tree)
     {
@@ -112,7 +110,7 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
             opens.Add(open);
         }
 
-        // Looked at only now, as for new ones: nobody would end it any more, nor its client come back for it.
+        // Checked only now, as for new opens. Otherwise the open could neither be closed nor reconnected.
         if (tree.Session.State != SmbSessionState.Ended && !tree.IsDisconnected)
             return NtStatus.Success;
 
@@ -127,8 +125,7 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
     public ValueTask EndAsync(SmbSession session, bool keepsDurable) => EndAsync(session, _ => true, keepsDurable);
 
     /// <summary>
-    /// The volume is no longer served here: what waits for its client is closed too, but persistent opens, which are there for
-    /// whoever serves it next.
+    /// The volume is no longer served here. Disconnected opens are closed too, except persistent ones, which remain for the next owner.
     /// </summary>
     public async ValueTask EndAsync(FileTree volume)
     {
@@ -140,7 +137,7 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
         }
     }
 
-    /// <summary>Shares with these names are no more: opens by them that wait for their client are closed, persistent or not.</summary>
+    /// <summary>Closes the disconnected opens of removed shares, persistent or not.</summary>
     public async ValueTask EndAwayAsync(IReadOnlySet<string> shares)
     {
         foreach (var (_, open) in _byVolatile)
@@ -197,7 +194,7 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
             _ofSessions.Remove(session);
     }
 
-    /// <summary>An id that no open has; a given persistent half is none's already.</summary>
+    /// <summary>An unused id. A given persistent half must not be in use.</summary>
     private FileId NewId(ulong? persistent)
     {
         while (true)

@@ -5,8 +5,8 @@ using Gateway.Users;
 
 namespace Gateway.Smb.Pipes;
 
-/// <summary>What SIDs are called and whom names mean: the users, every other uid and gid by its number, and who is well known.</summary>
-/// <remarks>Made for one call from the accounts of that moment. Immutable.</remarks>
+/// <summary>Maps between SIDs and names: users, every other uid and gid by its number, and well-known SIDs.</summary>
+/// <remarks>A snapshot of the accounts, built for one call. Immutable.</remarks>
 internal sealed class AccountNames(string domain, SidMap sids, IReadOnlyList<LocalAccount> accounts)
 {
     private const string UserPrefix = "user-";
@@ -28,10 +28,10 @@ internal sealed class AccountNames(string domain, SidMap sids, IReadOnlyList<Loc
         new("BUILTIN", WellKnownSids.Guests, "Guests", SidNameUse.Alias),
     ];
 
-    /// <summary>Groups that Linux has everywhere; 100 is whose everything is unless somebody says otherwise (ADR 11).</summary>
+    /// <summary>Groups that exist on every Linux system. 100 is the default group of files (ADR 11).</summary>
     private static readonly (string Name, uint Gid)[] Groups = [("root-group", 0), ("users-group", 100)];
 
-    /// <summary>Null when nobody here has the SID.</summary>
+    /// <summary>Null for an unknown SID.</summary>
     public NamedSid? Find(Sid sid)
     {
         if (sid.Equals(sids.Domain)) return OfDomain;
@@ -40,7 +40,7 @@ internal sealed class AccountNames(string domain, SidMap sids, IReadOnlyList<Loc
         return Array.Find(WellKnown, known => known.Sid.Equals(sid));
     }
 
-    /// <summary>Looks a name up, with or without a domain in front or, as in mail, behind. Null when it means nobody.</summary>
+    /// <summary>Looks up a name: plain, with a domain prefix, or as name@domain. Null if it is unknown.</summary>
     public NamedSid? Find(string name)
     {
         var (inDomain, account) = Split(name);
@@ -48,11 +48,11 @@ internal sealed class AccountNames(string domain, SidMap sids, IReadOnlyList<Loc
             Same(each.Name, account) && (inDomain.Length == 0 || Same(each.Domain, inDomain)));
         if (known is not null) return known;
 
-        // Somebody may be called by a mail address.
+        // A user name may be an email address.
         if (inDomain.Length > 0 && !Same(inDomain, domain)) return FindUser(name);
         if (account.Length == 0) return inDomain.Length == 0 ? null : OfDomain;
 
-        // A user may be called as the server is, and is meant then.
+        // A user with the same name as the server takes precedence.
         return FindAccount(account) ?? (inDomain.Length == 0 && Same(account, domain) ? OfDomain : null);
     }
 
@@ -122,7 +122,7 @@ internal sealed class AccountNames(string domain, SidMap sids, IReadOnlyList<Loc
     }
 }
 
-/// <summary>A SID and its name. Of a domain itself, the name is empty.</summary>
+/// <summary>A SID and its name. For a domain, the name is empty.</summary>
 internal sealed record NamedSid(string Domain, Sid Sid, string Name, SidNameUse Use)
 {
     /// <summary>The SID of the domain: without the last part, which is the account's.</summary>

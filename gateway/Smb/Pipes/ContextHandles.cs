@@ -2,8 +2,8 @@ using Gateway.Protocol.Lsarpc;
 
 namespace Gateway.Smb.Pipes;
 
-/// <summary>The context handles of one association. They stand for nothing but that they were opened.</summary>
-/// <remarks>Not safe for use by two threads at a time. A handle is good in its association only, so it needs no secret.</remarks>
+/// <summary>The context handles of one association. They have no state.</summary>
+/// <remarks>Not thread-safe. A handle is valid only in its association, so it need not be unguessable.</remarks>
 internal sealed class ContextHandles
 {
     private readonly HashSet<Guid> _open = [];

@@ -7,9 +7,9 @@ internal interface IRpcInterface
 {
     DceSyntax Syntax { get; }
 
-    /// <summary>May be bound by who has no name.</summary>
+    /// <summary>Anonymous callers may bind it.</summary>
     bool AllowsAnonymous { get; }
 
-    /// <summary>Carries out a call: <see cref="DceFaultStatus.None"/> when its reply was written.</summary>
+    /// <summary>Executes a call. Returns <see cref="DceFaultStatus.None"/> when its reply was written.</summary>
     ValueTask<DceFaultStatus> CallAsync(PipeCall call, CancellationToken cancellation);
 }

@@ -3,7 +3,9 @@ using Gateway.Protocol.Srvsvc;
 
 namespace Gateway.Smb.Pipes;
 
-/// <summary>What the pipes tell of the server: so that they need not know it, and can be tested without one.</summary>
+/// <summary>
+/// The server information that the pipes report. It decouples them from the server, so that they can be tested without one.
+/// </summary>
 internal interface IServerDirectory
 {
     /// <summary>NetBIOS style; also the name of the domain its accounts are in.</summary>
@@ -17,10 +19,10 @@ internal interface IServerDirectory
 
     TimeProvider Time { get; }
 
-    /// <summary>Who has no name may list the shares.</summary>
+    /// <summary>Anonymous callers may list the shares.</summary>
     bool AllowsAnonymousList { get; }
 
-    /// <summary>All shares, those in it that are not shown to users by their kind.</summary>
+    /// <summary>All shares, including those whose type hides them from users.</summary>
     IReadOnlyList<ShareEntry> ListShares();
 
     IReadOnlyList<SessionEntry> ListSessions();

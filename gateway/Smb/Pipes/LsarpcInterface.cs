@@ -53,7 +53,7 @@ internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterfac
     {
         if (!OpenPolicyRequest.TryParse(call.Stub.Span, named, out _)) return DceFaultStatus.BadStubData;
 
-        // What the handle may do is decided by what there is to do: reading only.
+        // The requested access is ignored, because all operations are read-only.
         var handle = call.Handles.Open();
         (handle ?? default).Write(call.Reply);
         return Done(call, handle is null ? NtStatus.InsufficientResources : NtStatus.Success);
@@ -99,7 +99,7 @@ internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterfac
             var found = Sid.TryParse(bytes, out var sid, out _) ? names.Find(sid) : null;
             if (found is not null) mapped++;
 
-            // Who is not known is called by the SID, as MS-LSAT 3.1.4.9 has it.
+            // An unknown SID is its own name, as MS-LSAT 3.1.4.9 specifies.
             results.Add(found is null
                 ? new TranslatedName(SidNameUse.Unknown, sid.ToString(), ReferencedDomains.None)
                 : new TranslatedName(found.Use, found.Name, domains.Add(found.Domain, found.DomainSid.ToBytes())));

@@ -3,10 +3,10 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Pipes;
 
-/// <summary>One open of a named pipe in message mode: what is written are calls, what is read are their answers.</summary>
+/// <summary>One open of a named pipe in message mode: the client writes calls and reads their replies.</summary>
 /// <remarks>
-/// Threading: any. Writes are carried out one after the other, in the order they came in; reads that find nothing wait for
-/// the next answer, or for the end of the pipe. The queue of answers is bounded by refusing calls while it is long.
+/// Threading: any. Writes are executed one at a time, in order of arrival. A read that finds nothing waits for the next reply, or for the
+/// end of the pipe. Calls are refused while the queue of replies is long, which bounds it.
 /// </remarks>
 internal sealed class Pipe : IDisposable
 {
@@ -72,7 +72,7 @@ internal sealed class Pipe : IDisposable
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            // A call without an answer: the association cannot go on.
+            // A call without a reply breaks the association.
             Add([], isIntact: false);
             return NtStatus.Cancelled;
         }

@@ -3,7 +3,7 @@ using Gateway.Smb.Sessions;
 
 namespace Gateway.Smb.Pipes;
 
-/// <summary>Who calls through a pipe.</summary>
+/// <summary>The caller of a pipe.</summary>
 internal sealed record PipeCaller(string UserName, SecurityToken Token)
 {
     public bool IsAnonymous => Token.IsAnonymous;

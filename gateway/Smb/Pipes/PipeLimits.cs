@@ -1,18 +1,18 @@
 namespace Gateway.Smb.Pipes;
 
-/// <summary>Bounds on what clients can make pipes hold.</summary>
+/// <summary>Limits on the resources that clients can hold through pipes.</summary>
 internal static class PipeLimits
 {
     /// <summary>Open pipes of the server. A client has one or two at a time.</summary>
     public const int PipesMax = 4096;
 
-    /// <summary>Bytes of a PDU we send or ask to be sent: what Windows and Samba say.</summary>
+    /// <summary>The PDU size that we send and advertise, as Windows and Samba do.</summary>
     public const int FragmentBytes = 4280;
 
-    /// <summary>Bytes of a PDU that is accepted: some clients begin with their own idea of it.</summary>
+    /// <summary>The largest accepted PDU. Some clients start with their own size.</summary>
     public const int FragmentBytesMax = 5840;
 
-    /// <summary>Bytes of a PDU that every client must take, MS-RPCE 3.3.1.5.3 (MustRecvFragSize).</summary>
+    /// <summary>The PDU size that every client must accept, MS-RPCE 3.3.1.5.3 (MustRecvFragSize).</summary>
     public const int FragmentBytesMin = 1432;
 
     /// <summary>Bytes of the parameters of one call, all fragments together.</summary>
@@ -21,6 +21,6 @@ internal static class PipeLimits
     /// <summary>Interfaces bound in one association, and context handles open in it.</summary>
     public const int ContextsMax = 32;
 
-    /// <summary>Bytes of answers that may wait to be read before no more calls are taken.</summary>
+    /// <summary>The bytes of unread replies at which further calls are refused.</summary>
     public const int UnreadBytesMax = 64 << 10;
 }

@@ -2,5 +2,5 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Pipes;
 
-/// <summary>What a read of a pipe gave: a message, or with BUFFER_OVERFLOW as much of it as there was room for.</summary>
+/// <summary>The result of reading a pipe: a message or, with BUFFER_OVERFLOW, the part of it that fit.</summary>
 internal readonly record struct PipeReading(NtStatus Status, int Bytes);

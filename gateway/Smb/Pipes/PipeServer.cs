@@ -3,7 +3,7 @@ using Gateway.Protocol.Smb2;
 namespace Gateway.Smb.Pipes;
 
 /// <summary>The named pipes of IPC$ and the interfaces behind them.</summary>
-/// <remarks>Threading: any. As on Windows, an association may bind any of the interfaces, whichever pipe it came by.</remarks>
+/// <remarks>Threading: any. As on Windows, an association may bind any of the interfaces, whichever pipe it uses.</remarks>
 internal sealed class PipeServer(IServerDirectory directory)
 {
     private const string Prefix = "PIPE\\";
@@ -19,8 +19,8 @@ internal sealed class PipeServer(IServerDirectory directory)
     public static bool Exists(string name) => Find(name) is not null;
 
     /// <summary>
-    /// Opens a pipe: OBJECT_NAME_NOT_FOUND for one that is not there. Who came without a name gets only the pipe by which
-    /// shares are listed, and only where that is allowed.
+    /// Opens a pipe; OBJECT_NAME_NOT_FOUND if it does not exist. Anonymous callers get only the pipe that lists shares, and only if that is
+    /// allowed.
     /// </summary>
     public NtStatus TryOpen(string name, PipeCaller caller, out Pipe? pipe)
     {

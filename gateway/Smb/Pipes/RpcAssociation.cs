@@ -4,12 +4,12 @@ namespace Gateway.Smb.Pipes;
 
 /// <summary>The server's side of one association of connection-oriented DCE/RPC, C706 chapter 12 and MS-RPCE 3.3.1.</summary>
 /// <remarks>
-/// Not safe for use by two threads at a time: its pipe calls it for one message after the other. No authentication: the
-/// SMB session has proved who calls, and signs or encrypts what is said.
+/// Not thread-safe: its pipe passes it one message at a time. It does no authentication: the SMB session has authenticated the caller, and
+/// signs or encrypts the traffic.
 /// </remarks>
 internal sealed class RpcAssociation(IReadOnlyList<IRpcInterface> interfaces, PipeCaller caller, string port)
 {
-    /// <summary>Nothing is shared between associations, so one group id is as good as another; 0 would mean none.</summary>
+    /// <summary>Nothing is shared between associations, so any group id will do; 0 would mean none.</summary>
     private const uint Group = 0x000053F0;
 
     private readonly Dictionary<ushort, IRpcInterface> _contexts = [];
@@ -20,8 +20,7 @@ internal sealed class RpcAssociation(IReadOnlyList<IRpcInterface> interfaces, Pi
     private CallInProgress? _call;
 
     /// <summary>
-    /// Takes bytes of the client and adds PDUs that answer them. False when the client broke the protocol: then nothing more
-    /// can be said.
+    /// Processes bytes from the client and adds the response PDUs. False on a protocol violation, which ends the association.
     /// </summary>
     public async ValueTask<bool> ReceiveAsync(ReadOnlyMemory<byte> input, List<byte[]> answers, CancellationToken cancellation)
     {
@@ -158,7 +157,7 @@ internal sealed class RpcAssociation(IReadOnlyList<IRpcInterface> interfaces, Pi
         return true;
     }
 
-    /// <summary>A call whose fragments come in.</summary>
+    /// <summary>A call whose fragments are still arriving.</summary>
     private sealed class CallInProgress(uint id, ushort contextId, ushort operation)
     {
         private byte[] _stub = [];
@@ -169,7 +168,7 @@ internal sealed class RpcAssociation(IReadOnlyList<IRpcInterface> interfaces, Pi
 
         public ushort Operation { get; } = operation;
 
-        /// <summary>What came beyond the bound was not kept.</summary>
+        /// <summary>The data beyond the limit was discarded.</summary>
         public bool IsTooLong { get; private set; }
 
         public ReadOnlyMemory<byte> Stub => _stub;

@@ -5,14 +5,14 @@ using Gateway.Smb.Trees;
 
 namespace Gateway.Smb.Pipes;
 
-/// <summary>What the pipes tell of a running server.</summary>
+/// <summary>The information that the pipes report about a running server.</summary>
 internal sealed class SmbServerDirectory(SmbServer server) : IServerDirectory
 {
     public string ServerName => server.Options.ServerName;
 
     public string Comment => "Nasgate";
 
-    /// <summary>Member of no domain; this is what Windows calls the place by default.</summary>
+    /// <summary>The server is in no domain. This is the default workgroup name of Windows.</summary>
     public string Workgroup => "WORKGROUP";
 
     public SidMap Sids => server.Sids;
@@ -46,7 +46,7 @@ internal sealed class SmbServerDirectory(SmbServer server) : IServerDirectory
             IsListed = share.IsListed || share.Type == ShareType.Pipe,
             Remark = share.Comment,
 
-            // Where the files are is nobody's business; that they are on a drive is what programs expect.
+            // The real location is not disclosed, but programs expect a path on a drive.
             Path = share.Type == ShareType.Pipe ? "" : "C:\\" + share.Name,
             Options = (share.EncryptData ? ShareOptions.EncryptData : ShareOptions.None)
                 | (share.IsAccessBased ? ShareOptions.AccessBasedEnumeration : ShareOptions.None),

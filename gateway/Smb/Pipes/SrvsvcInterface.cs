@@ -3,8 +3,8 @@ using Gateway.Protocol.Srvsvc;
 
 namespace Gateway.Smb.Pipes;
 
-/// <summary>The Server Service, MS-SRVS 3.1.4: which shares there are, what the server is, who is on it.</summary>
-/// <remarks>It tells and does not change: shares are made by the command line, and sessions end by themselves.</remarks>
+/// <summary>The Server Service, MS-SRVS 3.1.4: shares, server information and sessions.</summary>
+/// <remarks>Read-only: shares are managed by the command line, and sessions end by themselves.</remarks>
 internal sealed class SrvsvcInterface(IServerDirectory directory) : IRpcInterface
 {
     public DceSyntax Syntax => SrvsvcProtocol.Syntax;
@@ -43,7 +43,7 @@ internal sealed class SrvsvcInterface(IServerDirectory directory) : IRpcInterfac
     private static bool IsForAnonymous(SrvsvcOperation operation) => operation
         is SrvsvcOperation.ShareEnum or SrvsvcOperation.ShareEnumSticky or SrvsvcOperation.ShareGetInfo or SrvsvcOperation.ServerGetInfo;
 
-    /// <summary>Whether the level of a share is known, and for who asks.</summary>
+    /// <summary>Checks that the information level is supported, and allowed for the caller.</summary>
     private static Win32Error CheckLevel(PipeCall call, uint level, Func<uint, bool> isKnown, Func<uint, bool> isPublic)
     {
         if (!isKnown(level)) return Win32Error.InvalidLevel;
@@ -92,7 +92,7 @@ internal sealed class SrvsvcInterface(IServerDirectory directory) : IRpcInterfac
         return DceFaultStatus.None;
     }
 
-    /// <summary>Everybody sees his own sessions, an administrator those of all.</summary>
+    /// <summary>Users see their own sessions, and administrators see all.</summary>
     private DceFaultStatus SessionEnum(PipeCall call)
     {
         if (!EnumRequest.TryParse(call.Stub.Span, 3, out var request)) return DceFaultStatus.BadStubData;
@@ -128,7 +128,7 @@ internal sealed class SrvsvcInterface(IServerDirectory directory) : IRpcInterfac
     private static DceFaultStatus NameValidate(PipeCall call) =>
         NameValidateRequest.TryParse(call.Stub.Span, out var request) ? Status(call, request.Check()) : DceFaultStatus.BadStubData;
 
-    /// <summary>An enumeration of what is no business of who asks: opens and connections of others.</summary>
+    /// <summary>An enumeration that is hidden from the caller: the opens and connections of other users.</summary>
     private static DceFaultStatus Refused(PipeCall call, int names)
     {
         if (!EnumRequest.TryParse(call.Stub.Span, names, out var request)) return DceFaultStatus.BadStubData;

@@ -27,7 +27,7 @@ internal sealed class WkssvcInterface(IServerDirectory directory) : IRpcInterfac
             return DceFaultStatus.None;
         }
 
-        // How many users there are is told to administrators only (MS-WKST 3.2.4.1).
+        // Only administrators get the number of users (MS-WKST 3.2.4.1).
         var isTold = request.Level < 102 || call.Caller.IsAdministrator;
         if (isTold)
         {

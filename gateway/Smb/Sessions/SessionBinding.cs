@@ -5,11 +5,13 @@ using Gateway.Smb.Connections;
 
 namespace Gateway.Smb.Sessions;
 
-/// <summary>A session gets a further connection (MS-SMB2 3.3.5.5, 3.3.5.5.2).</summary>
+/// <summary>Binds a session to an additional connection (MS-SMB2 3.3.5.5, 3.3.5.5.2).</summary>
 internal static class SessionBinding
 {
     /// <summary>Whether the session the request names may be bound to its connection.</summary>
-    /// <remarks>The order is that of Windows: which of several reasons is told matters to its test suite.</remarks>
+    /// <remarks>
+    /// The checks run in the same order as on Windows, because its test suite expects a specific status when several apply.
+    /// </remarks>
     public static NtStatus Check(SmbRequest request, out SmbSession? session)
     {
         session = null;
@@ -32,7 +34,7 @@ internal static class SessionBinding
 
     private static NtStatus CheckConnection(Negotiation connection, SmbSession session)
     {
-        // GMAC needs it on all channels: its nonces are the message ids of one connection.
+        // GMAC must be used on all channels or none: its nonces are the message ids of one connection.
         var ofSession = session.Negotiation.SigningAlgorithm;
         if (connection.SigningAlgorithm != ofSession && ofSession == Smb2SigningAlgorithm.AesGmac)
             return NtStatus.RequestOutOfSequence;
@@ -45,7 +47,7 @@ internal static class SessionBinding
             : NtStatus.InvalidParameter;
     }
 
-    /// <summary>The user has proved who it is: it must be the one the session has.</summary>
+    /// <summary>The authenticated user must be the session's user.</summary>
     public static NtStatus Complete(SmbRequest request, SetupInProgress setup, LogonStep step)
     {
         var session = setup.Session;

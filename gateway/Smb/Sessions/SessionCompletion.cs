@@ -20,7 +20,7 @@ internal static class SessionCompletion
         };
         if (status != NtStatus.Success) return status;
 
-        // Asked once the session can be found: whoever revokes the user from here on ends it.
+        // Checked after the session is in the table, so that a concurrent revocation finds and ends it.
         if (!request.Server.IsCurrent(user))
         {
             await request.Server.EndSessionAsync(session, keepsDurable: false);
@@ -79,8 +79,8 @@ internal static class SessionCompletion
             && other.IsOfUser(user)
             && other.Channels.Any(channel => !channel.Connection.IsLeft));
 
-    // The keys stay (MS-SMB2 3.3.5.5.3); the rights are those of the user as it is now, also when it has no name any more:
-    // it keeps what it has open and gets at no other share.
+    // The keys are kept (MS-SMB2 3.3.5.5.3), and the rights become those of the new logon. A session that turns anonymous keeps its opens,
+    // but cannot connect to other shares.
     private static NtStatus Reauthenticate(SmbRequest request, SmbSession session, AuthenticatedUser user)
     {
         if (!session.TryReplaceUser(user, request.Server.TokenOf(user, session))) return NtStatus.UserSessionDeleted;

@@ -2,7 +2,7 @@ using Gateway.Protocol.Smb2;
 
 namespace Gateway.Smb.Sessions;
 
-/// <summary>SESSION_SETUP: a user proves who it is, once for a session and again for each further connection (MS-SMB2 3.3.5.5).</summary>
+/// <summary>SESSION_SETUP: authenticates a user, once per session and again for each additional connection (MS-SMB2 3.3.5.5).</summary>
 internal static class SessionSetup
 {
     public static async ValueTask<NtStatus> RunAsync(SmbRequest request)
@@ -57,7 +57,7 @@ internal static class SessionSetup
             var binds = (asked.Flags & SessionSetupFlags.Binding) != 0;
             if (binds != (known.Kind == SetupKind.Bind)) return NtStatus.RequestNotAccepted;
 
-            // Each request of a binding shows that the client has the session's key, not the first alone.
+            // Every request of a binding, not only the first, must be signed with the session key.
             return !binds || request.IsElementVerified ? NtStatus.Success : NtStatus.AccessDenied;
         }
 
@@ -100,7 +100,7 @@ internal static class SessionSetup
 
     private static async ValueTask FailAsync(SetupInProgress setup)
     {
-        // A user who does not prove it again is out; a connection that was not let join changes nothing.
+        // A failed reauthentication ends the session. A failed binding changes nothing.
         if (setup.Kind == SetupKind.Reauthenticate)
             await setup.Session.Server.EndSessionAsync(setup.Session, keepsDurable: false);
         else

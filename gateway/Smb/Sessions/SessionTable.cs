@@ -15,13 +15,10 @@ internal sealed class SessionTable
 
     public int Count => _sessions.Count;
 
-    /// <summary>A number of the moment: sessions come and go meanwhile.</summary>
+    /// <summary>A momentary view: sessions begin and end concurrently.</summary>
     public IEnumerable<SmbSession> All => _sessions.Values;
 
-    /// <summary>
-    /// The sessions of a client, by its ClientGuid, in the order in which they were begun; none for a client of SMB 2.0.2, which
-    /// has no such name.
-    /// </summary>
+    /// <summary>The sessions of a client, by ClientGuid, oldest first. None for an SMB 2.0.2 client, which has no ClientGuid.</summary>
     public ImmutableArray<SmbSession> OfClient(Guid client) =>
         _ofClients.TryGetValue(client, out var sessions) ? sessions : [];
 
@@ -32,8 +29,8 @@ internal sealed class SessionTable
         _sessions.TryGetValue(id, out session) || _ending.TryGetValue(id, out session);
 
     /// <summary>
-    /// Adds the session made for a new id. Ids are random and tell nothing; they have 32 bits, as those of other servers do
-    /// and some clients take for granted.
+    /// Adds a session with a new id. Ids are random and reveal nothing. They have 32 bits, as on other servers, because some clients assume
+    /// that.
     /// </summary>
     public SmbSession Add(Func<ulong, SmbSession> make)
     {
@@ -53,7 +50,7 @@ internal sealed class SessionTable
         }
     }
 
-    /// <summary>The session is found no more, but by who waits for its end.</summary>
+    /// <summary>The session can no longer be found, except by callers that wait for its end.</summary>
     public void BeginEnd(SmbSession session)
     {
         _ending[session.Id] = session;

@@ -7,13 +7,13 @@ namespace Gateway.Smb.Sessions;
 /// <summary>What a sequence of SESSION_SETUP requests is for.</summary>
 internal enum SetupKind
 {
-    /// <summary>A session is made.</summary>
+    /// <summary>Creates a session.</summary>
     New,
 
-    /// <summary>A session of another connection is to use this one too.</summary>
+    /// <summary>Binds a session of another connection to this one.</summary>
     Bind,
 
-    /// <summary>The user proves once more who it is.</summary>
+    /// <summary>Authenticates the user again.</summary>
     Reauthenticate,
 }
 
@@ -31,12 +31,12 @@ internal sealed class SetupInProgress(SmbSession session, SetupKind kind, LogonE
     /// <summary>Session.PreauthIntegrityHashValue; 3.1.1 only.</summary>
     public PreauthHash? Transcript { get; } = transcript;
 
-    /// <summary>Requests of the sequence come one after the other: false while one is being answered.</summary>
+    /// <summary>Requests of the sequence are serialized: false while one is in progress.</summary>
     public bool TryEnter() => Interlocked.Exchange(ref _busy, 1) == 0;
 
     public void Exit() => Volatile.Write(ref _busy, 0);
 
-    /// <summary>What answers are signed with until the end of the sequence; null while there is no key.</summary>
+    /// <summary>The signer of responses until the sequence ends; null while there is no key.</summary>
     public Smb2Signer? SignerOn(SmbConnection connection) => Kind switch
     {
         SetupKind.New => null,
@@ -44,7 +44,7 @@ internal sealed class SetupInProgress(SmbSession session, SetupKind kind, LogonE
         _ => Session.ChannelOf(connection)?.Signer,
     };
 
-    /// <summary>The sequence ends without success: of a new session nothing is left.</summary>
+    /// <summary>Ends a failed sequence. A new session is discarded.</summary>
     public void Abandon()
     {
         if (Kind == SetupKind.New && Session.TryEnd()) Session.Server.Sessions.Remove(Session);

@@ -8,7 +8,7 @@ using Gateway.Users;
 
 namespace Gateway.Smb.Sessions;
 
-/// <summary>A user who has logged on, or is about to (MS-SMB2 3.3.1.8).</summary>
+/// <summary>An established session, or one that is being set up (MS-SMB2 3.3.1.8).</summary>
 /// <remarks>
 /// Threading: any. User and keys are set once, before the session is <see cref="SmbSessionState.Valid"/>; channels and trees
 /// are replaced, never changed.
@@ -25,7 +25,7 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
 
     public SmbServer Server { get; } = connection.Server;
 
-    /// <summary>What the connection it was set up on had agreed; the connections bound to it have the same.</summary>
+    /// <summary>The parameters of the connection on which it was set up. Bound connections have the same.</summary>
     public Negotiation Negotiation { get; } = connection.Negotiation;
 
     public Smb2Dialect Dialect => Negotiation.Dialect;
@@ -34,21 +34,21 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
 
     public SmbSessionState State => _state;
 
-    /// <summary>Who has logged on; not to be asked for before.</summary>
+    /// <summary>The authenticated user. Must not be read before logon.</summary>
     public AuthenticatedUser User => Volatile.Read(ref _identity)!.User;
 
     public string UserName => User.Name;
 
-    /// <summary>Who the user is to access checks. Made with each log-on.</summary>
+    /// <summary>The user's identity for access checks. Created at each logon.</summary>
     public SecurityToken Token => Volatile.Read(ref _identity)!.Token;
 
-    /// <summary>Let in without a name, for the list of shares only.</summary>
+    /// <summary>An anonymous session, which may only list the shares.</summary>
     public bool IsAnonymous => User.IsAnonymous;
 
     /// <summary>When the session was begun, as a timestamp of the clock.</summary>
     public long BeganTimestamp { get; } = connection.Server.Time.GetTimestamp();
 
-    /// <summary>Where the client that began it is.</summary>
+    /// <summary>The address of the client that began it.</summary>
     public IPAddress ClientAddress { get; } = connection.Remote.Address;
 
     /// <summary>Every request must be signed or encrypted.</summary>
@@ -58,21 +58,20 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
     public bool EncryptData { get; internal set; }
 
     /// <summary>
-    /// The client is macOS, as the AAPL context of a CREATE said: copies of whole files, modes in access control lists,
-    /// and renames of directories with open files are agreed on.
+    /// The client negotiated AAPL in a CREATE. This enables whole-file copies, modes in ACLs, and renames of directories with open files.
     /// </summary>
     public bool IsApple { get; set; }
 
-    /// <summary>Listings carry what the Finder asks for; agreed in the AAPL context of a CREATE.</summary>
+    /// <summary>Listings include the Finder's attributes, as negotiated in the AAPL context of a CREATE.</summary>
     public bool ReadsAppleAttributes { get; set; }
 
     /// <summary>For protocols in a pipe.</summary>
     public ReadOnlyMemory<byte> ApplicationKey { get; private set; }
 
-    /// <summary>Opens what the client sealed; null without encryption.</summary>
+    /// <summary>Decrypts requests; null without encryption.</summary>
     public Smb2Cipher? Decryptor { get; private set; }
 
-    /// <summary>Seals what the server sends; null without encryption.</summary>
+    /// <summary>Encrypts responses; null without encryption.</summary>
     public Smb2Cipher? Encryptor { get; private set; }
 
     /// <summary>Trees by id.</summary>
@@ -94,7 +93,7 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
         return null;
     }
 
-    // What follows belongs to session setup, logoff and the end of connections.
+    // The members below belong to session setup, logoff and connection teardown.
 
     /// <summary>Session.SigningKey: of the connection it was set up on, and of those that are about to be bound.</summary>
     internal Smb2Signer? Signer { get; private set; }
@@ -113,7 +112,7 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
     internal bool IsOfUser(AuthenticatedUser user) =>
         Volatile.Read(ref _identity) is { } identity && identity.User.Name == user.Name && identity.User.Uid == user.Uid;
 
-    /// <summary>The user has logged on again; false when the session has ended.</summary>
+    /// <summary>Replaces the user after a reauthentication; false if the session has ended.</summary>
     internal bool TryReplaceUser(AuthenticatedUser user, SecurityToken token)
     {
         lock (_gate)
@@ -177,7 +176,7 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
         }
     }
 
-    /// <summary>Forgets the connections; returns those that there were.</summary>
+    /// <summary>Removes and returns all channels.</summary>
     internal IReadOnlyList<SmbChannel> ClearChannels()
     {
         lock (_gate)
@@ -191,10 +190,10 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
     private sealed record Identity(AuthenticatedUser User, SecurityToken Token);
 }
 
-/// <summary>Where in its life a session is (MS-SMB2 3.3.1.8 State).</summary>
+/// <summary>The state of a session (MS-SMB2 3.3.1.8 State).</summary>
 internal enum SmbSessionState
 {
-    /// <summary>The user has not proved who it is.</summary>
+    /// <summary>The user is not authenticated yet.</summary>
     InProgress,
     Valid,
 

@@ -40,12 +40,12 @@ internal sealed record Share
     public bool IsApple { get; init; } = true;
 
     /// <summary>
-    /// macOS may read and set permission bits (NFS_ACE). It then sets those of its umask on everything that it creates, in place of what
-    /// the directory passes on.
+    /// macOS may read and set permission bits (NFS_ACE). It then applies its umask to everything that it creates, instead of the inherited
+    /// permissions.
     /// </summary>
     public bool HasAppleModes { get; init; }
 
-    /// <summary>Users pass through directories whatever their Windows access control lists say. Permission bits still count.</summary>
+    /// <summary>Users may traverse directories regardless of their Windows ACLs. Permission bits still apply.</summary>
     public bool BypassesTraversal { get; init; }
 
     /// <summary>macOS may offer the share for backups.</summary>
@@ -64,7 +64,7 @@ internal sealed record Share
     public bool IsAccessBased { get; init; }
 
     /// <summary>
-    /// An access list that a client sets with SE_DACL_AUTO_INHERITED keeps that mark. Otherwise it keeps the mark only together with
+    /// An ACL that a client sets with SE_DACL_AUTO_INHERITED keeps that flag. Otherwise it keeps the flag only together with
     /// SE_DACL_AUTO_INHERIT_REQ, as on Windows (MS-DTYP 2.5.3.4.2).
     /// </summary>
     public bool KeepsAutoInherited { get; init; }

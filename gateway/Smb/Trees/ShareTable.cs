@@ -5,8 +5,8 @@ using Gateway.FileSystem.Trees;
 namespace Gateway.Smb.Trees;
 
 /// <summary>
-/// The shares of the server by name, case ignored, as far as their volumes are here; IPC$ is always among them (MS-SMB2
-/// 3.3.1.5 ShareList).
+/// The shares of the server by name, case-insensitive, for the volumes that are served here; IPC$ is always among them (MS-SMB2 3.3.1.5
+/// ShareList).
 /// </summary>
 /// <remarks>Any thread: shares come and go while requests run.</remarks>
 internal sealed class ShareTable
@@ -19,27 +19,27 @@ internal sealed class ShareTable
     public ShareTable(IEnumerable<Share> shares) => _state = new State(
         [.. shares, new Share { Name = PipeShareName, Comment = "Remote IPC", Type = ShareType.Pipe }]);
 
-    /// <summary>In the order they came.</summary>
+    /// <summary>In the order in which they were added.</summary>
     public IReadOnlyCollection<Share> All => _state.All;
 
     public bool TryFind(string name, [NotNullWhen(true)] out Share? share) => _state.ByName.TryGetValue(name, out share);
 
-    /// <summary>Further shares; their names are not taken.</summary>
+    /// <summary>Adds shares whose names are not in use.</summary>
     public void Add(IEnumerable<Share> shares)
     {
         lock (_gate) _state = new State([.. _state.All, .. shares]);
     }
 
-    /// <summary>These in place of all that have files.</summary>
+    /// <summary>Replaces all file shares with these.</summary>
     public void Replace(IEnumerable<Share> shares)
     {
         lock (_gate) _state = new State([.. _state.All.Where(share => share.Type == ShareType.Pipe), .. shares]);
     }
 
-    /// <summary>Whether it is still there, and not another one under its name.</summary>
+    /// <summary>True if this share still exists, and has not been replaced by another of the same name.</summary>
     public bool Has(Share share) => TryFind(share.Name, out var found) && ReferenceEquals(found, share);
 
-    /// <summary>The shares of a volume are no longer here.</summary>
+    /// <summary>Removes the shares of a volume.</summary>
     public void Remove(FileTree volume)
     {
         lock (_gate) _state = new State([.. _state.All.Where(share => share.Files != volume)]);

@@ -18,7 +18,7 @@ internal sealed class TreeConnect(uint id, Share share, SmbSession session, Inod
 
     public SmbSession Session { get; } = session;
 
-    /// <summary>The volume of a share of files; not to be asked for of a pipe share.</summary>
+    /// <summary>The volume of a file share. Must not be read for a pipe share.</summary>
     public FileTree Files => Share.Files ?? throw new InvalidOperationException("The share has no files.");
 
     /// <summary>The directory that is shared.</summary>
@@ -27,7 +27,7 @@ internal sealed class TreeConnect(uint id, Share share, SmbSession session, Inod
     /// <summary>The user of the session, with the privileges that the share gives.</summary>
     public SecurityToken Token => Share.BypassesTraversal ? Session.Token.WithTraversalBypass() : Session.Token;
 
-    /// <summary>The shared directory is in the past. <see cref="Root"/> need not exist in <see cref="Files"/> then.</summary>
+    /// <summary>The shared directory is in a snapshot. <see cref="Root"/> need not exist in <see cref="Files"/> then.</summary>
     public bool IsSnapshot { get; init; }
 
     public bool IsPipe => Share.Type == ShareType.Pipe;
@@ -35,13 +35,13 @@ internal sealed class TreeConnect(uint id, Share share, SmbSession session, Inod
     /// <summary>The most any open through this tree may be granted.</summary>
     public required AccessMask MaximalAccess { get; init; }
 
-    /// <summary>Only encrypted requests are let in.</summary>
+    /// <summary>Only encrypted requests are admitted.</summary>
     public bool EncryptData => Share.EncryptData;
 
     /// <summary>Opens may be persistent.</summary>
     public bool IsContinuous => Share.IsContinuous;
 
-    /// <summary>No further request is let in.</summary>
+    /// <summary>No further requests are admitted.</summary>
     public bool IsDisconnected => _isDisconnected;
 
     internal void Disconnect() => _isDisconnected = true;

@@ -59,7 +59,7 @@ internal static class TreeConnectCommand
         return NtStatus.Success;
     }
 
-    // In 3.1.1 the first request that is signed or encrypted vouches for the whole negotiation. It is this one (3.3.5.7).
+    // In 3.1.1 the first request that is signed or encrypted authenticates the whole negotiation. It is this one (3.3.5.7).
     private static bool MayAsk(SmbRequest request)
     {
         if (request.Connection.Dialect != Smb2Dialect.Smb311

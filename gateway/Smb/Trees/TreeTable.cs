@@ -24,7 +24,7 @@ internal sealed class TreeTable
         lock (_gate) return _trees.TryGetValue(id, out tree);
     }
 
-    /// <summary>Adds the tree made for a new id; null when there are too many.</summary>
+    /// <summary>Adds a tree with a new id; null if there are too many.</summary>
     public TreeConnect? Add(Func<uint, TreeConnect> make, int treesMax)
     {
         lock (_gate)
@@ -44,13 +44,13 @@ internal sealed class TreeTable
         }
     }
 
-    /// <summary>Whether one of them is of the volume.</summary>
+    /// <summary>True if any tree belongs to the volume.</summary>
     public bool HasAny(FileTree volume)
     {
         lock (_gate) return _trees.Values.Any(tree => tree.Share.Files == volume);
     }
 
-    /// <summary>Those of the shares with these names.</summary>
+    /// <summary>The trees of the shares with these names.</summary>
     public IReadOnlyList<TreeConnect> Of(IReadOnlySet<string> shares)
     {
         lock (_gate) return [.. _trees.Values.Where(tree => shares.Contains(tree.Share.Name))];
