@@ -3,7 +3,7 @@ using Gateway.Protocol.Mount;
 namespace Gateway.Nfs;
 
 /// <summary>
-/// Who mounted what, for DUMP (RFC 1813 §5.2.2). This is only informative: clients often do not report that they have unmounted.
+/// The mounts of clients, for DUMP (RFC 1813 §5.2.2). This is only informative: clients often do not report that they have unmounted.
 /// </summary>
 /// <remarks>In memory only. The oldest entries are removed first. Threading: any.</remarks>
 internal sealed class MountList

@@ -26,7 +26,7 @@ internal sealed class MountProgram(ExportTable exports) : IRpcProgram
 
     public string Name => "mount";
 
-    /// <summary>Who mounted what, according to the clients.</summary>
+    /// <summary>The mounts that clients have reported.</summary>
     public MountList Mounts { get; } = new();
 
     public bool SupportsVersion(uint version) => version is MountProtocol.Version1 or MountProtocol.Version3;
@@ -141,7 +141,8 @@ internal sealed class MountProgram(ExportTable exports) : IRpcProgram
         return RpcAcceptStatus.Success;
     }
 
-    // An empty list of groups means everybody. That is clearer than a star among other entries. The protocol has no word for nobody.
+    // An empty list of groups means all clients, which is clearer than a star among other entries. The protocol cannot express "no
+    // clients".
     private static ExportEntry ToEntry(Export export)
     {
         var matches = export.ClientMatches.ToList();

@@ -54,7 +54,7 @@ internal readonly struct RequestKey
         WriteCredentials(request.Slice(8 + SipHash.HashBytes, SipHash.HashBytes));
     }
 
-    // Without the machine name, which decides nothing.
+    // Without the machine name, which affects no decision.
     private void WriteCredentials(Span<byte> hash)
     {
         Span<byte> bytes = stackalloc byte[CredentialBytesMax];

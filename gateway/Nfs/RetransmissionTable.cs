@@ -12,10 +12,10 @@ namespace Gateway.Nfs;
 /// dead. Equal requests of different clients get different ordinals, and so different recorded replies.
 /// </para>
 /// <para>
-/// An equal request on the older connection is a late copy. TCP continues to send what a client wrote before it gave the connection up.
-/// It delivers this when the network works again, long after the client was answered on the newer connection. Carrying the copy out
-/// would do the change twice. Another client could also send an equal request later, on an older connection. Nothing distinguishes that
-/// from a late copy, so this client gets the same answer.
+/// An equal request on the older connection is a late copy. TCP continues to send what a client wrote before it abandoned the connection.
+/// It delivers this when the network works again, long after the client was answered on the newer connection. Executing the copy would
+/// apply the change twice. Another client could also send an equal request later, on an older connection. Nothing distinguishes that from a
+/// late copy, so this client gets the same answer.
 /// </para>
 /// <para>
 /// The table has a fixed number of slots. If an entry was displaced by another one, the next equal request is taken for a

@@ -7,7 +7,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs;
 
-/// <summary>Answers quota(1). People may ask about themselves and their groups, root about everybody.</summary>
+/// <summary>Serves quota(1). Users may query themselves and their groups; root may query all.</summary>
 internal sealed class RquotaProgram(ExportTable exports, TimeProvider time) : IRpcProgram
 {
     private const uint BlockBytesMin = 1024;

@@ -16,7 +16,7 @@ internal sealed class NfsAclProgram(ExportTable exports, Nfs3Changes changes, Ti
     /// <summary>Enough for a status and attributes.</summary>
     private const int SmallReplyBytes = 128;
 
-    /// <summary>Enough for two lists of the largest size.</summary>
+    /// <summary>Enough for two ACLs of the largest size.</summary>
     private const int ListBytesMax = 2 * (8 + (12 * (NfsAclProtocol.EntriesMax + 1)));
 
     public uint Number => NfsAclProtocol.Program;

@@ -4,10 +4,10 @@ using Gateway.Protocol.NfsAcl;
 
 namespace Gateway.Nfs.AccessLists;
 
-/// <summary>Lists as NFS_ACL has them, and back. The types of entries are the tags of POSIX.</summary>
+/// <summary>Converts ACLs to and from the form of NFS_ACL. The entry types are the POSIX tags.</summary>
 /// <remarks>
-/// The protocol is Solaris', whose lists always have a mask: the least one has four entries, the mask with the rights of the owning
-/// group. Entries of owner and owning group have their numbers.
+/// The protocol comes from Solaris, whose ACLs always have a mask: the minimal ACL has four entries, and its mask has the rights of the
+/// owning group. The entries of the owner and the owning group carry their ids.
 /// </remarks>
 internal static class NfsAclTranslation
 {
@@ -24,7 +24,7 @@ internal static class NfsAclTranslation
 
     extension(in SetAclArgs args)
     {
-        /// <summary>False for lists that are none, and for more than <see cref="NfsAclProtocol.EntriesMax"/> entries.</summary>
+        /// <summary>False for invalid ACLs, and for more than <see cref="NfsAclProtocol.EntriesMax"/> entries.</summary>
         public bool TryToChanges(out PosixListChanges changes)
         {
             changes = default;
@@ -63,7 +63,7 @@ internal static class NfsAclTranslation
         return [.. entries];
     }
 
-    /// <summary>No entries are no list, and right.</summary>
+    /// <summary>An empty list is valid, and means no ACL.</summary>
     private static bool TryToList(NfsAclEntry[] entries, out PosixList? list)
     {
         list = null;
@@ -75,7 +75,7 @@ internal static class NfsAclTranslation
             var tag = entry.Type & ~NfsAclProtocol.DefaultFlag;
             if (tag > byte.MaxValue) return false;
 
-            // Solaris sets further bits in the mask, and the numbers of owner and group say nothing new.
+            // Solaris sets extra bits in the mask, and the ids of owner and group are redundant.
             var permissions = (PosixTag)tag == PosixTag.Mask ? entry.Permissions & All : entry.Permissions;
             var named = new PosixEntry((PosixTag)tag, permissions, entry.Id);
             converted.Add(named.IsNamed ? named : named with { Id = 0 });

@@ -9,7 +9,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.AccessLists;
 
-/// <summary>The answer of a SETACL, which a retransmission gets again.</summary>
+/// <summary>The reply to a SETACL, which a retransmission gets again.</summary>
 internal sealed class SetAclReply(RpcContext call, Admission at, in RequestKey key, byte ordinal)
     : Nfs3RecordedReply(call, at, key, ordinal)
 {

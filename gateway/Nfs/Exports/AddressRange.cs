@@ -38,8 +38,8 @@ internal sealed class AddressRange
 
     private bool IsEverybody => _network.Length == 0;
 
-    /// <summary>Bits of the address behind the prefix do not matter and may be set.</summary>
-    /// <exception cref="ExportException">The message says what to write.</exception>
+    /// <summary>Host bits after the prefix are ignored, and may be set.</summary>
+    /// <exception cref="ExportException">The message gives the correct form.</exception>
     public static AddressRange Parse(string text)
     {
         if (text == "*") return Everybody;
@@ -63,8 +63,8 @@ internal sealed class AddressRange
     }
 
     /// <summary>
-    /// For rules that are stored. Earlier versions took forms of inet_aton(3) that are refused now. These keep their meaning, because a
-    /// gateway that did not start could not be told to change them.
+    /// For stored rules. Earlier versions accepted forms of inet_aton(3) that are now rejected. These keep their meaning, because a gateway
+    /// that failed to start could not be used to change them.
     /// </summary>
     /// <inheritdoc cref="Parse"/>
     public static AddressRange ParseStored(string text)
@@ -86,7 +86,7 @@ internal sealed class AddressRange
     /// <summary>True when every address of the other range is in this one.</summary>
     public bool Covers(AddressRange other) => _prefixBits <= other._prefixBits && Contains(other._network);
 
-    /// <summary>The usual form, which other programs and earlier versions read too.</summary>
+    /// <summary>The canonical form, which other programs and earlier versions can parse too.</summary>
     public override string ToString() => _text;
 
     private bool Contains(ReadOnlySpan<byte> bytes)

@@ -8,15 +8,15 @@ namespace Gateway.Nfs.Exports;
 
 /// <summary>Reads an address or a network as people write it.</summary>
 /// <remarks>
-/// <see cref="IPAddress.TryParse(string, out IPAddress)"/> follows inet_aton(3), for which 192.168.1 is 192.168.0.1 and 010 is 8. Nobody
-/// means that in a list of clients.
+/// <see cref="IPAddress.TryParse(string, out IPAddress)"/> follows inet_aton(3), for which 192.168.1 is 192.168.0.1 and 010 is 8. That is
+/// never intended in a list of clients.
 /// </remarks>
 internal static class AddressText
 {
     private const string Forms = "use an address such as 10.0.0.7, a network such as 10.0.0.0/24, or * for all clients";
 
     /// <returns>The prefix is null for a single address.</returns>
-    /// <exception cref="ExportException">The text has no meaning, or several. The message says what to write.</exception>
+    /// <exception cref="ExportException">The text is invalid or ambiguous. The message gives the correct form.</exception>
     public static (IPAddress Address, int? PrefixBits) Read(string text)
     {
         var parts = text.Split('/', 2);

@@ -70,7 +70,7 @@ internal sealed class Admission : IAdmission
     /// <summary>The handle is that of a <c>.snapshots</c> which a change may turn into a real directory.</summary>
     public bool MayClaimFolder { get; }
 
-    /// <summary>What the same caller may do with the volume as it was earlier.</summary>
+    /// <summary>The admission of the same caller to an earlier version of the volume.</summary>
     public Admission To(FileTree past) => IsAdmitted ? new Admission(this, past) : this;
 
     /// <summary>True if these rules made this decision, for this export and these credentials.</summary>
@@ -79,19 +79,19 @@ internal sealed class Admission : IAdmission
 
     public bool IsFor(ulong exportId, RpcCredentials credentials) => ExportId == exportId && ReferenceEquals(Credentials, credentials);
 
-    /// <summary>True when a name may move from here to there, or a file here may get a name there.</summary>
+    /// <summary>True if a file may be renamed or linked from this admission to the other.</summary>
     public bool Reaches(Admission target) => Tree == target.Tree && ExportId == target.ExportId;
 
     /// <summary>
-    /// A handle of the same kind as that of the request. Clients compare handles, so a mount of an earlier version must go on getting
+    /// A handle of the same kind as that of the request. Clients compare handles, so a mount from an earlier version must keep getting
     /// unbound ones.
     /// </summary>
     public Nfs3Handle HandleOf(InodeId inode) => HandleOf(Tree, inode);
 
-    /// <summary>The same for an inode that was found by a name, which may lead into the past.</summary>
+    /// <summary>The same for an inode that was found by a name, which may lead into the history.</summary>
     public Nfs3Handle HandleOf(in InodeAttributes found) => HandleOf(FileTree.Of(found) ?? Tree, found.Inode);
 
-    /// <summary>Attributes for the answer to a refused request; null when they are not available.</summary>
+    /// <summary>Attributes for the reply to a refused request; null when they are not available.</summary>
     public async ValueTask<InodeAttributes?> AttributesAsync(InodeId inode)
     {
         if (_rules is null) return null;
@@ -114,7 +114,7 @@ internal enum AdmissionOutcome
 {
     Ok,
 
-    /// <summary>The handle was not made by this server.</summary>
+    /// <summary>The handle was not issued by this server.</summary>
     BadHandle,
 
     /// <summary>The handle belongs to a volume that is not served here.</summary>

@@ -14,7 +14,7 @@ internal sealed class Export
 
     private readonly ExportClient[] _clients;
 
-    /// <exception cref="ExportException">The options make no sense.</exception>
+    /// <exception cref="ExportException">The options are invalid.</exception>
     public Export(ExportOptions options, FileTree tree)
     {
         (PathNames, DirectoryNames, _clients) = Parse(options);
@@ -23,7 +23,7 @@ internal sealed class Export
         Id = IdOf(PathNames, DirectoryNames);
     }
 
-    /// <exception cref="ExportException">The options make no sense.</exception>
+    /// <exception cref="ExportException">The options are invalid.</exception>
     public static void Check(ExportOptions options) => Parse(options);
 
     /// <summary>The names of the path that an export has, or would have.</summary>
@@ -52,8 +52,8 @@ internal sealed class Export
     }
 
     /// <summary>
-    /// What handles name the export by; never <see cref="ExportHandle.Unbound"/>. It depends on the directory too, so that files which
-    /// were reached before a move do not get the rules of the new place.
+    /// The id of the export in handles; never <see cref="ExportHandle.Unbound"/>. It depends on the directory too, so that files which were
+    /// reached before a move do not get the rules of the new place.
     /// </summary>
     public ulong Id { get; }
 
@@ -61,7 +61,7 @@ internal sealed class Export
 
     public IReadOnlyList<byte[]> PathNames { get; }
 
-    /// <summary>The way from the volume's root to what is exported.</summary>
+    /// <summary>The path from the volume's root to the exported directory.</summary>
     public IReadOnlyList<byte[]> DirectoryNames { get; }
 
     public FileTree Tree { get; }
@@ -69,7 +69,7 @@ internal sealed class Export
     public IEnumerable<string> ClientMatches => _clients.Select(client => client.Match);
 
     /// <summary>The handle that clients of this export get for an inode.</summary>
-    /// <param name="tree">The volume, now or in the past.</param>
+    /// <param name="tree">The current volume, or an earlier version of it.</param>
     public Nfs3Handle HandleOf(FileTree tree, InodeId inode)
     {
         Span<byte> bytes = stackalloc byte[HandleSeal.HandleBytesMax];
@@ -78,7 +78,7 @@ internal sealed class Export
         return new Nfs3Handle(bytes);
     }
 
-    /// <summary>The rule for this client; null when it is not let in.</summary>
+    /// <summary>The rule for this client; null when access is denied.</summary>
     public ExportClient? Find(RpcPeer peer)
     {
         foreach (var client in _clients)

@@ -4,7 +4,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Exports;
 
-/// <summary>One rule of an export: for whom it is and as whom they act. Immutable.</summary>
+/// <summary>One rule of an export: the clients that it matches, and their identity mapping. Immutable.</summary>
 internal sealed class ExportClient
 {
     private const int PrivilegedPortMax = 1023;

@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 namespace Gateway.Nfs.Exports;
 
 /// <summary>
-/// The one reader of an export's clients, for commands, the API and the configuration file: <c>NET,OPTION,…</c>, or <c>NET(OPTION,…)</c> as
-/// in exports(5).
+/// The single parser of an export's clients, for commands, the API and the configuration file: <c>NET,OPTION,…</c>, or <c>NET(OPTION,…)</c>
+/// as in exports(5).
 /// </summary>
 internal static partial class ExportClientText
 {
@@ -13,18 +13,18 @@ internal static partial class ExportClientText
 
     private static readonly ExportClientOptions Plain = new();
 
-    /// <summary>What exports(5) assumes. A line that is copied from there must not allow more here than it did.</summary>
+    /// <summary>The defaults of exports(5). A line that is copied from there must not allow more here than it did.</summary>
     private static readonly ExportClientOptions Classic = new() { ReadOnly = true, Squash = Squash.Root, PrivilegedPortsOnly = true };
 
-    /// <summary>Options of exports(5) that ask for what is always so here, or for less.</summary>
+    /// <summary>Options of exports(5) that request what always holds here, or something weaker.</summary>
     private static readonly string[] Implied =
         ["sync", "async", "wdelay", "no_wdelay", "no_subtree_check", "hide", "nohide", "crossmnt", "sec=sys", "no_all_squash"];
 
     private static readonly (string One, string Other)[] Opposites =
         [("ro", "rw"), ("secure", "insecure"), ("root_squash", "no_root_squash"), ("all_squash", "no_all_squash")];
 
-    /// <summary>Reads one client, or several with spaces between them. Each gets an address or a network in its usual form.</summary>
-    /// <exception cref="ExportException">The message says what to write.</exception>
+    /// <summary>Reads one client, or several with spaces between them. Each gets an address or a network in its canonical form.</summary>
+    /// <exception cref="ExportException">The message gives the correct form.</exception>
     public static IReadOnlyList<ExportClientOptions> Read(string text) => Read(Plain with { Match = text });
 
     /// <summary>The same for a rule in JSON. Its options are either in its fields or in the text of its match.</summary>
@@ -66,7 +66,7 @@ internal static partial class ExportClientText
             if (options.Contains(one) && options.Contains(other)) throw new ExportException($"'{word}' has both {one} and {other}");
         }
 
-        // all_squash includes root, whatever is said about that one.
+        // all_squash includes root, whatever the root squash option says.
         client = options.OrderBy(option => option == "all_squash").Aggregate(client, WithOption);
         string[] matches = parts[0].Equals("localhost", StringComparison.OrdinalIgnoreCase) ? ["127.0.0.1", "::1"] : [parts[0]];
         return matches.Select(match => client with { Match = AddressRange.Parse(match).ToString() });

@@ -1,4 +1,4 @@
 namespace Gateway.Nfs.Exports;
 
-/// <summary>The configured exports make no sense; the message is for the person who wrote them.</summary>
+/// <summary>The configured exports are invalid. The message is for the administrator.</summary>
 internal sealed class ExportException(string message) : Exception(message);

@@ -10,7 +10,7 @@ namespace Gateway.Nfs.Exports;
 /// | 0x80 + version | first half of the   | export id LE | as in the inode's handle | masked tag         |
 /// |                | volume id           |              |                         |                    |
 /// </code>
-/// The length stays, because handles of the past already have all 64 bytes. The mask is a keyed hash of all bytes before the tag. So a
+/// The length stays, because history handles already have all 64 bytes. The mask is a keyed hash of all bytes before the tag. So a
 /// client can neither name another export nor get at the unbound handle, which is what earlier versions gave out.
 /// </remarks>
 internal static class ExportHandle
@@ -24,7 +24,7 @@ internal static class ExportHandle
     private const int VolumeBytes = 16;
 
     /// <summary>Turns the handle of an inode into that of the export.</summary>
-    /// <param name="seal">Of the present file system.</param>
+    /// <param name="seal">The seal of the current file system.</param>
     public static void Bind(Span<byte> handle, ulong export, HandleSeal seal)
     {
         handle[0] |= BoundBit;
@@ -36,7 +36,7 @@ internal static class ExportHandle
     /// Writes the handle of the inode, and returns the export. Both are genuine only if that handle can be opened.
     /// </summary>
     /// <param name="handle">Well-formed.</param>
-    /// <param name="unbound">As long as the handle.</param>
+    /// <param name="unbound">A buffer of the same length as the handle.</param>
     public static ulong Unbind(ReadOnlySpan<byte> handle, HandleSeal seal, Span<byte> unbound)
     {
         handle.CopyTo(unbound);

@@ -14,7 +14,9 @@ internal sealed record ExportOptions
     /// <summary>The exported directory of the volume, without a leading slash; empty for the root.</summary>
     public string Directory { get; init; } = "";
 
-    /// <summary>Who may mount, and how. The first entry that matches the client's address counts. Nobody else may mount.</summary>
+    /// <summary>
+    /// The clients that may mount, and their options. The first entry that matches the address applies. All other clients are denied.
+    /// </summary>
     public IReadOnlyList<ExportClientOptions> Clients { get; init; } = [];
 
     /// <summary>True when clients mount this export by the path, however many slashes it is written with.</summary>
@@ -25,8 +27,8 @@ internal sealed record ExportOptions
         Default(Volume) is var named && this with { Clients = named.Clients } == named && Clients.SequenceEqual(named.Clients);
 
     /// <summary>
-    /// The export of a new volume: read and write for this machine and private networks, and root stays root. AUTH_SYS believes the user
-    /// ids that clients send, so nothing is exported to public addresses by default.
+    /// The export of a new volume: read and write for this machine and private networks, and root stays root. AUTH_SYS trusts the user ids
+    /// that clients send, so nothing is exported to public addresses by default.
     /// </summary>
     public static ExportOptions Default(string volume) => new()
     {
@@ -36,7 +38,7 @@ internal sealed record ExportOptions
     };
 }
 
-/// <summary>Whose requests run as the anonymous user.</summary>
+/// <summary>Selects the requests that run as the anonymous user.</summary>
 internal enum Squash
 {
     /// <summary>Only requests without credentials.</summary>
@@ -49,11 +51,11 @@ internal enum Squash
     All,
 }
 
-/// <summary>Who may use an export, and as which user.</summary>
+/// <summary>The clients that may use an export, and their identity mapping.</summary>
 internal sealed record ExportClientOptions
 {
     /// <summary>
-    /// An address, a range such as <c>10.0.0.0/8</c> or <c>fd00::/8</c>, or <c>*</c> for everybody. People may write whatever
+    /// An address, a range such as <c>10.0.0.0/8</c> or <c>fd00::/8</c>, or <c>*</c> for all clients. Input may have any form that
     /// <see cref="ExportClientText"/> reads.
     /// </summary>
     public string Match { get; init; } = "";
@@ -66,6 +68,6 @@ internal sealed record ExportClientOptions
 
     public uint AnonymousGroupId { get; init; } = Caller.Nobody;
 
-    /// <summary>Refuses calls from ports from 1024 on, which any user of the client machine may use.</summary>
+    /// <summary>Refuses calls from ports 1024 and above, which any user of the client machine may use.</summary>
     public bool PrivilegedPortsOnly { get; init; }
 }

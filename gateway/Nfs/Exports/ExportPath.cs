@@ -4,8 +4,8 @@ namespace Gateway.Nfs.Exports;
 internal static class ExportPath
 {
     /// <summary>
-    /// Splits at slashes; several of them count as one and "." is nothing. False for ".." (it would lead out of an
-    /// exported directory) and for NUL.
+    /// Splits at slashes. Repeated slashes count as one, and "." is skipped. False for NUL, and for "..", which would lead out of an
+    /// exported directory.
     /// </summary>
     public static bool TrySplit(ReadOnlySpan<byte> path, out IReadOnlyList<byte[]> names)
     {
@@ -26,7 +26,7 @@ internal static class ExportPath
         return names;
     }
 
-    /// <summary>One spelling for all that <see cref="Split"/> takes for the same path.</summary>
+    /// <summary>The canonical spelling of all paths that <see cref="Split"/> treats as equal.</summary>
     public static string Normalize(string path) => "/" + string.Join('/', path.Split('/').Where(name => name is not ("" or ".")));
 
     public static bool IsPrefix(IReadOnlyList<byte[]> prefix, IReadOnlyList<byte[]> path)

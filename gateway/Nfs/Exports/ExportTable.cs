@@ -13,10 +13,10 @@ internal sealed class ExportTable
     private readonly Lock _gate = new();
     private readonly Dictionary<string, OpenedVolume> _open = [];
 
-    /// <summary>In the order they came, each with what to say of it to clients while it is elsewhere.</summary>
+    /// <summary>In order of declaration, each with the response to clients while it is served elsewhere.</summary>
     private readonly OrderedDictionary<string, Func<IPAddress, bool>> _declared = [];
 
-    /// <summary>Names of volumes that were deleted, and of which there is no other one.</summary>
+    /// <summary>The names of volumes that were deleted and have not been recreated.</summary>
     private readonly HashSet<string> _withdrawn = [];
 
     private volatile IReadOnlyList<Guid> _expired = [];
@@ -25,7 +25,7 @@ internal sealed class ExportTable
     private volatile State _state;
 
     /// <summary>With no volume open yet.</summary>
-    /// <exception cref="ExportException">The options make no sense.</exception>
+    /// <exception cref="ExportException">The options are invalid.</exception>
     public ExportTable(IEnumerable<ExportOptions> exports)
     {
         _said = [.. exports];
@@ -34,7 +34,7 @@ internal sealed class ExportTable
     }
 
     /// <summary>With all volumes open.</summary>
-    /// <exception cref="ExportException">The options make no sense.</exception>
+    /// <exception cref="ExportException">The options are invalid.</exception>
     public ExportTable(IEnumerable<ExportOptions> exports, IReadOnlyDictionary<string, FileTree> volumes)
         : this(exports)
     {
@@ -42,8 +42,8 @@ internal sealed class ExportTable
         foreach (var (volume, tree) in volumes) Open(volume, tree);
     }
 
-    /// <summary>What can be said about the options before the volumes are there.</summary>
-    /// <exception cref="ExportException">The options make no sense.</exception>
+    /// <summary>Validates the options as far as possible without the volumes.</summary>
+    /// <exception cref="ExportException">The options are invalid.</exception>
     public static void Check(IReadOnlyCollection<ExportOptions> exports, Func<string, bool> isVolume)
     {
         foreach (var options in exports)
@@ -61,14 +61,11 @@ internal sealed class ExportTable
     /// <summary>The exports of the volumes that are open here.</summary>
     public IReadOnlyList<Export> Exports => _state.Exports;
 
-    /// <summary>
-    /// There is a volume of this name, here or elsewhere. It gets the default export, unless somebody has said what is
-    /// exported: then only that is.
-    /// </summary>
+    /// <summary>Declares a volume, served here or elsewhere. It gets the default export unless exports are configured explicitly.</summary>
     /// <param name="volume">Its name.</param>
     /// <param name="refuses">
-    /// Asked for a client that wants to mount it while it is not open here. True when another gateway serves it, so that the client
-    /// is refused; false when it may soon be here, or the client there, without anybody doing anything. Null for always false.
+    /// Called for a client that wants to mount it while it is not open here. True when another gateway serves it, so that the client
+    /// is refused; false when it may soon be reachable without manual action. Null for always false.
     /// </param>
     public void Declare(string volume, Func<IPAddress, bool>? refuses = null)
     {
@@ -80,7 +77,7 @@ internal sealed class ExportTable
         }
     }
 
-    /// <summary>The volume was deleted: exports that name it lead to nothing until another one of the name is declared.</summary>
+    /// <summary>The volume was deleted. Its exports are inactive until a volume of the same name is declared.</summary>
     public void Withdraw(string volume)
     {
         lock (_gate)
@@ -91,11 +88,11 @@ internal sealed class ExportTable
         }
     }
 
-    /// <summary>Handles with these ids are of volumes that were deleted: stale, and not to be looked for elsewhere.</summary>
+    /// <summary>Marks these ids as deleted volumes. Their handles are stale, and are not looked for elsewhere.</summary>
     public void Expire(IReadOnlyList<Guid> ids) => _expired = ids;
 
-    /// <summary>What is exported: what somebody has said or, of volumes of which nobody has, the default.</summary>
-    /// <param name="said">Empty when somebody has said that nothing is exported.</param>
+    /// <summary>The effective exports: the configured ones, and the default for volumes without configuration.</summary>
+    /// <param name="said">Empty if the configuration explicitly exports nothing.</param>
     public static IReadOnlyList<ExportOptions> WithDefaults(IReadOnlyList<ExportOptions> said, IEnumerable<string> volumes)
     {
         if (said.Count == 0) return said;
@@ -109,10 +106,10 @@ internal sealed class ExportTable
     }
 
     /// <summary>
-    /// From now on, this is what somebody has said is exported, and to whom: also for requests with handles that were given
-    /// out before, of connections that are there. Requests that run go on by what was said before.
+    /// Replaces the configured exports. The new rules also apply to existing handles and connections. Running requests finish under the old
+    /// rules.
     /// </summary>
-    /// <exception cref="ExportException">The options make no sense; nothing has changed.</exception>
+    /// <exception cref="ExportException">The options are invalid; nothing has changed.</exception>
     public void Replace(IReadOnlyList<ExportOptions> exports)
     {
         Check(exports, _ => true);
@@ -123,10 +120,10 @@ internal sealed class ExportTable
         }
     }
 
-    /// <summary>The volume is served here from now on, on connections that come from now on.</summary>
+    /// <summary>Starts serving the volume, on connections that are accepted from now on.</summary>
     /// <param name="volume">Its name.</param>
     /// <param name="tree">Its files.</param>
-    /// <param name="newestPeer">The <see cref="RpcPeer.Id"/> of the connection that came last; 0 for none.</param>
+    /// <param name="newestPeer">The <see cref="RpcPeer.Id"/> of the newest connection; 0 for none.</param>
     public void Open(string volume, FileTree tree, long newestPeer = 0)
     {
         lock (_gate)
@@ -147,9 +144,8 @@ internal sealed class ExportTable
     }
 
     /// <summary>
-    /// The export of the longest path that this one lies in, or null. When that export's volume is not open here, the client is
-    /// refused if it has to go to another gateway; otherwise the call ends its connection, and it asks again, where the volume is
-    /// by then.
+    /// The export with the longest path that contains this one, or null. If its volume is not open here, the client is refused when it must
+    /// use another gateway. Otherwise the call closes the connection, and the client retries wherever the volume is by then.
     /// </summary>
     public Export? Find(RpcContext call, IReadOnlyList<byte[]> path, out bool isRefused)
     {
@@ -171,8 +167,8 @@ internal sealed class ExportTable
     }
 
     /// <summary>
-    /// Checks a request against the exports and opens its handle. A handle of a volume that is not here ends the connection
-    /// if some volume of the exports is elsewhere: it may be that one. So does a connection that was there before the volume.
+    /// Checks a request against the exports and opens its handle. A handle of a volume that is not served here closes the connection if any
+    /// exported volume is elsewhere, because it may be that one. A connection that predates the opening of the volume is closed too.
     /// </summary>
     public Admission Enter(RpcContext call, ReadOnlySpan<byte> handle, out InodeId inode)
     {
@@ -211,8 +207,8 @@ internal sealed class ExportTable
         return false;
     }
 
-    // The connection's array is replaced, never changed: several calls of a connection may look at once, and one of
-    // two that add at the same time may be forgotten.
+    // The connection's array is replaced, never modified. Several calls may read it at once, and one of two concurrent additions may be
+    // lost.
     private static Admission Admit(VolumeExports volume, ulong exportId, RpcPeer peer, RpcCredentials credentials)
     {
         var remembered = peer.Admissions;
@@ -226,7 +222,7 @@ internal sealed class ExportTable
         var caller = client.ToCaller(credentials) with { Origin = new Origin("NFS", null, peer.Address.ToString()) };
         var admitted = new Admission(volume, export, credentials, caller, client.IsReadOnly);
 
-        // In place of what earlier rules said. Of others it stays, so that whoever has used a volume is known by it.
+        // Replaces this caller's admission under earlier rules. Other admissions stay, because they record which volumes the peer has used.
         peer.Admissions =
         [
             admitted,
@@ -240,7 +236,7 @@ internal sealed class ExportTable
     private State NewState() =>
         new([.. WithDefaults(_said, _declared.Keys).Where(export => !_withdrawn.Contains(export.Volume))], _open, _declared);
 
-    // What is open at one moment.
+    // An immutable snapshot of the open volumes.
     private sealed class State
     {
         public State(

@@ -57,7 +57,7 @@ internal static class ExportWalk
 
     /// <summary>
     /// Keeps ".." inside the export. A directory is its own parent if it is the exported one, if it has been moved out of that, or if it
-    /// was elsewhere at the time that it is seen at.
+    /// was elsewhere at the point in time that is being viewed.
     /// </summary>
     /// <param name="at">Of an export that is not the whole volume.</param>
     /// <param name="found">The successful lookup of ".." in the directory.</param>
@@ -73,7 +73,7 @@ internal static class ExportWalk
         return isInside ? found : found with { Attributes = found.Directory!.Value };
     }
 
-    // A made-up parent is about the same directory as its child, which the client has already.
+    // A synthetic parent refers to the same directory as its child, which the client already has.
     private static bool Contains(in ServedRoot root, FileTree tree, InodeId parent) =>
         RootWalk.IsMadeUp(tree) || ((tree.IsHistorical || !root.Tree.IsHistorical) && tree.Opens.Names.IsWithin(parent, root.Stored));
 }

@@ -4,7 +4,7 @@ using Gateway.Nfs.Rpc;
 namespace Gateway.Nfs.Exports;
 
 /// <summary>The exports of one volume that is open here. Immutable.</summary>
-/// <param name="opened">The volume and who was there before.</param>
+/// <param name="opened">The volume, and the connections that predate its opening.</param>
 /// <param name="exports">Of the volume.</param>
 internal sealed class VolumeExports(OpenedVolume opened, IEnumerable<Export> exports)
 {
@@ -13,13 +13,13 @@ internal sealed class VolumeExports(OpenedVolume opened, IEnumerable<Export> exp
     public FileTree Tree { get; } = opened.Tree;
 
     /// <summary>
-    /// The connection is older than our ownership of the volume. What it brings may have been sent, given up, and answered by
-    /// an owner before us, so it must not be carried out; the client sends again what it still wants.
+    /// The connection predates our ownership of the volume. Its requests may have been abandoned, resent, and answered by a previous owner,
+    /// so they must not be executed. The client resends what it still needs.
     /// </summary>
     public bool IsOlder(RpcPeer peer) => peer.Id <= opened.NewestPeer && !peer.IsDatagram;
 
     /// <summary>
-    /// The rule for a client whose handle names an export; null when it is not let in. For an unbound handle, which only earlier versions
+    /// The rule for a client whose handle names an export; null when access is denied. For an unbound handle, which only earlier versions
     /// gave out, the export nearest to the root decides among those that admit the client.
     /// </summary>
     /// <param name="named">The export; null for an unbound handle.</param>
@@ -37,5 +37,5 @@ internal sealed class VolumeExports(OpenedVolume opened, IEnumerable<Export> exp
 }
 
 /// <param name="Tree">The volume.</param>
-/// <param name="NewestPeer">The <see cref="RpcPeer.Id"/> of the last connection that was there when it was opened.</param>
+/// <param name="NewestPeer">The <see cref="RpcPeer.Id"/> of the last connection that existed when the volume was opened.</param>
 internal readonly record struct OpenedVolume(FileTree Tree, long NewestPeer);

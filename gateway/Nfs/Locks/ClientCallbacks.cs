@@ -5,10 +5,10 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Locks;
 
-/// <summary>What one client is to be told, and the loop that tells it, one thing after the other.</summary>
+/// <summary>The pending callbacks of one client, and the loop that sends them in order.</summary>
 /// <remarks>
-/// Threading: the queues belong to <see cref="GrantCallbacks"/> and are touched only with its gate held; the rest is the loop's.
-/// The loop lives while there is something to tell.
+/// Threading: the queues belong to <see cref="GrantCallbacks"/> and are touched only with its gate held; the rest is the loop's. The loop
+/// lives while there is something to send.
 /// </remarks>
 internal sealed class ClientCallbacks
 {
@@ -24,7 +24,7 @@ internal sealed class ClientCallbacks
         _stop = stop;
         Key = (address, from);
 
-        // Not on this thread: whoever grants a lock must not wait for a client.
+        // Not on this thread: the thread that grants a lock must not wait for a client.
         Completion = Task.Run(RunAsync, CancellationToken.None);
     }
 
@@ -49,7 +49,7 @@ internal sealed class ClientCallbacks
         _news.TrySetResult();
     }
 
-    /// <summary>With the owner's gate held. False when nothing is left to tell.</summary>
+    /// <summary>With the owner's gate held. False when nothing is left to send.</summary>
     public bool TryNext(Func<Grant, bool> isPending, long now, out CallbackWork work)
     {
         if (_messages.TryDequeue(out work)) return true;
@@ -116,8 +116,7 @@ internal sealed class ClientCallbacks
         }
         catch (Exception error) when (_stop.IsCancellationRequested && IsPeerTrouble(error))
         {
-            // The end of the process, perhaps in the middle of a call that failed by itself.
-            // Clients that wait ask again by themselves and find their locks held.
+            // The process is stopping, perhaps during a call that failed anyway. Waiting clients retry, and find their locks held.
         }
     }
 
@@ -164,7 +163,7 @@ internal sealed class ClientCallbacks
             trouble = error.Message;
         }
 
-        // Only matters while the grant is pending: it is asked for again, then given up.
+        // Only matters while the grant is pending: it is retried, then abandoned.
         if (link.WasSent) grant.MayBeKnown = true;
         grant.DueTimestamp = DueAfter(grant.Attempts);
         if (grant.Attempts >= _owner.Timings.AttemptsMax) await _owner.AbandonAsync(grant, trouble);
@@ -178,7 +177,7 @@ internal sealed class ClientCallbacks
     }
 }
 
-/// <summary>One thing to do: tell of a grant, send a message, or, without arguments to write, wait.</summary>
+/// <summary>One unit of work: report a grant, send a message or, if there are no arguments to write, wait.</summary>
 internal readonly record struct CallbackWork(Grant? Grant, Nlm4Procedure Procedure, Action<XdrWriter>? Write)
 {
     public TimeSpan Wait { get; init; }

@@ -9,8 +9,8 @@ namespace Gateway.Nfs.Locks;
 
 /// <summary>The hosts that hold locks on one volume. When a host restarts, its locks are freed.</summary>
 /// <remarks>
-/// Each host is a row of the volume, put before its first lock is answered. So whichever gateway hears of the restart knows whose locks
-/// they were. Threading: any.
+/// Each host is a row of the volume, stored before its first lock is answered. So whichever gateway is notified of the restart knows whose
+/// locks they were. Threading: any.
 /// <code>row: key = LockClient.Key; content = state int32 LE | address length | address | name</code>
 /// </remarks>
 internal sealed class ClientMonitors
@@ -45,17 +45,14 @@ internal sealed class ClientMonitors
         }
     }
 
-    /// <summary>
-    /// Adds the number of the client to locks that were stored without it: the number that is known of the host. To be called before the
-    /// first request.
-    /// </summary>
+    /// <summary>Adds the host's known state number to locks that were stored without one. Call before the first request.</summary>
     public ValueTask<FileStatus> NumberLocksAsync() =>
         Hosts.NumberLocksAsync(client => _clients.GetValueOrDefault(Convert.ToHexString(client))?.State ?? 0);
 
-    /// <summary>Ensures that the host is known before it gets a lock. Returns the number with which the lock is taken.</summary>
+    /// <summary>Ensures that the host is known before it gets a lock. Returns the state number with which the lock is taken.</summary>
     /// <remarks>
-    /// A changed number frees nothing. It grows when a status monitor is started again although the host did not restart, and it falls on a
-    /// host that was installed again or restored. Only a notice reports a restart.
+    /// A changed state number frees nothing. It increases when a status monitor restarts although its host did not, and decreases when a
+    /// host is reinstalled or restored. Only a notification reports a restart.
     /// </remarks>
     public async ValueTask<(FileStatus Status, int State)> WatchAsync(LockClient client, int state)
     {
@@ -80,13 +77,13 @@ internal sealed class ClientMonitors
     }
 
     /// <summary>
-    /// Frees what the hosts of this notice took with another number than the one in the notice. That number belongs to their present life,
-    /// and a notice may come late or twice. The status is Ok even if there are no such hosts.
+    /// Frees the locks that the notifying hosts took with a state number other than the one in the notification. That number is their
+    /// current one, and a notification may be late or duplicated. Returns Ok even if there are no such hosts.
     /// </summary>
-    /// <param name="address">The address that the notice came from.</param>
+    /// <param name="address">The address that the notification came from.</param>
     /// <param name="name">The name that the host gives itself.</param>
-    /// <param name="state">The number of the host since its restart.</param>
-    /// <param name="isPrivileged">True when the notice came from a port that only root may use.</param>
+    /// <param name="state">The state number of the host since its restart.</param>
+    /// <param name="isPrivileged">True when the notification came from a port that only root may use.</param>
     public async ValueTask<FileStatus> RestartedAsync(IPAddress address, byte[] name, int state, bool isPrivileged)
     {
         foreach (var restarted in Find(address, name, isPrivileged))
@@ -110,7 +107,7 @@ internal sealed class ClientMonitors
         return status == FileStatus.Ok ? await ForgetAsync(client, present) : status;
     }
 
-    // Hosts that are gone for good, or came back with another address or name, do not report that they have given up their locks.
+    // Hosts that are permanently gone, or return with another address or name, never report that they have released their locks.
     private async ValueTask<FileStatus> MakeRoomAsync()
     {
         var status = await Hosts.RemoveIdleAsync();
@@ -123,7 +120,7 @@ internal sealed class ClientMonitors
         return status;
     }
 
-    // Keeps a host that has asked for locks in its present life, or gets one just now.
+    // Keeps a host that has requested locks since its restart, or is acquiring one now.
     private async ValueTask<FileStatus> ForgetAsync(LockClient client, int present)
     {
         MonitoredClient? known;
@@ -164,9 +161,9 @@ internal sealed class ClientMonitors
         return row;
     }
 
-    // A notice has the address and the name of its host. One of the two may have changed with the restart. If only the address is known,
-    // the notice is about all hosts that were there. If only the name is known, the notice is believed only if one single host has that
-    // name and root has sent the notice.
+    // A notification has the address and the name of its host, and either may have changed with the restart. If only the address is known,
+    // it applies to all hosts at that address. If only the name is known, it is trusted only if exactly one host has that name and root
+    // sent it.
     private List<MonitoredClient> Find(IPAddress address, byte[] name, bool isPrivileged)
     {
         lock (_gate)

@@ -6,7 +6,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Locks;
 
-/// <summary>A lock that is held for a client which has not heard of it yet. Owned by its client's call-backs.</summary>
+/// <summary>A granted lock whose client has not been notified yet. Owned by the client's callbacks.</summary>
 internal sealed class Grant(LockCall wanted, LockRequest request, ByteRangeLocks locks, bool byMessage)
 {
     private const int CookieBytes = 16;
@@ -17,13 +17,13 @@ internal sealed class Grant(LockCall wanted, LockRequest request, ByteRangeLocks
 
     public IPAddress Address { get; } = wanted.Client.Address;
 
-    /// <summary>The client knows us by this address and takes call-backs from no other.</summary>
+    /// <summary>The client knows us by this address and accepts callbacks from no other.</summary>
     public IPAddress From { get; } = wanted.ReachedAddress;
 
     /// <summary>The client answers with a message of its own, which names this cookie.</summary>
     public bool ByMessage { get; } = byMessage;
 
-    /// <summary>Ours, and not to be guessed: whoever answers with it has been told.</summary>
+    /// <summary>Chosen by us and unguessable, so a reply that carries it proves receipt.</summary>
     public byte[] Cookie { get; } = RandomNumberGenerator.GetBytes(CookieBytes);
 
     public int Attempts { get; set; }

@@ -9,18 +9,19 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Locks;
 
-/// <summary>Calls clients back: that a lock they waited for is theirs, and the results of requests they sent as messages.</summary>
+/// <summary>
+/// Sends callbacks to clients: grants of locks that they waited for, and the results of requests that they sent as messages.
+/// </summary>
 /// <remarks>
-/// Threading: any. One loop per client that has something to be told (ClientCallbacks), so that a client which does not answer
-/// holds up nobody else; at most <see cref="CallsMax"/> talk at once. Locks that wait are bounded by the lock table, messages
-/// by <see cref="MessagesMax"/>.
+/// Threading: any. One loop per client with pending callbacks (ClientCallbacks), so that an unresponsive client does not delay others; at
+/// most <see cref="CallsMax"/> run at once. Locks that wait are bounded by the lock table, messages by <see cref="MessagesMax"/>.
 /// </remarks>
 internal sealed class GrantCallbacks : IAsyncDisposable
 {
-    /// <summary>Clients being talked to at the same time.</summary>
+    /// <summary>The number of clients that are called concurrently.</summary>
     public const int CallsMax = 64;
 
-    /// <summary>Messages to one client that wait to be sent; further ones are dropped, the client asks again.</summary>
+    /// <summary>Messages to one client that wait to be sent; further ones are dropped, and the client retries.</summary>
     public const int MessagesMax = 256;
 
     private readonly Lock _gate = new();
@@ -46,7 +47,7 @@ internal sealed class GrantCallbacks : IAsyncDisposable
     /// <summary>Entered for each conversation with a client.</summary>
     public SemaphoreSlim Calls { get; } = new(CallsMax);
 
-    /// <summary>Locks whose clients have not confirmed that they know.</summary>
+    /// <summary>Grants that their clients have not confirmed.</summary>
     public int PendingCount
     {
         get
@@ -55,20 +56,20 @@ internal sealed class GrantCallbacks : IAsyncDisposable
         }
     }
 
-    /// <summary>What the lock table calls when it has granted the request: queues the call-back and returns at once.</summary>
+    /// <summary>The action that the lock table calls after granting the request. It queues the callback and returns at once.</summary>
     public Action<LockRequest> For(LockCall wanted, ByteRangeLocks locks, bool byMessage) =>
         request => Add(new Grant(wanted, request, locks, byMessage));
 
     /// <summary>
-    /// The client knows, or does not want the lock any more: no further call-back, and an answer to one under way will not
-    /// count. True when there was one.
+    /// Cancels the callback, because the client knows of the lock or no longer wants it. A reply to a callback in flight is ignored. True
+    /// if there was one.
     /// </summary>
     public bool Forget(LockRequest request)
     {
         lock (_gate) return _pending.Remove(request);
     }
 
-    /// <summary>The locks of a volume are another gateway's now: its clients ask there.</summary>
+    /// <summary>Drops the grants of a volume that has moved. Its clients retry at the new owner.</summary>
     public void Forget(ByteRangeLocks locks)
     {
         lock (_gate)
@@ -81,8 +82,8 @@ internal sealed class GrantCallbacks : IAsyncDisposable
     }
 
     /// <summary>
-    /// The client restarted, or gave up: what it was to be told of is not its lock any more, and it may wait for the same one
-    /// again. What it asked for under its present number stays; 0 for nothing.
+    /// Drops the pending grants of a client that restarted or freed its locks, so that it may wait for the same locks again. Requests under
+    /// its current state number are kept; 0 keeps none.
     /// </summary>
     public void Forget(byte[] client, int present)
     {
@@ -124,7 +125,7 @@ internal sealed class GrantCallbacks : IAsyncDisposable
         Calls.Dispose();
     }
 
-    /// <summary>The next thing to tell the client, or when to look again; false when there is nothing left: its loop ends.</summary>
+    /// <summary>The client's next callback, or the time to check again. False if none is left, which ends its loop.</summary>
     public bool TryNext(ClientCallbacks client, out CallbackWork work)
     {
         lock (_gate)
@@ -139,7 +140,7 @@ internal sealed class GrantCallbacks : IAsyncDisposable
     /// <summary>The client has answered.</summary>
     public async ValueTask ConcludeAsync(Grant grant, Nlm4Status status)
     {
-        // Busy with its own restart: it will be asked again.
+        // The client is in its own grace period, and is called again later.
         if (status == Nlm4Status.DeniedGracePeriod) return;
         if (!Take(grant)) return;
 
@@ -147,7 +148,7 @@ internal sealed class GrantCallbacks : IAsyncDisposable
         if (status != Nlm4Status.Granted) await GiveUpAsync(grant, "it no longer wants the lock");
     }
 
-    /// <summary>The client could not be told, for long enough.</summary>
+    /// <summary>All attempts to notify the client have failed.</summary>
     public async ValueTask AbandonAsync(Grant grant, string reason)
     {
         if (Take(grant)) await GiveUpAsync(grant, reason);
@@ -155,8 +156,8 @@ internal sealed class GrantCallbacks : IAsyncDisposable
 
     public void ReportLost(IPAddress address, string reason) => _logger.LockMessageLost(address, reason);
 
-    // A lock that the client surely does not know of is freed for the others. One that it may believe to hold stays: it unlocks
-    // it, or its restart does. A lock held too long delays somebody; one held by two destroys data.
+    // A lock that the client certainly does not know of is released. One that it may believe it holds is kept until it unlocks or restarts.
+    // A lock held too long causes a delay, but a lock held twice destroys data.
     private async ValueTask GiveUpAsync(Grant grant, string reason)
     {
         _logger.GrantUndeliverable(grant.Address, reason, grant.MayBeKnown);

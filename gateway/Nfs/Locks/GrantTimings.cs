@@ -1,6 +1,6 @@
 namespace Gateway.Nfs.Locks;
 
-/// <summary>How long and how often a client is told of a lock it waited for.</summary>
+/// <summary>How long and how often a client is notified of a lock it waited for.</summary>
 internal sealed record GrantTimings
 {
     /// <summary>For one attempt: finding the client's lock manager, connecting, its answer.</summary>
@@ -11,6 +11,6 @@ internal sealed record GrantTimings
 
     public TimeSpan RetryMax { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>Attempts before the client is given up: about five minutes.</summary>
+    /// <summary>Attempts before the grant is abandoned: about five minutes.</summary>
     public int AttemptsMax { get; init; } = 24;
 }

@@ -6,17 +6,17 @@ using Gateway.Protocol.Nlm4;
 namespace Gateway.Nfs.Locks;
 
 /// <summary>
-/// What calls of NLM were answered, so that a late copy of one changes nothing: a LOCK that comes after its UNLOCK would be held
-/// by nobody and for ever, an UNLOCK that comes after the next LOCK would let others in.
+/// Remembers the replies to NLM calls, so that a late duplicate changes nothing. A LOCK that arrives after its UNLOCK would be held forever
+/// without a holder, and an UNLOCK that arrives after the next LOCK would admit other clients.
 /// </summary>
-/// <remarks>Two copies that run at once both do: the answer to either is true of both. Threading: any.</remarks>
+/// <remarks>Two concurrent duplicates are both executed: either reply is valid for both. Threading: any.</remarks>
 internal sealed class LockAnswers(TimeProvider time)
 {
     private readonly RecentAnswers<Nlm4Status> _answers = new();
     private readonly SipHash _hash = new(RandomNumberGenerator.GetBytes(SipHash.KeyBytes));
     private readonly Lock _gate = new();
 
-    /// <summary>Performs the call, or gives the answer that it got before.</summary>
+    /// <summary>Executes the call, or returns its earlier reply.</summary>
     public async ValueTask<Nlm4Status> OnceAsync(RpcContext call, Func<ValueTask<Nlm4Status>> perform)
     {
         var request = HashOf(call);
@@ -24,7 +24,7 @@ internal sealed class LockAnswers(TimeProvider time)
 
         var status = await perform();
 
-        // Those come again, and mean it.
+        // The retry of such a call must be executed.
         if (status == Nlm4Status.DeniedGracePeriod || call.IsDisconnecting) return status;
 
         lock (_gate) _answers.Add(request, Now(), status);

@@ -6,7 +6,7 @@ using Gateway.Protocol.Nlm4;
 
 namespace Gateway.Nfs.Locks;
 
-/// <summary>A lock request taken out of its buffer, for all that goes on after the first wait. Immutable.</summary>
+/// <summary>A lock request copied out of its buffer, for use after the first await. Immutable.</summary>
 internal sealed class LockCall
 {
     private LockCall(RpcContext call, ReadOnlySpan<byte> cookie, in Nlm4Lock alock, bool exclusive)
@@ -43,14 +43,14 @@ internal sealed class LockCall
 
     public bool Block { get; private init; }
 
-    /// <summary>The client's status monitor number, 0 when it does not say.</summary>
+    /// <summary>The client's status monitor state, or 0 if it sent none.</summary>
     public int State { get; private init; }
 
     public LockClient Client { get; }
 
     public LockOwner Owner { get; }
 
-    /// <summary>The address of ours that the client knows: it takes call-backs from no other.</summary>
+    /// <summary>The address of ours that the client knows: it accepts callbacks from no other.</summary>
     public IPAddress ReachedAddress { get; }
 
     /// <summary>False when the range passes the largest offset a file can have: NLM4_FBIG.</summary>
@@ -71,6 +71,6 @@ internal sealed class LockCall
     public static LockCall Of(RpcContext call, in Nlm4UnlockArgs args) => new(call, args.Cookie, args.Lock, exclusive: true);
 
     /// <param name="inode">The file.</param>
-    /// <param name="state">The status monitor number that counts for the client; only matters for a lock that is taken.</param>
+    /// <param name="state">The status monitor state that applies to the client; only matters for a lock that is taken.</param>
     public LockRequest Request(InodeId inode, int state = 0) => new(inode, Owner.In(state), Range, Exclusive);
 }

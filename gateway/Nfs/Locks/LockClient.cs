@@ -5,12 +5,12 @@ namespace Gateway.Nfs.Locks;
 
 /// <summary>A host that takes locks, as NLM tells hosts apart: its address and the name it gives itself.</summary>
 /// <remarks>
-/// Both, because hosts behind one address differ by name, and hosts that all call themselves "localhost" differ by address: two
-/// hosts taken for one would share each other's locks. Immutable; equal by <see cref="Key"/>.
+/// Both, because hosts behind one address differ by name, and hosts that all call themselves "localhost" differ by address: two hosts that
+/// were treated as one would share each other's locks. Immutable; equal by <see cref="Key"/>.
 /// </remarks>
 internal sealed class LockClient
 {
-    /// <summary>A name is kept for people and for SM_NOTIFY; longer ones are told apart by their hash.</summary>
+    /// <summary>A name is kept for display and for SM_NOTIFY; longer ones are told apart by their hash.</summary>
     public const int NameBytesMax = 255;
 
     private const byte Mark = 1;

@@ -7,7 +7,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Locks;
 
-/// <summary>The way to the lock manager of one client: its port mapper says where it is.</summary>
+/// <summary>The connection to one client's lock manager, which is found through its port mapper.</summary>
 /// <remarks>
 /// Threading: one call at a time. A call that fails drops the connection and what was known of the port. Throws what
 /// <see cref="RpcClient"/> throws.
@@ -62,7 +62,7 @@ internal sealed class LockManagerLink(IPAddress address, IPAddress from, int por
         }
     }
 
-    /// <summary>The client has answered what was sent: nothing is open between us.</summary>
+    /// <summary>The client has replied, so no call is outstanding.</summary>
     public void Answered() => WasSent = false;
 
     public void Dispose() => _client?.Dispose();

@@ -54,12 +54,12 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
             ? await locks.LockOrWaitAsync(request, callbacks.For(wanted, locks, byMessage))
             : await locks.LockAsync(request);
 
-        // This reply tells the client that it has the lock. So a call-back that is already on its way says nothing new, and the client's
-        // answer to it must not count.
+        // This reply tells the client that it has the lock. A callback in flight is therefore redundant, and the client's reply to it must
+        // be ignored.
         if (result.Status == FileStatus.Ok) callbacks.Forget(request);
         if (!monitored || result.Status is not (FileStatus.Ok or FileStatus.LockWaiting)) return result.Status.ToNlm4();
 
-        // Meanwhile a notice may have freed the client's other locks, so that the client was forgotten.
+        // Meanwhile a notification may have freed the client's other locks, so that the client was forgotten.
         var (known, _) = await WatchAsync(call, admission, wanted.Client, state);
         return (known == FileStatus.Ok ? result.Status : known).ToNlm4();
     }
@@ -115,7 +115,7 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
         status = await CheckAccessAsync(admission, inode);
         if (status != Nlm4Status.Granted) return status;
 
-        // SHARE does not contain the client's number, so the number of its locks is used.
+        // SHARE does not contain the client's state number, so the number of its locks is used.
         var (watched, state) = await WatchAsync(call, admission, wanted.Client, state: 0);
         if (watched != FileStatus.Ok) return watched.ToNlm4();
 

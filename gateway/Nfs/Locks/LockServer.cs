@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Locks;
 
-/// <summary>Lock manager and status monitor of the exported volumes, put together.</summary>
+/// <summary>The lock manager and the status monitor of the exported volumes.</summary>
 internal sealed class LockServer : IAsyncDisposable
 {
     private readonly LockVolumes _volumes;
@@ -31,19 +31,19 @@ internal sealed class LockServer : IAsyncDisposable
     /// <summary>Hosts that hold locks.</summary>
     public int ClientCount => _volumes.ClientCount;
 
-    /// <summary>Locks whose clients do not know yet that they have them.</summary>
+    /// <summary>Granted locks whose clients have not been notified yet.</summary>
     public int PendingGrants => _callbacks.PendingCount;
 
-    /// <summary>A volume is to be served: before its first request.</summary>
+    /// <summary>Call before the first request to a volume.</summary>
     public ValueTask<FileStatus> OpenAsync(FileTree tree) => _volumes.OpenAsync(tree);
 
-    /// <summary>A volume is no longer served: its waiting locks are forgotten, for their clients ask again.</summary>
+    /// <summary>Stops serving a volume. Its waiting locks are dropped, because their clients retry.</summary>
     public void Close(FileTree tree)
     {
         _volumes.Close(tree);
         _callbacks.Forget(tree.Locks);
     }
 
-    /// <summary>Ends the call-backs. Locks stay held.</summary>
+    /// <summary>Ends the callbacks. Locks stay held.</summary>
     public ValueTask DisposeAsync() => _callbacks.DisposeAsync();
 }

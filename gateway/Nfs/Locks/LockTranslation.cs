@@ -19,7 +19,7 @@ internal static class LockTranslation
             FileStatus.Stale or FileStatus.BadHandle => Nlm4Status.StaleHandle,
             FileStatus.FileTooBig => Nlm4Status.FileTooBig,
 
-            // The one answer that makes every client ask again by itself. There is no other grace period.
+            // The only status that makes every client retry. There is no actual grace period.
             FileStatus.Unavailable => Nlm4Status.DeniedGracePeriod,
             _ => Nlm4Status.Failed,
         };

@@ -47,7 +47,7 @@ internal sealed class LockVolumes(GrantCallbacks callbacks, ILogger<LockVolumes>
         lock (_gate) _volumes = Array.FindAll(_volumes, volume => !ReferenceEquals(volume.Hosts, tree.Monitors));
     }
 
-    /// <summary>To be called when a host reports that it has restarted.</summary>
+    /// <summary>Call when a host reports that it has restarted.</summary>
     public async ValueTask<FileStatus> RestartedAsync(IPAddress address, byte[] name, int state, bool isPrivileged)
     {
         foreach (var volume in _volumes)
@@ -59,7 +59,7 @@ internal sealed class LockVolumes(GrantCallbacks callbacks, ILogger<LockVolumes>
         return FileStatus.Ok;
     }
 
-    /// <summary>To be called when a host gives up everything that it holds.</summary>
+    /// <summary>Call when a host frees all its locks.</summary>
     public async ValueTask<FileStatus> ReleaseAsync(LockClient client)
     {
         foreach (var volume in _volumes)

@@ -6,7 +6,7 @@ using Gateway.Protocol.Wire;
 namespace Gateway.Nfs.Locks;
 
 /// <summary>The Network Lock Manager version 4, RFC 1813 Appendix II and XNFS chapter 10.</summary>
-/// <remarks>Threading: any number of calls at once. The state is the lock table's and the call-backs'.</remarks>
+/// <remarks>Threading: any number of calls at once. The state is in the lock table and the callbacks.</remarks>
 internal sealed class Nlm4Program(
     LockProcedures procedures, LockAnswers answers, LockVolumes volumes, GrantCallbacks callbacks) : IRpcProgram
 {
@@ -31,7 +31,7 @@ internal sealed class Nlm4Program(
         Nlm4Procedure.Unshare => ShareAsync(call, ends: true),
         Nlm4Procedure.FreeAll => FreeAllAsync(call),
 
-        // We wait for no lock of others: their grants and the results of our messages are not for us.
+        // We never request locks from other hosts, so we do not accept grants or results.
         _ => new(RpcAcceptStatus.ProcedureUnavailable),
     };
 
@@ -158,7 +158,7 @@ internal sealed class Nlm4Program(
     {
         if (!TryRead(call, out var client)) return RpcAcceptStatus.GarbageArguments;
 
-        // There is no result to say "not now": without a reply the client asks again.
+        // The procedure has no status for "try later". Without a reply, the client retries.
         if (await volumes.ReleaseAsync(client) != FileStatus.Ok) call.Drop();
         return RpcAcceptStatus.Success;
 
@@ -180,7 +180,7 @@ internal sealed class Nlm4Program(
         void Write(XdrWriter writer) => new Nlm4Result { Cookie = wanted.Cookie, Status = status }.Write(writer);
     }
 
-    // The message itself gets an empty reply: some clients wait for one, the others do not mind.
+    // The message itself gets an empty reply: some clients wait for one, and the others ignore it.
     private RpcAcceptStatus Message(RpcContext call, LockCall wanted, Nlm4Procedure procedure, Action<XdrWriter> write)
     {
         callbacks.Send(wanted.Client.Address, call.Peer.LocalAddress, procedure, write);

@@ -5,10 +5,10 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Locks;
 
-/// <summary>The Network Status Monitor, XNFS chapter 11: hears which hosts have restarted, and frees their locks.</summary>
+/// <summary>The Network Status Monitor, XNFS chapter 11: receives restart notifications, and frees the locks of those hosts.</summary>
 /// <remarks>
-/// We monitor hosts for our own lock manager only, so nobody can register with us, as with any statd from another machine.
-/// Hosts notify by datagram, so this program is served over UDP too. Threading: any.
+/// We monitor hosts for our own lock manager only, so registrations are refused, as any statd refuses remote ones. Hosts notify by
+/// datagram, so this program is served over UDP too. Threading: any.
 /// </remarks>
 internal sealed class NsmProgram(LockVolumes volumes) : IRpcProgram
 {
@@ -51,7 +51,7 @@ internal sealed class NsmProgram(LockVolumes volumes) : IRpcProgram
             case NsmProcedure.Notify:
                 return NotifyAsync(call);
 
-            // SM_SIMU_CRASH would be for us to say, not for others.
+            // SM_SIMU_CRASH is not accepted from other hosts.
             default:
                 return new(RpcAcceptStatus.ProcedureUnavailable);
         }
@@ -75,7 +75,7 @@ internal sealed class NsmProgram(LockVolumes volumes) : IRpcProgram
         var isPrivileged = call.Peer.Port is > 0 and <= ReservedPortMax;
         var status = await volumes.RestartedAsync(call.PeerAddress, name, state, isPrivileged);
 
-        // The notice has no result; without a reply the host repeats it, and that is what we want then.
+        // The notification has no result. Without a reply the host repeats it, as intended.
         if (status != FileStatus.Ok) call.Drop();
         return RpcAcceptStatus.Success;
     }

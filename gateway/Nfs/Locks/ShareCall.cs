@@ -4,7 +4,7 @@ using Gateway.Protocol.Nlm4;
 
 namespace Gateway.Nfs.Locks;
 
-/// <summary>A share request taken out of its buffer. Immutable.</summary>
+/// <summary>A share request copied out of its buffer. Immutable.</summary>
 internal sealed class ShareCall
 {
     public ShareCall(RpcContext call, in Nlm4ShareArgs args)

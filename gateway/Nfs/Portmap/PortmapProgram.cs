@@ -6,9 +6,8 @@ namespace Gateway.Nfs.Portmap;
 
 /// <summary>The built-in port mapper: portmap version 2 and rpcbind versions 3 and 4, RFC 1833.</summary>
 /// <remarks>
-/// Remote callers may only read. Programs on this machine may register, from a reserved port, as rpcbind demands. The
-/// indirect calls are not offered: they let a caller borrow our address and multiply its packets. For the same reason
-/// lists are not sent in datagrams.
+/// Remote callers may only read. Programs on this machine may register, from a reserved port, as rpcbind demands. The indirect calls are
+/// not offered: they allow reflection and amplification attacks. For the same reason lists are not sent in datagrams.
 /// </remarks>
 internal sealed class PortmapProgram(PortmapRegistry registry, TimeProvider time) : IRpcProgram
 {
@@ -141,8 +140,8 @@ internal sealed class PortmapProgram(PortmapRegistry registry, TimeProvider time
                 break;
 
             default:
-                // The netid is that of the transport the request came on (RFC 1833 §2.2.1); clients that send another
-                // mean that one, and every rpcbind in use takes it so.
+                // The netid is that of the transport the request came on (RFC 1833 §2.2.1); if a client sends another netid, every rpcbind
+                // in use honours it.
                 var network = mapping.NetworkId.Length == 0 ? NetworkOf(call.Peer) : mapping.NetworkId;
                 var exact = procedure == RpcbindProcedure.GetVersionAddress;
                 RpcbindMapping.WriteText(
@@ -154,7 +153,7 @@ internal sealed class PortmapProgram(PortmapRegistry registry, TimeProvider time
         return RpcAcceptStatus.Success;
     }
 
-    // What a port mapper does with calls it will not pass on (RFC 1833 §3.2): nothing at all.
+    // A port mapper does not reply to calls that it will not forward (RFC 1833 §3.2).
     private static RpcAcceptStatus Silence(RpcContext call)
     {
         call.Drop();

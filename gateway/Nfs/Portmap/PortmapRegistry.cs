@@ -66,7 +66,7 @@ internal sealed class PortmapRegistry(IReadOnlyList<PortmapService> own)
         return found < 0 ? "" : candidates[found].Address;
     }
 
-    /// <summary>All mappings. An address that means any address is replaced by the one that the caller used.</summary>
+    /// <summary>All mappings. A wildcard address is replaced by the one that the caller used.</summary>
     public IReadOnlyList<RpcbindMapping> All(IPAddress reached)
     {
         var all = new List<RpcbindMapping>();

@@ -10,11 +10,11 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Portmap;
 
-/// <summary>Makes our programs known to the rpcbind of this machine, and forgotten when we stop.</summary>
+/// <summary>Registers our programs with this machine's rpcbind, and unregisters them at shutdown.</summary>
 /// <remarks>
-/// rpcbind lets only this machine register: over its local socket, or over loopback TCP from a reserved port. A program
-/// that something else serves here, and that answers, is left to it: a machine that is a client too has its own status
-/// monitor and lock manager. Threading: one call at a time.
+/// rpcbind lets only this machine register: over its local socket, or over loopback TCP from a reserved port. A program that another
+/// responsive server has registered is left alone: a machine that is a client too has its own status monitor and lock manager. Threading:
+/// one call at a time.
 /// </remarks>
 internal sealed class RpcbindRegistration(
     IReadOnlyList<PortmapService> services, IPAddress listen, ILogger<RpcbindRegistration> logger)
@@ -35,9 +35,7 @@ internal sealed class RpcbindRegistration(
     /// <summary>Number of program versions and transports that rpcbind knows as ours.</summary>
     public int RegisteredCount => _registered.Count;
 
-    /// <summary>
-    /// Whether a client that asks rpcbind is led here with all it needs. Another status monitor does as well as ours.
-    /// </summary>
+    /// <summary>True if rpcbind directs clients here for all programs that they need. Another status monitor is as good as ours.</summary>
     public bool IsComplete => services.Where(service => service.Program is not (NsmProtocol.Program or RquotaProtocol.Program))
         .All(service => _registered.Exists(mapping => mapping.Program == service.Program && mapping.Version == service.Version));
 
@@ -64,7 +62,7 @@ internal sealed class RpcbindRegistration(
         return true;
     }
 
-    /// <summary>Takes back what <see cref="RegisterAsync"/> registered.</summary>
+    /// <summary>Removes what <see cref="RegisterAsync"/> registered.</summary>
     public async Task UnregisterAsync(CancellationToken cancellation)
     {
         if (_registered.Count == 0) return;
@@ -98,7 +96,7 @@ internal sealed class RpcbindRegistration(
             }
             catch (Exception error) when (IsPeerTrouble(error))
             {
-                // No rpcbind there. The next way may work; none at all is an ordinary machine.
+                // No rpcbind at this endpoint, so try the next. A machine without rpcbind is normal.
             }
         }
 
@@ -122,7 +120,7 @@ internal sealed class RpcbindRegistration(
 
     private async Task SetAsync(RpcClient rpcbind, RpcbindMapping mapping, CancellationToken cancellation)
     {
-        // What is there now is dead, or ours from before a crash: SET would refuse to replace it.
+        // The existing entry is stale, or ours from before a crash. SET would refuse to replace it.
         await ChangeAsync(rpcbind, RpcbindProcedure.Unset, mapping, cancellation);
         if (await ChangeAsync(rpcbind, RpcbindProcedure.Set, mapping, cancellation))
             _registered.Add(mapping);
@@ -140,7 +138,7 @@ internal sealed class RpcbindRegistration(
         return answer.Succeeded && new XdrReader(answer.Results.Span).ReadBoolean();
     }
 
-    // The programs of ours that something else serves on this machine, and that answers a NULL call there.
+    // Finds those of our programs that another server on this machine has registered, and for which it replies to a NULL call.
     private async Task<HashSet<uint>> FindTakenAsync(RpcClient rpcbind, CancellationToken cancellation)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

@@ -3,12 +3,12 @@ using Gateway.Users;
 
 namespace Gateway.Nfs.Rpc;
 
-/// <summary>The last few AUTH_SYS credentials of one connection, so that equal ones are parsed once.</summary>
+/// <summary>The most recent AUTH_SYS credentials of one connection, so that equal ones are parsed once.</summary>
 /// <remarks>
-/// A client sends the same few over and over. The stamp in the first four bytes says nothing and is not compared.
-/// <para>AUTH_SYS has room for 16 groups, and the client's machine may not know all of a user's. So whoever is a user of the
-/// gateway is in the groups it knows as well. They are added and do not replace what the client says: it is believed about the
-/// user's number, so it gains nothing by a group, and rights that its own groups give stay.</para>
+/// A client sends the same few over and over. The stamp in the first four bytes is ignored.
+/// <para>AUTH_SYS has room for 16 groups, and the client's machine may not know all of a user's. So the gateway adds the groups that it
+/// knows for the user. They do not replace the client's list: the client is already trusted about the uid, so it gains nothing by a group,
+/// and rights that its own groups give stay.</para>
 /// Threading: the connection's reader.
 /// </remarks>
 internal sealed class CredentialCache
@@ -21,8 +21,8 @@ internal sealed class CredentialCache
     private int _next;
 
     /// <param name="body">The opaque_auth body.</param>
-    /// <param name="groups">Of the users, as they are now.</param>
-    /// <param name="credentials">What it says, and the groups the gateway knows.</param>
+    /// <param name="groups">The current groups of the users.</param>
+    /// <param name="credentials">The parsed credentials, with the groups that the gateway knows.</param>
     /// <returns>False for a body that is malformed.</returns>
     public bool TryGet(ReadOnlySpan<byte> body, UserGroups groups, out RpcCredentials credentials)
     {

@@ -6,8 +6,8 @@ using Gateway.Sockets;
 namespace Gateway.Nfs.Rpc;
 
 /// <summary>
-/// Sends datagrams from one of the addresses that a socket listens on, with IP_PKTINFO and IPV6_PKTINFO (ip(7), RFC 3542 §6.2).
-/// Left to itself the kernel takes the first address of the interface, and a caller that asked another one waits on.
+/// Sends datagrams from one of the addresses that a socket listens on, with IP_PKTINFO and IPV6_PKTINFO (ip(7), RFC 3542 §6.2). By default
+/// the kernel uses the first address of the interface, and a caller that sent to another one ignores the reply.
 /// </summary>
 internal static unsafe partial class DatagramSender
 {
@@ -23,11 +23,11 @@ internal static unsafe partial class DatagramSender
 
     private static readonly int ControlHeaderBytes = nuint.Size + (2 * sizeof(int));
 
-    /// <summary>Sends at once, or not at all: what is lost, the caller asks for again.</summary>
-    /// <param name="socket">Of either family; one of IPv6 also sends to IPv4 when it listens to both.</param>
+    /// <summary>Sends immediately or not at all. The caller retransmits if the reply is lost.</summary>
+    /// <param name="socket">IPv4 or IPv6. A dual-stack socket also sends to IPv4.</param>
     /// <param name="datagram">All of it.</param>
-    /// <param name="to">As the socket named the sender of what is answered.</param>
-    /// <param name="asked">Where that had come to.</param>
+    /// <param name="to">The sender of the request, as the socket reported it.</param>
+    /// <param name="asked">The local address at which the request arrived.</param>
     /// <returns>False when the kernel refuses, mostly because the address is not ours: a broadcast one, or one that has gone.</returns>
     public static bool TrySend(Socket socket, ReadOnlySpan<byte> datagram, IPEndPoint to, in IPPacketInformation asked)
     {

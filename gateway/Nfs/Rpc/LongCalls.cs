@@ -3,11 +3,13 @@ using Gateway.Replication;
 namespace Gateway.Nfs.Rpc;
 
 /// <summary>
-/// Starts the calls of one connection that have long replies, as fast as the socket takes these. So a reply is sent while it is in the
-/// processor's cache, and replies for a slow client take no memory yet.
+/// Starts the calls of one connection that have long replies, as fast as the socket accepts the replies. So a reply is sent while it is in
+/// the processor's cache, and replies for a slow client take no memory yet.
 /// </summary>
 /// <remarks>Any thread. A call that waits for a disk does not hold up the next. The connection limits the number of its calls.</remarks>
-/// <param name="unsentBytes">Of the connection's replies. <see cref="StartDue"/> must be called when they have become fewer.</param>
+/// <param name="unsentBytes">
+/// The unsent bytes of the connection's replies. <see cref="StartDue"/> must be called when they decrease.
+/// </param>
 internal sealed class LongCalls(Func<long> unsentBytes, Action<RpcContext, IRpcProgram> start) : IThreadPoolWorkItem
 {
     public const int ReplyBytesMin = 256 << 10;

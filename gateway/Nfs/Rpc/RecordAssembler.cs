@@ -30,7 +30,7 @@ internal sealed class RecordAssembler(RpcContextPool contexts) : IMessageAssembl
         _fragmentRest -= bytes;
     }
 
-    /// <exception cref="ProtocolViolationException">The stream cannot be a stream of calls.</exception>
+    /// <exception cref="ProtocolViolationException">The stream does not consist of RPC calls.</exception>
     public AssemblyStep Advance(ref ReadOnlySpan<byte> input)
     {
         while (true)

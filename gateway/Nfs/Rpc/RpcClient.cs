@@ -7,13 +7,13 @@ namespace Gateway.Nfs.Rpc;
 
 /// <summary>A connection on which we are the caller: to rpcbind, to a client's lock manager.</summary>
 /// <remarks>
-/// Threading: one call at a time. A failed or cancelled call leaves the stream out of step: dispose the client then.
-/// Every member that talks to the peer throws <see cref="IOException"/> or <see cref="SocketException"/> when it is
-/// not there, <see cref="ProtocolViolationException"/> when it answers nonsense.
+/// Threading: one call at a time. A failed or cancelled call leaves the stream out of sync: dispose the client then. Every member that
+/// talks to the peer throws <see cref="IOException"/> or <see cref="SocketException"/> when it is unreachable,
+/// <see cref="ProtocolViolationException"/> when its reply is malformed.
 /// </remarks>
 internal sealed class RpcClient : IDisposable
 {
-    /// <summary>Results longer than this are not worth having for what we ask.</summary>
+    /// <summary>The longest accepted reply. Our calls need no more.</summary>
     private const int ReplyBytesMax = 64 << 10;
 
     private const int ReservedPortMax = 1023;
@@ -28,16 +28,16 @@ internal sealed class RpcClient : IDisposable
         _xid = firstXid;
     }
 
-    /// <summary>Who we say we are.</summary>
+    /// <summary>The credentials that we send.</summary>
     public RpcCredentials Credentials { get; init; } = RpcCredentials.None;
 
     /// <summary>Connects over TCP or a local stream socket, depending on the end point.</summary>
-    /// <param name="reservedPort">From a port below 1024 if we may: some servers trust only those.</param>
+    /// <param name="reservedPort">Use a port below 1024 if permitted: some servers trust only those.</param>
     public static Task<RpcClient> ConnectAsync(
         EndPoint endPoint, RpcCredentials credentials, bool reservedPort, CancellationToken cancellation) =>
         ConnectAsync(endPoint, credentials, reservedPort ? BindReserved : null, cancellation);
 
-    /// <summary>Connects from one of our addresses: some peers listen only to the one they know us by.</summary>
+    /// <summary>Connects from one of our addresses: some peers accept only the address that they know.</summary>
     public static Task<RpcClient> ConnectAsync(
         EndPoint endPoint, RpcCredentials credentials, IPAddress from, CancellationToken cancellation) =>
         ConnectAsync(endPoint, credentials, socket => socket.Bind(new IPEndPoint(from, 0)), cancellation);
@@ -114,7 +114,7 @@ internal sealed class RpcClient : IDisposable
             }
             catch (SocketException refused) when (refused.SocketErrorCode == SocketError.AccessDenied)
             {
-                // Without the privilege any port has to do.
+                // Without the privilege, any port is used.
                 return;
             }
         }

@@ -74,7 +74,7 @@ internal sealed class RpcConnection : IDisposable
         }
         catch (ObjectDisposedException)
         {
-            // The stall check met a connection that had just ended by itself.
+            // The stall check raced with the normal end of the connection.
         }
     }
 

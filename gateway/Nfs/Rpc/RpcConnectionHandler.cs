@@ -37,7 +37,7 @@ internal sealed class RpcConnectionHandler : IDisposable
 
     public int OpenConnections => Volatile.Read(ref _open);
 
-    /// <summary>The <see cref="RpcPeer.Id"/> of the connection that came last; 0 before the first.</summary>
+    /// <summary>The <see cref="RpcPeer.Id"/> of the newest connection; 0 before the first.</summary>
     public long NewestPeer => Interlocked.Read(ref _lastId);
 
     /// <summary>The peers connected now.</summary>
@@ -72,8 +72,8 @@ internal sealed class RpcConnectionHandler : IDisposable
     public RpcDatagramEndpoint ListenForDatagrams(IPEndPoint listen) => new(_server, listen);
 
     /// <summary>
-    /// Ends the connections that have used the volume, at once: their clients reconnect to where it is by then, and send
-    /// again what was not answered.
+    /// Immediately closes the connections that have used the volume. Their clients reconnect to its next owner, and resend unanswered
+    /// calls.
     /// </summary>
     public void AbortUsersOf(FileTree volume)
     {

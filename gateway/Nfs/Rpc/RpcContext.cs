@@ -37,8 +37,8 @@ internal sealed class RpcContext
     public uint Procedure { get; private set; }
 
     /// <summary>
-    /// With the groups the gateway knows. Immutable; the same object for equal credentials of one connection, as long as it
-    /// remembers them and the caller's groups stay as they are.
+    /// Includes the groups the gateway knows. Immutable; the same object for equal credentials of one connection, as long as it remembers
+    /// them and the caller's groups stay as they are.
     /// </summary>
     public RpcCredentials Caller { get; private set; } = RpcCredentials.None;
 
@@ -50,10 +50,10 @@ internal sealed class RpcContext
     /// <summary>The procedure's arguments: contiguous, valid until the program's task completes.</summary>
     public ReadOnlyMemory<byte> Arguments { get; private set; }
 
-    /// <summary>Takes the results. Untouched unless the outcome is Success.</summary>
+    /// <summary>Receives the results. Untouched unless the outcome is Success.</summary>
     public ReplyBuffer Output { get; } = new();
 
-    /// <summary>The connection has ended. A hint: what was begun may be finished, nobody waits for the reply.</summary>
+    /// <summary>Signals that the connection has ended. It is only a hint: work may be finished, but the reply is not sent.</summary>
     public CancellationToken Aborted { get; internal set; }
 
     /// <summary>
@@ -71,11 +71,11 @@ internal sealed class RpcContext
     /// <summary>The caller is refused with MSG_DENIED, AUTH_ERROR whatever the outcome.</summary>
     public void Refuse(RpcAuthStatus reason) => _refusal = reason;
 
-    // What follows belongs to the connection.
+    // The members below belong to the connection.
 
     internal int RequestBytes { get; private set; }
 
-    /// <summary>What the call has reserved: of the request budget, and of the reply budget.</summary>
+    /// <summary>The bytes that the call has reserved from the request budget and from the reply budget.</summary>
     internal int RequestCharge { get; set; }
 
     internal int ReplyCharge { get; set; }
@@ -96,7 +96,7 @@ internal sealed class RpcContext
         var needed = RequestBytes + count;
         if (needed <= _request.Length) return;
 
-        // Doubling keeps a record of many fragments linear; a single fragment is exact at once.
+        // Doubling keeps a record of many fragments linear; a single fragment gets its exact size.
         var larger = TransferBuffers.Shared.Rent(
             RequestBytes == 0 ? needed : Math.Max(needed, Math.Min(2 * RequestBytes, RpcLimits.RecordBytesMax)));
         _request.AsSpan(0, RequestBytes).CopyTo(larger);

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 
 namespace Gateway.Nfs.Rpc;
 
-/// <summary>Contexts for reuse; what is beyond the bound is left to the collector. Threading: any.</summary>
+/// <summary>A pool of contexts. Those beyond its limit are left to the garbage collector. Threading: any.</summary>
 internal sealed class RpcContextPool
 {
     private const int RetainedMax = 2048;

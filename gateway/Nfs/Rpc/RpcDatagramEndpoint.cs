@@ -4,7 +4,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Rpc;
 
-/// <summary>Serves RPC programs over UDP, one datagram per call and per reply: the port mapper, and notices of restarts.</summary>
+/// <summary>Serves RPC programs over UDP, one datagram per call and per reply: the port mapper, and restart notifications.</summary>
 /// <remarks>
 /// Threading: one loop receives. Calls that do not end at once are bounded by <see cref="RunningMax"/>; further
 /// datagrams are then dropped, as UDP may.
@@ -71,7 +71,7 @@ internal sealed class RpcDatagramEndpoint : IAsyncDisposable
             }
             catch (SocketException)
             {
-                // An ICMP error about an earlier reply, or a datagram longer than any call: nobody to tell.
+                // An ICMP error about an earlier reply, or a datagram longer than any call: there is no caller to reply to.
             }
         }
     }
@@ -116,8 +116,8 @@ internal sealed class RpcDatagramEndpoint : IAsyncDisposable
         _server.Contexts.Return(call);
     }
 
-    // From the address that was asked, as the caller takes an answer from no other. A call to all hosts is answered from whatever
-    // address leads back.
+    // Replies from the address that was called, because the caller accepts no other. A broadcast is answered from the address that the
+    // route selects.
     private void Send(ReadOnlySpan<byte> reply, IPEndPoint remote, IPPacketInformation reached)
     {
         try
@@ -126,7 +126,7 @@ internal sealed class RpcDatagramEndpoint : IAsyncDisposable
         }
         catch (Exception error) when (error is SocketException or ObjectDisposedException)
         {
-            // As good as a lost datagram: the caller asks again.
+            // Equivalent to a lost datagram: the caller retransmits.
         }
     }
 }

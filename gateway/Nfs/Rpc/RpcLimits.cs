@@ -1,6 +1,6 @@
 namespace Gateway.Nfs.Rpc;
 
-/// <summary>Named maxima of the RPC server. What is beyond them waits in the client's socket, or is closed.</summary>
+/// <summary>The limits of the RPC server. Work beyond them waits in the client's socket, or closes the connection.</summary>
 internal sealed record RpcLimits
 {
     /// <summary>A 1 MiB WRITE or READ with its headers, and slack. A longer record closes the connection.</summary>
@@ -18,18 +18,20 @@ internal sealed record RpcLimits
     /// <summary>Open connections; further ones are closed at once.</summary>
     public int ConnectionsMax { get; init; } = 16_384;
 
-    /// <summary>Requests of one connection that are running or whose reply has not left.</summary>
+    /// <summary>Requests of one connection that are running or whose reply is not sent yet.</summary>
     public int ConnectionRequestsMax { get; init; } = 1024;
 
     /// <summary>Bytes of those requests and of the replies reserved for them.</summary>
     public long ConnectionBytesMax { get; init; } = 32 << 20;
 
-    /// <summary>A peer that makes no progress for this long in the middle of a record, or takes no replies, is closed.</summary>
+    /// <summary>
+    /// A peer that makes no progress for this long in the middle of a record, or does not read its replies, is disconnected.
+    /// </summary>
     public TimeSpan StallMax { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The same while other connections stand in line for the memory that such peers hold: 2 MiB of replies, the most
-    /// that is sent at once, in this time is a link of 4 Mbit/s.
+    /// The same while other connections wait for the memory that such peers hold: 2 MiB of replies, the most that is sent at once, in this
+    /// time is a link of 4 Mbit/s.
     /// </summary>
     public TimeSpan StallWantedMax { get; init; } = TimeSpan.FromSeconds(4);
 

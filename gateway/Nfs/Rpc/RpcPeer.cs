@@ -4,7 +4,7 @@ using Gateway.Sockets;
 
 namespace Gateway.Nfs.Rpc;
 
-/// <summary>The far end of one connection: who it is and whether it is still there.</summary>
+/// <summary>The remote end of one connection: its address, and whether it is still connected.</summary>
 /// <remarks>
 /// Safe to keep after the connection has ended, and small.
 /// </remarks>
@@ -19,7 +19,7 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     private long _lastCall;
     private long _calls;
 
-    /// <summary>Unique within the process; of two connections the younger one has the larger. 0 for datagrams.</summary>
+    /// <summary>Unique within the process; a newer connection has a larger id. 0 for datagrams.</summary>
     public long Id { get; } = id;
 
     /// <summary>The caller's address; IPv4-mapped IPv6 addresses are given as IPv4.</summary>
@@ -30,9 +30,7 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     /// <summary>The address of ours that the caller reached.</summary>
     public IPAddress LocalAddress { get; } = local.Address.Unmapped;
 
-    /// <summary>
-    /// The call came in a datagram: there is no connection, and a reply must not be longer than what was asked.
-    /// </summary>
+    /// <summary>The call came in a datagram: there is no connection, and a reply must not be longer than the call.</summary>
     public bool IsDatagram { get; } = isDatagram;
 
     public bool IsAlive => !_closed;

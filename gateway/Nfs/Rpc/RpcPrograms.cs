@@ -4,7 +4,7 @@ using Gateway.Users;
 
 namespace Gateway.Nfs.Rpc;
 
-/// <summary>The programs behind one port: finds the one a call means, or answers for it.</summary>
+/// <summary>The programs behind one port: routes a call to its program, or replies with an error.</summary>
 /// <remarks>Immutable. The order of the checks is that of RFC 5531 §9.</remarks>
 internal sealed class RpcPrograms
 {
@@ -13,7 +13,7 @@ internal sealed class RpcPrograms
 
     /// <param name="programs">What is served.</param>
     /// <param name="metrics">Counts the calls.</param>
-    /// <param name="groups">Those that callers are in as well; null for programs that do not ask for groups.</param>
+    /// <param name="groups">The additional groups of callers; null for programs that do not use groups.</param>
     public RpcPrograms(IEnumerable<IRpcProgram> programs, GatewayMetrics metrics, KnownGroups? groups = null)
         : this([.. programs.Select(program => (program, metrics.CountersOf(program.Name)))], groups)
     {
@@ -85,7 +85,7 @@ internal sealed class RpcPrograms
     }
 }
 
-/// <summary>What becomes of a record.</summary>
+/// <summary>The result of routing a record.</summary>
 internal enum RpcRouting
 {
     /// <summary>A program is to run it.</summary>
@@ -94,6 +94,6 @@ internal enum RpcRouting
     /// <summary>The reply is in the context's output already.</summary>
     Answered,
 
-    /// <summary>Not a call: the peer is out of step.</summary>
+    /// <summary>Not a call: the peer is out of sync.</summary>
     Unanswerable,
 }

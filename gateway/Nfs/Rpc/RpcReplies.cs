@@ -2,11 +2,11 @@ using Gateway.Sockets;
 
 namespace Gateway.Nfs.Rpc;
 
-/// <summary>The calls of one connection from their start until their reply has left.</summary>
+/// <summary>The calls of one connection from their start until their reply is sent.</summary>
 internal sealed class RpcReplies(RpcServerState server, TcpConnection connection, Action abort, Action sent)
     : AnswerQueue<RpcContext>(connection, abort, server.Time)
 {
-    /// <summary>Counts the call in; it must be answered or forgotten exactly once.</summary>
+    /// <summary>Registers the call. It must be answered or forgotten exactly once.</summary>
     public void Admit(RpcContext call) => Admit(call.RequestCharge + call.ReplyCharge);
 
     /// <summary>Sends the sealed reply of the call, now or together with others.</summary>

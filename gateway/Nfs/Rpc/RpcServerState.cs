@@ -29,10 +29,10 @@ internal sealed class RpcServerState(
     /// <summary>Bytes one connection may hold now.</summary>
     public long ConnectionShareBytes => Memory.ShareBytes(Limits.ConnectionBytesMax);
 
-    /// <summary>How long a connection may keep what it holds without progress: less when others wait for it.</summary>
+    /// <summary>How long a connection may hold memory without progress. Shorter while others wait for memory.</summary>
     public TimeSpan StallMax => Memory.IsWanted ? Limits.StallWantedMax : Limits.StallMax;
 
-    /// <summary>Gives back what the call has reserved, and its memory.</summary>
+    /// <summary>Releases the call's reservations and memory.</summary>
     public void Discard(RpcContext call)
     {
         if (call.RequestCharge > 0) RequestBudget.Return(call.RequestCharge);

@@ -5,7 +5,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.V3;
 
-/// <summary>The results of the procedures that change names or attributes, from what the file system says.</summary>
+/// <summary>The results of the procedures that change names or attributes, built from the file system's result.</summary>
 internal static class ChangeReply
 {
     public static void Write(

@@ -7,9 +7,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.V3;
 
-/// <summary>
-/// What all procedures have in common that change names or attributes: admission, exactly-once replies, answers.
-/// </summary>
+/// <summary>The common part of all procedures that change names or attributes: admission, exactly-once replies and results.</summary>
 internal sealed class Nfs3Changes(ExportTable exports)
 {
     private readonly RetransmissionTable _retransmissions = new();
@@ -31,7 +29,9 @@ internal sealed class Nfs3Changes(ExportTable exports)
             : null;
     }
 
-    /// <summary>What a reply is recorded under; false when the request cannot be told from those of others.</summary>
+    /// <summary>
+    /// The key under which a reply is recorded; false if the request cannot be distinguished from those of other clients.
+    /// </summary>
     public bool TryNumber(RpcContext call, out RequestKey key, out byte ordinal)
     {
         key = new RequestKey(call);
@@ -45,8 +45,8 @@ internal sealed class Nfs3Changes(ExportTable exports)
         var result = await change;
         if (result.Status == FileStatus.Unavailable)
         {
-            // It may still happen. JUKEBOX would make the client try again as a new request, and its own success would
-            // then look like somebody else's; the same request again finds the recorded answer.
+            // The change may still happen. JUKEBOX would make the client retry with a new request, to which its own success would look like
+            // another client's change. A retransmission of the same request finds the recorded reply.
             call.Disconnect();
         }
         else if (reply is { Bytes.IsEmpty: false })
@@ -62,7 +62,7 @@ internal sealed class Nfs3Changes(ExportTable exports)
         return RpcAcceptStatus.Success;
     }
 
-    // Refused before the file system was asked, with the attributes the client is owed all the same.
+    // Refuses a request before it reaches the file system, with the attributes that the reply still requires.
     public static ValueTask<RpcAcceptStatus> RefuseAsync(
         RpcContext call, Nfs3Status status, Admission at, InodeId inode) =>
         RefuseAsync(call, status, at, inode, at, inode);

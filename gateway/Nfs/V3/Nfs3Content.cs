@@ -79,7 +79,7 @@ internal sealed class Nfs3Content(ExportTable exports)
         return RpcAcceptStatus.Success;
     }
 
-    // Makes the whole file durable, whatever the range is. What lies outside of it was written before and is due as well.
+    // Makes the whole file durable, whatever the range. Data outside it was written earlier, and is due to be flushed too.
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<RpcAcceptStatus> CommitAsync(RpcContext call)
     {

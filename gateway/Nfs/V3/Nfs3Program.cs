@@ -9,9 +9,9 @@ namespace Gateway.Nfs.V3;
 
 /// <summary>NFS version 3 (RFC 1813): one class per group of procedures.</summary>
 /// <remarks>
-/// No state of its own but the requests that may be sent again. Threading: any number of calls at once; those of one
-/// connection start on its reader's thread. Arguments are views of the request and must be used before the first await,
-/// file content excepted, which lives as long as the call.
+/// No state of its own but the retransmission table. Threading: any number of calls at once; those of one connection start on its reader's
+/// thread. Arguments are views of the request and must be used before the first await, file content excepted, which lives as long as the
+/// call.
 /// </remarks>
 internal sealed class Nfs3Program : IRpcProgram
 {

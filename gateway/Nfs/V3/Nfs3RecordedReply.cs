@@ -7,17 +7,15 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.V3;
 
-/// <summary>
-/// The answer of one NFS request that must happen once, and the key by which a retransmission finds it.
-/// </summary>
+/// <summary>The reply to an NFS request that must execute exactly once, and the key by which a retransmission finds it.</summary>
 internal class Nfs3RecordedReply : RecordedReply
 {
     private readonly byte[] _key = new byte[RequestKey.Bytes + 1];
     private readonly Nfs3Procedure _procedure;
     private readonly Admission _at;
 
-    /// <param name="call">The request; only looked at here.</param>
-    /// <param name="at">Makes the handle of a new inode.</param>
+    /// <param name="call">The request. It is not retained.</param>
+    /// <param name="at">Builds the handle of a new inode.</param>
     /// <param name="key">Of the call.</param>
     /// <param name="ordinal">Tells equal requests of different clients apart, see <see
     /// cref="RetransmissionTable"/>.</param>

@@ -36,7 +36,8 @@ internal static class Nfs3Translation
             _ => status.ToNfs3Unusual(),
         };
 
-        // ISDIR is not among the errors of READ, WRITE and COMMIT (RFC 1813 §3.3.6, §3.3.7). INVAL is, for any inode that is no file.
+        // ISDIR is not among the errors of READ, WRITE and COMMIT (RFC 1813 §3.3.6, §3.3.7). INVAL is, for any inode that is not a regular
+        // file.
         public Nfs3Status ToNfs3OfContent() =>
             status == FileStatus.IsDirectory ? Nfs3Status.Invalid : status.ToNfs3();
 
@@ -107,7 +108,7 @@ internal static class Nfs3Translation
 
     extension(in Nfs3SetAttributes wanted)
     {
-        /// <summary>Returns what to change. Any status except Ok is the answer to attributes that no file can have.</summary>
+        /// <summary>Returns what to change. Any status except Ok means that the attributes are invalid.</summary>
         public Nfs3Status TryToChanges(out AttributeChanges changes)
         {
             changes = default;
