@@ -7,9 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Addresses;
 
 /// <summary>
-/// A service address that this gateway has. The kernel gives it a short lifetime. The gateway renews it only while the volume is
-/// known to be owned here (quorum-protocol.md §5.1). So a gateway that hangs, is stopped or is cut off loses the address without
-/// doing anything.
+/// A service address that this gateway holds. The kernel gives it a short lifetime. The gateway renews it only while the volume is known to
+/// be owned here (quorum-protocol.md §5.1). So a gateway that hangs, is stopped or is cut off loses the address automatically.
 /// </summary>
 /// <remarks><see cref="ServiceAddresses"/> takes and releases it, once each. In between it runs its own loops.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "Released is disposed.")]
@@ -21,13 +20,12 @@ internal sealed class HeldAddress
     private static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RecordingInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>The connections of the previous owner stay recorded until its clients have been told.</summary>
+    /// <summary>The connections of the previous owner stay recorded until its clients have been notified.</summary>
     private static readonly TimeSpan RecordingDelay = TimeSpan.FromSeconds(3);
 
     /// <summary>
-    /// When the neighbours are told, counted from the taking of the address. Neighbours ignore an announcement within a second of
-    /// another one. An owner that hangs answers for the address until its kernel removes it, so the last announcement comes after
-    /// that.
+    /// The times of the announcements, counted from when the address is acquired. Neighbours ignore an announcement within a second of
+    /// another one. An owner that hangs answers for the address until its kernel removes it, so the last announcement comes after that.
     /// </summary>
     private static readonly TimeSpan[] Announcements =
         [.. new[] { 0.2, 0.5, 1, 2, 4, 7.5 }.Select(seconds => TimeSpan.FromSeconds(seconds))];
@@ -55,7 +53,7 @@ internal sealed class HeldAddress
 
     public ServiceAddress Address { get; }
 
-    /// <summary>Adds the address to this host, and tells the neighbours and the clients of the previous owner.</summary>
+    /// <summary>Adds the address to this host, and notifies the neighbours and the clients of the previous owner.</summary>
     /// <exception cref="IOException">The address cannot be added.</exception>
     public static HeldAddress Take(IHostNetwork network, ServiceAddress address, FileTree tree, TimeProvider time, ILogger logger)
     {
@@ -122,8 +120,8 @@ internal sealed class HeldAddress
         }
     }
 
-    // Asks once at a time, because questions would pile up while the volume hangs. A late answer does not count: it says who owned
-    // the volume then, not now.
+    // Runs one check at a time, because checks would pile up while the volume hangs. A late result is ignored: it shows who owned the
+    // volume then, not now.
     private async Task<bool> IsOwnedAsync()
     {
         var isNew = _confirmation is null;
@@ -170,8 +168,7 @@ internal sealed class HeldAddress
         }
     }
 
-    // Keeps the connections that are already recorded. So the connections without room are the same each time, and cause no
-    // changes.
+    // Keeps the connections that are already recorded. So the connections that do not fit are the same each time, and cause no changes.
     private async Task RecordAsync(HashSet<ClientConnection> present)
     {
         var removed = _recorded.Except(present).ToList();

@@ -6,14 +6,12 @@ using Gateway.Replication.Disks;
 
 namespace Gateway.Addresses;
 
-/// <summary>
-/// Runs a program of the operator: without a shell, arguments or input, with its own environment, for at most ten seconds.
-/// </summary>
+/// <summary>Runs a hook program: without a shell, arguments or input, with its own environment, for at most ten seconds.</summary>
 internal static class HookProgram
 {
     public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Output beyond this is thrown away.</summary>
+    /// <summary>Output beyond this is discarded.</summary>
     public const int OutputLettersMax = 4096;
 
     // After the program has ended, its last output is still read. A process that it left running may keep the pipes open for ever.
@@ -23,7 +21,7 @@ internal static class HookProgram
 
     /// <param name="program">Absolute path.</param>
     /// <param name="environment">All variables that the program gets besides PATH. Those of this process may contain secrets.</param>
-    /// <param name="cancellation">Ends the program and the processes that it has started.</param>
+    /// <param name="cancellation">Kills the program and the processes that it has started.</param>
     /// <returns>What the program printed, and what went wrong; empty if nothing did.</returns>
     /// <exception cref="OperationCanceledException">The program was ended by <paramref name="cancellation"/>.</exception>
     public static async Task<(string Output, string Trouble)> RunAsync(
@@ -94,7 +92,7 @@ internal static class HookProgram
         }
         catch (OperationCanceledException)
         {
-            // The output so far counts.
+            // Keep the output so far.
         }
     }
 

@@ -13,12 +13,12 @@ internal interface IHostNetwork
     /// <exception cref="IOException">The address was not removed.</exception>
     void Remove(ServiceAddress address);
 
-    /// <summary>Tells the neighbours that the address is here.</summary>
-    /// <exception cref="IOException">They were not told.</exception>
+    /// <summary>Announces the address to the neighbours.</summary>
+    /// <exception cref="IOException">The announcement was not sent.</exception>
     void Announce(ServiceAddress address);
 
-    /// <summary>Makes clients notice that these connections to another host are over.</summary>
-    /// <exception cref="IOException">Not all clients were told.</exception>
+    /// <summary>Makes clients notice that these connections to another host are dead.</summary>
+    /// <exception cref="IOException">Not all clients were notified.</exception>
     void Tickle(IReadOnlyCollection<ClientConnection> connections);
 
     /// <summary>The established connections of clients to the address, of all programs.</summary>

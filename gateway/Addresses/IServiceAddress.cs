@@ -1,15 +1,15 @@
 namespace Gateway.Addresses;
 
 /// <summary>
-/// How clients find the gateway that serves a volume: by an address that moves with the volume, or by a program that is told.
+/// How clients find the gateway that serves a volume: by an address that moves with the volume, or through a hook program.
 /// </summary>
 /// <remarks>Any thread; one call at a time for a volume. Taking twice or releasing twice does nothing.</remarks>
 internal interface IServiceAddress
 {
-    /// <summary>Leads the clients of the volume to this gateway. The volume must be served already.</summary>
+    /// <summary>Directs the clients of the volume to this gateway. The volume must be served already.</summary>
     /// <exception cref="StartException">The address cannot be added.</exception>
     Task TakeAsync(string volume, CancellationToken cancellation);
 
-    /// <summary>Stops leading clients of the volume to this gateway. Logs errors instead of throwing them.</summary>
+    /// <summary>Stops directing clients of the volume to this gateway. Logs errors instead of throwing them.</summary>
     Task ReleaseAsync(string volume, CancellationToken cancellation);
 }

@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 
 namespace Gateway.Addresses;
 
-/// <summary>Tells the neighbours on a device that an address is here now.</summary>
+/// <summary>Announces to the neighbours on a device that an address has moved here.</summary>
 internal static class NeighbourAnnouncement
 {
     private const ushort ArpProtocol = 0x0806;

@@ -46,7 +46,7 @@ internal sealed partial class RawSocket : IDisposable
     }
 
     /// <returns>The number of bytes received. What does not fit into the buffer is lost.</returns>
-    /// <exception cref="NetworkRefusedException">Nothing came within a second.</exception>
+    /// <exception cref="NetworkRefusedException">No reply arrived within a second.</exception>
     public int Receive(Span<byte> buffer, string what)
     {
         var length = Receive(_handle, buffer, (nuint)buffer.Length, 0);

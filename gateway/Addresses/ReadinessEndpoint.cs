@@ -12,7 +12,7 @@ namespace Gateway.Addresses;
 /// </summary>
 internal sealed class ReadinessEndpoint : IAsyncDisposable
 {
-    /// <summary>A gateway that cannot tell within this time whether it owns a volume counts as not serving it.</summary>
+    /// <summary>A gateway that cannot determine within this time whether it owns a volume counts as not serving it.</summary>
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
 
     private readonly TimeProvider _time;
@@ -25,7 +25,7 @@ internal sealed class ReadinessEndpoint : IAsyncDisposable
     public delegate Task<bool> Serves(string? volume, CancellationToken cancellation);
 
     /// <summary>
-    /// Starts to answer, so that a process that still waits for others is known to live. It is not ready until
+    /// Starts responding, so that a process that is still waiting for others is known to be alive. It is not ready until
     /// <see cref="AnswerBy"/> is called.
     /// </summary>
     /// <exception cref="StartException">The port is in use.</exception>

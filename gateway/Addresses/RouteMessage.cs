@@ -38,7 +38,7 @@ internal static class RouteMessage
     private const ushort HardwareAddressAttribute = 1;
     private const ushort NameAttribute = 3;
 
-    // Turns off the probe for duplicates. An owner that hangs would still answer it, and the address would stay unusable.
+    // Disables duplicate address detection. An owner that hangs would still answer it, and the address would stay unusable.
     private const byte NoDuplicateDetection = 0x02;
 
     /// <summary>RTM_NEWADDR: adds the address, or sets its lifetime again.</summary>

@@ -5,8 +5,8 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Addresses;
 
 /// <summary>
-/// Leads clients to the gateway that owns a volume: by addresses that move with the volume, and by programs of the operator. An
-/// address of several volumes follows the first of them. So it has one place even if several gateways own its volumes.
+/// Directs clients to the gateway that owns a volume: by addresses that move with the volume, and by hook programs. An address of several
+/// volumes follows the first of them. So it has one place even if several gateways own its volumes.
 /// </summary>
 /// <remarks>Any thread; one call at a time for a volume.</remarks>
 internal sealed class ServiceAddresses : IServiceAddress, IAsyncDisposable

@@ -4,9 +4,8 @@ using System.Net.Sockets;
 namespace Gateway.Addresses;
 
 /// <summary>
-/// A TCP segment that makes a client notice that its connection is over: an acknowledgement outside the window. The client answers
-/// with the numbers that it expects (RFC 9293 3.10.7.4). This host does not know the connection, and resets it.
-/// None
+/// A TCP segment that makes a client notice that its connection is dead: an acknowledgement outside the window. The client answers with the
+/// numbers that it expects (RFC 9293 3.10.7.4). This host does not know the connection, and resets it.
 /// </summary>
 /// <remarks>Harmless to a live connection, because the server does not answer the client's acknowledgement.</remarks>
 internal static class TickleAck

@@ -4,9 +4,9 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Addresses;
 
 /// <summary>
-/// Runs the operator's programs when volumes are acquired and released. Neither clients nor the next owner wait for them. The
-/// program for an acquired volume is run again until it ends with 0 or the volume is released: after one second, then at growing
-/// intervals. The program for a released volume is run once.
+/// Runs the hook programs when volumes are acquired and released. Neither clients nor the next owner wait for them. The program for an
+/// acquired volume is run again until it exits with 0 or the volume is released: after one second, then at growing intervals. The program
+/// for a released volume is run once.
 /// </summary>
 /// <remarks>Any thread; one call at a time for a volume. The programs of a volume run in order, one at a time.</remarks>
 internal sealed class VolumeHooks(string? onAcquire, string? onRelease, string gateway, TimeProvider time, ILogger logger)

@@ -78,7 +78,7 @@ internal sealed class Notifier : IAsyncDisposable
         }
     }
 
-    // False to give up: one bad address must not delay the next alert for all the others.
+    // False to give up: one invalid address must not delay the next alert for all the others.
     private async Task<bool> PauseAsync(Way way, AlertMessage message, TimeSpan time)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(_stopping.Token);

@@ -1,6 +1,6 @@
 namespace Gateway.Audit;
 
-/// <summary>What somebody looks for in the audit trail. Upper and lower case are the same in paths and users, as over SMB.</summary>
+/// <summary>A search of the audit trail. Paths and users are case-insensitive, as over SMB.</summary>
 internal sealed record AuditQuery
 {
     public const int LimitMax = 10_000;

@@ -49,7 +49,7 @@ internal sealed class AuditStore : IDisposable
         AuditLines.Write(_lines, record);
     }
 
-    /// <summary>Hands the records to the operating system.</summary>
+    /// <summary>Passes the records to the operating system.</summary>
     public void Flush()
     {
         _visible = new Visible(_sealed, [.. _open]);

@@ -8,15 +8,15 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Audit;
 
 /// <summary>
-/// Takes the records of all protocols and writes them in the background. No request waits for it: if the queue or the disk is full, records
-/// are dropped, and their number is recorded.
+/// Collects the records of all protocols and writes them in the background. No request waits for it: if the queue or the disk is full,
+/// records are dropped, and their number is recorded.
 /// </summary>
 /// <remarks>Any thread.</remarks>
 internal sealed class AuditTrail : IAsyncDisposable
 {
     public const int QueuedMax = 32_768;
 
-    /// <summary>Records gather for this time, so that a busy client does not wake the writer for each.</summary>
+    /// <summary>Records are batched for this time, so that a busy client does not wake the writer for each one.</summary>
     private static readonly TimeSpan Gathering = TimeSpan.FromMilliseconds(100);
 
     private readonly Channel<Entry> _queue = Channel.CreateBounded<Entry>(QueuedMax);
@@ -41,7 +41,7 @@ internal sealed class AuditTrail : IAsyncDisposable
 
     public AuditListener ListenerOf(string volume) => new VolumeListener(this, volume);
 
-    /// <summary>Records something that no file system tells.</summary>
+    /// <summary>Records an event that does not come from a file system.</summary>
     public void Note(Origin origin, string did, string result, string? detail = null, string? volume = null, string? path = null) =>
         Add(new AuditEvent { Origin = origin, Path = new AuditPath(path) }, did, result, volume, detail);
 

@@ -2,7 +2,7 @@ namespace Gateway.Audit;
 
 /// <summary>
 /// A Bloom filter over the records of one block, so that a search reads few blocks. Each directory of a path is in it with the verb, and
-/// with the verb and the user. Separate keys would not do: most blocks have some removal, and something in a busy directory.
+/// with the verb and the user. Separate keys would filter too little: most blocks have some removal, and something in a busy directory.
 /// </summary>
 internal static class BlockFilter
 {
@@ -47,7 +47,7 @@ internal static class BlockFilter
         Set(filter, hash);
     }
 
-    // FNV-1a, because it can be continued from each directory of a path. The case of letters beyond 16 bits is in their second half.
+    // FNV-1a, because it can be continued from each directory of a path. The case of characters beyond 16 bits is in their low surrogate.
     private static ulong Hash(ulong hash, ReadOnlySpan<char> text)
     {
         foreach (var letter in text)

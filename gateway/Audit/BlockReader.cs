@@ -8,11 +8,11 @@ internal sealed class BlockReader(AuditQuery query) : IDisposable
     private readonly MemoryStream _lines = new();
     private readonly byte[] _verb = Encoding.UTF8.GetBytes($"\"did\":\"{query.Did}");
 
-    /// <summary>The path up to the first letter that a line may have escaped.</summary>
+    /// <summary>The path up to the first character that a line may have escaped.</summary>
     private readonly byte[] _path =
         Encoding.ASCII.GetBytes([.. query.Path.TakeWhile(letter => char.IsAsciiLetterOrDigit(letter) || "/.-_ ".Contains(letter))]);
 
-    /// <summary>The records that match. A damaged block gives one record that says so, and keeps nobody from reading the others.</summary>
+    /// <summary>The matching records. A corrupt block yields one record that reports it, and does not prevent reading the others.</summary>
     public List<AuditRecord> Read(AuditBlock block)
     {
         try

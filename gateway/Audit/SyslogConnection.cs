@@ -55,7 +55,7 @@ internal sealed class SyslogConnection : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends close_notify and waits until the server closes too (RFC 5425 §4.4). It does so only after it has read all before that. A
+    /// Sends close_notify and waits until the server closes too (RFC 5425 §4.4). It does so only after it has read all preceding data. A
     /// server that hangs does not close, and one that dies with unread records resets the connection.
     /// </summary>
     public async Task CloseAsync(CancellationToken cancellation)
@@ -70,7 +70,7 @@ internal sealed class SyslogConnection : IAsyncDisposable
         }
         catch (SocketException)
         {
-            // The server was faster. How it has closed is seen below.
+            // The server closed first. How it closed is checked below.
         }
 
         await _closed.WaitAsync(limit.Token);

@@ -7,9 +7,9 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Audit;
 
 /// <summary>
-/// Sends the audit trail to a syslog server. It reads from the store and remembers how far it came, so a server that was away gets what it
-/// missed. Syslog has no acknowledgements, and an open connection proves nothing. So records count as delivered only when their
-/// connection was closed in good order. After any other end they are sent again.
+/// Sends the audit trail to a syslog server. It reads from the store and remembers its position, so a server that was unreachable gets what
+/// it missed. Syslog has no acknowledgements, and an open connection proves nothing. So records count as delivered only when their
+/// connection was closed cleanly. After any other end they are sent again.
 /// </summary>
 internal sealed class SyslogShipper : IAsyncDisposable
 {
@@ -18,7 +18,7 @@ internal sealed class SyslogShipper : IAsyncDisposable
     /// <summary>Pauses grow to this, so that a server which breaks every connection is not flooded with the same records.</summary>
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>A connection is closed so long after its first record.</summary>
+    /// <summary>A connection is closed this long after its first record.</summary>
     private static readonly TimeSpan UnconfirmedMax = TimeSpan.FromSeconds(10);
 
     private readonly CancellationTokenSource _stopping = new();
@@ -42,7 +42,7 @@ internal sealed class SyslogShipper : IAsyncDisposable
     /// <summary>Why records cannot be sent now; null if they can.</summary>
     public string? Problem { get; private set; }
 
-    /// <summary>Gives the server a moment to confirm what was sent.</summary>
+    /// <summary>Gives the server a short time to confirm what was sent.</summary>
     public async ValueTask DisposeAsync()
     {
         _abandoned.CancelAfter(Pause * 2);

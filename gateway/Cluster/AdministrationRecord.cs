@@ -10,7 +10,7 @@ internal sealed record AdministrationRecord
 {
     public const string Key = "administration";
 
-    /// <summary>The bound of each collection.</summary>
+    /// <summary>The size limit of each collection.</summary>
     public const int EntriesMax = 1000;
 
     /// <summary>The gids of named groups.</summary>
@@ -22,23 +22,23 @@ internal sealed record AdministrationRecord
     /// <summary>The valid tokens of scripts, by name. The tokens themselves are not stored.</summary>
     public ImmutableDictionary<string, TokenRecord> Tokens { get; init; } = [];
 
-    /// <summary>The ids of sessions that were logged off, with the time at which they end anyway.</summary>
+    /// <summary>The ids of sessions that were logged out, with the time at which they expire.</summary>
     public ImmutableDictionary<string, DateTimeOffset> EndedSessions { get; init; } = [];
 
-    /// <summary>The ids of silenced alerts, with the time at which each silence ends.</summary>
+    /// <summary>The ids of silenced alerts, with the time at which each silence expires.</summary>
     public ImmutableDictionary<string, DateTimeOffset> Silences { get; init; } = [];
 
-    /// <summary>Its password is sealed.</summary>
+    /// <summary>Its password is encrypted.</summary>
     public MailSettings? Mail { get; init; }
 
-    /// <summary>The URL, sealed: it usually contains a secret.</summary>
+    /// <summary>The URL, encrypted: it usually contains a secret.</summary>
     public string? Webhook { get; init; }
 
     /// <summary>Null lets the host of the URL decide. It is left out then, so that earlier versions can read the record.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public WebhookFormat? WebhookFormat { get; init; }
 
-    /// <summary>Its key is sealed.</summary>
+    /// <summary>Its key is encrypted.</summary>
     public SyslogTarget? Syslog { get; init; }
 
     public bool AuditsReads { get; init; }
@@ -54,7 +54,7 @@ internal sealed record TokenRecord(string Id, Role Role, DateTimeOffset Expires)
 
 /// <param name="Server">A host, with a port unless that is 587.</param>
 /// <param name="To">Addresses, separated by commas.</param>
-/// <param name="StartTls">False sends in clear, and is only possible without a password.</param>
+/// <param name="StartTls">False sends in plain text, and is only possible without a password.</param>
 internal sealed record MailSettings(string Server, string From, string To, string User = "", string Password = "", bool StartTls = true)
 {
     public const int UsualPort = 587;

@@ -71,8 +71,8 @@ internal sealed class CertificateDirectory(string directory, TimeProvider time)
     });
 
     /// <summary>
-    /// Creates an authority that follows the present one. Both are trusted until <see cref="RetireAuthorities"/>. The certificates
-    /// stay as they are.
+    /// Creates an authority that succeeds the current one. Both are trusted until <see cref="RetireAuthorities"/>. The certificates stay as
+    /// they are.
     /// </summary>
     /// <exception cref="StartException">There is no authority here, or a file cannot be written.</exception>
     public void FollowAuthority() => Try(() =>
@@ -89,7 +89,7 @@ internal sealed class CertificateDirectory(string directory, TimeProvider time)
         return true;
     });
 
-    /// <summary>Ends the trust in all authorities except the newest.</summary>
+    /// <summary>Stops trusting all authorities except the newest.</summary>
     /// <exception cref="StartException">A certificate here is still from an older authority, or a file cannot be written.</exception>
     public void RetireAuthorities() => Try(() =>
     {

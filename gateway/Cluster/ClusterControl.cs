@@ -23,7 +23,7 @@ internal sealed class ClusterControl : IDisposable
 
     public IControlPlane Plane { get; }
 
-    /// <summary>Why the control plane does not answer; null if it has answered, or was not asked yet.</summary>
+    /// <summary>Why the control plane is unreachable; null if it has responded, or has not been contacted yet.</summary>
     public string? Problem { get; private set; }
 
     /// <summary>Opens the control plane. Does not connect to etcd yet.</summary>
@@ -55,7 +55,7 @@ internal sealed class ClusterControl : IDisposable
     /// <summary>The directory of the control plane within a data directory.</summary>
     public static string DirectoryIn(string data) => Path.Combine(data, "gateway", "control");
 
-    /// <summary>Waits until the control plane answers, without a time limit, and checks its format and cluster.</summary>
+    /// <summary>Waits until the control plane responds, without a time limit, and checks its format and cluster.</summary>
     /// <exception cref="StartException">The values have another format, or belong to another cluster.</exception>
     public async Task WaitAsync(CancellationToken stop)
     {

@@ -6,7 +6,7 @@ using Gateway.Settings;
 namespace Gateway.Cluster;
 
 /// <summary>
-/// The lasting values of a control plane as one JSON text, to move them or to keep a copy. It leaves out presences, which disappear
+/// The persistent values of a control plane as one JSON text, to move them or to back them up. It leaves out presences, which disappear
 /// when their process ends, and versions, which each control plane counts for itself.
 /// </summary>
 internal sealed record ClusterDocument(Guid Cluster, IReadOnlyDictionary<string, JsonNode> Values)
@@ -58,7 +58,7 @@ internal sealed record ClusterDocument(Guid Cluster, IReadOnlyDictionary<string,
         }
         catch (InvalidOperationException error)
         {
-            // A name has half of a surrogate pair.
+            // A name has an unpaired surrogate.
             throw Wrong(error.Message, error);
         }
     }

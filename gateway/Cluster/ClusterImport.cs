@@ -14,7 +14,7 @@ internal static class ClusterImport
     /// <param name="overwrites">Whether other values may be replaced. The newer record of a volume never is.</param>
     /// <returns>The number of values that were written.</returns>
     /// <exception cref="StartException">Nothing or only a part was written. The message says why.</exception>
-    /// <exception cref="ControlPlaneException">The control plane does not answer. The import can be repeated.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable. The import can be repeated.</exception>
     public static async Task<int> RunAsync(
         IControlPlane control, Guid cluster, ClusterDocument document, bool overwrites, CancellationToken cancellation)
     {
@@ -65,7 +65,7 @@ internal static class ClusterImport
             throw new StartException($"a gateway is running, or stopped moments ago: {running}");
     }
 
-    // Nodes refuse older members and epochs. So a volume with an older record could not be served any more.
+    // Nodes refuse older members and epochs. So a volume with an older record could not be served afterwards.
     private static void RequireNothingOlder(IEnumerable<Change> changes)
     {
         foreach (var (key, before, json) in changes)
@@ -83,7 +83,7 @@ internal static class ClusterImport
         }
     }
 
-    // The nodes of a deleted volume delete their copies, so its record would lead to nothing.
+    // The nodes of a deleted volume delete their copies, so its record would refer to no data.
     private static void RequireNothingDeleted(IEnumerable<Change> changes, ControlView present, ClusterDocument document)
     {
         foreach (var (key, _, json) in changes.Where(change => change.Key.StartsWith(VolumeRecords.Prefix, StringComparison.Ordinal)))

@@ -4,8 +4,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Cluster;
 
 /// <summary>
-/// Follows the values under a prefix while the gateway runs. The last known values stay in use while the control plane does not
-/// answer.
+/// Follows the values under a prefix while the gateway runs. The last known values stay in use while the control plane is unreachable.
 /// </summary>
 /// <remarks>Has its own loop, which alone calls <c>learn</c>.</remarks>
 internal sealed class ControlWatch : IAsyncDisposable
@@ -24,7 +23,7 @@ internal sealed class ControlWatch : IAsyncDisposable
     /// Gets all values at the start and after every change. Called again if it throws a <see cref="ControlPlaneException"/>; must
     /// not throw anything else. Cancelled when the watch ends.
     /// </param>
-    /// <param name="logger">Gets one warning when the control plane stops answering.</param>
+    /// <param name="logger">Gets one warning when the control plane stops responding.</param>
     public ControlWatch(
         IControlPlane control, string prefix, Func<ControlView, CancellationToken, Task> learn, TimeProvider time, ILogger logger)
     {

@@ -11,7 +11,7 @@ namespace Gateway.Cluster;
 /// </summary>
 internal static class ImportedIds
 {
-    /// <summary>The document, with the ids that are retired here or that the import takes from somebody.</summary>
+    /// <summary>The document, with the ids that are retired here or that the import removes from a user or group.</summary>
     public static ClusterDocument Merge(ClusterDocument document, ControlView present)
     {
         string? Before(string key) => present.Values.GetValueOrDefault(key)?.Json;

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Cluster;
 
-/// <summary>The other gateways of the cluster: those that run, and for a day those that have gone. Any thread.</summary>
+/// <summary>The other gateways of the cluster: those that run, and for a day those that have stopped. Any thread.</summary>
 internal sealed class KnownGateways : IAsyncDisposable
 {
     private static readonly TimeSpan Memory = TimeSpan.FromDays(1);
@@ -24,14 +24,14 @@ internal sealed class KnownGateways : IAsyncDisposable
     public IEnumerable<KnownGateway> Others =>
         _known.Values.Where(other => !IsForgotten(other)).OrderBy(other => other.Name, StringComparer.Ordinal);
 
-    /// <summary>True at one of the running gateways. That one tells people what all of them see.</summary>
+    /// <summary>True on exactly one running gateway, which sends the notifications for alerts that all of them see.</summary>
     public bool IsFirst => Others.All(other => other.GoneSince is not null || string.CompareOrdinal(_own, other.Name) < 0);
 
     public KnownGateway? Find(string name) => _known.GetValueOrDefault(name);
 
     public ValueTask DisposeAsync() => _watch.DisposeAsync();
 
-    // A later version may announce more than this one knows. A gateway whose record is unreadable is shown as silent.
+    // A later version may announce more than this one knows. A gateway whose record is unreadable is shown as not responding.
     private static GatewayRecord Read(ControlValue value)
     {
         try

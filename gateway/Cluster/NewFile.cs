@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Gateway.Cluster;
 
-/// <summary>Creates files that are either complete or not there.</summary>
+/// <summary>Creates files atomically: complete, or not at all.</summary>
 internal static class NewFile
 {
     /// <summary>Writes the text to the disk. If that fails, no file is left, and it can be tried again.</summary>

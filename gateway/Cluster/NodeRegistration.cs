@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Cluster;
 
-/// <summary>Registers a running node as soon as the control plane answers. The node already serves meanwhile.</summary>
+/// <summary>Registers a running node as soon as the control plane responds. The node already serves meanwhile.</summary>
 internal sealed class NodeRegistration : IAsyncDisposable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);

@@ -10,7 +10,7 @@ namespace Gateway.Cluster;
 /// <remarks>Any thread.</remarks>
 internal sealed class NodeRegistry(IControlPlane control, ILogger logger)
 {
-    /// <summary>The secret names the cluster, and one etcd can hold several.</summary>
+    /// <summary>The secret identifies the cluster, and one etcd can hold several.</summary>
     private const string OtherCluster = "if a missing node is running, it uses a different secret or control plane";
 
     /// <summary>Registers the address of a node, and keeps the other properties of its record.</summary>
@@ -39,7 +39,7 @@ internal sealed class NodeRegistry(IControlPlane control, ILogger logger)
     }
 
     /// <summary>Returns the address of a node, or null if it is not registered.</summary>
-    /// <exception cref="ControlPlaneException">The control plane does not answer.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public async Task<NodeAddress?> FindAsync(string node, CancellationToken cancellation)
     {
         var key = NodeRecord.Prefix + node;
@@ -55,7 +55,7 @@ internal sealed class NodeRegistry(IControlPlane control, ILogger logger)
     /// witnesses than is safe.
     /// </param>
     /// <param name="waits">Called with the reason for the wait whenever the registered nodes change.</param>
-    /// <exception cref="ControlPlaneException">The control plane no longer answers.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public async Task<IReadOnlyList<NodeAddress>> WaitForNodesAsync(
         string volume, int replicas, Action<string> waits, CancellationToken cancellation)
     {
@@ -93,7 +93,7 @@ internal sealed class NodeRegistry(IControlPlane control, ILogger logger)
         ? place
         : throw new StartException($"node {name} is registered at '{node.Address}', which is not a valid address");
 
-    // Treats a record that cannot be read like a missing one: logs it once, and waits for a better one.
+    // Treats a record that cannot be read like a missing one: logs it once, and waits for a valid one.
     private Dictionary<string, NodeAddress> ReadAll(ControlView view, HashSet<string> told)
     {
         var nodes = new Dictionary<string, NodeAddress>();

@@ -6,14 +6,14 @@ using Gateway.Users;
 namespace Gateway.Cluster;
 
 /// <summary>
-/// Checks the values of a file before they come to a control plane. Gateways must be able to read what they know. Other values may
-/// be anything.
+/// Validates the values of a file before they are imported into a control plane. Gateways must be able to read the keys that they know.
+/// Other keys may have any value.
 /// </summary>
 internal static class RecordCheck
 {
     private const string Source = "the file";
 
-    /// <exception cref="StartException">A value is not what its key promises. The message names the key.</exception>
+    /// <exception cref="StartException">A value does not have the form that its key requires. The message names the key.</exception>
     public static void RequireReadable(ClusterDocument document)
     {
         foreach (var (key, json) in document.Values)
@@ -32,7 +32,7 @@ internal static class RecordCheck
             }
             catch (InvalidOperationException error)
             {
-                // A text has half of a surrogate pair.
+                // A text has an unpaired surrogate.
                 throw Wrong(key, error.Message, error);
             }
         }

@@ -50,9 +50,8 @@ internal static partial class SharedSecret
         var temporary = Path.Combine(directory, $".secret.{Convert.ToHexString(RandomNumberGenerator.GetBytes(8))}");
         NewFile.Write(temporary, Convert.ToHexString(RandomNumberGenerator.GetBytes(SecretBytes)) + "\n", OwnerOnly);
 
-        // A rename could replace the secret of a process that was faster, because File.Move checks for the target before it
-        // renames. Nodes that use the replaced secret could never connect again. A link fails instead, and then the other process's
-        // secret counts.
+        // A rename could replace the secret of a process that was faster, because File.Move checks for the target before it renames. Nodes
+        // that use the replaced secret could never connect again. A link fails instead, and then the other process's secret is used.
         var linked = Link(temporary, path) == 0;
         var error = Marshal.GetLastPInvokeError();
         File.Delete(temporary);

@@ -13,7 +13,7 @@ internal static class SharingRecords
     /// Returns the options with the exports and shares of the control plane, if it has any, instead of those of the configuration
     /// file.
     /// </summary>
-    /// <exception cref="ControlPlaneException">The control plane does not answer.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     /// <exception cref="StartException">A record cannot be read, or its content is invalid.</exception>
     public static async Task<GatewayOptions> ApplyAsync(
         IControlPlane control, GatewayOptions options, ILogger logger, CancellationToken cancellation)
@@ -71,7 +71,7 @@ internal static class SharingRecords
         return problem is null ? shares : throw new StartException($"{SharesRecord.Key} in {source}: {problem}");
     }
 
-    /// <summary>Makes records from the exports and shares of a configuration file.</summary>
+    /// <summary>Builds records from the exports and shares of a configuration file.</summary>
     /// <exception cref="SettingException">The file has neither exports nor shares, or they are invalid.</exception>
     public static IReadOnlyList<(string Key, string Json)> Read(SettingSources sources, ParseResult parse)
     {
@@ -97,7 +97,7 @@ internal static class SharingRecords
     /// Removes a deleted volume from the exports and shares. Keeps its entry if only default entries would be left. Otherwise all
     /// other volumes would get the default too, which may admit more clients.
     /// </summary>
-    /// <exception cref="ControlPlaneException">The control plane does not answer.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public static async Task ForgetAsync(IControlPlane control, string volume, ILogger logger, CancellationToken cancellation)
     {
         await ForgetAsync(ExportsRecord.Key, ReadExports, export => export.Volume, export => export.IsDefault(), Write);
@@ -125,7 +125,7 @@ internal static class SharingRecords
         }
     }
 
-    /// <exception cref="ControlPlaneException">The control plane does not answer.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public static async Task SetAsync(IControlPlane control, string key, string json, CancellationToken cancellation)
     {
         while (true)
@@ -141,7 +141,7 @@ internal static class SharingRecords
     public static string Write(IReadOnlyList<ShareOptions> shares) =>
         ClusterJson.Write(new SharesRecord { Shares = shares }, ClusterJson.Default.SharesRecord);
 
-    // Ignores a record that cannot be read. Whoever follows the record logs the error.
+    // Ignores a record that cannot be read. The record's watcher logs the error.
     private static IReadOnlyList<T> ReadOrNone<T>(ControlValue value, Func<ControlValue, IReadOnlyList<T>> read)
     {
         try

@@ -11,7 +11,7 @@ namespace Gateway.Cluster;
 internal sealed class VolumeRoots(IControlPlane control, uint owner)
 {
     /// <summary>Must be called before the volume is created.</summary>
-    /// <exception cref="ControlPlaneException">The control plane does not answer.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public Task SetOwnerAsync(string volume, uint uid, CancellationToken cancellation)
     {
         var json = ClusterJson.Write(new RootRecord { Owner = uid }, ClusterJson.Default.RootRecord);
@@ -19,14 +19,14 @@ internal sealed class VolumeRoots(IControlPlane control, uint owner)
     }
 
     /// <summary>Called before the volume is deleted, because a later volume with its name may have another owner.</summary>
-    /// <exception cref="ControlPlaneException">The control plane does not answer.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public static async Task ForgetOwnerAsync(IControlPlane control, string volume, CancellationToken cancellation)
     {
         var key = RootRecord.Prefix + volume;
         if (await control.ReadAsync(key, cancellation) is { } said) await control.DeleteAsync(key, said.Version, cancellation);
     }
 
-    /// <exception cref="ControlPlaneException">The control plane does not answer.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     /// <exception cref="StartException">The record cannot be read.</exception>
     public async ValueTask<uint> FindOwnerAsync(string volume, CancellationToken cancellation)
     {

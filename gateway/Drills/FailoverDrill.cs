@@ -13,8 +13,8 @@ internal static class FailoverDrill
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
 
     /// <param name="servers">Where clients find the volume, before and after the change.</param>
-    /// <param name="change">Makes the volume change its gateway.</param>
-    /// <exception cref="IOException">The volume cannot be written, or not any more after the change.</exception>
+    /// <param name="change">Triggers the failover or the move.</param>
+    /// <exception cref="IOException">The volume cannot be written, before or after the change.</exception>
     public static async Task<DrillResult> RunAsync(
         IReadOnlyList<IPEndPoint> servers, string volume, Func<Task> change, TimeProvider time, CancellationToken stop)
     {

@@ -9,7 +9,7 @@ using Gateway.Protocol.Wire;
 namespace Gateway.Drills;
 
 /// <summary>The NFS connection of a drill: mounts an export, and calls one procedure after another.</summary>
-/// <remarks>One caller at a time. A call without an answer in time breaks the connection.</remarks>
+/// <remarks>One caller at a time. A call that times out breaks the connection.</remarks>
 internal sealed class NfsProbe : IDisposable
 {
     private const int ReplyBytesMax = 64 << 10;
@@ -25,7 +25,7 @@ internal sealed class NfsProbe : IDisposable
     /// <summary>Writes the arguments of a call.</summary>
     public delegate void Arguments(XdrWriter writer);
 
-    /// <exception cref="IOException">The server does not answer in time.</exception>
+    /// <exception cref="IOException">The server does not respond in time.</exception>
     public static async Task<NfsProbe> ConnectAsync(
         IPEndPoint server, uint firstXid, TimeSpan patience, TimeProvider time, CancellationToken cancellation)
     {
@@ -46,7 +46,7 @@ internal sealed class NfsProbe : IDisposable
     }
 
     /// <summary>Returns the handle of an export's root.</summary>
-    /// <exception cref="IOException">The server does not answer in time, or refuses the mount.</exception>
+    /// <exception cref="IOException">The server does not respond in time, or refuses the mount.</exception>
     public async Task<Nfs3Handle> MountAsync(string export, CancellationToken cancellation)
     {
         var result = await CallAsync(
@@ -58,7 +58,7 @@ internal sealed class NfsProbe : IDisposable
     }
 
     /// <summary>Calls an NFS procedure, and returns the encoded result.</summary>
-    /// <exception cref="IOException">There is no valid answer in time.</exception>
+    /// <exception cref="IOException">No valid reply arrived in time.</exception>
     public Task<ReadOnlyMemory<byte>> CallAsync(Nfs3Procedure procedure, Arguments write, CancellationToken cancellation) =>
         CallAsync(Nfs3Protocol.Program, Nfs3Protocol.Version, (uint)procedure, write, cancellation);
 

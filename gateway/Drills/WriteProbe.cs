@@ -12,7 +12,7 @@ namespace Gateway.Drills;
 /// <remarks>One loop writes. Read the results after it has ended.</remarks>
 /// <param name="servers">Where clients find the volume, before and after the change.</param>
 /// <param name="export">The path of the export.</param>
-/// <param name="answerMax">How long the first and the last calls may wait for a server that answers.</param>
+/// <param name="answerMax">How long the first and the last calls may wait for a server that responds.</param>
 internal sealed class WriteProbe(
     IReadOnlyList<IPEndPoint> servers, string export, string fileName, TimeSpan answerMax, TimeProvider time)
 {
@@ -32,7 +32,7 @@ internal sealed class WriteProbe(
     /// <summary>The longest time without an acknowledgement.</summary>
     public TimeSpan LongestGap { get; private set; }
 
-    /// <summary>Creates the file. Waits if the volume is just changing its gateway.</summary>
+    /// <summary>Creates the file. Waits if the volume is moving between gateways.</summary>
     /// <exception cref="IOException">The file cannot be created, so there is nothing to measure.</exception>
     public async Task BeginAsync(CancellationToken cancellation)
     {
@@ -75,10 +75,10 @@ internal sealed class WriteProbe(
     }
 
     /// <summary>
-    /// Reads the file and removes it. Returns false if it contains neither the last acknowledged write nor the next one. Waits if
-    /// the volume is still moving back to the gateway that is wanted.
+    /// Reads the file and removes it. Returns false if it contains neither the last acknowledged write nor the next one. Waits if the
+    /// volume is still moving back to the preferred gateway.
     /// </summary>
-    /// <exception cref="IOException">No server answers in time.</exception>
+    /// <exception cref="IOException">No server responds in time.</exception>
     public async Task<bool> EndAsync(CancellationToken cancellation)
     {
         var isRight = await UntilAnsweredAsync(IsRightAsync, cancellation);
@@ -138,7 +138,7 @@ internal sealed class WriteProbe(
         return held == Acknowledged || held == Acknowledged + 1;
     }
 
-    // If the answer is lost, the call is repeated and finds no file. That is no error.
+    // If the reply is lost, the call is repeated and finds no file. That is not an error.
     private async Task<bool> RemoveAsync(NfsProbe probe, CancellationToken cancellation)
     {
         await probe.CallAsync(Nfs3Procedure.Remove, writer => Where().Write(writer), cancellation);

@@ -83,7 +83,7 @@ internal sealed class CommonSettings
     /// <summary>The options that select the gateway a command talks to.</summary>
     public IEnumerable<Option> PlaceOptions => [Data.Option, SecretFile.Option, HttpPort.Option, Config];
 
-    /// <summary>The secret file of <c>up</c>, which keeps everything in one directory.</summary>
+    /// <summary>The secret file of <c>up</c>, which stores everything in one directory.</summary>
     public static string OwnSecretFile(string data) => Path.Combine(data, "secret");
 
     public static string DefaultDataDirectory() => Environment.IsPrivilegedProcess
@@ -98,7 +98,7 @@ internal sealed class CommonSettings
     /// <param name="folder">A folder of the user.</param>
     /// <param name="path">The path within that folder.</param>
     /// <param name="traces">
-    /// Files that reveal data of the first release. If the folder did not exist, that release took the path relative to
+    /// Files that indicate data of the first release. If the folder did not exist, that release took the path relative to
     /// the directory it was started in.
     /// </param>
     internal static string FindInHome(Environment.SpecialFolder folder, string path, params ReadOnlySpan<string> traces)

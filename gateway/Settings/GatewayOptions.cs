@@ -25,7 +25,7 @@ internal sealed record ProcessOptions
     /// <summary>The port of <c>/metrics</c>, on the address that the process listens on; null for none.</summary>
     public int? MetricsPort { get; init; }
 
-    /// <summary>The clock of the gateway and of the nodes of <c>up</c>. Only tests give another one.</summary>
+    /// <summary>The clock of the gateway and of the nodes of <c>up</c>. Only tests use another one.</summary>
     public TimeProvider Time { get; init; } = BootTimeProvider.Instance;
 }
 

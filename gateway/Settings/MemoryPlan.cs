@@ -3,8 +3,8 @@ using Gateway.Sockets;
 namespace Gateway.Settings;
 
 /// <summary>
-/// How a gateway divides its memory. Every use has a bound that fits into <see cref="LeastBytes"/>. Of any memory beyond
-/// that, three quarters cache reads, and a quarter lets more clients transfer at the same time.
+/// How a gateway divides its memory. Every use has a limit that fits into <see cref="LeastBytes"/>. Of any memory beyond that, three
+/// quarters cache reads, and a quarter lets more clients transfer at the same time.
 /// </summary>
 /// <param name="Bytes">The memory of the process, without mapped files.</param>
 internal readonly record struct MemoryPlan(long Bytes)

@@ -58,7 +58,7 @@ internal sealed class Setting<T>
         parse.GetValue(Option) ?? (typeof(T) == typeof(bool) && parse.GetResult(Option) is { Implicit: false } ? "true" : null);
 }
 
-/// <summary>A setting from the user is wrong. The program prints the message as one line and exits with code 2.</summary>
+/// <summary>A setting from the user is invalid. The program prints the message as one line and exits with code 2.</summary>
 internal sealed class SettingException(string message, ErrorCode code = ErrorCode.Invalid) : Exception(message)
 {
     public ErrorCode Code => code;

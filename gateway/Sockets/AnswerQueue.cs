@@ -16,7 +16,7 @@ internal abstract partial class AnswerQueue<T> : ICorked
 
     private const int HeldBytesMax = 128 << 10;
 
-    /// <summary>A client that leaves so many answers in the queue counts as gone, whatever its socket reports.</summary>
+    /// <summary>A client that leaves this many answers in the queue is treated as disconnected, whatever its socket reports.</summary>
     private const int ReadyAnswersMax = 16_384;
 
     private readonly Action _abort;
@@ -53,7 +53,7 @@ internal abstract partial class AnswerQueue<T> : ICorked
     }
 
     /// <summary>
-    /// Waits until this connection may have another request of this size, and takes its bytes from the memory that all connections
+    /// Waits until this connection may have another request of this size, and reserves its bytes from the memory that all connections
     /// share. Normally there is no wait. One caller at a time: the reader.
     /// </summary>
     /// <exception cref="OperationCanceledException">The connection has ended. No bytes were taken.</exception>
@@ -115,7 +115,7 @@ internal abstract partial class AnswerQueue<T> : ICorked
         }
     }
 
-    /// <summary>Drops all further answers, and ends the wait for room.</summary>
+    /// <summary>Drops all further answers, and ends the wait for memory.</summary>
     public void Abort()
     {
         TaskCompletionSource? room;
@@ -178,7 +178,7 @@ internal abstract partial class AnswerQueue<T> : ICorked
 
     protected abstract ArraySegment<byte> BytesOf(in T answer);
 
-    /// <summary>Whether the connection may have so many running requests, with so many bytes in total.</summary>
+    /// <summary>Whether the connection may have this many running requests, with this many bytes in total.</summary>
     protected abstract bool Allows(int requests, long bytes);
 
     /// <summary>Called when the answer was sent or dropped. Returns its memory, and that of the request that it ends.</summary>

@@ -62,7 +62,7 @@ internal sealed class BatchSender(TcpConnection connection)
         return SendProgress.Partial;
     }
 
-    /// <summary>Clears the batch after it was sent or given up.</summary>
+    /// <summary>Clears the batch after it was sent or abandoned.</summary>
     public void Clear()
     {
         if (_block is not null) TransferBuffers.Shared.Return(_block);

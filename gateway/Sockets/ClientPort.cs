@@ -53,7 +53,7 @@ internal sealed partial class ClientPort : IAsyncDisposable
         }
     }
 
-    /// <summary>Accepts no more connections, asks the present ones to end, and aborts them at the deadline.</summary>
+    /// <summary>Stops accepting connections, asks the open ones to end, and aborts them at the deadline.</summary>
     public async Task StopAsync(CancellationToken deadline)
     {
         _listener.Dispose();

@@ -61,6 +61,6 @@ internal sealed record HostPort(string Host, int Port)
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture, $"{(Host.Contains(':', StringComparison.Ordinal) ? $"[{Host}]" : Host)}:{Port}");
 
-    // No top-level domain begins with a digit. So 10.0.1 is an incomplete address, and 10.0.0.256 a wrong one.
+    // No top-level domain begins with a digit. So 10.0.1 is an incomplete address, and 10.0.0.256 an invalid one.
     private static bool IsForgottenNumber(string host) => char.IsAsciiDigit(host[(host.LastIndexOf('.') + 1)..].FirstOrDefault('0'));
 }

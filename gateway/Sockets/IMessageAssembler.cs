@@ -15,7 +15,7 @@ internal interface IMessageAssembler<out TMessage>
     /// <summary>Where the next bytes of the stream belong; empty while the message has no memory for them.</summary>
     Span<byte> Missing { get; }
 
-    /// <summary>So many bytes were written to <see cref="Missing"/>.</summary>
+    /// <summary>Reports that this many bytes were written to <see cref="Missing"/>.</summary>
     void Fill(int bytes);
 
     /// <summary>Consumes as much as possible in one step. Throws if the bytes do not follow the protocol.</summary>

@@ -7,14 +7,14 @@ namespace Gateway.Sockets;
 /// Threading: one loop. It stops reading while the connection or the process has reached its memory limit. So data waits in the
 /// client's socket instead of in this process.
 /// </remarks>
-/// <param name="assembler">Makes messages from the bytes.</param>
+/// <param name="assembler">Assembles messages from the bytes.</param>
 /// <param name="answers">The answers of the same connection, which count for its limits.</param>
 /// <param name="memory">The memory that the requests of all connections share.</param>
 internal sealed class MessageReader<TMessage, TAnswer>(
     TcpConnection connection, IMessageAssembler<TMessage> assembler, AnswerQueue<TAnswer> answers, TransferBudget memory,
     TimeProvider time)
 {
-    /// <summary>After so many reads in a row, a connection goes behind the others that wait for a thread.</summary>
+    /// <summary>After this many consecutive reads, a connection yields to others that wait for a thread.</summary>
     private const int ReadsPerTurn = 32;
 
     private readonly ReceivedBytes _input = new();

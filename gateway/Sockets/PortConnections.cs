@@ -8,7 +8,9 @@ namespace Gateway.Sockets;
 /// <param name="serve">Serves one connection until it has ended or is stopped.</param>
 internal sealed partial class PortConnections(Func<TcpConnection, Task> serve, ILogger logger)
 {
-    /// <summary>Requests of aborted connections may wait for a volume without a majority. The port does not wait for them longer.</summary>
+    /// <summary>
+    /// Requests of aborted connections may wait for a volume without a majority. The port waits for them at most this long.
+    /// </summary>
     private static readonly TimeSpan AbortPatience = TimeSpan.FromSeconds(1);
 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 
 namespace Gateway.Sockets;
 
-/// <summary>The purpose of a port, and what a person can do if the port cannot be used.</summary>
+/// <summary>The purpose of a port, and what the administrator can do if the port cannot be used.</summary>
 /// <param name="Purpose">The purpose in the words of a message.</param>
 /// <param name="Setting">The option that chooses another port.</param>
 /// <param name="UsualPort">The standard port for this purpose; 0 for none.</param>

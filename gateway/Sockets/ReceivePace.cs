@@ -1,13 +1,13 @@
 namespace Gateway.Sockets;
 
 /// <summary>
-/// Decides when a reader lets the packets of a long message gather. A reader that takes each packet at once wakes up for each, and makes
-/// the kernel acknowledge every second one, which slows the client (ADR 27).
+/// Decides when a reader lets the packets of a long message accumulate. A reader that takes each packet at once wakes up for each, and
+/// makes the kernel acknowledge every second one, which slows the client (ADR 27).
 /// </summary>
 /// <remarks>For the connection's reader.</remarks>
 internal sealed class ReceivePace(TimeProvider time)
 {
-    /// <summary>Longer reads show that the network gathers packets itself.</summary>
+    /// <summary>Longer reads show that the network coalesces packets itself.</summary>
     public const int ShortReadBytes = 16 << 10;
 
     /// <summary>Fewer reads say too little about the rate.</summary>
@@ -19,7 +19,7 @@ internal sealed class ReceivePace(TimeProvider time)
     private long _firstAt;
     private long _bytesSinceFirst;
 
-    /// <summary>So many bytes of the rest of a message were received.</summary>
+    /// <summary>Records that this many bytes of the rest of a message were received.</summary>
     public void NoteRead(int bytes)
     {
         if (bytes >= ShortReadBytes) Reset();
@@ -27,7 +27,7 @@ internal sealed class ReceivePace(TimeProvider time)
         else _bytesSinceFirst += bytes;
     }
 
-    /// <summary>To be called when a message begins.</summary>
+    /// <summary>Call when a message begins.</summary>
     public void Reset() => _shortReads = 0;
 
     /// <summary>True when the message will, at its rate so far, take at least twice the pause. So the pause does not delay it.</summary>

@@ -32,7 +32,7 @@ internal sealed class ReceivedBytes
 
     public void Consume(int bytes) => _start += bytes;
 
-    /// <summary>To be called before the reader waits.</summary>
+    /// <summary>Call before the reader waits.</summary>
     public void Shrink()
     {
         if (Unread.IsEmpty) MoveTo([]);

@@ -4,10 +4,8 @@ using System.Threading.Tasks.Sources;
 
 namespace Gateway.Sockets;
 
-/// <summary>The connection of a client. No call blocks. Those who wait for it continue on the <see cref="SocketThreads"/>.</summary>
-/// <remarks>
-/// Threading: one reader and one sender at a time. Any thread may stop or abort it. A wait may end without a reason.
-/// </remarks>
+/// <summary>The connection of a client. No call blocks. Waiters resume on the <see cref="SocketThreads"/>.</summary>
+/// <remarks>Threading: one reader and one sender at a time. Any thread may stop or abort it. A wait may end spuriously.</remarks>
 internal sealed class TcpConnection : IValueTaskSource, IDisposable
 {
     private readonly Socket _socket;
@@ -130,7 +128,7 @@ internal sealed class TcpConnection : IValueTaskSource, IDisposable
     /// <summary>Ends the connection after the bytes that were sent.</summary>
     public void Dispose() => Close(resets: false);
 
-    /// <summary>Resumes one who waits. The other gets a thread of its own.</summary>
+    /// <summary>Resumes one waiter on this thread. The other is resumed on another thread.</summary>
     internal void OnReady(Readiness ready)
     {
         Action? resume = null;

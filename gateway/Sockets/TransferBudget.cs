@@ -14,7 +14,7 @@ internal sealed class TransferBudget(long bytesMax)
     /// <summary>The free bytes at this moment.</summary>
     public long Free => Math.Max(0, bytesMax - Used);
 
-    /// <summary>Whether somebody waits in the queue.</summary>
+    /// <summary>True if a caller is waiting in the queue.</summary>
     public bool IsWantedByOthers => Volatile.Read(ref _waiting) != 0;
 
     public bool TryTake(int bytes) => Volatile.Read(ref _waiting) == 0 && TryAdd(bytes);

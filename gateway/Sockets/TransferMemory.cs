@@ -15,15 +15,15 @@ internal sealed class TransferMemory(long requestBytesMax, long replyBytesMax)
     public TransferBudget Requests { get; } = new(requestBytesMax);
 
     /// <summary>
-    /// Separate from the budget of the requests, because a message keeps its request while it waits for reply memory. Those who
-    /// have reply memory always return it.
+    /// Separate from the budget of the requests, because a message keeps its request while it waits for reply memory. Holders of reply
+    /// memory always return it.
     /// </summary>
     public TransferBudget Replies { get; } = new(replyBytesMax);
 
     /// <summary>The bytes that are used for requests and reserved for replies now.</summary>
     public long HeldBytes => Requests.Used + Replies.Used;
 
-    /// <summary>Whether somebody waits for memory that others use.</summary>
+    /// <summary>True if a connection is waiting for memory.</summary>
     public bool IsWanted => Requests.IsWantedByOthers || Replies.IsWantedByOthers;
 
     /// <summary>

@@ -13,7 +13,7 @@ internal sealed class CertificateMetrics : IDisposable
 
     private readonly Meter _meter = new(MeterName);
 
-    /// <param name="certificate">The present certificate; null if links are not encrypted.</param>
+    /// <param name="certificate">The current certificate; null if links are not encrypted.</param>
     public CertificateMetrics(Func<CertificateTerm?> certificate, TimeProvider time) => _meter.CreateObservableGauge(
         "nasgate.certificate.expires",
         () => certificate() is { } term ? [Of(term, time.GetUtcNow())] : Array.Empty<Measurement<double>>(),

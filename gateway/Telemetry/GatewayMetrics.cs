@@ -7,7 +7,7 @@ internal sealed partial class GatewayMetrics : IDisposable
 {
     public const string MeterName = "Nasgate.Gateway";
 
-    /// <summary>Upper bounds of the duration buckets in seconds, from answers out of memory to what looks hung to a client.</summary>
+    /// <summary>Upper bounds of the duration buckets in seconds, from cached replies to waits that look like a hang.</summary>
     private static readonly InstrumentAdvice<double> Durations = new()
     {
         HistogramBucketBoundaries = [0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Telemetry;
 
-// Log messages of log-ons: event ids 1300 to 1319.
+// Log messages of logons: event ids 1300 to 1319.
 internal static partial class Log
 {
     [LoggerMessage(1300, LogLevel.Debug, "User {User} logged on from {Address}.")]

@@ -1,6 +1,6 @@
 namespace Gateway.Telemetry;
 
-/// <summary>Why a log-on failed. For counters and the log; clients are not told.</summary>
+/// <summary>Why a logon failed. For counters and the log; it is not reported to clients.</summary>
 internal enum LogonFailure
 {
     None,
@@ -17,12 +17,12 @@ internal enum LogonFailure
     WrongPassword,
     Disabled,
 
-    /// <summary>The messages, or the choice of the mechanism, were changed on their way.</summary>
+    /// <summary>The messages, or the choice of the mechanism, were modified in transit.</summary>
     Altered,
 
     /// <summary>There were too many failures before.</summary>
     Throttled,
 
-    /// <summary>The user's secret cannot be opened, or the control plane does not answer.</summary>
+    /// <summary>The user's secret cannot be decrypted, or the control plane is unreachable.</summary>
     Unavailable,
 }

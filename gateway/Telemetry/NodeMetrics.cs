@@ -3,7 +3,7 @@ using Gateway.Replication.Wire;
 
 namespace Gateway.Telemetry;
 
-/// <summary>Reports the condition of the copies that the backend nodes of this process have.</summary>
+/// <summary>Reports the state of the replicas on the backend nodes of this process.</summary>
 internal sealed class NodeMetrics : IDisposable
 {
     public const string MeterName = "Nasgate.Node";
@@ -11,7 +11,7 @@ internal sealed class NodeMetrics : IDisposable
     private readonly Meter _meter = new(MeterName);
     private readonly ScrapeReading<NodeCopy> _copies;
 
-    /// <param name="copies">The copies of all nodes of the process.</param>
+    /// <param name="copies">The replicas of all nodes of the process.</param>
     public NodeMetrics(Func<IEnumerable<NodeCopy>> copies, TimeProvider time)
     {
         _copies = new ScrapeReading<NodeCopy>(copies, time);
@@ -41,5 +41,5 @@ internal sealed class NodeMetrics : IDisposable
             description);
 }
 
-/// <summary>The condition of a node's copy of one volume.</summary>
+/// <summary>The state of a node's replica of one volume.</summary>
 internal readonly record struct NodeCopy(string Node, Guid Volume, NodeCondition Condition);

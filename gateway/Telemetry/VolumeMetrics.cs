@@ -11,7 +11,7 @@ internal sealed class VolumeMetrics : IDisposable
     private readonly Meter _meter = new(MeterName);
     private readonly ScrapeReading<VolumeStatus> _volumes;
 
-    /// <param name="volumes">All volumes of this gateway, including those that it only stands by for.</param>
+    /// <param name="volumes">All volumes of this gateway, including those for which it is a standby.</param>
     public VolumeMetrics(Func<IEnumerable<VolumeStatus>> volumes, TimeProvider time)
     {
         _volumes = new ScrapeReading<VolumeStatus>(volumes, time);
