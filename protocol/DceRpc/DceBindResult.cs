@@ -5,7 +5,7 @@ public readonly record struct DceBindResult(DceBindOutcome Outcome, DceRejection
 {
     public static DceBindResult Accepted => new(DceBindOutcome.Acceptance, DceRejection.None, DceSyntax.Ndr);
 
-    /// <summary>None of the features of MS-RPCE 2.2.2.14; the reason field is the bits of those that are there.</summary>
+    /// <summary>None of the features of MS-RPCE 2.2.2.14; the reason field holds the bits of the supported ones.</summary>
     public static DceBindResult NoFeatures => new(DceBindOutcome.NegotiateAcknowledge, DceRejection.None, default);
 
     public static DceBindResult Rejected(DceRejection reason) => new(DceBindOutcome.ProviderRejection, reason, default);

@@ -18,7 +18,7 @@ public readonly record struct DcePduHeader
     /// <summary>Little endian, ASCII, IEEE: the only one MS-RPCE lets a client send.</summary>
     private const uint LittleEndian = 0x00000010;
 
-    /// <summary>What stands in front of the authentication value: type, level, padding, context.</summary>
+    /// <summary>The fields before the authentication value: type, level, padding, context.</summary>
     private const int AuthenticationHeaderBytes = 8;
 
     public required DcePduType Type { get; init; }

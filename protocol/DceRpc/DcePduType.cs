@@ -29,7 +29,7 @@ public enum DcePduFlags : byte
     PendingCancel = 0x04,
     ConcurrentMultiplexing = 0x10,
 
-    /// <summary>The call was not carried out; only of a fault.</summary>
+    /// <summary>The call was not executed. Only in a fault.</summary>
     DidNotExecute = 0x20,
     Maybe = 0x40,
     ObjectUuid = 0x80,

@@ -11,7 +11,7 @@ public static class DcePdus
 
     private const int FaultBytes = ResponseHeaderBytes + 8;
 
-    /// <summary>bind_ack or alter_context_resp; only the first says by which port, here the pipe, the server is reached.</summary>
+    /// <summary>bind_ack or alter_context_resp. Only the first carries the secondary address, which is the pipe here.</summary>
     public static byte[] BindAck(
         DcePduType type, uint callId, int transmitBytesMax, int receiveBytesMax, uint group, string port,
         IReadOnlyList<DceBindResult> results)
@@ -67,7 +67,7 @@ public static class DcePdus
     /// <summary>The fragments of a response, none longer than <paramref name="fragmentBytesMax"/>.</summary>
     public static IEnumerable<byte[]> Response(uint callId, ushort contextId, ReadOnlyMemory<byte> stub, int fragmentBytesMax)
     {
-        // All but the last carry a multiple of eight bytes, as alignment inside of the stub wants it.
+        // All but the last carry a multiple of eight bytes, as the alignment of the stub requires.
         var room = (fragmentBytesMax - ResponseHeaderBytes) & ~7;
         var flags = DcePduFlags.FirstFragment;
         do

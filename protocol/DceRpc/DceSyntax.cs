@@ -5,7 +5,7 @@ public readonly record struct DceSyntax(Guid Uuid, ushort Major, ushort Minor)
 {
     public const int Bytes = 20;
 
-    /// <summary>NDR 2.0, the only transfer syntax there is here. NDR64 is refused, and every client knows this one.</summary>
+    /// <summary>NDR 2.0, the only supported transfer syntax. NDR64 is refused; every client supports this one.</summary>
     public static DceSyntax Ndr { get; } = new(new Guid("8a885d04-1ceb-11c9-9fe8-08002b104860"), 2, 0);
 
     /// <summary>Not a syntax: asks which features of MS-RPCE 2.2.2.14 the server has, by bits in its last bytes.</summary>

@@ -3,14 +3,14 @@ namespace Gateway.Protocol.DceRpc;
 /// <summary>Answers an enumeration of MS-SRVS or MS-WKST with as many entries as the client wants at a time.</summary>
 public static class EnumReply
 {
-    /// <summary>Bytes of entries in one answer, whatever the client would take.</summary>
+    /// <summary>The most bytes of entries in one reply, whatever the client accepts.</summary>
     private const int BytesMax = 256 << 10;
 
     /// <summary>
-    /// Writes the entries from where the client wants to go on. Fixed parts come first, then what their pointers mean, as NDR
-    /// has it for an array (C706 14.3.12.3).
+    /// Writes the entries from the client's resume position. Fixed parts come first, then their referents, as NDR requires for an array
+    /// (C706 14.3.12.3).
     /// </summary>
-    /// <param name="entries">All there are; <see cref="INdrEntry.Bytes"/> of each says how many fit.</param>
+    /// <param name="entries">All entries. <see cref="INdrEntry.Bytes"/> of each says how many fit.</param>
     public static void Write<T>(NdrWriter writer, in EnumRequest request, IReadOnlyList<T> entries)
         where T : INdrEntry
     {
@@ -22,7 +22,7 @@ public static class EnumReply
         {
             bytes += entries[end].Bytes(request.Level);
 
-            // One at least, or the client would never get further.
+            // At least one entry, or the client would never make progress.
             if (bytes > room && end > first) break;
             end++;
         }

@@ -20,7 +20,7 @@ public readonly record struct EnumRequest
     /// <summary>The most bytes of entries to return; 2^32 - 1 for all.</summary>
     public required uint PreferredBytesMax { get; init; }
 
-    /// <summary>Where the enumeration before ended; null when the client does not want to go on.</summary>
+    /// <summary>Where the previous enumeration ended; null if the client does not want to resume.</summary>
     public required uint? Resume { get; init; }
 
     public static bool TryParse(ReadOnlySpan<byte> stub, int names, out EnumRequest request)

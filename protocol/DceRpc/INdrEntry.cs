@@ -1,12 +1,12 @@
 namespace Gateway.Protocol.DceRpc;
 
-/// <summary>A structure that comes in levels, as an element of an array or alone.</summary>
+/// <summary>A structure with information levels, as an element of an array or alone.</summary>
 public interface INdrEntry
 {
     /// <summary>About how many bytes the entry takes at this level.</summary>
     int Bytes(uint level);
 
-    /// <summary>The part of fixed size, pointers in it.</summary>
+    /// <summary>The fixed-size part, including its pointers.</summary>
     void WriteFixed(NdrWriter writer, uint level);
 
     /// <summary>What the pointers point to, in their order.</summary>

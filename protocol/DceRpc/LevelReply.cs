@@ -1,6 +1,6 @@
 namespace Gateway.Protocol.DceRpc;
 
-/// <summary>Answers a question for one structure that comes in levels: a union of pointers, and a status.</summary>
+/// <summary>The reply to a query for one structure with information levels: a union of pointers, and a status.</summary>
 public static class LevelReply
 {
     public static void Write(NdrWriter writer, uint level, INdrEntry entry)

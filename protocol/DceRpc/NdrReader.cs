@@ -5,8 +5,8 @@ namespace Gateway.Protocol.DceRpc;
 
 /// <summary>Reads NDR (C706 chapter 14, transfer syntax 2.0) from the stub of one call, little endian.</summary>
 /// <remarks>
-/// A read past the end, or of a count that cannot be, yields zero or empty and clears <see cref="Intact"/>, so a parser is a
-/// straight line of reads with one check at the end. Alignment counts from the start of the stub; padding is not looked at.
+/// A read past the end, or of an invalid count, yields zero or empty and clears <see cref="Intact"/>, so a parser is a straight line of
+/// reads with one check at the end. Alignment counts from the start of the stub; padding is ignored.
 /// </remarks>
 public ref struct NdrReader(ReadOnlySpan<byte> stub)
 {
@@ -28,7 +28,7 @@ public ref struct NdrReader(ReadOnlySpan<byte> stub)
 
     public Guid ReadGuid() => TryTake(sizeof(uint), 16, out var bytes) ? new Guid(bytes) : Guid.Empty;
 
-    /// <summary>A unique or full pointer: true when what it points to follows, now or behind what surrounds it.</summary>
+    /// <summary>A unique or full pointer: true when what it points to follows, immediately or after the enclosing structure.</summary>
     public bool ReadPointer() => ReadUInt32() != 0;
 
     /// <summary>A count that may be at most <paramref name="max"/>.</summary>

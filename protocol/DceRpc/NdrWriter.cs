@@ -5,8 +5,7 @@ namespace Gateway.Protocol.DceRpc;
 
 /// <summary>Writes NDR (C706 chapter 14, transfer syntax 2.0), little endian: the stub of one answer.</summary>
 /// <remarks>
-/// Not safe for use by two threads at a time. Writers bound what they write; growing past <see cref="LengthMax"/> is a defect
-/// of the caller and throws.
+/// Not thread-safe. Writers bound what they write; growing past <see cref="LengthMax"/> is a defect of the caller and throws.
 /// </remarks>
 public sealed class NdrWriter
 {
@@ -35,7 +34,7 @@ public sealed class NdrWriter
 
     public void WriteGuid(Guid value) => value.TryWriteBytes(Take(sizeof(uint), 16));
 
-    /// <summary>A unique pointer; what it points to is written by the caller where NDR wants it.</summary>
+    /// <summary>A unique pointer; what it points to is written by the caller where NDR requires.</summary>
     public void WritePointer(bool present = true)
     {
         WriteUInt32(present ? FirstReferent + (_referents * sizeof(uint)) : 0);
@@ -62,7 +61,9 @@ public sealed class NdrWriter
         WriteCharacters(text);
     }
 
-    /// <summary>Length, room and pointer of an RPC_UNICODE_STRING; the characters follow by <see cref="WriteCountedString"/>.</summary>
+    /// <summary>
+    /// Length, maximum length and pointer of an RPC_UNICODE_STRING; the characters follow by <see cref="WriteCountedString"/>.
+    /// </summary>
     public void WriteCountedStringHead(string text)
     {
         Align(sizeof(uint));
@@ -92,7 +93,7 @@ public sealed class NdrWriter
         var end = start + count;
         if (end > LengthMax) throw new InvalidOperationException($"The response exceeds the limit of {LengthMax} bytes.");
 
-        // New memory is zero, so padding is.
+        // New memory is zeroed, so the padding is too.
         if (end > _buffer.Length) Array.Resize(ref _buffer, Math.Max(end, 2 * _buffer.Length));
         Length = end;
         return _buffer.AsSpan(start, count);

@@ -2,7 +2,7 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Lsarpc;
 
-/// <summary>LsarGetUserName, MS-LSAT 3.1.4.2: as whom did I come?</summary>
+/// <summary>LsarGetUserName, MS-LSAT 3.1.4.2: the name of the caller.</summary>
 public readonly record struct GetUserNameRequest(bool WantsDomain)
 {
     private const int SystemNameLengthMax = 1024;
@@ -12,7 +12,7 @@ public readonly record struct GetUserNameRequest(bool WantsDomain)
         var reader = new NdrReader(stub);
         reader.ReadUniqueString(SystemNameLengthMax);
 
-        // Both names are null when they are sent; a client that sends one has its own idea of this call.
+        // Both names must be null in the request.
         if (reader.ReadPointer()) reader.Fail();
         var wantsDomain = reader.ReadPointer();
         if (wantsDomain && reader.ReadPointer()) reader.Fail();

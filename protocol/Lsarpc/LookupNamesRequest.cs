@@ -13,7 +13,7 @@ public sealed record LookupNamesRequest(PolicyHandle Policy, IReadOnlyList<strin
         var count = reader.ReadCount(LsarpcProtocol.LookupsMax);
         if (reader.ReadCount(LsarpcProtocol.LookupsMax) != count) reader.Fail();
 
-        // RPC_UNICODE_STRING: length and room in bytes, and a pointer.
+        // RPC_UNICODE_STRING: length and maximum length in bytes, and a pointer.
         var lengths = new List<int>();
         for (var index = 0; index < count && reader.Intact; index++)
         {

@@ -31,7 +31,7 @@ public sealed record LookupSidsRequest(PolicyHandle Policy, IReadOnlyList<byte[]
             reader.Fail();
         }
 
-        // Translated names, level, count and options follow: room for the answer, and how far to search.
+        // Translated names, level, count and options follow: placeholders for the reply, and how far to search.
         request = new LookupSidsRequest(policy, sids);
         return reader.Intact;
     }

@@ -3,11 +3,11 @@ using Gateway.Protocol.DceRpc;
 namespace Gateway.Protocol.Lsarpc;
 
 /// <summary>
-/// The Local Security Authority: policy (MS-LSAD) and translation of names (MS-LSAT), as far as clients of a file server ask.
+/// The Local Security Authority: policy (MS-LSAD) and translation of names (MS-LSAT), as far as clients of a file server need it.
 /// </summary>
 public static class LsarpcProtocol
 {
-    /// <summary>SIDs or names in one call. Windows asks for as many as one list of permissions shows.</summary>
+    /// <summary>SIDs or names in one call. Windows asks for as many as one ACL shows.</summary>
     public const int LookupsMax = 1000;
 
     /// <summary>Characters of a name to look up: domain, backslash and account.</summary>

@@ -7,7 +7,7 @@ public readonly record struct OpenPolicyRequest(uint DesiredAccess)
 {
     private const int SystemNameLengthMax = 1024;
 
-    /// <param name="named">The server's name is a string and not, by an accident of history, one character.</param>
+    /// <param name="named">True if the server's name is a string, not the single character of the older call.</param>
     public static bool TryParse(ReadOnlySpan<byte> stub, bool named, out OpenPolicyRequest request)
     {
         var reader = new NdrReader(stub);
@@ -20,8 +20,8 @@ public readonly record struct OpenPolicyRequest(uint DesiredAccess)
     }
 
     /// <summary>
-    /// LSAPR_OBJECT_ATTRIBUTES, MS-LSAD 2.2.2.4: ignored but for its end. Only the quality of service is ever there; what else
-    /// there could be is not known by its length, so it is refused.
+    /// LSAPR_OBJECT_ATTRIBUTES, MS-LSAD 2.2.2.4: skipped. Clients send only the quality of service. Other parts have no known length, and
+    /// are refused.
     /// </summary>
     private static void ReadObjectAttributes(scoped ref NdrReader reader)
     {

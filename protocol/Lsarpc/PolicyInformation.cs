@@ -2,12 +2,12 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Lsarpc;
 
-/// <summary>LSAPR_POLICY_INFORMATION, MS-LSAD 2.2.4.2: what a member of no domain says of itself.</summary>
+/// <summary>LSAPR_POLICY_INFORMATION, MS-LSAD 2.2.4.2: the policy of a standalone server.</summary>
 /// <param name="Name">Of the domain; the machine's own or its workgroup.</param>
 /// <param name="Sid">Binary; null for a workgroup, which has none.</param>
 public readonly record struct PolicyInformation(PolicyInformationClass Class, string Name, byte[]? Sid)
 {
-    /// <summary>PolicyServerRolePrimary: this machine decides about its accounts itself.</summary>
+    /// <summary>PolicyServerRolePrimary: this machine is the authority for its own accounts.</summary>
     private const ushort PrimaryRole = 3;
 
     public static bool IsKnown(ushort level) =>

@@ -2,15 +2,15 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Lsarpc;
 
-/// <summary>LSAPR_REFERENCED_DOMAIN_LIST, MS-LSAT 2.2.12: the domains of what was found, that each result names by number.</summary>
+/// <summary>LSAPR_REFERENCED_DOMAIN_LIST, MS-LSAT 2.2.12: the domains of the results, which refer to them by index.</summary>
 public sealed class ReferencedDomains
 {
-    /// <summary>Of what was not found.</summary>
+    /// <summary>The index for a name or SID that was not found.</summary>
     public const int None = -1;
 
     private readonly List<(string Name, byte[] Sid)> _domains = [];
 
-    /// <summary>The number of the domain, which is added when it is not there.</summary>
+    /// <summary>The index of the domain, which is added if it is new.</summary>
     public int Add(string name, byte[] sid)
     {
         var index = _domains.FindIndex(domain => domain.Sid.AsSpan().SequenceEqual(sid));

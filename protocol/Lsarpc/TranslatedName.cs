@@ -2,7 +2,7 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Lsarpc;
 
-/// <summary>LSAPR_TRANSLATED_NAME and its EX form, MS-LSAT 2.2.20 and 2.2.22: what a SID is called.</summary>
+/// <summary>LSAPR_TRANSLATED_NAME and its EX form, MS-LSAT 2.2.20 and 2.2.22: the name of a SID.</summary>
 public readonly record struct TranslatedName(SidNameUse Use, string Name, int Domain)
 {
     /// <summary>Writes LSAPR_TRANSLATED_NAMES.</summary>

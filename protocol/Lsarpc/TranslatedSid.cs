@@ -3,11 +3,11 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Lsarpc;
 
-/// <summary>LSA_TRANSLATED_SID and its EX and EX2 forms, MS-LSAT 2.2.14, 2.2.24 and 2.2.26: whom a name means.</summary>
-/// <param name="Sid">Binary; null when nobody is called so.</param>
+/// <summary>LSA_TRANSLATED_SID and its EX and EX2 forms, MS-LSAT 2.2.14, 2.2.24 and 2.2.26: the SID of a name.</summary>
+/// <param name="Sid">Binary; null for an unknown name.</param>
 public readonly record struct TranslatedSid(SidNameUse Use, byte[]? Sid, int Domain)
 {
-    /// <summary>Of a domain itself, and of nobody.</summary>
+    /// <summary>The RID of a domain itself, and of an unknown name.</summary>
     private const uint NoRelativeId = uint.MaxValue;
 
     private uint RelativeId => Sid is null || Use == SidNameUse.Domain || Sid[1] == 0

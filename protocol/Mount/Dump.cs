@@ -2,7 +2,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.Mount;
 
-/// <summary>mountbody, RFC 1813 §5.2.2: who has mounted what, as far as the server knows.</summary>
+/// <summary>mountbody, RFC 1813 §5.2.2: a mount that the server knows of.</summary>
 public readonly record struct MountEntry(string Host, string Path);
 
 /// <summary>mountlist, the result of DUMP, RFC 1813 §5.2.2.</summary>

@@ -2,7 +2,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.Mount;
 
-/// <summary>exportnode, RFC 1813 §5.2.5: a directory and who may mount it. No groups means everybody.</summary>
+/// <summary>exportnode, RFC 1813 §5.2.5: a directory and the clients that may mount it. No groups means all clients.</summary>
 public sealed record ExportEntry(string Path, IReadOnlyList<string> Groups);
 
 /// <summary>exports, the result of EXPORT, RFC 1813 §5.2.5.</summary>

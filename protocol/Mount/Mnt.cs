@@ -11,7 +11,7 @@ public readonly ref struct MntRes
 
     public ReadOnlySpan<byte> Handle { get; init; }
 
-    /// <summary>RPC authentication flavors, the one the server likes best first.</summary>
+    /// <summary>RPC authentication flavors, in the server's order of preference.</summary>
     public ReadOnlySpan<uint> Flavors { get; init; }
 
     public static bool TryParse(ReadOnlySpan<byte> result, out MntRes parsed)

@@ -3,7 +3,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.Mount;
 
-/// <summary>Paths and names of the MOUNT protocol are bytes on the wire; we take them for UTF-8.</summary>
+/// <summary>Paths and names of the MOUNT protocol are bytes on the wire; we treat them as UTF-8.</summary>
 internal static class MountText
 {
     /// <summary>Writes at most <paramref name="bytesMax"/> bytes of it, so that no client finds it malformed.</summary>

@@ -20,7 +20,7 @@ public readonly ref struct CreateArgs
     /// <summary>For UNCHECKED and GUARDED.</summary>
     public Nfs3SetAttributes Attributes { get; init; }
 
-    /// <summary>createverf3, for EXCLUSIVE: the same again means the same creation.</summary>
+    /// <summary>createverf3, for EXCLUSIVE: an equal verifier identifies a retransmission.</summary>
     public ulong Verifier { get; init; }
 
     public static bool TryParse(ReadOnlySpan<byte> arguments, out CreateArgs args)

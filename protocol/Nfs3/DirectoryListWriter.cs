@@ -7,8 +7,8 @@ namespace Gateway.Protocol.Nfs3;
 /// never past the size that the client set.
 /// </summary>
 /// <remarks>
-/// Used once: <see cref="Begin"/>, entries until one is refused, <see cref="End"/>. The attributes of the directory
-/// stand before the entries and are known after them, so their place is kept and filled at the end.
+/// Used once: <see cref="Begin"/>, entries until one is refused, <see cref="End"/>. The attributes of the directory precede the entries but
+/// are known only after them, so their space is reserved and filled at the end.
 /// </remarks>
 public sealed class DirectoryListWriter
 {
@@ -51,7 +51,7 @@ public sealed class DirectoryListWriter
         XdrWriter writer, ulong verifier, uint countMax, uint directoryCountMax) =>
         new(writer, verifier, countMax, directoryCountMax);
 
-    /// <summary>Writes an entry of READDIR; false and nothing written when it does not fit any more.</summary>
+    /// <summary>Writes an entry of READDIR; false and nothing written when it does not fit.</summary>
     public bool TryAdd(ulong fileId, ReadOnlySpan<byte> name, ulong cookie)
     {
         if (!HasRoom(name.Length, 0)) return false;
@@ -59,7 +59,7 @@ public sealed class DirectoryListWriter
         return true;
     }
 
-    /// <summary>Writes an entry of READDIRPLUS; false and nothing written when it does not fit any more.</summary>
+    /// <summary>Writes an entry of READDIRPLUS; false and nothing written when it does not fit.</summary>
     public bool TryAdd(
         ulong fileId, ReadOnlySpan<byte> name, ulong cookie, in Nfs3Attributes? attributes, in Nfs3Handle? handle)
     {
@@ -94,8 +94,8 @@ public sealed class DirectoryListWriter
 
     private static int Padded(int length) => (length + 3) & ~3;
 
-    // The first entry goes out whatever dircount says: it is a wish, and a client that asks for less than one
-    // name would never come to the end of the directory.
+    // The first entry is always sent, whatever dircount says. It is only a hint, and a client that asks for less than one name would never
+    // reach the end of the directory.
     private bool HasRoom(int nameLength, int plusBytes)
     {
         var entryBytes = EntryFixedBytes + Padded(nameLength);

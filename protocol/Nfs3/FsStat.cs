@@ -15,7 +15,7 @@ public readonly record struct FsStatRes
 
     public ulong FreeBytes { get; init; }
 
-    /// <summary>Free to the caller.</summary>
+    /// <summary>The space that is available to the caller.</summary>
     public ulong AvailableBytes { get; init; }
 
     public ulong TotalFiles { get; init; }

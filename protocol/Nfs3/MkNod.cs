@@ -8,8 +8,7 @@ public readonly ref struct MkNodArgs
     public required DirOpArgs Where { get; init; }
 
     /// <summary>
-    /// As sent. Anything but a device, a socket or a FIFO carries nothing behind it (the union's void arm)
-    /// and deserves NFS3ERR_BADTYPE.
+    /// As sent. Anything but a device, a socket or a FIFO carries no further data (the union's void arm) and gets NFS3ERR_BADTYPE.
     /// </summary>
     public required Nfs3FileType Type { get; init; }
 

@@ -2,9 +2,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.Nfs3;
 
-/// <summary>
-/// CREATE3res, MKDIR3res, SYMLINK3res and MKNOD3res (RFC 1813 §3.3.8 to §3.3.11), which are one shape.
-/// </summary>
+/// <summary>CREATE3res, MKDIR3res, SYMLINK3res and MKNOD3res (RFC 1813 §3.3.8 to §3.3.11), which have the same form.</summary>
 public readonly record struct NewObjectRes
 {
     public required Nfs3Status Status { get; init; }

@@ -14,8 +14,8 @@ public static class Nfs3Protocol
     public const int VerifierBytes = 8;
 
     /// <summary>
-    /// Bytes. The longest name we parse, well above the longest we store: an overlong name deserves
-    /// NAMETOOLONG, and GARBAGE_ARGS would make the client treat the whole server as broken.
+    /// Bytes. The longest name we parse, well above the longest we store: an overlong name should get NAMETOOLONG, and GARBAGE_ARGS would
+    /// make the client treat the whole server as broken.
     /// </summary>
     public const int NameBytesMax = 4096;
 

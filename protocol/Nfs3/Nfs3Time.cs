@@ -2,7 +2,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.Nfs3;
 
-/// <summary>nfstime3, RFC 1813 §2.6: seconds since 1970 without sign, so it ends in 2106.</summary>
+/// <summary>nfstime3, RFC 1813 §2.6: unsigned seconds since 1970, so it ends in 2106.</summary>
 public readonly record struct Nfs3Time(uint Seconds, uint Nanoseconds)
 {
     /// <summary>False for a nanosecond part of a second or more, which XDR can carry but no clock shows.</summary>

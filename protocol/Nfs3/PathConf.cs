@@ -13,10 +13,10 @@ public readonly record struct PathConfRes
 
     public uint NameBytesMax { get; init; }
 
-    /// <summary>A name that is too long is refused, not cut.</summary>
+    /// <summary>A name that is too long is refused, not truncated.</summary>
     public bool NoTruncation { get; init; }
 
-    /// <summary>Only root may give a file away.</summary>
+    /// <summary>Only root may change the owner of a file.</summary>
     public bool ChownRestricted { get; init; }
 
     public bool CaseInsensitive { get; init; }

@@ -7,7 +7,7 @@ public readonly ref struct ReadDirArgs
 {
     public required ReadOnlySpan<byte> Directory { get; init; }
 
-    /// <summary>Where to go on: the cookie of the last entry that the client has, or 0.</summary>
+    /// <summary>Where to resume: the cookie of the last entry that the client has, or 0.</summary>
     public required ulong Cookie { get; init; }
 
     public required ulong CookieVerifier { get; init; }
@@ -58,7 +58,7 @@ public readonly ref struct DirectoryListRes
 
     public ulong CookieVerifier { get; init; }
 
-    /// <summary>There is nothing behind the last entry.</summary>
+    /// <summary>There are no entries after the last one.</summary>
     public bool IsEndOfDirectory { get; init; }
 
     /// <summary>The entries, for <c>foreach</c>.</summary>

@@ -7,7 +7,7 @@ public readonly ref struct ReadDirPlusArgs
 {
     public required ReadOnlySpan<byte> Directory { get; init; }
 
-    /// <summary>Where to go on: the cookie of the last entry that the client has, or 0.</summary>
+    /// <summary>Where to resume: the cookie of the last entry that the client has, or 0.</summary>
     public required ulong Cookie { get; init; }
 
     public required ulong CookieVerifier { get; init; }

@@ -17,7 +17,7 @@ public readonly ref struct WriteArgs
 
     public required ulong Offset { get; init; }
 
-    /// <summary>Bytes to write. A request whose content is longer or shorter is broken (RFC 1813 §3.3.7).</summary>
+    /// <summary>Bytes to write. A request whose content is longer or shorter is invalid (RFC 1813 §3.3.7).</summary>
     public required uint Count { get; init; }
 
     public required Nfs3Stability Stability { get; init; }
@@ -26,7 +26,7 @@ public readonly ref struct WriteArgs
 
     /// <summary>
     /// Parses the arguments; <paramref name="contentStart"/> is where in them the content begins, for a caller
-    /// that goes on with the memory behind the span.
+    /// that continues with the memory behind the span.
     /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> arguments, out WriteArgs args, out int contentStart)
     {

@@ -2,15 +2,15 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.NfsAcl;
 
-/// <summary>aclent: whom it means, by number for users and groups, and what it grants.</summary>
+/// <summary>aclent: the user or group that it applies to, by id, and the rights that it grants.</summary>
 /// <remarks><code>type | id | perm</code></remarks>
 public readonly record struct NfsAclEntry(uint Type, uint Id, uint Permissions)
 {
     private const int Bytes = 3 * sizeof(uint);
 
     /// <summary>
-    /// Reads a number of entries and the entries themselves, which are only there when they were asked for. As many as the message
-    /// has: too many for a server deserve its answer, not GARBAGE_ARGS.
+    /// Reads a count and the entries, which are present only if they were requested. Reads as many as the message has: too many should get
+    /// the server's own error, not GARBAGE_ARGS.
     /// </summary>
     internal static NfsAclEntry[] ReadList(ref XdrReader reader, bool isThere)
     {

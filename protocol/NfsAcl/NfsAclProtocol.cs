@@ -1,8 +1,8 @@
 namespace Gateway.Protocol.NfsAcl;
 
 /// <summary>
-/// NFS_ACL, version 3: POSIX access control lists beside NFS version 3, on its port. There is no RFC of it: it is what
-/// <c>nfs_acl.x</c> defines, and what Solaris and Linux speak.
+/// NFS_ACL, version 3: POSIX access control lists beside NFS version 3, on its port. It has no RFC: it is defined by <c>nfs_acl.x</c>, and
+/// implemented by Solaris and Linux.
 /// </summary>
 public static class NfsAclProtocol
 {

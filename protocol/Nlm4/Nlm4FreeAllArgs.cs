@@ -2,7 +2,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.Nlm4;
 
-/// <summary>nlm4_notify, RFC 1813 §6.3.19: of FREE_ALL, from a client that does without a status monitor. A view of the request.</summary>
+/// <summary>nlm4_notify, RFC 1813 §6.3.19: of FREE_ALL, from a client that has no status monitor. A view of the request.</summary>
 /// <remarks>
 /// <code>name string&lt;1025&gt; | state</code>
 /// Clients disagree about the width of the state, 4 or 8 bytes; nothing depends on its value.

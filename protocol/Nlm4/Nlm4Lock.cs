@@ -7,7 +7,7 @@ namespace Gateway.Protocol.Nlm4;
 /// <code>
 /// caller_name string&lt;1024&gt; | fh netobj | oh netobj | svid int32 | l_offset uint64 | l_len uint64
 /// </code>
-/// A length of 0 means to the end of the file, wherever that comes to be.
+/// A length of 0 means to the end of the file, however it grows.
 /// </remarks>
 public readonly ref struct Nlm4Lock
 {

@@ -17,7 +17,7 @@ public readonly ref struct Nlm4LockArgs
 
     public required bool Reclaim { get; init; }
 
-    /// <summary>The client's status monitor number, 0 when it does not say.</summary>
+    /// <summary>The client's status monitor state, or 0 if it sends none.</summary>
     public required int State { get; init; }
 
     public static bool TryParse(ReadOnlySpan<byte> arguments, out Nlm4LockArgs args)

@@ -68,7 +68,7 @@ public readonly ref struct Nlm4ShareResult
 
     public required Nlm4Status Status { get; init; }
 
-    /// <summary>Without meaning in version 4.</summary>
+    /// <summary>Unused in version 4.</summary>
     public int Sequence { get; init; }
 
     public static bool TryParse(ReadOnlySpan<byte> results, out Nlm4ShareResult result)

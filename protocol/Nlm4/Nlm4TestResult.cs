@@ -2,7 +2,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.Nlm4;
 
-/// <summary>nlm4_testres, RFC 1813 §6.1.4: who is in the way, when the status is Denied.</summary>
+/// <summary>nlm4_testres, RFC 1813 §6.1.4: the conflicting holder, when the status is Denied.</summary>
 /// <remarks><code>cookie netobj | stat | DENIED: exclusive bool | svid int32 | oh netobj | l_offset uint64 | l_len uint64</code></remarks>
 public readonly ref struct Nlm4TestResult
 {

@@ -23,7 +23,7 @@ public readonly ref struct NsmChangeArgs
 {
     public required ReadOnlySpan<byte> Name { get; init; }
 
-    /// <summary>The host's new number: odd when it is up.</summary>
+    /// <summary>The host's new state number: odd when it is up.</summary>
     public required int State { get; init; }
 
     public static bool TryParse(ReadOnlySpan<byte> arguments, out NsmChangeArgs args)

@@ -11,7 +11,7 @@ public readonly ref struct AvPairs
 
     private AvPairs(ReadOnlySpan<byte> pairs) => _pairs = pairs;
 
-    /// <summary>Takes a list up to its end mark; what follows that is of no meaning. False when there is no end.</summary>
+    /// <summary>Reads a list up to its end mark, and ignores what follows. False when there is no end.</summary>
     public static bool TryParse(ReadOnlySpan<byte> bytes, out AvPairs pairs)
     {
         pairs = default;

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Gateway.Protocol.Ntlm;
 
-/// <summary>What NTLM keeps of a password: MD4 of its UTF-16, as good as the password itself (MS-NLMP 3.3.1, NTOWFv1).</summary>
+/// <summary>The NT hash of a password: MD4 of its UTF-16, equivalent to the password itself (MS-NLMP 3.3.1, NTOWFv1).</summary>
 public static class NtHash
 {
     public const int Bytes = Md4.HashBytes;

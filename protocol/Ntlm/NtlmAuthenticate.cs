@@ -14,7 +14,7 @@ public readonly ref struct NtlmAuthenticate
 
     private const int FlagsOffset = 60;
 
-    /// <summary>Clients of the last century end the fixed part here.</summary>
+    /// <summary>Very old clients end the fixed part here.</summary>
     private const int BytesMin = 64;
 
     private NtlmAuthenticate(NtlmFlags flags) => Flags = flags;
@@ -29,14 +29,13 @@ public readonly ref struct NtlmAuthenticate
 
     public string User { get; private init; } = "";
 
-    /// <summary>What the client calls its machine; empty when it does not say, or the name is malformed.</summary>
+    /// <summary>The client's machine name; empty if it is absent or malformed.</summary>
     public string Workstation { get; private init; } = "";
 
     public ReadOnlySpan<byte> EncryptedSessionKey { get; private init; }
 
     /// <summary>
-    /// Nobody claims to be anybody: no name, no NT response, and an LM response of nothing or one zero byte
-    /// (MS-NLMP 3.2.5.1.2).
+    /// An anonymous logon: no name, no NT response, and an LM response that is empty or one zero byte (MS-NLMP 3.2.5.1.2).
     /// </summary>
     public bool IsAnonymous =>
         User.Length == 0 && NtResponse.IsEmpty && (LmResponse.IsEmpty || (LmResponse.Length == 1 && LmResponse[0] == 0));

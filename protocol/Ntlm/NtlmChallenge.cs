@@ -23,8 +23,8 @@ public sealed class NtlmChallenge
     private const int PairBytes = 4;
 
     /// <summary>
-    /// What the server does whatever the client asked for: cifs of Linux gives up without 128, 56, KEY_EXCH, VERSION
-    /// and TARGET_INFO, and NTLMv2 needs the last.
+    /// The flags that are set whatever the client requested. The Linux cifs client fails without 128, 56, KEY_EXCH, VERSION and
+    /// TARGET_INFO, and NTLMv2 needs the last.
     /// </summary>
     private const NtlmFlags Always =
         NtlmFlags.Ntlm | NtlmFlags.AlwaysSign | NtlmFlags.ExtendedSessionSecurity | NtlmFlags.TargetInfo
@@ -33,7 +33,7 @@ public sealed class NtlmChallenge
 
     private const NtlmFlags WhenAsked = NtlmFlags.RequestTarget | NtlmFlags.Sign | NtlmFlags.Seal;
 
-    /// <summary>Windows 10.0, NTLM revision 15: clients switch features by it.</summary>
+    /// <summary>Windows 10.0, NTLM revision 15: clients enable features based on it.</summary>
     private static ReadOnlySpan<byte> Version => [10, 0, 0x63, 0x45, 0, 0, 0, 15];
 
     public required NtlmFlags Flags { get; init; }
@@ -41,7 +41,7 @@ public sealed class NtlmChallenge
     /// <summary>Random, <see cref="ChallengeBytes"/> of them.</summary>
     public required byte[] ServerChallenge { get; init; }
 
-    /// <summary>The computer for NetBIOS, up to 15 letters; also the domain of a server that is in none.</summary>
+    /// <summary>The NetBIOS computer name, up to 15 characters. It is also the domain of a standalone server.</summary>
     public required string NetBiosName { get; init; }
 
     public required string DnsName { get; init; }
@@ -49,7 +49,7 @@ public sealed class NtlmChallenge
     /// <summary>As FILETIME. Tells the client to prove the integrity of the messages (MIC).</summary>
     public required long Timestamp { get; init; }
 
-    /// <summary>What the server answers to what the client asked for.</summary>
+    /// <summary>The flags with which the server responds to those that the client requested.</summary>
     public static NtlmFlags Answer(NtlmFlags asked) =>
         Always | (asked & WhenAsked) | ((asked & NtlmFlags.Unicode) != 0 ? NtlmFlags.Unicode : NtlmFlags.Oem);
 

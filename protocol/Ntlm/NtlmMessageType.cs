@@ -1,6 +1,6 @@
 namespace Gateway.Protocol.Ntlm;
 
-/// <summary>The messages of a log-on, in order (MS-NLMP 2.2.1).</summary>
+/// <summary>The messages of a logon, in order (MS-NLMP 2.2.1).</summary>
 internal enum NtlmMessageType : uint
 {
     Negotiate = 1,

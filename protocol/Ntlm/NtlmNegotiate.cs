@@ -1,6 +1,6 @@
 namespace Gateway.Protocol.Ntlm;
 
-/// <summary>NEGOTIATE_MESSAGE, the first of a log-on (MS-NLMP 2.2.1.1). Names the client gives here are not looked at.</summary>
+/// <summary>NEGOTIATE_MESSAGE, the first of a logon (MS-NLMP 2.2.1.1). Names the client gives here are ignored.</summary>
 public readonly record struct NtlmNegotiate(NtlmFlags Flags)
 {
     private const int FlagsOffset = 12;

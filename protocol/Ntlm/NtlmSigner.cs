@@ -7,7 +7,9 @@ namespace Gateway.Protocol.Ntlm;
 /// Signs the messages of one direction with extended session security (MS-NLMP 3.4.4.2, 3.4.5.2, 3.4.5.3): what GSS_GetMIC
 /// is for SPNEGO.
 /// </summary>
-/// <remarks>Each signature takes the next number and goes on in the key stream: messages in order, by one thread.</remarks>
+/// <remarks>
+/// Each signature uses the next sequence number and advances the key stream, so one thread must sign the messages in order.
+/// </remarks>
 public sealed class NtlmSigner
 {
     public const int SignatureBytes = 16;

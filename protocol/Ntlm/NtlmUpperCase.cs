@@ -1,8 +1,8 @@
 namespace Gateway.Protocol.Ntlm;
 
 /// <summary>
-/// A user's name in upper case, as NTOWFv2 hashes it (MS-NLMP 3.3.2). Clients have different tables: all agree on the letters of
-/// western and central Europe, modern Greek and Russian, and not on what came to Unicode later.
+/// A user's name in upper case, as NTOWFv2 hashes it (MS-NLMP 3.3.2). Clients have different tables: all agree on the letters of western
+/// and central Europe, modern Greek and Russian, but not on later additions to Unicode.
 /// </summary>
 public static class NtlmUpperCase
 {
@@ -10,7 +10,7 @@ public static class NtlmUpperCase
 
     /// <summary>
     /// The forms that clients may have hashed, one or two: by Unicode's simple mappings, and by those only that the Linux kernel has
-    /// (fs/smb/client/cifs_uniupr.h). The latter is also what Windows makes of scripts whose capitals it does not know, such as
+    /// (fs/smb/client/cifs_uniupr.h). The latter is also what Windows computes for scripts whose capitals it does not know, such as
     /// Georgian.
     /// </summary>
     public static IReadOnlyList<string> Forms(string user)

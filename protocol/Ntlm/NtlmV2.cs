@@ -50,7 +50,7 @@ public static class NtlmV2
         return true;
     }
 
-    /// <summary>Whether the MIC in the AUTHENTICATE message proves that nobody changed any of the three (3.1.5.1.2).</summary>
+    /// <summary>Whether the MIC in the AUTHENTICATE message proves that none of the three messages was modified (3.1.5.1.2).</summary>
     public static bool VerifyMic(
         ReadOnlySpan<byte> exportedKey, ReadOnlySpan<byte> negotiate, ReadOnlySpan<byte> challenge, ReadOnlySpan<byte> authenticate)
     {

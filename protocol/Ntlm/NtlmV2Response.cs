@@ -1,6 +1,6 @@
 namespace Gateway.Protocol.Ntlm;
 
-/// <summary>NTLMv2_RESPONSE: the proof and what it is a proof over besides the challenge (MS-NLMP 2.2.2.7, 2.2.2.8).</summary>
+/// <summary>NTLMv2_RESPONSE: the proof and the data that it covers besides the challenge (MS-NLMP 2.2.2.7, 2.2.2.8).</summary>
 public readonly ref struct NtlmV2Response
 {
     public const int ProofBytes = 16;
@@ -8,7 +8,7 @@ public readonly ref struct NtlmV2Response
     /// <summary>Of NTLMv2_CLIENT_CHALLENGE, before its list of pairs.</summary>
     private const int FixedBytes = 28;
 
-    /// <summary>Responses of LM and NTLMv1 have so many; this one never.</summary>
+    /// <summary>The length of LM and NTLMv1 responses. An NTLMv2 response never has it.</summary>
     public const int LegacyBytes = 24;
 
     private const int BytesMin = ProofBytes + FixedBytes + 4;
@@ -24,10 +24,10 @@ public readonly ref struct NtlmV2Response
 
     public ReadOnlySpan<byte> Proof { get; }
 
-    /// <summary>All that follows the proof: it is proven byte by byte.</summary>
+    /// <summary>Everything after the proof, which covers all of these bytes.</summary>
     public ReadOnlySpan<byte> ClientChallenge { get; }
 
-    /// <summary>The client says, under the proof, that its message has a MIC: so nobody can take it out.</summary>
+    /// <summary>The client states, under the proof, that its message has a MIC. So an attacker cannot remove it.</summary>
     public bool PromisesMic { get; }
 
     /// <summary>False for the responses of LM and NTLMv1 too.</summary>

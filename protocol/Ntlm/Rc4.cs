@@ -19,7 +19,7 @@ internal sealed class Rc4
         }
     }
 
-    /// <summary>Encrypts or decrypts, and goes on in the key stream at the next call.</summary>
+    /// <summary>Encrypts or decrypts. The next call continues the key stream.</summary>
     public void Transform(ReadOnlySpan<byte> input, Span<byte> output)
     {
         for (var n = 0; n < input.Length; n++)

@@ -55,7 +55,7 @@ public readonly record struct RpcbindMapping(
         return reader.IsComplete;
     }
 
-    /// <summary>A universal address as a result of GETADDR and its kin; empty when there is none.</summary>
+    /// <summary>A universal address as a result of GETADDR and related procedures; empty when there is none.</summary>
     public static bool TryParseAddress(ReadOnlySpan<byte> results, out string address)
     {
         var reader = new XdrReader(results);

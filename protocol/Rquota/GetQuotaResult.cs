@@ -21,5 +21,5 @@ public readonly record struct GetQuotaResult(
     }
 }
 
-/// <param name="SecondsLeft">Until the soft limit binds. Negative once it does, and 0 while the usage is within it.</param>
+/// <param name="SecondsLeft">Until the soft limit is enforced. Negative once it is, and 0 while the usage is within it.</param>
 public readonly record struct RquotaUsage(uint Hard, uint Soft, uint Used, int SecondsLeft);

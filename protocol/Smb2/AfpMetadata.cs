@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.Protocol.Smb2;
 
-/// <summary>The content of the stream AFP_AfpInfo, in which macOS keeps what the Finder knows of a file.</summary>
+/// <summary>The content of the stream AFP_AfpInfo, in which macOS keeps a file's Finder information.</summary>
 /// <remarks>
 /// <code>
 ///  0 Signature "AFP\0"    4 Version    8 Reserved    12 BackupTime    16 FinderInfo (32)    48 ProDosInfo (6)    54 Reserved (6)
@@ -25,10 +25,10 @@ public static class AfpMetadata
     /// <summary>The volume was never backed up.</summary>
     private const uint NeverBackedUp = 0x80000000;
 
-    /// <summary>What a write begins with that says anything; the version is not looked at.</summary>
+    /// <summary>The start of every valid write. The version is ignored.</summary>
     private static ReadOnlySpan<byte> Signature => "AFP"u8;
 
-    /// <summary>The content of a stream that nobody has written yet.</summary>
+    /// <summary>The default content of a stream that has not been written.</summary>
     public static void WriteBlank(Span<byte> target)
     {
         target[..Bytes].Clear();
@@ -37,10 +37,10 @@ public static class AfpMetadata
         BinaryPrimitives.WriteUInt32LittleEndian(target[BackupTimeOffset..], NeverBackedUp);
     }
 
-    /// <summary>True for the beginning of such a content.</summary>
+    /// <summary>True if the data starts with the signature.</summary>
     public static bool IsSigned(ReadOnlySpan<byte> content) => content.StartsWith(Signature);
 
-    /// <summary>True for a whole content that tells something: without FinderInfo the stream is taken as not there.</summary>
+    /// <summary>True for a complete content with FinderInfo. Without it, the stream is treated as absent.</summary>
     public static bool IsTelling(ReadOnlySpan<byte> content) =>
         content.Length == Bytes
         && IsSigned(content)

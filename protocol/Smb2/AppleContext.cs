@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Gateway.Protocol.Smb2;
 
-/// <summary>What the AAPL query asks for, and the answer gives, in this order.</summary>
+/// <summary>The parts that the AAPL query requests, and that the response contains in this order.</summary>
 [Flags]
 public enum AppleBitmap : ulong
 {
@@ -19,7 +19,7 @@ public enum AppleCapabilities : ulong
 {
     None = 0,
 
-    /// <summary>Directory entries carry the Finder's information, fork size, access and mode in fields of theirs.</summary>
+    /// <summary>Directory entries carry the Finder's information, fork size, access and mode in reused fields.</summary>
     ReadDirectoryAttributes = 1,
 
     /// <summary>The server copies a file with all its streams.</summary>
@@ -38,7 +38,7 @@ public enum AppleVolumeCapabilities : ulong
     ResolveId = 1,
     CaseSensitive = 2,
 
-    /// <summary>FLUSH reaches the medium: what Time Machine wants.</summary>
+    /// <summary>FLUSH reaches the medium: Time Machine requires this.</summary>
     FullSync = 4,
 }
 
@@ -135,7 +135,7 @@ public sealed record AppleAnswer
             return false;
         }
 
-        // The length is the upper half of what was taken, behind the padding.
+        // The length is the upper half of the value just read, after the padding.
         var modelBytes = (uint)(model >> 32);
         if (modelBytes > rest.Length || (modelBytes & 1) != 0)
             return false;

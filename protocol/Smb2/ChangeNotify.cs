@@ -101,12 +101,12 @@ public readonly ref struct FileNotifyInformation
     /// <summary>UTF-16, little-endian.</summary>
     public required ReadOnlySpan<byte> Name { get; init; }
 
-    /// <summary>Bytes an entry takes behind <paramref name="before"/> bytes of others.</summary>
+    /// <summary>Bytes an entry takes after <paramref name="before"/> bytes of others.</summary>
     public static int BytesOf(int before, int nameBytes) => Padding(before) + FixedBytes + nameBytes;
 
     /// <summary>
-    /// Appends the entry behind <paramref name="length"/> bytes of entries, of which the last begins at
-    /// <paramref name="last"/> and is linked to this one; both move on.
+    /// Appends the entry after <paramref name="length"/> bytes of entries, of which the last begins at
+    /// <paramref name="last"/> and is linked to this one; both are advanced.
     /// </summary>
     public void Append(Span<byte> list, ref int length, ref int last)
     {
@@ -123,7 +123,7 @@ public readonly ref struct FileNotifyInformation
         length = start + FixedBytes + Name.Length;
     }
 
-    /// <summary>Takes the first entry off the list; false when it is cut short or links backwards.</summary>
+    /// <summary>Takes the first entry off the list; false when it is truncated or links backwards.</summary>
     public static bool TryTake(ref ReadOnlySpan<byte> list, out FileNotifyInformation entry)
     {
         entry = default;

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.Protocol.Smb2;
 
-/// <summary>One SMB2_CREATE_CONTEXT of a chain, MS-SMB2 2.2.13.2 and 2.2.14.2: a name and what it means.</summary>
+/// <summary>One SMB2_CREATE_CONTEXT of a chain, MS-SMB2 2.2.13.2 and 2.2.14.2: a name and its data.</summary>
 /// <remarks>
 /// <code>
 ///  0 Next    4 NameOffset    6 NameLength    8 Reserved    10 DataOffset    12 DataLength    16 Buffer
@@ -20,8 +20,8 @@ public readonly ref struct CreateContext
     public ReadOnlySpan<byte> Data { get; private init; }
 
     /// <summary>
-    /// Takes the first context off a chain. Name and data lie inside of it, and the next one begins behind it, so that
-    /// a chain neither loops nor overlaps.
+    /// Takes the first context off a chain. Name and data lie inside it, and the next one begins after it, so that a chain neither loops
+    /// nor overlaps.
     /// </summary>
     public static bool TryTake(ref ReadOnlySpan<byte> chain, out CreateContext context)
     {

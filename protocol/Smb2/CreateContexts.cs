@@ -8,8 +8,8 @@ namespace Gateway.Protocol.Smb2;
 /// otherwise ignored.
 /// </summary>
 /// <remarks>
-/// A chain of more than <see cref="CountMax"/> contexts is refused; when a name occurs twice the later one counts. The
-/// lists of extended attributes and the security descriptor are copied and stay unread.
+/// A chain of more than <see cref="CountMax"/> contexts is refused; when a name occurs twice the later one wins. The lists of extended
+/// attributes and the security descriptor are copied and not parsed.
 /// </remarks>
 public sealed record CreateContexts
 {
@@ -63,7 +63,7 @@ public sealed record CreateContexts
     /// <summary>SMB2_CREATE_APP_INSTANCE_VERSION, high and low.</summary>
     public (ulong High, ulong Low)? AppInstanceVersion { get; set; }
 
-    /// <summary>False for a broken chain and for a known context of a wrong length.</summary>
+    /// <summary>False for a malformed chain and for a known context of a wrong length.</summary>
     public static bool TryParse(ReadOnlySpan<byte> chain, out CreateContexts contexts)
     {
         contexts = None;

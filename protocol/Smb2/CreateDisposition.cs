@@ -1,6 +1,6 @@
 namespace Gateway.Protocol.Smb2;
 
-/// <summary>CreateDisposition of a CREATE, MS-SMB2 2.2.13: what to do with a name that is there, or is not.</summary>
+/// <summary>CreateDisposition of a CREATE, MS-SMB2 2.2.13: what to do if the name exists, and if it does not.</summary>
 public enum CreateDisposition : uint
 {
     Supersede = 0,
@@ -11,7 +11,7 @@ public enum CreateDisposition : uint
     OverwriteIf = 5,
 }
 
-/// <summary>CreateAction of the answer, MS-SMB2 2.2.14.</summary>
+/// <summary>CreateAction of the response, MS-SMB2 2.2.14.</summary>
 public enum CreateAction : uint
 {
     Superseded = 0,

@@ -81,7 +81,7 @@ public readonly ref struct CreateRequest
         return true;
     }
 
-    /// <summary>Writes everything behind the header, into a message of <see cref="MessageBytes"/>.</summary>
+    /// <summary>Writes everything after the header, into a message of <see cref="MessageBytes"/>.</summary>
     public void Write(Span<byte> message)
     {
         var body = message[Smb2Header.Bytes..MessageBytes];

@@ -43,12 +43,12 @@ public sealed record CreateResponse
     /// <summary>AAPL.</summary>
     public AppleAnswer? Apple { get; init; }
 
-    /// <summary>The body, all of it behind the header.</summary>
+    /// <summary>The whole body, after the header.</summary>
     public byte[] ToBytes()
     {
         var contexts = Contexts();
 
-        // StructureSize counts a byte of the buffer that need not be there; no client misses it when it is empty.
+        // StructureSize counts one byte of the buffer. No client requires that byte when the buffer is empty.
         var body = new byte[FixedBytes + contexts.Length];
         BinaryPrimitives.WriteUInt16LittleEndian(body, StructureSize);
         body[2] = (byte)OplockLevel;

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.Protocol.Smb2;
 
-/// <summary>SMB2 ERROR Response, MS-SMB2 2.2.2. In 3.1.1 error data stands in an error context.</summary>
+/// <summary>SMB2 ERROR Response, MS-SMB2 2.2.2. In 3.1.1 error data is wrapped in an error context.</summary>
 /// <remarks>
 /// <code>
 /// 0 StructureSize 9   2 ErrorContextCount   3 Reserved   4 ByteCount   8 ErrorData, at least one byte
@@ -17,7 +17,7 @@ public static class ErrorResponse
     private const int BodyBytes = 8;
     private const int ContextHeadBytes = 8;
 
-    /// <summary>Writes the body, right behind the header.</summary>
+    /// <summary>Writes the body, directly after the header.</summary>
     /// <param name="inContext">The dialect is 3.1.1.</param>
     public static void Write(IBufferWriter<byte> target, ReadOnlySpan<byte> data, bool inContext)
     {

@@ -1,6 +1,6 @@
 namespace Gateway.Protocol.Smb2;
 
-/// <summary>FILETIME, MS-DTYP 2.3.3: 100 ns steps since 1601-01-01 UTC, against nanoseconds since 1970.</summary>
+/// <summary>FILETIME, MS-DTYP 2.3.3: 100 ns steps since 1601-01-01 UTC, converted to and from nanoseconds since 1970.</summary>
 /// <remarks>
 /// The special values of a SET_INFO (0, -1 and -2, MS-FSCC 2.4.7) are not times; the caller takes them out before.
 /// </remarks>
@@ -12,8 +12,8 @@ public static class FileTime
     private const long UnixEpoch = 116_444_736_000_000_000;
 
     /// <summary>
-    /// Times before 1601 and after 30828 do not exist on the wire: they become its first step, as zero means "no time",
-    /// and its last.
+    /// Times before 1601 and after 30828 cannot be represented. They are clamped to the first step, because zero means "no time", and to
+    /// the last.
     /// </summary>
     public static long FromUnixNanoseconds(Int128 nanoseconds)
     {

@@ -12,7 +12,7 @@ public readonly record struct FlushRequest(FileId FileId)
 {
     public const int BodyBytes = 24;
 
-    /// <summary>Reserved1 of a macOS client that wants F_FULLFSYNC; the rest of the world sends 0.</summary>
+    /// <summary>Reserved1 of a macOS client that wants F_FULLFSYNC; other clients send 0.</summary>
     public const ushort AppleFullSync = 0xFFFF;
 
     public ushort Reserved1 { get; init; }

@@ -30,7 +30,7 @@ public readonly ref struct IoctlRequest
     /// <summary>Where the input begins, from the start of the header.</summary>
     public int InputOffset { get; init; }
 
-    /// <summary>Of no use to any FSCTL; counts for the credits.</summary>
+    /// <summary>Not used by any FSCTL, but counted in the credit charge.</summary>
     public int OutputCount { get; init; }
 
     public uint MaxInputResponse { get; init; }
@@ -40,7 +40,7 @@ public readonly ref struct IoctlRequest
     /// <summary>SMB2_0_IOCTL_IS_FSCTL; anything else is a device control, which no server has.</summary>
     public bool IsFileSystemControl { get; init; }
 
-    /// <summary>Parses a message, its header included; false when a length or an offset cannot be.</summary>
+    /// <summary>Parses a message, its header included; false when a length or an offset is invalid.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out IoctlRequest request)
     {
         request = default;
@@ -71,7 +71,7 @@ public readonly ref struct IoctlRequest
         return true;
     }
 
-    /// <summary>Writes the body and the input behind it; gives their length.</summary>
+    /// <summary>Writes the body and the input after it; returns their length.</summary>
     public int Write(Span<byte> body)
     {
         body[..BodyBytes].Clear();
@@ -88,7 +88,7 @@ public readonly ref struct IoctlRequest
     }
 }
 
-/// <summary>SMB2 IOCTL Response, MS-SMB2 2.2.32: a head with the output behind it. The input is never sent back.</summary>
+/// <summary>SMB2 IOCTL Response, MS-SMB2 2.2.32: a fixed part, followed by the output. The input is never sent back.</summary>
 /// <remarks>
 /// <code>
 ///  0 StructureSize 49    2 Reserved      4 CtlCode        8 FileId (16)
@@ -105,7 +105,7 @@ public static class IoctlResponse
     /// <param name="body">Room for the head and the padding.</param>
     /// <param name="code">As asked.</param>
     /// <param name="file">As asked.</param>
-    /// <param name="outputBytes">Bytes of output behind the padding.</param>
+    /// <param name="outputBytes">Bytes of output after the padding.</param>
     /// <param name="padding">Zeros between head and output.</param>
     public static void WriteHead(Span<byte> body, FileControlCode code, FileId file, int outputBytes, int padding = 0)
     {
@@ -119,7 +119,7 @@ public static class IoctlResponse
         BinaryPrimitives.WriteUInt32LittleEndian(body[36..], (uint)outputBytes);
     }
 
-    /// <summary>Parses a message, its header included; false when a length or an offset cannot be.</summary>
+    /// <summary>Parses a message, its header included; false when a length or an offset is invalid.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out FileControlCode code, out ReadOnlySpan<byte> output)
     {
         code = default;

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Gateway.Protocol.Smb2;
 
 /// <summary>
-/// SMB2_CREATE_REQUEST_LEASE and its answer, in version 1 (32 bytes, MS-SMB2 2.2.13.2.8 and 2.2.14.2.10) and version 2
-/// (52 bytes, 2.2.13.2.10 and 2.2.14.2.11).
+/// SMB2_CREATE_REQUEST_LEASE and its response, in version 1 (32 bytes, MS-SMB2 2.2.13.2.8 and 2.2.14.2.10) and version 2 (52 bytes,
+/// 2.2.13.2.10 and 2.2.14.2.11).
 /// </summary>
 /// <remarks>
 /// <code>

@@ -17,7 +17,7 @@ public enum LockFlags : uint
     /// <summary>SMB2_LOCKFLAG_UNLOCK.</summary>
     Unlock = 0x04,
 
-    /// <summary>SMB2_LOCKFLAG_FAIL_IMMEDIATELY: does not wait for a lock in its way.</summary>
+    /// <summary>SMB2_LOCKFLAG_FAIL_IMMEDIATELY: does not wait for a conflicting lock.</summary>
     FailImmediately = 0x10,
 }
 
@@ -101,7 +101,7 @@ public readonly ref struct LockRequest
         return elements;
     }
 
-    /// <summary>Writes a whole body; gives its length.</summary>
+    /// <summary>Writes a whole body; returns its length.</summary>
     public static int Write(Span<byte> body, FileId file, uint sequence, ReadOnlySpan<LockElement> elements)
     {
         body[..BodyBytes].Clear();

@@ -2,10 +2,10 @@ using System.Buffers.Binary;
 
 namespace Gateway.Protocol.Smb2;
 
-/// <summary>Checks that all bodies need which name a buffer by its offset from the header (MS-SMB2 2.2).</summary>
+/// <summary>The checks for all bodies that locate a buffer by its offset from the header (MS-SMB2 2.2).</summary>
 internal static class MessageBody
 {
-    /// <summary>Takes the fixed part of a body; false when it is shorter, or says another StructureSize.</summary>
+    /// <summary>Takes the fixed part of a body; false when it is shorter, or has another StructureSize.</summary>
     public static bool TryTake(ReadOnlySpan<byte> message, ushort structureSize, int fixedBytes, out ReadOnlySpan<byte> body)
     {
         body = default;
@@ -15,8 +15,7 @@ internal static class MessageBody
     }
 
     /// <summary>
-    /// Takes a buffer out of the message. It must lie behind the fixed part of the body; the offset of an empty one
-    /// does not matter.
+    /// Takes a buffer out of the message. It must lie after the fixed part of the body; the offset of an empty one does not matter.
     /// </summary>
     public static bool TrySlice(ReadOnlySpan<byte> message, int fixedBytes, uint offset, uint length, out ReadOnlySpan<byte> buffer)
     {

@@ -5,8 +5,8 @@ using Gateway.Protocol.Smb2.Cryptography;
 namespace Gateway.Protocol.Smb2;
 
 /// <summary>
-/// The negotiate contexts of 3.1.1 that a server looks at, MS-SMB2 2.2.3.1; the others are passed over. Of a request: what
-/// the client offers, best first. Of a response: one of each that was chosen.
+/// The negotiate contexts of 3.1.1 that a server uses, MS-SMB2 2.2.3.1; the others are skipped. Of a request: what the client offers, best
+/// first. Of a response: one of each that was chosen.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -20,7 +20,7 @@ public sealed record NegotiateContexts
 {
     public const int Alignment = 8;
 
-    /// <summary>SHA-512, the only hash there is.</summary>
+    /// <summary>SHA-512, the only defined hash.</summary>
     public const ushort Sha512 = 1;
 
     private const int HeadBytes = 8;
@@ -41,7 +41,7 @@ public sealed record NegotiateContexts
     public int Count =>
         (HashAlgorithms is null ? 0 : 1) + (Ciphers is null ? 0 : 1) + (SigningAlgorithms is null ? 0 : 1);
 
-    /// <summary>Parses the list; false when a length cannot be, a kind comes twice, or a list that must not be is empty.</summary>
+    /// <summary>Parses the list; false for an invalid length, a duplicate context, or a required list that is empty.</summary>
     public static bool TryParse(ReadOnlySpan<byte> list, int count, out NegotiateContexts contexts)
     {
         contexts = new NegotiateContexts();

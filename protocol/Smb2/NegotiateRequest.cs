@@ -16,7 +16,7 @@ public sealed record NegotiateRequest
 
     private const int BodyBytes = 36;
 
-    /// <summary>There are five; a client that offers many more is not one.</summary>
+    /// <summary>Five are defined. A request with many more is rejected.</summary>
     private const int DialectsMax = 64;
 
     public Smb2SecurityMode SecurityMode { get; init; }
@@ -45,7 +45,7 @@ public sealed record NegotiateRequest
         }
     }
 
-    /// <summary>Parses a message, its header included; false when it cannot be one.</summary>
+    /// <summary>Parses a message, its header included; false when it is malformed.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out NegotiateRequest request)
     {
         request = null!;

@@ -75,7 +75,7 @@ public sealed record NegotiateResponse
         return true;
     }
 
-    /// <summary>Writes the body, right behind the header.</summary>
+    /// <summary>Writes the body, directly after the header.</summary>
     public void Write(IBufferWriter<byte> target)
     {
         var bufferEnd = BodyBytes + SecurityBuffer.Length;

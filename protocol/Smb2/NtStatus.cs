@@ -1,6 +1,6 @@
 namespace Gateway.Protocol.Smb2;
 
-/// <summary>Status of a response (MS-ERREF 2.3.1): the values an SMB server gives or a client of ours meets, sorted by value.</summary>
+/// <summary>Status of a response (MS-ERREF 2.3.1): the values an SMB server returns or our clients receive, sorted by value.</summary>
 public enum NtStatus : uint
 {
     Success = 0x00000000,

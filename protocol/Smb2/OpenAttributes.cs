@@ -3,8 +3,7 @@ using System.Buffers.Binary;
 namespace Gateway.Protocol.Smb2;
 
 /// <summary>
-/// The attributes that the answers of CREATE and CLOSE carry in the same order, MS-SMB2 2.2.14 and 2.2.16. Times are
-/// FILETIMEs.
+/// The attributes that the responses of CREATE and CLOSE carry in the same order, MS-SMB2 2.2.14 and 2.2.16. Times are FILETIMEs.
 /// </summary>
 /// <remarks>
 /// <code>

@@ -3,8 +3,7 @@ using System.Buffers.Binary;
 namespace Gateway.Protocol.Smb2;
 
 /// <summary>
-/// SMB2 OPLOCK_BREAK for an oplock: notification, acknowledgement and its answer have one form (MS-SMB2 2.2.23.1,
-/// 2.2.24.1, 2.2.25.1).
+/// SMB2 OPLOCK_BREAK for an oplock: notification, acknowledgement and response have one form (MS-SMB2 2.2.23.1, 2.2.24.1, 2.2.25.1).
 /// </summary>
 /// <remarks>
 /// <code>
@@ -80,7 +79,7 @@ public readonly record struct LeaseBreakNotification(
     }
 }
 
-/// <summary>SMB2 Lease Break Acknowledgment and its answer, MS-SMB2 2.2.24.2 and 2.2.25.2.</summary>
+/// <summary>SMB2 Lease Break Acknowledgment and its response, MS-SMB2 2.2.24.2 and 2.2.25.2.</summary>
 /// <remarks>
 /// <code>
 ///  0 StructureSize 36    2 Reserved    4 Flags    8 LeaseKey (16)    24 LeaseState    28 LeaseDuration

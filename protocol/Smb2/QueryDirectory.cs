@@ -15,7 +15,7 @@ public enum QueryDirectoryFlags : byte
     /// <summary>SMB2_RETURN_SINGLE_ENTRY.</summary>
     ReturnSingleEntry = 0x02,
 
-    /// <summary>SMB2_INDEX_SPECIFIED: go on behind the entry that FileIndex names.</summary>
+    /// <summary>SMB2_INDEX_SPECIFIED: resume after the entry that FileIndex names.</summary>
     IndexSpecified = 0x04,
 
     /// <summary>SMB2_REOPEN: as a restart, and everything kept of the enumeration is forgotten.</summary>
@@ -44,12 +44,12 @@ public readonly ref struct QueryDirectoryRequest
 
     public required FileId FileId { get; init; }
 
-    /// <summary>The search pattern in UTF-16; empty when the request goes on with the one before.</summary>
+    /// <summary>The search pattern in UTF-16; empty when the request continues the previous one.</summary>
     public ReadOnlySpan<byte> FileName { get; init; }
 
     public required uint OutputBufferLength { get; init; }
 
-    /// <summary>Parses a message, its header included; false when a length or an offset cannot be.</summary>
+    /// <summary>Parses a message, its header included; false when a length or an offset is invalid.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out QueryDirectoryRequest request)
     {
         request = default;
@@ -71,7 +71,7 @@ public readonly ref struct QueryDirectoryRequest
         return true;
     }
 
-    /// <summary>Writes the body and the pattern behind it; gives their length.</summary>
+    /// <summary>Writes the body and the pattern after it; returns their length.</summary>
     public int Write(Span<byte> body)
     {
         body[..BodyBytes].Clear();

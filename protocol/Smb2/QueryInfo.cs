@@ -53,7 +53,7 @@ public readonly ref struct QueryInfoRequest
 
     public required FileId FileId { get; init; }
 
-    /// <summary>Parses a message, its header included; false when a length or an offset cannot be.</summary>
+    /// <summary>Parses a message, its header included; false when a length or an offset is invalid.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out QueryInfoRequest request)
     {
         request = default;
@@ -76,7 +76,7 @@ public readonly ref struct QueryInfoRequest
         return true;
     }
 
-    /// <summary>Writes the body and the input behind it; gives their length.</summary>
+    /// <summary>Writes the body and the input after it; returns their length.</summary>
     public int Write(Span<byte> body)
     {
         body[..BodyBytes].Clear();

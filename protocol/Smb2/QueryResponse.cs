@@ -22,7 +22,7 @@ public static class QueryResponse
         BinaryPrimitives.WriteUInt32LittleEndian(body[4..], (uint)outputBytes);
     }
 
-    /// <summary>Parses a message, its header included; false when a length or an offset cannot be.</summary>
+    /// <summary>Parses a message, its header included; false when a length or an offset is invalid.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out ReadOnlySpan<byte> buffer)
     {
         buffer = default;

@@ -8,7 +8,7 @@ public enum ReadFlags : byte
 {
     None = 0,
 
-    /// <summary>SMB2_READFLAG_READ_UNBUFFERED: past the server's cache.</summary>
+    /// <summary>SMB2_READFLAG_READ_UNBUFFERED: bypass the server's cache.</summary>
     Unbuffered = 0x01,
 
     /// <summary>SMB2_READFLAG_REQUEST_COMPRESSED.</summary>
@@ -65,7 +65,7 @@ public readonly record struct ReadRequest
         return true;
     }
 
-    /// <summary>Writes the body with its empty buffer of one byte; gives their length.</summary>
+    /// <summary>Writes the body with its empty buffer of one byte; returns their length.</summary>
     public int Write(Span<byte> body)
     {
         body[..StructureSize].Clear();
@@ -82,7 +82,7 @@ public readonly record struct ReadRequest
     }
 }
 
-/// <summary>SMB2 READ Response, MS-SMB2 2.2.20: a head with the data behind it.</summary>
+/// <summary>SMB2 READ Response, MS-SMB2 2.2.20: a fixed part, followed by the data.</summary>
 /// <remarks>
 /// <code>
 /// 0 StructureSize 17   2 DataOffset (1 byte)   4 DataLength   8 DataRemaining   12 Flags   16 Buffer
@@ -96,7 +96,7 @@ public static class ReadResponse
     public const int BodyBytes = 16;
 
     /// <param name="body">Room for the head and the padding.</param>
-    /// <param name="dataBytes">Bytes of data behind the padding.</param>
+    /// <param name="dataBytes">Bytes of data after the padding.</param>
     /// <param name="padding">Zeros between head and data.</param>
     public static void WriteHead(Span<byte> body, int dataBytes, int padding = 0)
     {
@@ -106,7 +106,7 @@ public static class ReadResponse
         BinaryPrimitives.WriteUInt32LittleEndian(body[4..], (uint)dataBytes);
     }
 
-    /// <summary>Parses a message, its header included; false when a length or an offset cannot be.</summary>
+    /// <summary>Parses a message, its header included; false when a length or an offset is invalid.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out ReadOnlySpan<byte> data)
     {
         data = default;

@@ -37,7 +37,7 @@ public readonly ref struct SessionSetupRequest
     /// <summary>The GSS or NTLMSSP token.</summary>
     public ReadOnlySpan<byte> SecurityBuffer { get; init; }
 
-    /// <summary>Parses a message, its header included; false when a length or an offset cannot be.</summary>
+    /// <summary>Parses a message, its header included; false when a length or an offset is invalid.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out SessionSetupRequest request)
     {
         request = default;

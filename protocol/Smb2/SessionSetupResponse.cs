@@ -27,7 +27,7 @@ public static class SessionSetupResponse
 
     private const int BodyBytes = 8;
 
-    /// <summary>Writes the body, right behind the header.</summary>
+    /// <summary>Writes the body, directly after the header.</summary>
     public static void Write(IBufferWriter<byte> target, SessionFlags flags, ReadOnlySpan<byte> securityBuffer)
     {
         var bytes = BodyBytes + securityBuffer.Length;

@@ -16,7 +16,7 @@ public readonly ref struct SetInfoRequest
     /// <summary>Bytes of the body before the buffer.</summary>
     public const int BodyBytes = 32;
 
-    /// <summary>Bytes of the response, which says nothing but its size (MS-SMB2 2.2.40).</summary>
+    /// <summary>Bytes of the response, which contains only its size (MS-SMB2 2.2.40).</summary>
     public const int ResponseBytes = 2;
 
     public required InfoType InfoType { get; init; }
@@ -31,7 +31,7 @@ public readonly ref struct SetInfoRequest
 
     public required FileId FileId { get; init; }
 
-    /// <summary>Parses a message, its header included; false when a length or an offset cannot be.</summary>
+    /// <summary>Parses a message, its header included; false when a length or an offset is invalid.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out SetInfoRequest request)
     {
         request = default;
@@ -52,7 +52,7 @@ public readonly ref struct SetInfoRequest
         return true;
     }
 
-    /// <summary>Writes the body and the buffer behind it; gives their length.</summary>
+    /// <summary>Writes the body and the buffer after it; returns their length.</summary>
     public int Write(Span<byte> body)
     {
         body[..BodyBytes].Clear();

@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Gateway.Protocol.Smb2;
 
 /// <summary>
-/// The NEGOTIATE of SMB 1 by which old clients, and those that do not know yet, ask for SMB 2 (MS-SMB2 3.3.5.3, MS-CIFS
-/// 2.2.4.52.1). Nothing else of SMB 1 is understood.
+/// The NEGOTIATE of SMB 1 by which old clients, and those that do not know the server yet, ask for SMB 2 (MS-SMB2 3.3.5.3,
+/// MS-CIFS 2.2.4.52.1). Nothing else of SMB 1 is understood.
 /// </summary>
 /// <remarks>
 /// <code>

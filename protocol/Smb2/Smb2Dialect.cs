@@ -7,7 +7,7 @@ public enum Smb2Dialect : ushort
     Smb202 = 0x0202,
     Smb210 = 0x0210,
 
-    /// <summary>"SMB 2.???": only in the answer to a multi-protocol NEGOTIATE; an SMB2 NEGOTIATE follows.</summary>
+    /// <summary>"SMB 2.???": only in the response to a multi-protocol NEGOTIATE; an SMB2 NEGOTIATE follows.</summary>
     Wildcard = 0x02FF,
     Smb300 = 0x0300,
     Smb302 = 0x0302,
@@ -19,7 +19,7 @@ public static class Smb2DialectFamily
 {
     extension(Smb2Dialect dialect)
     {
-        /// <summary>One that a session can be set up with.</summary>
+        /// <summary>True for a dialect with which a session can be set up.</summary>
         public bool IsSpoken => dialect is Smb2Dialect.Smb202 or Smb2Dialect.Smb210
             or Smb2Dialect.Smb300 or Smb2Dialect.Smb302 or Smb2Dialect.Smb311;
 

@@ -68,7 +68,7 @@ public record struct Smb2Header
 
     public readonly bool IsReplay => (Flags & Smb2HeaderFlags.Replay) != 0;
 
-    /// <summary>Reads the header; false for anything that is no SMB2 message.</summary>
+    /// <summary>Reads the header; false for anything that is not an SMB2 message.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out Smb2Header header)
     {
         header = default;

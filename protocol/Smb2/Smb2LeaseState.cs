@@ -20,7 +20,7 @@ public enum Smb2LeaseFlags : uint
     /// <summary>SMB2_NOTIFY_BREAK_LEASE_FLAG_ACK_REQUIRED, in a break notification.</summary>
     AcknowledgementRequired = 1,
 
-    /// <summary>SMB2_LEASE_FLAG_BREAK_IN_PROGRESS, in the answer of a CREATE.</summary>
+    /// <summary>SMB2_LEASE_FLAG_BREAK_IN_PROGRESS, in the response to a CREATE.</summary>
     BreakInProgress = 2,
 
     /// <summary>SMB2_LEASE_FLAG_PARENT_LEASE_KEY_SET, in a version 2 context.</summary>

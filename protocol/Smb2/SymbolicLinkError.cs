@@ -20,7 +20,7 @@ public static class SymbolicLinkError
     private const int ReparseHeadBytes = 12;
 
     /// <param name="target">UTF-16, with back slashes.</param>
-    /// <param name="unparsedBytes">Bytes of the path's UTF-16 behind the link's name, the separator included.</param>
+    /// <param name="unparsedBytes">Bytes of the path's UTF-16 after the link's name, the separator included.</param>
     /// <param name="isRelative">Relative to the directory the link is in.</param>
     public static byte[] ToBytes(ReadOnlySpan<byte> target, int unparsedBytes, bool isRelative)
     {

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.Protocol.Smb2;
 
-/// <summary>SMB2 TRANSFORM_HEADER, MS-SMB2 2.2.41: what stands before an encrypted message.</summary>
+/// <summary>SMB2 TRANSFORM_HEADER, MS-SMB2 2.2.41: the header of an encrypted message.</summary>
 /// <remarks>
 /// <code>
 ///  0 ProtocolId FD 'S' 'M' 'B'   4 Signature (16)   20 Nonce (16)   36 OriginalMessageSize   40 Reserved
@@ -19,7 +19,7 @@ public readonly record struct TransformHeader(uint OriginalMessageBytes, ushort 
     /// <summary>The only flag, and in 3.0 and 3.0.2 the number of the only algorithm.</summary>
     public const ushort Encrypted = 1;
 
-    /// <summary>Parses the header of a frame; false when the frame cannot be one with a message in it.</summary>
+    /// <summary>Parses the header of a frame; false when the frame is malformed or has no message.</summary>
     public static bool TryParse(ReadOnlySpan<byte> frame, out TransformHeader header)
     {
         header = default;

@@ -10,11 +10,11 @@ public enum TreeConnectFlags : ushort
     ClusterReconnect = 1,
     RedirectToOwner = 2,
 
-    /// <summary>EXTENSION_PRESENT: tree connect contexts stand before the path.</summary>
+    /// <summary>EXTENSION_PRESENT: tree connect contexts precede the path.</summary>
     HasExtension = 4,
 }
 
-/// <summary>SMB2 TREE_CONNECT Request, MS-SMB2 2.2.9. A view of the message; its contexts are passed over.</summary>
+/// <summary>SMB2 TREE_CONNECT Request, MS-SMB2 2.2.9. A view of the message; its contexts are skipped.</summary>
 /// <remarks>
 /// <code>
 /// 0 StructureSize 9   2 Flags   4 PathOffset   6 PathLength   8 Buffer
@@ -31,7 +31,7 @@ public readonly ref struct TreeConnectRequest
     /// <summary>UTF-16: \\server\share.</summary>
     public ReadOnlySpan<byte> Path { get; init; }
 
-    /// <summary>Parses a message, its header included; false when a length or an offset cannot be.</summary>
+    /// <summary>Parses a message, its header included; false when a length or an offset is invalid.</summary>
     public static bool TryParse(ReadOnlySpan<byte> message, out TreeConnectRequest request)
     {
         request = default;

@@ -8,7 +8,7 @@ public enum WriteFlags : uint
 {
     None = 0,
 
-    /// <summary>SMB2_WRITEFLAG_WRITE_THROUGH: durable before the answer; not in SMB 2.0.2.</summary>
+    /// <summary>SMB2_WRITEFLAG_WRITE_THROUGH: durable before the response; not in SMB 2.0.2.</summary>
     WriteThrough = 0x01,
 
     /// <summary>SMB2_WRITEFLAG_WRITE_UNBUFFERED; from SMB 3.0.2 on.</summary>

@@ -29,8 +29,8 @@ internal ref struct DerReader(ReadOnlySpan<byte> input)
     public bool TryRead(Asn1Tag tag, out ReadOnlySpan<byte> content) => TryRead(tag, out content, out _);
 
     /// <summary>
-    /// Takes the next element if it is the explicitly tagged field with the number and wraps what it must. Otherwise the
-    /// reader stays where it is: optional fields are asked for in order, and what nobody asked for is left over.
+    /// Reads the next element if it is the explicitly tagged field with this number and wraps the expected type. Otherwise the reader does
+    /// not advance: optional fields are requested in order, and fields that were not requested are left over.
     /// </summary>
     public bool TryReadField(int number, Asn1Tag inner, out ReadOnlySpan<byte> content, out ReadOnlySpan<byte> whole)
     {

@@ -3,8 +3,8 @@ using System.Formats.Asn1;
 namespace Gateway.Protocol.Spnego;
 
 /// <summary>
-/// The first token of a log-on: what the client can do, in the order it likes it, and usually the first token of its first
-/// choice (RFC 4178, 4.2.1; RFC 2743, 3.1). A view of the token.
+/// The first token of a logon: the client's mechanisms in order of preference, and usually the first token of its first choice
+/// (RFC 4178, 4.2.1; RFC 2743, 3.1). A view of the token.
 /// </summary>
 public readonly ref struct SpnegoInit
 {
@@ -12,13 +12,13 @@ public readonly ref struct SpnegoInit
 
     private static readonly Asn1Tag InitialContextToken = new(TagClass.Application, 0, isConstructed: true);
 
-    /// <summary>The list as it stands in the token: what mechListMIC signs.</summary>
+    /// <summary>The list as it is encoded in the token: what mechListMIC signs.</summary>
     public ReadOnlySpan<byte> MechanismList { get; private init; }
 
-    /// <summary>The client can do NTLM.</summary>
+    /// <summary>The client supports NTLM.</summary>
     public bool OffersNtlm { get; private init; }
 
-    /// <summary>And likes it best: then <see cref="MechanismToken"/> is one of NTLM.</summary>
+    /// <summary>NTLM is the client's first choice. Then <see cref="MechanismToken"/> is an NTLM token.</summary>
     public bool PrefersNtlm { get; private init; }
 
     /// <summary>Empty when there is none.</summary>
@@ -44,7 +44,7 @@ public readonly ref struct SpnegoInit
             return false;
         }
 
-        // reqFlags [1] is of no meaning; mechListMIC [3] cannot be one yet, and in NegTokenInit2 the place of hints.
+        // reqFlags [1] is ignored. mechListMIC [3] cannot be valid yet, and NegTokenInit2 has its hints there.
         reader.TryReadField(1, Asn1Tag.PrimitiveBitString, out _, out _);
         if (!reader.TryReadField(2, Asn1Tag.PrimitiveOctetString, out var mechanismToken, out _)) mechanismToken = default;
         reader.TryRead(DerReader.Field(3), out _);

@@ -8,10 +8,10 @@ public static class SpnegoWriter
     private const string SpnegoIdentifier = "1.3.6.1.5.5.2";
     private const string NtlmIdentifier = "1.3.6.1.4.1.311.2.2.10";
 
-    /// <summary>What MS-SPNG 2.2.1 puts where a principal once stood; clients compare it with nothing.</summary>
+    /// <summary>What MS-SPNG 2.2.1 puts where a principal once stood; clients ignore it.</summary>
     private static ReadOnlySpan<byte> HintName => "not_defined_in_RFC4178@please_ignore"u8;
 
-    /// <summary>NegTokenInit2 for the NEGOTIATE response: NTLM is what there is.</summary>
+    /// <summary>NegTokenInit2 for the NEGOTIATE response: it offers only NTLM.</summary>
     public static byte[] NegotiateHints()
     {
         var writer = new AsnWriter(AsnEncodingRules.DER);
@@ -36,7 +36,7 @@ public static class SpnegoWriter
     }
 
     /// <summary>NegTokenResp.</summary>
-    /// <param name="namesNtlm">In the first answer: says which mechanism was chosen.</param>
+    /// <param name="namesNtlm">In the first response: says which mechanism was chosen.</param>
     /// <param name="token">Of the mechanism; empty for none.</param>
     /// <param name="mic">The server's signature of the client's list of mechanisms; empty for none.</param>
     public static byte[] Response(SpnegoState state, bool namesNtlm, ReadOnlySpan<byte> token, ReadOnlySpan<byte> mic)

@@ -3,7 +3,7 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Srvsvc;
 
-/// <summary>NetprNameValidate, MS-SRVS 3.1.4.34: would this be a name of its type?</summary>
+/// <summary>NetprNameValidate, MS-SRVS 3.1.4.34: checks that a name is valid for its type.</summary>
 public readonly record struct NameValidateRequest(string Name, uint Type)
 {
     /// <summary>NAMETYPE_SHARE, MS-SRVS 2.2.2.8.</summary>
@@ -28,7 +28,7 @@ public readonly record struct NameValidateRequest(string Name, uint Type)
         if (Type is 0 or > TypeMax) return Win32Error.InvalidParameter;
         if (Name.Length == 0 || (Type == Share && Name.Length > ShareNameLengthMax)) return Win32Error.InvalidName;
 
-        // MS-SRVS 3.1.4.34 by way of what no SMB name may hold.
+        // MS-SRVS 3.1.4.34 approximated by the characters that no SMB name may contain.
         return Name.AsSpan().ContainsAny(Reserved) || Name.Any(char.IsControl) ? Win32Error.InvalidName : Win32Error.Success;
     }
 }

@@ -2,7 +2,7 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Srvsvc;
 
-/// <summary>The server as SERVER_INFO_100, 101 and 102 tell it, MS-SRVS 2.2.4.40 to 2.2.4.42.</summary>
+/// <summary>The server as SERVER_INFO_100, 101 and 102 report it, MS-SRVS 2.2.4.40 to 2.2.4.42.</summary>
 public sealed record ServerEntry(string Name, string Comment) : INdrEntry
 {
     /// <summary>SV_TYPE_WORKSTATION, SERVER, NT and SERVER_NT, MS-SRVS 2.2.2.7.</summary>
@@ -12,7 +12,7 @@ public sealed record ServerEntry(string Name, string Comment) : INdrEntry
 
     private const uint NeverDisconnects = 0xFFFFFFFF;
 
-    /// <summary>Seconds between announcements, of which there are none, and what they may be late by.</summary>
+    /// <summary>The interval of announcements and their allowed delay. The server sends none.</summary>
     private const uint AnnounceSeconds = 240;
 
     private const uint AnnounceDelta = 3000;

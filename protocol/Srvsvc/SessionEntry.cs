@@ -2,7 +2,7 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Srvsvc;
 
-/// <summary>A session as SESSION_INFO_0, 1, 2, 10 and 502 tell it, MS-SRVS 2.2.4.11 to 2.2.4.15.</summary>
+/// <summary>A session as SESSION_INFO_0, 1, 2, 10 and 502 report it, MS-SRVS 2.2.4.11 to 2.2.4.15.</summary>
 public sealed record SessionEntry : INdrEntry
 {
     public required string ClientName { get; init; }
@@ -42,7 +42,7 @@ public sealed record SessionEntry : INdrEntry
 
         writer.WriteString(UserName);
 
-        // Client type and transport, which nobody has known since LAN Manager.
+        // Client type and transport, obsolete since LAN Manager.
         if (level is 2 or 502) writer.WriteString("");
         if (level == 502) writer.WriteString("");
     }

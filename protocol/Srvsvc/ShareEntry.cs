@@ -2,7 +2,7 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Srvsvc;
 
-/// <summary>A share as SHARE_INFO_0, 1, 2, 501, 502, 503, 1004, 1005 and 1006 tell it, MS-SRVS 2.2.4.22 to 2.2.4.31.</summary>
+/// <summary>A share as SHARE_INFO_0, 1, 2, 501, 502, 503, 1004, 1005 and 1006 report it, MS-SRVS 2.2.4.22 to 2.2.4.31.</summary>
 public sealed record ShareEntry : INdrEntry
 {
     /// <summary>MaxUses without a limit.</summary>
@@ -17,17 +17,17 @@ public sealed record ShareEntry : INdrEntry
     /// <summary>Shown in lists; without it, the share is found by its name only.</summary>
     public bool IsListed { get; init; } = true;
 
-    /// <summary>A path on the server; for the eyes of administrators of servers that have drives.</summary>
+    /// <summary>A path on the server, shown to administrators. Programs expect a drive letter.</summary>
     public string Path { get; init; } = "";
 
     public uint CurrentUses { get; init; }
 
     public ShareOptions Options { get; init; }
 
-    /// <summary>True for levels that who has no name is told of all shares: names, kinds and remarks.</summary>
+    /// <summary>True for the levels at which anonymous callers may list all shares: names, types and remarks.</summary>
     public static bool IsListPublic(uint level) => level is 0 or 1;
 
-    /// <summary>True for levels that who has no name is told of a share he knows.</summary>
+    /// <summary>True for the levels at which anonymous callers may query a share by name.</summary>
     public static bool IsPublic(uint level) => level is 0 or 1 or 501 or 1005;
 
     /// <summary>True for levels that NetrShareEnumSticky knows, MS-SRVS 3.1.4.9.</summary>
@@ -64,7 +64,7 @@ public sealed record ShareEntry : INdrEntry
         if (level == 501) writer.WriteUInt32((uint)(Options & ShareOptions.NoCaching));
         if (level is 1 or 501) return;
 
-        // Permissions are of share-level security, which no server has any more; and there is no password.
+        // The permissions belong to share-level security, which is obsolete. There is no password.
         writer.WriteUInt32(0);
         writer.WriteUInt32(Unlimited);
         writer.WriteUInt32(CurrentUses);
@@ -73,7 +73,7 @@ public sealed record ShareEntry : INdrEntry
         if (level == 503) writer.WritePointer();
         if (level is not (502 or 503)) return;
 
-        // No security descriptor of the share: the files decide.
+        // The share has no security descriptor: the permissions of the files apply.
         writer.WriteUInt32(0);
         writer.WritePointer(false);
     }
@@ -115,7 +115,7 @@ public enum ShareOptions : uint
 {
     None = 0,
 
-    /// <summary>CSC_CACHE_NONE: nothing may be kept offline. Without it, what the user picks.</summary>
+    /// <summary>CSC_CACHE_NONE: nothing may be kept offline. Without it, the user chooses.</summary>
     NoCaching = 0x30,
     AccessBasedEnumeration = 0x800,
     EncryptData = 0x8000,

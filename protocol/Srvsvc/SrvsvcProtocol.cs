@@ -11,7 +11,7 @@ public static class SrvsvcProtocol
     /// <summary>sv101_platform_id and the like: PLATFORM_ID_NT, MS-SRVS 2.2.2.6.</summary>
     public const uint PlatformNt = 500;
 
-    /// <summary>What version a server says it is decides what old clients try; this is what Samba says.</summary>
+    /// <summary>Old clients choose features by the server's version. This is the version that Samba reports.</summary>
     public const uint VersionMajor = 6;
 
     public const uint VersionMinor = 1;

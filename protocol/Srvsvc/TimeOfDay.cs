@@ -2,7 +2,7 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Srvsvc;
 
-/// <summary>TIME_OF_DAY_INFO, MS-SRVS 2.2.4.105, the answer of NetrRemoteTOD. In UTC: a server has no place.</summary>
+/// <summary>TIME_OF_DAY_INFO, MS-SRVS 2.2.4.105, the reply to NetrRemoteTOD. It is in UTC, without a time zone.</summary>
 public readonly record struct TimeOfDay(long UnixMilliseconds, uint Uptime)
 {
     /// <summary>Tenths of milliseconds between two ticks of the clock.</summary>

@@ -124,7 +124,7 @@ public enum RpcCallFault
 {
     None,
 
-    /// <summary>Too short, or not a call: there is nothing to answer to. The stream is out of step: close it.</summary>
+    /// <summary>Too short, or not a call, so no reply is possible. The stream is out of sync and must be closed.</summary>
     Unanswerable,
 
     /// <summary>rpcvers is not 2: MSG_DENIED, RPC_MISMATCH.</summary>

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Gateway.Protocol.Wire;
 
-/// <summary>Who a caller says it is: AUTH_NONE (RFC 5531 §10.1) or AUTH_SYS (Appendix A). Immutable.</summary>
+/// <summary>The identity that a caller claims: AUTH_NONE (RFC 5531 §10.1) or AUTH_SYS (Appendix A). Immutable.</summary>
 public sealed class RpcCredentials
 {
     private readonly uint[] _groups;
@@ -24,20 +24,22 @@ public sealed class RpcCredentials
 
     public RpcAuthFlavor Flavor { get; }
 
-    /// <summary>True for AUTH_SYS: only then the ids mean something.</summary>
+    /// <summary>True for AUTH_SYS: only then are the ids meaningful.</summary>
     public bool HasIds => Flavor == RpcAuthFlavor.Sys;
 
     public uint UserId { get; }
 
     public uint GroupId { get; }
 
-    /// <summary>All supplementary groups: those that were sent, and behind them those of <see cref="WithGroups"/>.</summary>
+    /// <summary>All supplementary groups: those that were sent, followed by those of <see cref="WithGroups"/>.</summary>
     public ReadOnlySpan<uint> Groups => _groups;
 
     /// <summary>At most <see cref="RpcBounds.GroupsMax"/> supplementary groups, as sent.</summary>
     public ReadOnlySpan<uint> SentGroups => _groups.AsSpan(0, _sent);
 
-    /// <summary>The caller's name for itself, Latin-1. Nothing may be decided by it but which monitor it means.</summary>
+    /// <summary>
+    /// The caller's name for itself, in Latin-1. It only identifies the NSM host, and must not affect any other decision.
+    /// </summary>
     public string MachineName { get; }
 
     public static RpcCredentials Sys(uint userId, uint groupId, ReadOnlySpan<uint> groups, string machineName)
@@ -69,7 +71,7 @@ public sealed class RpcCredentials
     }
 
     /// <summary>
-    /// The same caller, who is in groups that were not sent as well, and in no others of that kind; this object when it is so already.
+    /// The same caller with these additional groups, replacing any that were added before. Returns this object if nothing changes.
     /// </summary>
     public RpcCredentials WithGroups(ReadOnlySpan<uint> further) => Groups[_sent..].SequenceEqual(further)
         ? this

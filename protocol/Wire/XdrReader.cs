@@ -4,11 +4,10 @@ namespace Gateway.Protocol.Wire;
 
 /// <summary>Reads XDR (RFC 4506) from one contiguous request.</summary>
 /// <remarks>
-/// A read past the end yields zero or empty and clears <see cref="Intact"/>, so a parser is a straight line
-/// of reads with one check at the end. The protocol has an answer for missing bytes (GARBAGE_ARGS), so they
-/// are not an exception: a hostile client must not be able to buy stack traces.
-/// Padding must be there but its content is not looked at, as in every server clients were tested against:
-/// old clients pad with whatever their buffer held. Discriminants other than 0 and 1 are refused.
+/// A read past the end yields zero or empty and clears <see cref="Intact"/>, so a parser is a straight line of reads with one check at the
+/// end. The protocol has an answer for missing bytes (GARBAGE_ARGS), so they are not an exception: a hostile client must not be able to
+/// cause costly stack traces. Padding must be there but its content is ignored, as in every server clients were tested against: old clients
+/// pad with whatever their buffer held. Discriminants other than 0 and 1 are refused.
 /// </remarks>
 public ref struct XdrReader(ReadOnlySpan<byte> input)
 {

@@ -6,13 +6,11 @@ namespace Gateway.Protocol.Wire;
 
 /// <summary>Writes XDR (RFC 4506) into one contiguous, pooled buffer that grows.</summary>
 /// <remarks>
-/// Contiguous, so that a count can be written after what it counts (<see cref="ReserveUInt32"/>,
-/// <see cref="PatchUInt32"/>) and file content can be read straight into the reply (<see cref="GetMemory"/>,
-/// <see cref="Advance"/>). Padding is always zeroed: stale buffer content must never reach the wire.
-/// Not safe for use by two threads at a time. Growing past <see cref="LengthMax"/> is a defect of the caller
-/// and throws. <see cref="Dispose()"/> gives the buffer back; views taken before are dead then.
-/// A transport derives from it to bring its own memory (<see cref="Rent"/>) and to keep room for its
-/// headers in front of the message.
+/// Contiguous, so that a count can be written after what it counts (<see cref="ReserveUInt32"/>, <see cref="PatchUInt32"/>) and file
+/// content can be read straight into the reply (<see cref="GetMemory"/>, <see cref="Advance"/>). Padding is always zeroed: stale buffer
+/// content must never reach the wire. Not thread-safe. Growing past <see cref="LengthMax"/> is a defect of the caller and throws.
+/// <see cref="Dispose()"/> gives the buffer back; views taken before become invalid. A transport derives from it to bring its own memory
+/// (<see cref="Rent"/>) and to keep room for its headers in front of the message.
 /// </remarks>
 public class XdrWriter : IBufferWriter<byte>, IDisposable
 {
@@ -108,7 +106,7 @@ public class XdrWriter : IBufferWriter<byte>, IDisposable
         _end = _origin + position;
     }
 
-    /// <summary>The bytes written from <paramref name="position"/> on; dead after the next write that grows.</summary>
+    /// <summary>The bytes written from <paramref name="position"/> on; invalid after the next write that grows the buffer.</summary>
     public ReadOnlySpan<byte> WrittenSince(int position) => WrittenSpan[position..];
 
     /// <summary>
@@ -146,12 +144,12 @@ public class XdrWriter : IBufferWriter<byte>, IDisposable
     }
 
     /// <summary>
-    /// A buffer of at least <paramref name="needed"/> bytes, of <paramref name="wanted"/> if that can be had: twice
+    /// A buffer of at least <paramref name="needed"/> bytes, of <paramref name="wanted"/> if available: twice
     /// what was used, so that many small writes stay linear.
     /// </summary>
     protected virtual byte[] Rent(int needed, int wanted) => ArrayPool<byte>.Shared.Rent(wanted);
 
-    /// <summary>Takes back a buffer that is not used any more.</summary>
+    /// <summary>Takes back a buffer that is no longer used.</summary>
     protected virtual void Return(byte[] buffer) => ArrayPool<byte>.Shared.Return(buffer);
 
     /// <summary>Starts again, empty, in <paramref name="buffer"/>; the old one is the caller's.</summary>

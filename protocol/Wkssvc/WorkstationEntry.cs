@@ -3,7 +3,7 @@ using Gateway.Protocol.Srvsvc;
 
 namespace Gateway.Protocol.Wkssvc;
 
-/// <summary>The server as WKSTA_INFO_100, 101 and 102 tell it, MS-WKST 2.2.5.1 to 2.2.5.3.</summary>
+/// <summary>The server as WKSTA_INFO_100, 101 and 102 report it, MS-WKST 2.2.5.1 to 2.2.5.3.</summary>
 public sealed record WorkstationEntry(string Name, string Workgroup, uint LoggedOnUsers) : INdrEntry
 {
     public static bool IsKnown(uint level) => level is 100 or 101 or 102;

@@ -2,7 +2,7 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Wkssvc;
 
-/// <summary>A user who is logged on, as WKSTA_USER_INFO_0 and 1 tell it, MS-WKST 2.2.5.9 and 2.2.5.10.</summary>
+/// <summary>A user who is logged on, as WKSTA_USER_INFO_0 and 1 report it, MS-WKST 2.2.5.9 and 2.2.5.10.</summary>
 public sealed record WorkstationUser(string Name, string Domain) : INdrEntry
 {
     public static bool IsKnown(uint level) => level is 0 or 1;

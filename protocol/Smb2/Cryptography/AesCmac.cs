@@ -19,7 +19,7 @@ public sealed class AesCmac : IDisposable
     private const int BlockBytes = 16;
     private const int RoundKeys = 11;
 
-    /// <summary>Of the framework's CBC: its output is thrown away but for the last block.</summary>
+    /// <summary>For the framework's CBC, whose output is discarded except for the last block.</summary>
     private const int ChunkBytes = 4096;
 
     private readonly Vector128<byte>[] _roundKeys;
@@ -128,7 +128,7 @@ public sealed class AesCmac : IDisposable
         ref var source = ref MemoryMarshal.GetReference(blocks);
         for (nuint offset = 0; offset < (nuint)blocks.Length; offset += BlockBytes)
         {
-            // Off the chain: the block and the first key meet before the state is there.
+            // Outside the dependency chain: the block and the first key are combined before the state is ready.
             state ^= Vector128.LoadUnsafe(ref source, offset) ^ k0;
             state = X86Aes.Encrypt(state, k1);
             state = X86Aes.Encrypt(state, k2);

@@ -2,8 +2,8 @@ namespace Gateway.Protocol.Smb2.Cryptography;
 
 /// <summary>Spare instances of a cipher, for requests of one connection that run at the same time.</summary>
 /// <remarks>
-/// The framework's ciphers keep a native context that one call at a time may use. A call takes an instance and puts it
-/// back; one is made when all are in use, and what does not fit on return is disposed of. Safe for use by many threads.
+/// The framework's ciphers keep a native context that one call at a time may use. A call takes an instance and puts it back; one is created
+/// when all are in use, and what does not fit on return is disposed of. Thread-safe.
 /// </remarks>
 internal sealed class InstancePool<T>(Func<T> make) : IDisposable
     where T : class, IDisposable
@@ -38,7 +38,7 @@ internal sealed class InstancePool<T>(Func<T> make) : IDisposable
         instance.Dispose();
     }
 
-    /// <summary>Calls that run meanwhile go on; their instances end when they come back.</summary>
+    /// <summary>Running calls continue; their instances are disposed of when they are returned.</summary>
     public void Dispose()
     {
         _disposed = true;

@@ -2,8 +2,8 @@ using System.Security.Cryptography;
 
 namespace Gateway.Protocol.Smb2.Cryptography;
 
-/// <summary>The pre-authentication integrity hash of SMB 3.1.1: SHA-512 over what was said so far (MS-SMB2 3.1.4.4).</summary>
-/// <remarks>A connection has one for its NEGOTIATE, each SESSION_SETUP under way goes on from a copy. For one thread.</remarks>
+/// <summary>The pre-authentication integrity hash of SMB 3.1.1: SHA-512 over the messages so far (MS-SMB2 3.1.4.4).</summary>
+/// <remarks>A connection has one for its NEGOTIATE, and each SESSION_SETUP sequence continues from a copy. Not thread-safe.</remarks>
 public sealed class PreauthHash
 {
     public const int Bytes = 64;
@@ -16,7 +16,7 @@ public sealed class PreauthHash
 
     public ReadOnlySpan<byte> Value => _value;
 
-    /// <summary>Takes in a whole message as it is on the wire, without the length before it.</summary>
+    /// <summary>Adds a whole message as it is on the wire, without its length prefix.</summary>
     public void Append(ReadOnlySpan<byte> message)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA512);

@@ -3,14 +3,14 @@ using System.Security.Cryptography;
 
 namespace Gateway.Protocol.Smb2.Cryptography;
 
-/// <summary>Seals and opens encrypted messages of one direction of a session, in place (MS-SMB2 2.2.41, 3.1.4.3).</summary>
+/// <summary>Encrypts and decrypts the messages of one direction of a session, in place (MS-SMB2 2.2.41, 3.1.4.3).</summary>
 /// <remarks>
-/// A frame is the transform header followed by the message, or compound, it hides:
+/// A frame is the transform header followed by the message, or compound, it encrypts:
 /// <code>
 ///  0 ProtocolId FD 'S' 'M' 'B'   4 Signature (16)   20 Nonce (16)   36 OriginalMessageSize   40 Reserved
 /// 42 Flags | EncryptionAlgorithm: 1                 44 SessionId    52 message
 /// </code>
-/// Each direction has a key of its own and so an instance of its own. Nothing is allocated a call. Safe for use by many
+/// Each direction has a key of its own and so an instance of its own. Nothing is allocated per call. Safe for use by many
 /// threads.
 /// </remarks>
 public sealed class Smb2Cipher : IDisposable
@@ -59,7 +59,7 @@ public sealed class Smb2Cipher : IDisposable
         _ => throw new ArgumentOutOfRangeException(nameof(id), id, "no cipher"),
     };
 
-    /// <summary>Encrypts the message behind the first <see cref="HeaderBytes"/> bytes and writes those.</summary>
+    /// <summary>Encrypts the message after the first <see cref="HeaderBytes"/> bytes and writes those.</summary>
     public void Seal(Span<byte> frame, ulong sessionId)
     {
         var header = frame[..HeaderBytes];
@@ -74,8 +74,8 @@ public sealed class Smb2Cipher : IDisposable
     }
 
     /// <summary>
-    /// Decrypts the message behind the transform header; false, and nothing of the message left, when it is not what
-    /// the client sealed. Checks of the header's fields against the connection are the caller's.
+    /// Decrypts the message after the transform header. If authentication fails, returns false and clears the message. The caller checks
+    /// the header's fields against the connection.
     /// </summary>
     public bool TryOpen(Span<byte> frame)
     {
@@ -96,7 +96,7 @@ public sealed class Smb2Cipher : IDisposable
         _ccm?.Dispose();
     }
 
-    // Authenticated besides the message is the header from the nonce on, which is also where the nonce is taken from.
+    // The associated data is the header from the nonce on, which also supplies the nonce.
     private void Encrypt(ReadOnlySpan<byte> authenticated, Span<byte> message, Span<byte> signature)
     {
         if (_gcm is not null)

@@ -22,10 +22,10 @@ public sealed class Smb2Keys
     /// <summary>For protocols on top, such as the ones in a pipe.</summary>
     public byte[] Application { get; }
 
-    /// <summary>Of what the client sends; null without a cipher.</summary>
+    /// <summary>The key for what the client sends; null without a cipher.</summary>
     public byte[]? Decryption { get; }
 
-    /// <summary>Of what the server sends; null without a cipher.</summary>
+    /// <summary>The key for what the server sends; null without a cipher.</summary>
     public byte[]? Encryption { get; }
 
     /// <param name="fullSessionKey">What authentication established, of any length.</param>
@@ -34,7 +34,7 @@ public sealed class Smb2Keys
     public static Smb2Keys Derive(
         Smb2Dialect dialect, ReadOnlySpan<byte> fullSessionKey, ReadOnlySpan<byte> preauthHash, Smb2CipherId cipher)
     {
-        // Session.SessionKey: the first 16 bytes, with zeros behind when there are fewer.
+        // Session.SessionKey: the first 16 bytes, padded with zeros when there are fewer.
         Span<byte> sessionKey = stackalloc byte[SessionKeyBytes];
         sessionKey.Clear();
         fullSessionKey[..Math.Min(fullSessionKey.Length, SessionKeyBytes)].CopyTo(sessionKey);
@@ -49,7 +49,7 @@ public sealed class Smb2Keys
             : Expand(sessionKey, "SMB2APP\0"u8, "SmbRpc\0"u8, SessionKeyBytes);
         if (cipher == Smb2CipherId.None) return new Smb2Keys(signing, application, null, null);
 
-        // Keys of 256 bits come from all that authentication established.
+        // 256-bit keys are derived from the full session key.
         var bytes = Smb2Cipher.KeyBytes(cipher);
         var source = bytes > SessionKeyBytes ? fullSessionKey : sessionKey;
         var decryption = is311

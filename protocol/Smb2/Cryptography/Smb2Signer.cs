@@ -5,9 +5,9 @@ namespace Gateway.Protocol.Smb2.Cryptography;
 
 /// <summary>Signs and checks messages with one signing key (MS-SMB2 3.1.4.1, 3.1.5.1).</summary>
 /// <remarks>
-/// A message is one element of a compound, header and body up to the next element, padding included. Everything that
-/// the algorithms need besides the key is in its header. Nothing is allocated a call. Safe for use by many threads:
-/// messages of a session are signed at the same time.
+/// A message is one element of a compound, header and body up to the next element, padding included. Everything that the algorithms need
+/// besides the key is in its header. Nothing is allocated per call. Safe for use by many threads: messages of a session are signed at the
+/// same time.
 /// </remarks>
 public sealed class Smb2Signer : IDisposable
 {
@@ -51,7 +51,7 @@ public sealed class Smb2Signer : IDisposable
         signature.CopyTo(message[SignatureOffset..]);
     }
 
-    /// <summary>Whether the signature of the message is right.</summary>
+    /// <summary>Whether the signature of the message is valid.</summary>
     /// <param name="message">The signature is taken out for the computation and put back.</param>
     public bool Verify(Span<byte> message)
     {

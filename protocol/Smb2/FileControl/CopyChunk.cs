@@ -64,7 +64,7 @@ public readonly ref struct CopyChunkRequest
         return chunks;
     }
 
-    /// <summary>Writes an input; gives its length.</summary>
+    /// <summary>Writes an input; returns its length.</summary>
     public static int Write(Span<byte> input, ReadOnlySpan<byte> sourceKey, ReadOnlySpan<CopyChunk> chunks)
     {
         input[..FixedBytes].Clear();
@@ -75,7 +75,7 @@ public readonly ref struct CopyChunkRequest
     }
 }
 
-/// <summary>SRV_COPYCHUNK_RESPONSE, MS-SMB2 2.2.32.1. With INVALID_PARAMETER it says the server's limits.</summary>
+/// <summary>SRV_COPYCHUNK_RESPONSE, MS-SMB2 2.2.32.1. With INVALID_PARAMETER it reports the server's limits.</summary>
 public readonly record struct CopyChunkResponse(uint ChunksWritten, uint ChunkBytesWritten, uint TotalBytesWritten)
 {
     public const int Bytes = 12;

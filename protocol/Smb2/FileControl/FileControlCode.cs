@@ -39,7 +39,7 @@ public enum FileControlCode : uint
     ReadHash = 0x001441BB,
     CopyChunkWrite = 0x001480F2,
 
-    /// <summary>Of Samba's FSCTL_SMBTORTURE, for its test suite: the connection counts as one whose peer is silent.</summary>
+    /// <summary>Of Samba's FSCTL_SMBTORTURE, for its test suite: the connection's peer is treated as unresponsive.</summary>
     TortureSilence = 0x83848003,
 
     /// <summary>Eight bytes between the head of the response and its output.</summary>

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace Gateway.Protocol.Smb2.FileControl;
 
 /// <summary>
-/// A part of a file: FILE_ALLOCATED_RANGE_BUFFER of QUERY_ALLOCATED_RANGES, asked for and answered (MS-FSCC 2.3.52), and
+/// A part of a file: FILE_ALLOCATED_RANGE_BUFFER of QUERY_ALLOCATED_RANGES, in request and response (MS-FSCC 2.3.52), and
 /// FILE_LEVEL_TRIM_RANGE (2.3.13.1).
 /// </summary>
 public readonly record struct FileRange(long Offset, long Length)
@@ -92,7 +92,7 @@ public readonly ref struct TrimRequest
         return ranges;
     }
 
-    /// <summary>Writes an input; gives its length.</summary>
+    /// <summary>Writes an input; returns its length.</summary>
     public static int Write(Span<byte> input, ReadOnlySpan<FileRange> ranges)
     {
         BinaryPrimitives.WriteUInt32LittleEndian(input, 0);

@@ -10,7 +10,7 @@ namespace Gateway.Protocol.Smb2.FileControl;
 /// </code>
 /// </remarks>
 /// <param name="HasChecksums">Null leaves it as it is.</param>
-/// <param name="IsEnforcementOff">Reads are to return data whose checksum is wrong.</param>
+/// <param name="IsEnforcementOff">Reads return data even if its checksum is wrong.</param>
 public readonly record struct IntegrityRequest(bool? HasChecksums, bool IsEnforcementOff)
 {
     private const int Bytes = 8;

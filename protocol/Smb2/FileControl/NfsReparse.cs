@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.Protocol.Smb2.FileControl;
 
-/// <summary>Type of a Unix node in an NFS reparse point, MS-FSCC 2.1.2.6: its name in ASCII.</summary>
+/// <summary>Type of a Unix special file in an NFS reparse point, MS-FSCC 2.1.2.6: its name in ASCII.</summary>
 public enum NfsReparseType : ulong
 {
     None = 0,
@@ -63,7 +63,7 @@ public readonly ref struct NfsReparse
         }
     }
 
-    /// <summary>Writes a whole reparse buffer, its head included; gives its length.</summary>
+    /// <summary>Writes a whole reparse buffer, including its header; returns its length.</summary>
     public int Write(Span<byte> output)
     {
         var dataBytes = TypeBytes + (IsDevice ? DeviceBytes : Target.Length);

@@ -34,7 +34,7 @@ public readonly ref struct PipeWaitRequest
         return true;
     }
 
-    /// <summary>Writes an input; gives its length.</summary>
+    /// <summary>Writes an input; returns its length.</summary>
     public int Write(Span<byte> input)
     {
         input[..FixedBytes].Clear();

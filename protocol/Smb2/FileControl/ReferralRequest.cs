@@ -60,7 +60,7 @@ public readonly ref struct ReferralRequest
         return true;
     }
 
-    /// <summary>Writes an input of the short form; gives its length.</summary>
+    /// <summary>Writes an input of the short form; returns its length.</summary>
     public int Write(Span<byte> input)
     {
         BinaryPrimitives.WriteUInt16LittleEndian(input, MaxReferralLevel);
@@ -69,7 +69,7 @@ public readonly ref struct ReferralRequest
         return sizeof(ushort) + FileName.Length + sizeof(char);
     }
 
-    /// <summary>Writes an input of the long form, without a site; gives its length.</summary>
+    /// <summary>Writes an input of the long form, without a site; returns its length.</summary>
     public int WriteExtended(Span<byte> input)
     {
         BinaryPrimitives.WriteUInt16LittleEndian(input, MaxReferralLevel);

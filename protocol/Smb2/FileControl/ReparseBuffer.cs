@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.Protocol.Smb2.FileControl;
 
-/// <summary>Tags of reparse points, MS-FSCC 2.1.2.1: those that say what a Unix node is.</summary>
+/// <summary>Tags of reparse points, MS-FSCC 2.1.2.1: those that identify a Unix special file.</summary>
 public enum ReparseTag : uint
 {
     None = 0,
@@ -37,7 +37,7 @@ public readonly ref struct ReparseBuffer
 
     public required ReadOnlySpan<byte> Data { get; init; }
 
-    /// <summary>The length has to be the one of the input, to the byte.</summary>
+    /// <summary>The length must match that of the input exactly.</summary>
     public static bool TryParse(ReadOnlySpan<byte> input, out ReparseBuffer buffer)
     {
         buffer = default;

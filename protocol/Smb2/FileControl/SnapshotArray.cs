@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Gateway.Protocol.Smb2.FileControl;
 
 /// <summary>
-/// SRV_SNAPSHOT_ARRAY, MS-SMB2 2.2.32.2: names of the form <c>@GMT-2026.12.18-14.05.00</c>, with a NUL behind each and at the end.
+/// SRV_SNAPSHOT_ARRAY, MS-SMB2 2.2.32.2: names of the form <c>@GMT-2026.12.18-14.05.00</c>, with a NUL after each and at the end.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -13,14 +13,14 @@ namespace Gateway.Protocol.Smb2.FileControl;
 /// </remarks>
 public static class SnapshotArray
 {
-    /// <summary>The least a client has to offer, and the least that is sent.</summary>
+    /// <summary>The smallest buffer that a client must offer, and the smallest response.</summary>
     public const int BytesMin = 16;
 
     private const int HeadBytes = 12;
     private const int NameBytes = 25 * sizeof(char);
     private const int FinalNulBytes = sizeof(char);
 
-    /// <summary>What so many names take.</summary>
+    /// <summary>The size of this many names.</summary>
     public static int BytesOf(int count) => Math.Max(BytesMin, HeadBytes + ArrayBytesOf(count));
 
     /// <summary>Writes all names.</summary>
@@ -32,7 +32,7 @@ public static class SnapshotArray
             MemoryMarshal.AsBytes(names[index].AsSpan()).CopyTo(output[(HeadBytes + index * NameBytes)..]);
     }
 
-    /// <summary>Says how many names there are and what room they need, when the client has too little.</summary>
+    /// <summary>Reports the number of names and the size that they need, when the client's buffer is too small.</summary>
     public static void WriteCount(Span<byte> output, int count)
     {
         output.Clear();

@@ -42,7 +42,7 @@ public readonly ref struct SymbolicLinkReparse
         return true;
     }
 
-    /// <summary>Writes a whole reparse buffer, its head included; gives its length.</summary>
+    /// <summary>Writes a whole reparse buffer, including its header; returns its length.</summary>
     public int Write(Span<byte> output)
     {
         var dataBytes = FixedBytes + SubstituteName.Length + PrintName.Length;

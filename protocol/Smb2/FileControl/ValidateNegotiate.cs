@@ -47,7 +47,7 @@ public readonly ref struct ValidateNegotiateRequest
         return true;
     }
 
-    /// <summary>Writes an input; gives its length.</summary>
+    /// <summary>Writes an input; returns its length.</summary>
     public static int Write(
         Span<byte> input, Smb2Capabilities capabilities, Guid client, Smb2SecurityMode mode, ReadOnlySpan<Smb2Dialect> dialects)
     {

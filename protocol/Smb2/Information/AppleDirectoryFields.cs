@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace Gateway.Protocol.Smb2.Information;
 
 /// <summary>
-/// What a record of class IdBothDirectory says instead of EaSize, ShortName and the two reserved bytes behind it once
-/// the AAPL create context has switched READDIR_ATTR on. Apple does not publish it; this is what its client reads.
+/// What a record of class IdBothDirectory contains instead of EaSize, ShortName and the two reserved bytes after it once the AAPL create
+/// context has enabled READDIR_ATTR. Apple does not publish it; this is what its client reads.
 /// </summary>
 /// <param name="ResourceForkBytes">Length of the stream AFP_Resource.</param>
 /// <param name="UnixMode">Type and permission bits.</param>
@@ -26,7 +26,7 @@ public readonly record struct AppleDirectoryFields(ulong ResourceForkBytes, usho
         BinaryPrimitives.WriteUInt16LittleEndian(record[UnixModeOffset..], UnixMode);
     }
 
-    /// <summary>Writes what of FinderInfo (32 bytes) a record shows: type, creator, flags, and the day it was added.</summary>
+    /// <summary>Writes the parts of FinderInfo (32 bytes) that a record shows: type, creator, flags, and the day it was added.</summary>
     public static void WriteFinderInfo(Span<byte> record, ReadOnlySpan<byte> finderInfo, bool isFile, uint dateAdded)
     {
         var target = record[CompressedFinderInfoOffset..UnixModeOffset];

@@ -30,10 +30,10 @@ public readonly ref struct DirectoryRecord
 
     public Smb2FileAttributes FileAttributes { get; init; }
 
-    /// <summary>Of a reparse point, in the classes without a field of its own for it, the tag stands here on the wire.</summary>
+    /// <summary>For a reparse point, this field carries the tag in the classes that have no separate field for it.</summary>
     public uint EaSize { get; init; }
 
-    /// <summary>Zero when it is no reparse point.</summary>
+    /// <summary>Zero when it is not a reparse point.</summary>
     public uint ReparseTag { get; init; }
 
     public ulong FileId { get; init; }
@@ -51,7 +51,7 @@ public readonly ref struct DirectoryRecord
         DirectoryRecordLayout.TryGet(informationClass, out var layout) ? layout.Name : 0;
 
     /// <summary>
-    /// Reads the record at the start of the buffer and moves the buffer to the next; false at the end or when it is wrong.
+    /// Reads the record at the start of the buffer and moves the buffer to the next; false at the end or when it is malformed.
     /// </summary>
     public static bool TryTake(ref ReadOnlySpan<byte> buffer, FileInformationClass informationClass, out DirectoryRecord record)
     {

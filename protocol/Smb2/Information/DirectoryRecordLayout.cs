@@ -1,13 +1,13 @@
 namespace Gateway.Protocol.Smb2.Information;
 
-/// <summary>Where the fields of a directory class stand, MS-FSCC 2.4 and its sections on the classes named below.</summary>
+/// <summary>The field offsets of a directory class, MS-FSCC 2.4 and its sections on the classes named below.</summary>
 /// <remarks>
 /// All classes but Names begin alike:
 /// <code>
 ///  0 NextEntryOffset   4 FileIndex    8 CreationTime (8)   16 LastAccessTime (8)   24 LastWriteTime (8)
 /// 32 ChangeTime (8)   40 EndOfFile (8)                     48 AllocationSize (8)   56 FileAttributes   60 FileNameLength
 /// </code>
-/// and go on from 64 with what the class adds, the name last. Names has FileNameLength at 8. Zero: the class lacks the field.
+/// and continue from 64 with what the class adds, the name last. Names has FileNameLength at 8. Zero: the class lacks the field.
 /// </remarks>
 internal readonly record struct DirectoryRecordLayout
 {

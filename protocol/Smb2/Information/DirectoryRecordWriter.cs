@@ -19,7 +19,7 @@ public struct DirectoryRecordWriter
     /// <summary>Offset of the record that was written last.</summary>
     public int LastRecord { get; private set; }
 
-    /// <summary>Adds a record; false and nothing written when it does not fit any more.</summary>
+    /// <summary>Adds a record; false and nothing written when it does not fit.</summary>
     public bool TryAdd(Span<byte> output, scoped in DirectoryRecord record)
     {
         var start = (Length + DirectoryRecord.Alignment - 1) & -DirectoryRecord.Alignment;

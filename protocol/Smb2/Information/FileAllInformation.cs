@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.Protocol.Smb2.Information;
 
-/// <summary>FileAllInformation, MS-FSCC 2.4.2: eight classes in one, and the name behind them.</summary>
+/// <summary>FileAllInformation, MS-FSCC 2.4.2: eight classes in one, followed by the name.</summary>
 /// <remarks>
 /// <code>
 ///  0 Basic (40)   40 Standard (24)    64 IndexNumber (8)   72 EaSize   76 AccessFlags   80 CurrentByteOffset (8)
@@ -30,7 +30,7 @@ public readonly record struct FileAllInformation
 
     public uint AlignmentRequirement { get; init; }
 
-    /// <summary>Parses the fixed part and gives the name, in UTF-16, behind it.</summary>
+    /// <summary>Parses the fixed part, and returns the UTF-16 name that follows it.</summary>
     public static bool TryParse(ReadOnlySpan<byte> buffer, out FileAllInformation parsed, out ReadOnlySpan<byte> name)
     {
         parsed = default;
@@ -53,7 +53,7 @@ public readonly record struct FileAllInformation
         return true;
     }
 
-    /// <summary>Writes all but the name, whose bytes the caller puts behind.</summary>
+    /// <summary>Writes everything except the name, which the caller appends.</summary>
     public void Write(Span<byte> target, int nameBytes)
     {
         Basic.Write(target);

@@ -13,7 +13,7 @@ public readonly ref struct FileFullEaInformation
     /// <summary>Bytes before the name.</summary>
     public const int FixedBytes = 8;
 
-    /// <summary>FILE_NEED_EA: who does not know the attribute must not open the file.</summary>
+    /// <summary>FILE_NEED_EA: a program that does not know the attribute must not open the file.</summary>
     public const byte NeedEa = 0x80;
 
     /// <summary>Entries start at multiples of this.</summary>
@@ -21,7 +21,7 @@ public readonly ref struct FileFullEaInformation
 
     public byte Flags { get; init; }
 
-    /// <summary>In the client's 8-bit characters, without the NUL behind it.</summary>
+    /// <summary>In the client's 8-bit characters, without the trailing NUL.</summary>
     public required ReadOnlySpan<byte> Name { get; init; }
 
     /// <summary>When set: empty removes the attribute.</summary>

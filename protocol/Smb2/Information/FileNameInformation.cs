@@ -18,7 +18,7 @@ public static class FileNameInformation
         return true;
     }
 
-    /// <summary>Writes the length; the caller puts the name, in UTF-16, behind it.</summary>
+    /// <summary>Writes the length; the caller appends the name in UTF-16.</summary>
     public static void Write(Span<byte> target, int nameBytes) =>
         BinaryPrimitives.WriteUInt32LittleEndian(target, (uint)nameBytes);
 }

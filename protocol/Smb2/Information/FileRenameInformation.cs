@@ -59,7 +59,7 @@ public readonly ref struct FileRenameInformation
         return true;
     }
 
-    /// <summary>Writes the structure and its name; gives its length.</summary>
+    /// <summary>Writes the structure and its name; returns its length.</summary>
     public int Write(Span<byte> target)
     {
         var length = Math.Max(FixedBytes + FileName.Length, PaddedBytes);

@@ -24,7 +24,7 @@ public readonly ref struct FileStreamInformation
     public required long AllocationSize { get; init; }
 
     /// <summary>
-    /// Reads the entry at the start of the buffer and moves the buffer to the next; false at the end or when it is wrong.
+    /// Reads the entry at the start of the buffer and moves the buffer to the next; false at the end or when it is malformed.
     /// </summary>
     public static bool TryTake(ref ReadOnlySpan<byte> buffer, out FileStreamInformation entry)
     {
@@ -45,7 +45,7 @@ public readonly ref struct FileStreamInformation
         return true;
     }
 
-    /// <summary>Writes an entry but for its name, whose bytes the caller puts behind.</summary>
+    /// <summary>Writes an entry except for its name, which the caller appends.</summary>
     public static void Write(Span<byte> target, int nameBytes, long size, long allocationSize)
     {
         BinaryPrimitives.WriteUInt32LittleEndian(target, 0);
@@ -54,7 +54,7 @@ public readonly ref struct FileStreamInformation
         BinaryPrimitives.WriteInt64LittleEndian(target[16..], allocationSize);
     }
 
-    /// <summary>Points an entry written before to the one behind it.</summary>
+    /// <summary>Links an earlier entry to the one that follows it.</summary>
     public static void Link(Span<byte> entry, int nextEntryOffset) =>
         BinaryPrimitives.WriteUInt32LittleEndian(entry, (uint)nextEntryOffset);
 }

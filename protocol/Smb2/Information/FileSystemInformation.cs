@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.Protocol.Smb2.Information;
 
-/// <summary>FileFsVolumeInformation, MS-FSCC 2.5.9; the label, in UTF-16, stands behind it.</summary>
+/// <summary>FileFsVolumeInformation, MS-FSCC 2.5.9; the label, in UTF-16, follows it.</summary>
 public readonly record struct FileFsVolumeInformation(long VolumeCreationTime, uint VolumeSerialNumber)
 {
     public const int FixedBytes = 18;
@@ -26,7 +26,7 @@ public readonly record struct FileFsFullSizeInformation
 {
     public const int Bytes = 32;
 
-    /// <summary>Of FileFsSizeInformation, which tells only what the caller may use.</summary>
+    /// <summary>Of FileFsSizeInformation, which reports only the space that is available to the caller.</summary>
     public const int SizeBytes = 24;
 
     public required long TotalAllocationUnits { get; init; }
@@ -78,7 +78,7 @@ public readonly record struct FileFsDeviceInformation(uint DeviceType, uint Char
     }
 }
 
-/// <summary>FileFsAttributeInformation, MS-FSCC 2.5.1; the file system's name, in UTF-16, stands behind it.</summary>
+/// <summary>FileFsAttributeInformation, MS-FSCC 2.5.1; the file system's name, in UTF-16, follows it.</summary>
 public readonly record struct FileFsAttributeInformation(FileSystemAttributes Attributes, uint MaximumComponentNameLength)
 {
     public const int FixedBytes = 12;
@@ -107,7 +107,7 @@ public static class FileFsControlInformation
     }
 }
 
-/// <summary>FileFsObjectIdInformation, MS-FSCC 2.5.6: 16 bytes that identify the volume, and 48 more of nothing.</summary>
+/// <summary>FileFsObjectIdInformation, MS-FSCC 2.5.6: 16 bytes that identify the volume, and 48 unused bytes.</summary>
 public static class FileFsObjectIdInformation
 {
     public const int Bytes = 64;

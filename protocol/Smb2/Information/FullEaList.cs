@@ -14,8 +14,8 @@ public readonly ref struct FullEaList
     public int Count { get; }
 
     /// <summary>
-    /// Checks every entry; false gives the offset of the first that is wrong (STATUS_EA_LIST_INCONSISTENT). An empty
-    /// buffer is an empty list.
+    /// Checks every entry; on failure, returns the offset of the first malformed one (STATUS_EA_LIST_INCONSISTENT). An empty buffer is an
+    /// empty list.
     /// </summary>
     public static bool TryParse(ReadOnlySpan<byte> buffer, out FullEaList list, out int errorOffset)
     {
@@ -33,7 +33,7 @@ public readonly ref struct FullEaList
 
     public Enumerator GetEnumerator() => new(_buffer);
 
-    /// <summary>Goes from entry to entry; each is at least its fixed part further on, so it comes to an end.</summary>
+    /// <summary>Each step advances by at least the fixed part of an entry, so the enumeration terminates.</summary>
     public ref struct Enumerator
     {
         private readonly ReadOnlySpan<byte> _buffer;

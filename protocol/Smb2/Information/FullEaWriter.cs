@@ -17,7 +17,7 @@ public ref struct FullEaWriter
     /// <summary>Bytes written so far.</summary>
     public int Length { get; private set; }
 
-    /// <summary>Adds an entry; false and nothing written when it does not fit any more.</summary>
+    /// <summary>Adds an entry; false and nothing written when it does not fit.</summary>
     public bool TryAdd(scoped in FileFullEaInformation entry)
     {
         var start = (Length + FileFullEaInformation.Alignment - 1) & -FileFullEaInformation.Alignment;

@@ -39,7 +39,7 @@ public readonly ref struct GetEaList
 
     public Enumerator GetEnumerator() => new(_buffer);
 
-    /// <summary>Writes an entry; gives its bytes without padding.</summary>
+    /// <summary>Writes an entry; returns its length without padding.</summary>
     public static int WriteEntry(Span<byte> target, ReadOnlySpan<byte> name, int nextEntryOffset)
     {
         BinaryPrimitives.WriteUInt32LittleEndian(target, (uint)nextEntryOffset);
@@ -49,7 +49,7 @@ public readonly ref struct GetEaList
         return FixedBytes + name.Length + 1;
     }
 
-    /// <summary>Goes from name to name; each entry is at least its fixed part further on, so it comes to an end.</summary>
+    /// <summary>Each step advances by at least the fixed part of an entry, so the enumeration terminates.</summary>
     public ref struct Enumerator
     {
         private ReadOnlySpan<byte> _rest;
