@@ -48,7 +48,7 @@ internal sealed partial class SmbServer
     {
         foreach (var open in volume.Opens.Absent)
         {
-            var grant = open.Persistent!;
+            var grant = open.Persistence?.Grant!;
             var share = shares.FirstOrDefault(share => share.Name.Equals(grant.Share, StringComparison.OrdinalIgnoreCase));
             if (share is { IsContinuous: true }) Opens.Adopt(open, grant, share);
         }

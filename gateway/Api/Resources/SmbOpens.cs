@@ -13,7 +13,7 @@ internal static class SmbOpens
 
     public static IEnumerable<LockReport> ListLocks(GatewayParts gateway) =>
         from open in Of(gateway)
-        from held in open.File!.ListLocks()
+        from held in open.File!.Locks.List()
         let holder = Describe(gateway, open, open.File!)
         select new LockReport(
             holder.Id, "SMB", holder.User, holder.From, holder.Volume, holder.Path, LockReport.RangeOf(held.Range), held.Exclusive);

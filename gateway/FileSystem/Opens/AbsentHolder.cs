@@ -7,11 +7,7 @@ internal sealed class AbsentHolder : IOpenHolder
 
     public bool IsConnected => false;
 
-    public void BreakOplock(Open open, OplockLevel to)
-    {
-    }
-
-    public void BreakLease(Lease lease, LeaseState from, LeaseState to, ushort epoch, bool acknowledge)
+    public void Recall(CachingRecall recall)
     {
     }
 

@@ -6,17 +6,13 @@ namespace Gateway.FileSystem.Opens;
 /// </summary>
 internal sealed class BreakList
 {
-    private List<Action>? _notices;
+    private List<(IOpenHolder Holder, CachingRecall Recall)>? _recalls;
     private List<Open>? _ended;
     private List<OpenedFile>? _recorded;
 
     public bool EndsOpens => _ended is not null;
 
-    public void Add(
-        Lease lease, IOpenHolder holder, LeaseState from, LeaseState to, ushort epoch, bool acknowledge) =>
-        (_notices ??= []).Add(() => holder.BreakLease(lease, from, to, epoch, acknowledge));
-
-    public void Add(Open open, OplockLevel to) => (_notices ??= []).Add(() => open.Holder.BreakOplock(open, to));
+    public void Add(CachingRecall recall) => (_recalls ??= []).Add((recall.Open.Holder, recall));
 
     public void AddEnds(IEnumerable<Open> opens)
     {
@@ -40,9 +36,9 @@ internal sealed class BreakList
     /// <summary>Tells the holders, and no more: of directories, which have no persistent opens, and after what is recorded.</summary>
     public void Send()
     {
-        if (_notices is null) return;
-        foreach (var notice in _notices) notice();
-        _notices = null;
+        if (_recalls is null) return;
+        foreach (var (holder, recall) in _recalls) holder.Recall(recall);
+        _recalls = null;
     }
 
     /// <summary>Records what changed, tells the holders, and ends the opens whose client is away.</summary>

@@ -32,11 +32,11 @@ internal static class CachingRules
         var waits = false;
         foreach (var open in content.Opens)
         {
-            if (open.Lease is { } lease && contender.Owns(lease)) continue;
+            if (open.Caching.Lease is { } lease && contender.Owns(lease)) continue;
 
-            var state = open.Caching;
+            var state = open.Caching.State;
             others.Note(open, state);
-            if (contender.SparesCaching(open.Lease is not null))
+            if (contender.SparesCaching(open.Caching.Lease is not null))
             {
                 others.Writes |= (state & LeaseState.Write) != 0;
                 continue;
@@ -54,15 +54,15 @@ internal static class CachingRules
         var to = state & ~awaited;
         if (contender.Overwrites) to &= ~(LeaseState.Handle | LeaseState.Read);
 
-        var breaking = open.Lease is { Breaking: true };
+        var breaking = open.Caching.Lease is { Breaking: true };
         // What breaks already is waited for; but a directory is only read anew, which concerns nobody else.
         if ((state & ~to) == 0) return breaking && !open.IsDirectory;
 
         // Cutting would break what is left at once.
         if (contender.Overwrites) to = LeaseState.None;
-        open.BreakCaching(to, breaks);
+        open.Caching.Break(to, breaks);
         // Looked at once more: a client that is away loses what nobody waits for.
-        return (open.Caching & awaited) != 0 || (breaking && !contender.IsFirst);
+        return (open.Caching.State & awaited) != 0 || (breaking && !contender.IsFirst);
     }
 
     /// <summary>What the open gets of what it asked for; any oplock level in terms of leases.</summary>
@@ -138,8 +138,8 @@ internal struct Others
 
     public void Note(Open open, LeaseState state)
     {
-        Any |= open.Lease is not null || open.Oplock != OplockLevel.None || !CachingRules.IsStatOpen(open.Access);
+        Any |= open.Caching.Lease is not null || open.Caching.Oplock != OplockLevel.None || !CachingRules.IsStatOpen(open.Access);
         HandleCached |= (state & LeaseState.Handle) != 0;
-        Oplocks |= open.Lease is null && open.Oplock != OplockLevel.None;
+        Oplocks |= open.Caching.Lease is null && open.Caching.Oplock != OplockLevel.None;
     }
 }

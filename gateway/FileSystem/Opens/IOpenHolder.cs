@@ -1,20 +1,20 @@
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// Who holds opens: tells its client of breaks. Called from any thread, never under a lock of the table; must return
-/// quickly and not throw.
+/// The protocol's side of an open, which reaches its client. One holder may have many opens. It is called from any thread, must return
+/// quickly and must not throw.
 /// </summary>
 public interface IOpenHolder
 {
-    /// <summary>False while the client of a durable open is away: a break then ends the open.</summary>
+    /// <summary>
+    /// False while the client cannot be reached. A recall then closes the open, unless it is persistent or resilient. Read under the lock
+    /// of the file, so it must not take a lock.
+    /// </summary>
     bool IsConnected { get; }
 
-    /// <summary>MS-SMB2 3.3.4.6. To none from level II expects no acknowledgement.</summary>
-    void BreakOplock(Open open, OplockLevel to);
+    /// <summary>Asks the client to give up caching rights. Called without any lock held.</summary>
+    void Recall(CachingRecall recall);
 
-    /// <summary>MS-SMB2 3.3.4.7. The epoch is the one after this break.</summary>
-    void BreakLease(Lease lease, LeaseState from, LeaseState to, ushort epoch, bool acknowledge);
-
-    /// <summary>The table ended the open by itself: its client was away, or did not answer a break in time.</summary>
+    /// <summary>The file system closed the open itself: the client stayed disconnected, or a restore replaced the file.</summary>
     void Closed(Open open);
 }

@@ -163,7 +163,7 @@ public sealed class Lease
         }
 
         if (State == to) return;
-        if (!IsConnected && (IsRecorded || !_opens.Exists(open => open.IsResilient)))
+        if (!IsConnected && (IsRecorded || !_opens.Exists(open => open.Caching.IsResilient)))
         {
             if (IsRecorded) LoseReading(to, breaks);
             else breaks.AddEnds(_opens);
@@ -179,19 +179,20 @@ public sealed class Lease
             Content.Recount();
             NoteChange();
             breaks.AddRecord(Content.File);
-            breaks.Add(this, Holder, from, LeaseState.None, Epoch, acknowledge: false);
+            Notify(from, LeaseState.None, acknowledge: false, breaks);
             return;
         }
 
         Breaking = true;
         _requested = _required = to;
         Expect();
-        breaks.Add(this, Holder, from, to, Epoch, acknowledge: true);
+        Notify(from, to, acknowledge: true, breaks);
     }
 
     private bool IsConnected => _opens.Exists(open => open.Holder.IsConnected);
 
-    private IOpenHolder Holder => (_opens.Find(open => open.Holder.IsConnected) ?? _opens[0]).Holder;
+    private void Notify(LeaseState from, LeaseState to, bool acknowledge, BreakList breaks) =>
+        breaks.Add(new CachingRecall(_opens.Find(open => open.Holder.IsConnected) ?? _opens[0], from, to, acknowledge) { Epoch = Epoch });
 
     private FileStatus Acknowledge(LeaseState state, BreakList breaks)
     {
@@ -230,13 +231,13 @@ public sealed class Lease
             // In steps: the client may cache reads until it has given up the rest.
             _requested = _required | (state & LeaseState.Read);
             Expect();
-            breaks.Add(this, Holder, state, _requested, Epoch, acknowledge: true);
+            Notify(state, _requested, acknowledge: true, breaks);
         }
         else
         {
             State = LeaseState.None;
             EndBreak();
-            breaks.Add(this, Holder, state, LeaseState.None, Epoch, acknowledge: false);
+            Notify(state, LeaseState.None, acknowledge: false, breaks);
         }
 
         Content.Signal();

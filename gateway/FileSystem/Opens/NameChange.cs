@@ -5,7 +5,7 @@ namespace Gateway.FileSystem.Opens;
 /// <summary>A rename of an open file, or a further name for it (MS-FSA 2.1.5.14.11 and 2.1.5.14.6).</summary>
 internal sealed class NameChange(Open open, InodeId to, ReadOnlyMemory<byte> name, bool replace)
 {
-    private readonly Place _from = open.Link.Place;
+    private readonly Place _from = open.OpenedName.Place;
 
     /// <summary>The long name that the file gets when the requested name is the short form of it.</summary>
     private ReadOnlyMemory<byte>? _longName;
@@ -16,13 +16,13 @@ internal sealed class NameChange(Open open, InodeId to, ReadOnlyMemory<byte> nam
     /// <summary>Called before the change waits for others.</summary>
     public Action? Pending { get; init; }
 
-    private OpenTable Table => open.Content.Table;
+    private OpenTable Table => open.Table;
 
     private ReadOnlyMemory<byte> Name => _longName ?? name;
 
     public async ValueTask<FileStatus> RenameAsync(bool posix, CancellationToken cancellation)
     {
-        if (open.Name.IsEmpty || open.IsServedRoot) return FileStatus.AccessDenied;
+        if (open.Name.IsEmpty || open.Names.IsServedRoot) return FileStatus.AccessDenied;
 
         var status = await Table.YieldHandlesAsync(open, Pending, cancellation);
         if (status != FileStatus.Ok) return status;
@@ -48,7 +48,7 @@ internal sealed class NameChange(Open open, InodeId to, ReadOnlyMemory<byte> nam
             cancellation);
         if (renamed.Status != FileStatus.Ok) return renamed.Status;
 
-        open.MoveTo(to, Name.ToArray());
+        open.Names.MoveTo(to, Name.ToArray());
         if (open.Type == InodeType.File) await TunnelAsync();
         Table.BreakDirectory(_from.Directory, open);
         if (to != _from.Directory) Table.BreakDirectory(to, open);
@@ -78,7 +78,7 @@ internal sealed class NameChange(Open open, InodeId to, ReadOnlyMemory<byte> nam
     /// <summary>The old name keeps the creation time of the file, and the file gets that of the new name.</summary>
     private async ValueTask TunnelAsync()
     {
-        if (open.ReadBirthTime() is not { } own) return;
+        if (open.Attributes.ReadBirthTime() is not { } own) return;
 
         Table.Tunnel.Keep(_from.Directory, _from.Name, own);
 

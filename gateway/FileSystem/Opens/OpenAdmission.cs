@@ -84,8 +84,8 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         var content = entry.Take(inode);
         var open = new Open(content, entry.TakeName(place.Directory, place.Name), request, type, granted);
         content.Opens.Add(open);
-        open.Link.Opens++;
-        open.Persist(request.Persistent);
+        open.OpenedName.Opens++;
+        OpenPersistence.Begin(open, request.Persistent);
         Grant(open, others);
         content.Recount();
         return new Admission(open, null, null);
@@ -118,7 +118,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
             : CachingRules.Granted(content, asked, others, open.IsDirectory);
         if (asked.Level != OplockLevel.Lease)
         {
-            open.Grant(CachingRules.LevelOf(granted));
+            open.Caching.Grant(CachingRules.LevelOf(granted));
             return;
         }
 
@@ -135,7 +135,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
             content.Leases.Add(lease);
         }
 
-        open.Grant(lease);
+        open.Caching.Grant(lease);
     }
 }
 

@@ -63,7 +63,7 @@ internal sealed partial class OpenAttempt
     /// </summary>
     private async ValueTask<FileStatus> OverwriteAsync(Open open, CancellationToken cancellation)
     {
-        if (open.IsStream) return await open.SetAttributesAsync(new AttributeChanges { Size = 0 }, cancellation);
+        if (open.IsStream) return await open.Attributes.SetAsync(new AttributeChanges { Size = 0 }, cancellation);
 
         InodeId[] kept;
         lock (open.Content.Sync)
@@ -83,7 +83,7 @@ internal sealed partial class OpenAttempt
             cancellation);
         if (replaced.Status != FileStatus.Ok) return replaced.Status;
 
-        open.ShowWriteTime();
+        open.Times.ShowWriteTime();
         table.BreakDirectory(open.Directory, open);
         return FileStatus.Ok;
     }
@@ -94,7 +94,7 @@ internal sealed partial class OpenAttempt
         AttributesResult attributes = default;
         if (status == FileStatus.Ok)
         {
-            attributes = await open.GetAttributesAsync(cancellation);
+            attributes = await open.Attributes.GetAsync(cancellation);
             status = attributes.Status;
         }
 

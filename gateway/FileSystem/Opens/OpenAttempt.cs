@@ -81,7 +81,7 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
         // The row of a persistent open has no link, so in the next epoch the target would be deleted instead.
         if (_link is not null && MayDelete) request = request with { Persistent = null };
         var step = await TryAsync(linked.Walk, linked.Missing, cancellation);
-        if (step.Result?.Open is { } open) open.CameBy = _link;
+        if (step.Result?.Open is { } open && _link is { } link) open.Link = new OpenedLink(open, link);
         return step;
     }
 

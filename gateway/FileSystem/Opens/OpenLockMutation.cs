@@ -33,7 +33,7 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
         lock (Content.Sync)
         {
             Status = GrantAll();
-            if (Status == FileStatus.Ok && owner.Persistent is { } persistent) Record(context, persistent.Id);
+            if (Status == FileStatus.Ok && owner.Persistence?.Grant is { } persistent) Record(context, persistent.Id);
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
     {
         if (owner.IsClosed) return FileStatus.RangeNotLocked;
         if (Content.Locks.Conflict(one) is not null) return FileStatus.LockConflict;
-        if (Content.Locks.Count >= Content.Table.Options.LocksPerFileMax || Content.Locks.CountOf(owner) >= owner.LocksMax)
+        if (Content.Locks.Count >= Content.Table.Options.LocksPerFileMax || Content.Locks.CountOf(owner) >= owner.Locks.LocksMax)
             return FileStatus.LockLimit;
 
         Content.Locks.Add(one);
@@ -84,6 +84,6 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
     private void Record(MutationContext context, ulong open)
     {
         foreach (var one in wanted) OpenRows.PutLock(context, open, one.Id, one.Offset, one.Length, one.Exclusive);
-        if (owner.LockSequences.After(number) is { } sequences) OpenRows.PutSequences(context, open, sequences);
+        if (owner.Locks.Sequences.After(number) is { } sequences) OpenRows.PutSequences(context, open, sequences);
     }
 }

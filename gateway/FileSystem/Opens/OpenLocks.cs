@@ -1,150 +1,163 @@
-using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>
-/// The byte-range locks that opens hold on one content, by the rules of MS-FSA 2.1.4.10 and 2.1.5.8: they belong to the
-/// open, do not merge, and are given up as they were taken. In memory, as they end with the open; those of persistent
-/// opens are rows besides. Guarded by the lock of the opened file, except where said.
-/// </summary>
-internal sealed class OpenLocks
+/// <summary>Takes and releases the byte-range locks of an open. The locks themselves are in <see cref="HeldLocks"/>.</summary>
+public sealed class OpenLocks
 {
-    private readonly List<OpenLock> _held = [];
-    private TaskCompletionSource? _freed;
-    private volatile int _count;
+    private readonly Open _open;
+    private long _lockIds;
 
-    /// <summary>May be read without the lock.</summary>
-    public bool Any => _count != 0;
+    internal OpenLocks(Open open) => _open = open;
 
-    public int Count => _count;
+    /// <summary>The numbered lock requests that were carried out.</summary>
+    public LockSequences Sequences { get; } = new();
 
-    /// <summary>The lock that is in the way of another one; null when there is none.</summary>
-    public OpenLock? Conflict(in OpenLock wanted)
+    /// <summary>The most locks that the open may hold.</summary>
+    internal int LocksMax => _open.IsPersistent ? OpenRows.LocksPerOpenMax : Content.Table.Options.LocksPerOpenMax;
+
+    private OpenedContent Content => _open.Content;
+
+    /// <summary>
+    /// Locks a range (MS-FSA 2.1.5.8). LockConflict when it is not free and <paramref name="wait"/> is not set. RangeNotLocked when the
+    /// open ended meanwhile, Cancelled when the request was cancelled.
+    /// </summary>
+    /// <param name="pending">Called once, before the request waits.</param>
+    /// <param name="number">Recorded with the lock of a persistent open.</param>
+    public async ValueTask<FileStatus> LockAsync(
+        ulong offset, ulong length, bool exclusive, bool wait, Action? pending = null, LockNumber number = default,
+        CancellationToken cancellation = default)
     {
-        foreach (var held in _held)
-        {
-            if (held.ConflictsWith(wanted)) return held;
-        }
+        if (!IsLockable(offset, length)) return FileStatus.InvalidLockRange;
 
-        return null;
+        await _open.Caching.BreakReadersAsync();
+        var wanted = new[] { NewLock(offset, length, exclusive) };
+        var status = await TryLockAsync(wanted, number);
+        if (status != FileStatus.LockConflict || !wait) return status;
+
+        pending?.Invoke();
+        return await WaitAndLockAsync(wanted, number, cancellation);
     }
 
-    /// <summary>True when one of certain opens has a lock that is in the way of another one.</summary>
-    public bool Conflicts(OpenLock wanted, Predicate<Open> counts) =>
-        _held.Exists(held => counts(held.Owner) && held.ConflictsWith(wanted));
-
-    /// <summary>A lock that stands against one of another protocol.</summary>
-    public OpenLock? Conflict(LockRange range, bool exclusive)
+    /// <summary>Locks all ranges or none. LockConflict when one is not free.</summary>
+    /// <param name="ranges">In the order in which they are locked.</param>
+    /// <param name="number">Recorded with the locks of a persistent open.</param>
+    public async ValueTask<FileStatus> LockAllAsync(
+        IReadOnlyList<(ulong Offset, ulong Length, bool Exclusive)> ranges, LockNumber number = default)
     {
-        foreach (var held in _held)
-        {
-            if ((exclusive || held.Exclusive) && held.Overlaps(range)) return held;
-        }
+        if (!ranges.All(range => IsLockable(range.Offset, range.Length))) return FileStatus.InvalidLockRange;
 
-        return null;
+        await _open.Caching.BreakReadersAsync();
+        return await TryLockAsync([.. ranges.Select(range => NewLock(range.Offset, range.Length, range.Exclusive))], number);
     }
 
     /// <summary>
-    /// True when a read or write must not be done: an exclusive lock stands against all others, a shared one against
-    /// every write, also of who holds it.
+    /// Releases one lock for each range, which must be exactly that of the lock. Ends with RangeNotLocked at the first range without
+    /// one; the ranges before it are released.
     /// </summary>
-    public bool Blocks(Open by, ulong offset, ulong length, bool writes)
+    /// <param name="ranges">At least one.</param>
+    /// <param name="number">Recorded when all locks of a persistent open are released.</param>
+    public async ValueTask<FileStatus> UnlockAsync(
+        IReadOnlyList<(ulong Offset, ulong Length)> ranges, LockNumber number = default)
     {
-        var range = LockRange.Of(offset, length);
-        foreach (var held in _held)
+        var status = FileStatus.Ok;
+        if (_open.Persistence?.Grant is { } persistent)
         {
-            var stands = held.Exclusive ? held.Owner != by : writes;
-            if (stands && held.Overlaps(range)) return true;
+            var mutation = new OpenUnlockMutation(
+                _open, persistent.Id, [.. ranges.Select(range => new OpenLock(_open, range.Offset, range.Length, false))], number);
+            var outcome = await Content.Table.Store.ExecuteAsync(mutation);
+            status = outcome == StoreOutcome.Ok ? mutation.Status : StoreStatus.Of(outcome);
+        }
+        else
+        {
+            for (var index = 0; index < ranges.Count && status == FileStatus.Ok; index++)
+                status = Release(ranges[index].Offset, ranges[index].Length);
         }
 
-        return false;
+        _open.Tree.Locks.Wake(_open.Inode.Number);
+        return status;
     }
-
-    public void Add(in OpenLock added)
-    {
-        _held.Add(added);
-        _count = _held.Count;
-    }
-
-    /// <summary>Gives up one lock of just this range, an exclusive one first; false when there is none.</summary>
-    public bool Remove(Open owner, ulong offset, ulong length, out OpenLock removed)
-    {
-        var found = -1;
-        for (var i = 0; i < _held.Count; i++)
-        {
-            var held = _held[i];
-            if (held.Owner != owner || held.Offset != offset || held.Length != length) continue;
-            if (found < 0 || held.Exclusive) found = i;
-            if (held.Exclusive) break;
-        }
-
-        removed = default;
-        if (found < 0) return false;
-        removed = _held[found];
-        RemoveAt(found);
-        return true;
-    }
-
-    /// <summary>Takes back a lock that was just added.</summary>
-    public void Remove(in OpenLock added) => RemoveAt(_held.LastIndexOf(added));
-
-    public void RemoveAll(Open owner)
-    {
-        if (_held.RemoveAll(held => held.Owner == owner) > 0) _count = _held.Count;
-
-        // Also those of this open that wait: they see that it is closed.
-        Wake();
-    }
-
-    public List<OpenLock> ListOf(Open owner) => _held.FindAll(held => held.Owner == owner);
-
-    public int CountOf(Open owner) => _held.Count(held => held.Owner == owner);
-
-    /// <summary>Completes when a lock was given up. Take it under the lock, await it outside.</summary>
-    public Task WhenFreed() =>
-        (_freed ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
-
-    /// <summary>Those who wait try again.</summary>
-    public void Wake()
-    {
-        _freed?.TrySetResult();
-        _freed = null;
-    }
-
-    private void RemoveAt(int index)
-    {
-        _held.RemoveAt(index);
-        _count = _held.Count;
-        Wake();
-    }
-}
-
-/// <summary>A lock of an open. A length of zero locks the place between two bytes.</summary>
-internal readonly record struct OpenLock(Open Owner, ulong Offset, ulong Length, bool Exclusive)
-{
-    /// <summary>Names the row of the lock among those of a persistent open; 0 without one.</summary>
-    public ulong Id { get; init; }
-
-    /// <summary>As others see it, who know no locks without bytes.</summary>
-    public LockRange Range => Length == 0 ? new LockRange(Offset, Offset) : LockRange.Of(Offset, Length);
 
     /// <summary>
-    /// Shared locks go together, and a shared one goes on top of the owner's exclusive one; nothing else overlaps.
+    /// True when a lock of NFS, or one of an open that <paramref name="counts"/>, prevents a lock of the range. The answer may already
+    /// be outdated when it is returned.
     /// </summary>
-    public bool ConflictsWith(in OpenLock wanted)
+    public bool IsLocked(ulong offset, ulong length, bool exclusive, Predicate<Open> counts)
     {
-        if (!Exclusive && !wanted.Exclusive) return false;
-        if (Exclusive && !wanted.Exclusive && Owner == wanted.Owner) return false;
-        return Length != 0 && Offset == wanted.Offset && Length == wanted.Length
-            || Overlap(Offset, Length, wanted.Offset, wanted.Length);
+        lock (Content.Sync)
+        {
+            if (Content.Locks.Conflicts(new OpenLock(_open, offset, length, exclusive), counts)) return true;
+        }
+
+        return _open.Tree.Locks.Inodes.Blocks(_open.Inode, (long)offset, (long)Math.Max(1, length), exclusive);
     }
 
-    public bool Overlaps(LockRange range) =>
-        Length == 0
-            ? range.Start < Offset && Offset <= range.Last
-            : range.Start <= Offset + (Length - 1) && Offset <= range.Last;
+    /// <summary>Takes over the locks of an earlier epoch. Under the lock.</summary>
+    internal void Restore(IEnumerable<LockRecord> locks, byte[] sequences)
+    {
+        foreach (var held in locks)
+        {
+            Content.Locks.Add(new OpenLock(_open, held.Offset, held.Length, held.Exclusive) { Id = held.Id });
+            _lockIds = Math.Max(_lockIds, (long)held.Id);
+        }
 
-    // Ends are behind the last byte and may be 2^64.
-    private static bool Overlap(ulong a, ulong aLength, ulong b, ulong bLength) =>
-        a < (UInt128)b + bLength && b < (UInt128)a + aLength;
+        Sequences.Restore(sequences);
+    }
+
+    private static bool IsLockable(ulong offset, ulong length) => length == 0 || offset <= ulong.MaxValue - (length - 1);
+
+    private OpenLock NewLock(ulong offset, ulong length, bool exclusive) =>
+        new(_open, offset, length, exclusive) { Id = _open.IsPersistent ? (ulong)Interlocked.Increment(ref _lockIds) : 0 };
+
+    private FileStatus Release(ulong offset, ulong length)
+    {
+        lock (Content.Sync)
+            return Content.Locks.Remove(_open, offset, length, out _) ? FileStatus.Ok : FileStatus.RangeNotLocked;
+    }
+
+    private async ValueTask<FileStatus> WaitAndLockAsync(
+        OpenLock[] wanted, LockNumber number, CancellationToken cancellation)
+    {
+        for (; ; )
+        {
+            Task freed;
+            lock (Content.Sync) freed = Content.Locks.WhenFreed();
+
+            // A lock that was released before the wait began has woken nobody.
+            var status = await TryLockAsync(wanted, number);
+            if (status != FileStatus.LockConflict) return status;
+            try
+            {
+                await freed.WaitAsync(cancellation);
+            }
+            catch (OperationCanceledException)
+            {
+                return FileStatus.Cancelled;
+            }
+        }
+    }
+
+    private async ValueTask<FileStatus> TryLockAsync(OpenLock[] wanted, LockNumber number)
+    {
+        var mutation = new OpenLockMutation(_open, wanted, number);
+        if (_open.Tree.IsHistorical) return mutation.GrantInHistory();
+
+        var outcome = await Content.Table.Store.ExecuteAsync(mutation);
+        if (outcome == StoreOutcome.Ok) return mutation.Status;
+
+        // The client gets no success, so the open must not keep the locks.
+        if (mutation.Status == FileStatus.Ok)
+        {
+            foreach (var one in wanted) Release(one.Offset, one.Length);
+            _open.Tree.Locks.Wake(_open.Inode.Number);
+        }
+
+        return StoreStatus.Of(outcome);
+    }
+
+    internal List<OpenLock> List()
+    {
+        lock (Content.Sync) return Content.Locks.ListOf(_open);
+    }
 }

@@ -13,8 +13,8 @@ public sealed record OpenRequest
     public required IReadOnlyList<ReadOnlyMemory<byte>> Path { get; init; }
 
     /// <summary>
-    /// What clients call a file of the past, whose names do not change. Null for the present, where <see cref="Open.PathAsync"/> finds
-    /// them.
+    /// The path by which the client opened a file in history, where names do not change. Null in the live tree, where
+    /// <see cref="OpenNaming.PathAsync"/> looks it up.
     /// </summary>
     public IReadOnlyList<ReadOnlyMemory<byte>>? HistoryPath { get; init; }
 

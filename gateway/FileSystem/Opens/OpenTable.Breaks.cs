@@ -81,7 +81,7 @@ public sealed partial class OpenTable
             if (entry.Find(directory) is not { } content) return;
             foreach (var lease in content.Leases)
             {
-                var own = by?.Lease is { ParentKey: { } parent } && parent == lease.Key && by.Client == lease.Client;
+                var own = by?.Caching.Lease is { ParentKey: { } parent } && parent == lease.Key && by.Client == lease.Client;
                 if (!own) lease.Break(LeaseState.None, breaks);
             }
         }
@@ -141,12 +141,12 @@ public sealed partial class OpenTable
         var waits = false;
         foreach (var open in content.Opens)
         {
-            if (by is not null && (open == by || (open.Lease is { } lease && lease == by.Lease))) continue;
+            if (by is not null && (open == by || (open.Caching.Lease is { } lease && lease == by.Caching.Lease))) continue;
 
-            var state = open.Caching;
+            var state = open.Caching.State;
             if ((state & broken) == 0) continue;
-            open.BreakCaching(state & ~broken, breaks);
-            waits |= (open.Caching & awaited) != 0 && !breaks.EndsOpens;
+            open.Caching.Break(state & ~broken, breaks);
+            waits |= (open.Caching.State & awaited) != 0 && !breaks.EndsOpens;
         }
 
         return waits;

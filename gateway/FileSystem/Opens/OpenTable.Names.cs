@@ -51,7 +51,7 @@ public sealed partial class OpenTable
             if (entry.FindName(from.Directory, from.Name) is not { } name) return;
 
             name.Place = new Place(to.Directory, to.Name);
-            entry.NoteChange(open => open.Link == name);
+            entry.NoteChange(open => open.OpenedName == name);
             entry.Record(rows);
         }
     }
@@ -65,7 +65,11 @@ public sealed partial class OpenTable
             foreach (var content in entry.Contents)
             {
                 if (content.Inode.Number != stream) continue;
-                foreach (var open in content.Opens) open.RenameTo(toName);
+                foreach (var open in content.Opens)
+                {
+                    open.StreamName = toName;
+                    open.Persistence?.NoteChange();
+                }
             }
 
             entry.Record(rows);

@@ -76,7 +76,7 @@ public sealed partial class OpenTable
     {
         foreach (var open in All())
         {
-            lock (open.Content.Sync) open.StopAwaiting();
+            lock (open.Content.Sync) open.Persistence?.StopWaiting();
         }
     }
 
@@ -111,14 +111,13 @@ public sealed partial class OpenTable
             var content = entry.Take(record.Content);
             var name = entry.TakeName(record.Directory, record.Name);
             var token = new SecurityToken(new Caller(record.Uid, record.Gid), Tree.Sids);
-            var open = new Open(content, name, record, token);
+            var open = OpenPersistence.Restore(content, name, record, token);
             content.Opens.Add(open);
             name.Opens++;
-            entry.PersistentOpens++;
             if (record.DeletePending && open.IsStream) content.DeletePending = true;
             else if (record.DeletePending) name.DeletePending = true;
             Restore(rows, open, record);
-            open.Await();
+            open.Persistence!.StartWaiting();
             content.Recount();
 
             // There may be more than the limits allow, because an open no longer counts when the removal of its row has failed.
@@ -131,13 +130,13 @@ public sealed partial class OpenTable
 
     private void Restore(IRowReader rows, Open open, OpenRecord record)
     {
-        open.RestoreLocks(OpenRows.ListLocks(rows, record.Grant.Id, out var sequences), sequences);
+        open.Locks.Restore(OpenRows.ListLocks(rows, record.Grant.Id, out var sequences), sequences);
         if (record.Oplock != OplockLevel.Lease)
-            open.Grant(record.Oplock);
+            open.Caching.Grant(record.Oplock);
         else if (FindLease(record.Client, record.LeaseKey) is { } known)
-            open.Grant(known);
+            open.Caching.Grant(known);
         else if (OpenRows.GetLease(rows, record.Client, record.LeaseKey) is { } state)
-            open.Grant(Remember(new Lease(open.Content, record.Client, record.LeaseKey, state)));
+            open.Caching.Grant(Remember(new Lease(open.Content, record.Client, record.LeaseKey, state)));
     }
 
     private Lease Remember(Lease lease)

@@ -30,6 +30,6 @@ internal sealed class OpenUnlockMutation(Open owner, ulong open, IReadOnlyList<O
         }
 
         Status = FileStatus.Ok;
-        if (owner.LockSequences.After(number) is { } sequences) OpenRows.PutSequences(context, open, sequences);
+        if (owner.Locks.Sequences.After(number) is { } sequences) OpenRows.PutSequences(context, open, sequences);
     }
 }

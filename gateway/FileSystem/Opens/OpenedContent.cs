@@ -24,7 +24,7 @@ internal sealed class OpenedContent(OpenedFile file, InodeId inode)
 
     public List<Lease> Leases { get; } = [];
 
-    public OpenLocks Locks { get; } = new();
+    public HeldLocks Locks { get; } = new();
 
     /// <summary>
     /// Space a client asked for before it writes; shown as allocated until the size is set or the last open ends. Not
@@ -69,7 +69,7 @@ internal sealed class OpenedContent(OpenedFile file, InodeId inode)
     {
         var cached = 0;
         foreach (var lease in Leases) cached += lease.State == LeaseState.None ? 0 : 1;
-        foreach (var open in Opens) cached += open.Lease is null && open.Oplock != OplockLevel.None ? 1 : 0;
+        foreach (var open in Opens) cached += open.Caching.Lease is null && open.Caching.Oplock != OplockLevel.None ? 1 : 0;
         _cached = cached;
     }
 }

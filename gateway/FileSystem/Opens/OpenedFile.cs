@@ -110,7 +110,7 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
         {
             foreach (var open in content.Opens)
             {
-                if (isMeant(open)) open.NoteChange();
+                if (isMeant(open)) open.Persistence?.NoteChange();
             }
         }
     }
@@ -123,7 +123,7 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
         IsChanged = false;
         foreach (var content in Contents)
         {
-            foreach (var open in content.Opens) open.RecordChange(rows);
+            foreach (var open in content.Opens) open.Persistence?.RecordChange(rows);
             foreach (var lease in content.Leases) lease.RecordChange(rows);
         }
     }

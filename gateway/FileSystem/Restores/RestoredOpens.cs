@@ -46,7 +46,7 @@ internal sealed class RestoredOpens(OpenTable table)
         {
             if (_moved.TryGetValue(open.File, out var place))
             {
-                open.MoveTo(place.Directory, place.Name);
+                open.Names.MoveTo(place.Directory, place.Name);
             }
             else if (_unlinked.Contains(open.File) && !table.Names.IsNamed(open.Directory, open.Name.Span, open.File))
             {

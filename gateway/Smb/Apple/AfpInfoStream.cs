@@ -34,13 +34,13 @@ internal static class AfpInfoStream
         var content = new byte[AfpMetadata.Bytes];
         if (data.Length < content.Length)
         {
-            var read = await file.ReadAsync(0, content);
+            var read = await file.Data.ReadAsync(0, content);
             if (read.Status != FileStatus.Ok) return read.Status.ToNtStatus();
             if (read.Bytes < content.Length) AfpMetadata.WriteBlank(content);
         }
 
         data.Span[..Math.Min(data.Length, content.Length)].CopyTo(content);
-        return (await file.WriteAsync(0, new ReadOnlySequence<byte>(content), stability)).Status.ToNtStatus();
+        return (await file.Data.WriteAsync(0, new ReadOnlySequence<byte>(content), stability)).Status.ToNtStatus();
     }
 
     /// <summary>The stream cannot grow beyond its structure, and is never truncated.</summary>

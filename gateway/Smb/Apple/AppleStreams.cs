@@ -23,13 +23,13 @@ internal static class AppleStreams
     public static void Opened(Share share, Open file)
     {
         if (file.IsStream && share.IsApple && IsOfApple(file.StreamName.Span))
-            file.KeepStreamIf(last => IsKeptAsync(share, last));
+            file.Deletion.KeepStreamIf(last => IsKeptAsync(share, last));
     }
 
     /// <summary>Call after a client that negotiated AAPL truncates a stream to zero. For that client the stream no longer exists.</summary>
     public static void Emptied(Open file)
     {
-        if (!file.StreamMayGo) file.KeepStreamIf(static async last => await SizeOfAsync(last) != 0);
+        if (!file.Deletion.MayRemoveStream) file.Deletion.KeepStreamIf(static async last => await SizeOfAsync(last) != 0);
     }
 
     /// <summary>The size that clients are shown for an open stream.</summary>
@@ -56,7 +56,7 @@ internal static class AppleStreams
     /// <summary>Null when the size is not available now. Then nothing is removed.</summary>
     private static async ValueTask<long?> SizeOfAsync(Open file)
     {
-        var described = await file.GetAttributesAsync();
+        var described = await file.Attributes.GetAsync();
         return described.Status == FileStatus.Ok ? described.Attributes.Size : null;
     }
 

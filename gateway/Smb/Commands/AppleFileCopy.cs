@@ -41,7 +41,7 @@ internal sealed class AppleFileCopy(Open source, Open target)
 
     private async ValueTask<NtStatus> CopyStreamAsync(ReadOnlyMemory<byte> name, CancellationToken cancellation)
     {
-        var read = await source.OpenStreamAsync(
+        var read = await source.Streams.OpenAsync(
             name, AccessMask.ReadData, OpenDisposition.Open, Pending, cancellation);
 
         // The stream was removed after it was listed.
@@ -51,7 +51,7 @@ internal sealed class AppleFileCopy(Open source, Open target)
         {
             // For macOS a stream without content does not exist, so none is created.
             var isEmpty = read.Attributes.Size == 0;
-            var written = await target.OpenStreamAsync(
+            var written = await target.Streams.OpenAsync(
                 name, AccessMask.WriteData, isEmpty ? OpenDisposition.Open : OpenDisposition.OpenIf, Pending, cancellation);
             if (isEmpty && written.Status == FileStatus.NoEntry) return NtStatus.Success;
             if (written.Open is not { } to) return written.Status.ToNtStatus();
@@ -73,14 +73,14 @@ internal sealed class AppleFileCopy(Open source, Open target)
     private static async ValueTask<(NtStatus Status, long Bytes)> CopyAsync(
         Open from, Open to, CancellationToken cancellation)
     {
-        var described = await from.GetAttributesAsync(cancellation);
+        var described = await from.Attributes.GetAsync(cancellation);
         if (described.Status != FileStatus.Ok) return (described.Status.ToNtStatus(), 0);
 
         var size = described.Attributes.Size;
-        if (!from.MayRead(0, size) || !to.MayWrite(0, long.MaxValue)) return (NtStatus.FileLockConflict, 0);
+        if (!from.Data.MayRead(0, size) || !to.Data.MayWrite(0, long.MaxValue)) return (NtStatus.FileLockConflict, 0);
 
         var copy = new ServerCopy(from, to);
-        var status = (await to.SetAttributesAsync(Empty, cancellation)).ToNtStatus();
+        var status = (await to.Attributes.SetAsync(Empty, cancellation)).ToNtStatus();
         if (status == NtStatus.Success && size > 0) status = await copy.CopyAsync(0, 0, size);
         if (status == NtStatus.Success) status = await copy.FlushAsync();
         return (status, size);

@@ -33,7 +33,7 @@ internal static class ChangeNotifyCommand
         if (open.File is not { IsDirectory: true } directory) return NtStatus.InvalidParameter;
         if ((directory.Access & AccessMask.ReadData) == 0) return NtStatus.AccessDenied;
 
-        return directory.DeletePending ? NtStatus.DeletePending : NtStatus.Success;
+        return directory.Deletion.IsPending ? NtStatus.DeletePending : NtStatus.Success;
     }
 
     private static async ValueTask<NtStatus> WaitAsync(SmbRequest request, SmbOpen open, ChangeNotifyRequest asked)

@@ -22,10 +22,10 @@ internal static class CloseCommand
         var response = default(CloseResponse);
         if (queryAttributes && open.File is { } file)
         {
-            await file.SettleWriteTimeAsync();
+            await file.Times.SettleWriteTimeAsync();
 
             // Attributes that cannot be read are omitted: the open is closed regardless.
-            var read = await file.GetAttributesAsync();
+            var read = await file.Attributes.GetAsync();
             if (read.Status == FileStatus.Ok)
                 response = new CloseResponse { Attributes = CreateAnswer.Show(open.Show(read.Attributes)) };
         }

@@ -12,11 +12,11 @@ internal static class CreateAnswer
     public static CreateResponse Of(
         CreateCall call, SmbOpen open, Open file, in InodeAttributes attributes, AccessMask maximalAccess)
     {
-        var lease = file.Lease;
+        var lease = file.Caching.Lease;
         var shown = Show(open.Show(attributes));
         return new CreateResponse
         {
-            OplockLevel = (Smb2OplockLevel)file.Oplock,
+            OplockLevel = (Smb2OplockLevel)file.Caching.Oplock,
             Action = open.Action,
             File = open.Id,
             Attributes = shown,
@@ -36,7 +36,7 @@ internal static class CreateAnswer
     public static CreateResponse OfTakenUp(CreateCall call, SmbOpen open, Open file, in InodeAttributes attributes)
     {
         var answer = Of(call, open, file, attributes, file.Access);
-        return file.Lease is { } lease ? answer with { Lease = Show(lease, open.TakenUp) } : answer;
+        return file.Caching.Lease is { } lease ? answer with { Lease = Show(lease, open.TakenUp) } : answer;
     }
 
     public static void Write(CreateCall call, SmbOpen open, CreateResponse response)

@@ -17,7 +17,7 @@ internal static class CreateAppleStream
         if (call.Disposition != CreateDisposition.Open) return false;
 
         var size = result.Attributes.Size;
-        return (size == 0 && call.Request.Session.IsApple && file.StreamMayGo)
+        return (size == 0 && call.Request.Session.IsApple && file.Deletion.MayRemoveStream)
             || !await AppleStreams.IsShownAsync(share, file.Tree.Reader, file.Inode, file.StreamName, size, file.Caller);
     }
 }

@@ -13,7 +13,7 @@ internal static class CreateDurable
     public static DurableGrant? Grant(CreateCall call, Open file)
     {
         var owner = call.Request.Session.Token.User;
-        if (file.Persistent is { } persistent)
+        if (file.Persistence?.Grant is { } persistent)
             return new DurableGrant(2, persistent.Timeout, persistent.CreateGuid, owner, IsPersistent: true);
         if (file.IsDirectory || !SmbOpen.CachesHandle(file))
             return null;

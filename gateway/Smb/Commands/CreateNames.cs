@@ -11,7 +11,7 @@ internal static class CreateNames
     /// <summary>True when the path is the file's own, or leads to the file by symbolic links.</summary>
     public static async ValueTask<bool> LeadToAsync(CreateCall call, Open file)
     {
-        if (await file.PathAsync() is { } names
+        if (await file.Names.PathAsync() is { } names
             && SmbPath.ToWire(names).Equals(SmbPath.ToWire(call.Path.Names), StringComparison.OrdinalIgnoreCase))
         {
             return true;

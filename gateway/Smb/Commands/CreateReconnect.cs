@@ -19,9 +19,9 @@ internal static class CreateReconnect
             return await RefuseAsync(call, NtStatus.ObjectNameNotFound);
         if (!open.Durable!.Owner.Equals(call.Request.Session.Token.User))
             return NtStatus.AccessDenied;
-        if (file.Lease is not null && !await IsNamedAsync(call, file))
+        if (file.Caching.Lease is not null && !await IsNamedAsync(call, file))
             return await RefuseAsync(call, NtStatus.InvalidParameter);
-        var attributes = await file.GetAttributesAsync();
+        var attributes = await file.Attributes.GetAsync();
         if (attributes.Status == FileStatus.Unavailable)
             return attributes.Status.ToNtStatus();
         if (attributes.Status != FileStatus.Ok)
@@ -66,7 +66,7 @@ internal static class CreateReconnect
             return false;
 
         // The request must name the lease, and come from the client that holds it.
-        if (file.Lease is not { } lease)
+        if (file.Caching.Lease is not { } lease)
             return call.Contexts.Lease is null;
         return call.Contexts.Lease is { } named
             && named.Key == lease.Key

@@ -53,9 +53,9 @@ internal static class CreateReplay
         if (open.IsPersistent && !open.Durable!.Owner.Equals(call.Request.Session.Token.User))
             return NtStatus.AccessDenied;
         var isLease = call.Caching.Level == OplockLevel.Lease;
-        if (isLease != (file.Lease is not null) || (isLease && file.Lease!.Key != call.Caching.Key))
+        if (isLease != (file.Caching.Lease is not null) || (isLease && file.Caching.Lease!.Key != call.Caching.Key))
             return NtStatus.AccessDenied;
-        var attributes = await file.GetAttributesAsync();
+        var attributes = await file.Attributes.GetAsync();
         if (attributes.Status != FileStatus.Ok)
             return attributes.Status.ToNtStatus();
         var isAway = open.Session is null;

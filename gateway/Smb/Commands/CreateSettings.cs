@@ -43,9 +43,9 @@ internal static class CreateSettings
     {
         if (call.AllocationBytes == 0 || result.Action == OpenAction.Opened || result.Open is not { IsDirectory: false } file)
             return result.Attributes;
-        if (await file.AllocateAsync(call.AllocationBytes) != FileStatus.Ok)
+        if (await file.Data.AllocateAsync(call.AllocationBytes) != FileStatus.Ok)
             return result.Attributes;
-        var described = await file.GetAttributesAsync();
+        var described = await file.Attributes.GetAsync();
         return described.Status == FileStatus.Ok ? described.Attributes : result.Attributes;
     }
 

@@ -26,7 +26,7 @@ internal static class FlushCommand
 
     private static async ValueTask<NtStatus> FlushAsync(SmbRequest request, Open file)
     {
-        var status = (await file.FlushAsync()).ToNtStatus();
+        var status = (await file.Data.FlushAsync()).ToNtStatus();
         return status == NtStatus.Success ? Answer(request) : status;
     }
 

@@ -37,12 +37,12 @@ internal static class IoctlAttributes
 
         // Without a buffer it is set (MS-FSCC 2.3.69).
         var isSparse = call.Input.IsEmpty || call.Input.Span[0] != 0;
-        var attributes = await file.GetAttributesAsync();
+        var attributes = await file.Attributes.GetAsync();
         if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
 
         var dos = attributes.Attributes.Dos;
         var wanted = isSparse ? dos | DosAttributes.Sparse : dos & ~DosAttributes.Sparse;
-        var status = wanted == dos ? FileStatus.Ok : await file.SetAttributesAsync(new AttributeChanges { Dos = wanted });
+        var status = wanted == dos ? FileStatus.Ok : await file.Attributes.SetAsync(new AttributeChanges { Dos = wanted });
         return status == FileStatus.Ok ? call.Done() : status.ToNtStatus();
     }
 

@@ -141,10 +141,10 @@ internal static class IoctlCopies
         if (source.IsDirectory || target.IsDirectory || !AreRanges(asked)) return NtStatus.InvalidParameter;
         if ((source.Access & AccessMask.ReadData) == 0 || (target.Access & AccessMask.WriteData) == 0) return NtStatus.AccessDenied;
 
-        var from = await source.GetAttributesAsync();
+        var from = await source.Attributes.GetAsync();
         if (from.Status != FileStatus.Ok) return from.Status.ToNtStatus();
 
-        var to = await target.GetAttributesAsync();
+        var to = await target.Attributes.GetAsync();
         if (to.Status != FileStatus.Ok) return to.Status.ToNtStatus();
 
         // The target is never extended; data beyond its end is skipped.
@@ -158,9 +158,11 @@ internal static class IoctlCopies
     private static async ValueTask<FileStatus> CloneAsync(Open source, Open target, DuplicateExtents asked, long length, long sourceBytes)
     {
         var stored = Math.Clamp(sourceBytes - asked.SourceOffset, 0, length);
-        var status = stored == 0 ? FileStatus.Ok : await target.CloneRangeAsync(source, asked.SourceOffset, asked.TargetOffset, stored);
+        var status = stored == 0
+            ? FileStatus.Ok
+            : await target.Data.CloneRangeAsync(source, asked.SourceOffset, asked.TargetOffset, stored);
         return status == FileStatus.Ok && stored < length
-            ? await target.ZeroRangeAsync(asked.TargetOffset + stored, asked.TargetOffset + length)
+            ? await target.Data.ZeroRangeAsync(asked.TargetOffset + stored, asked.TargetOffset + length)
             : status;
     }
 

@@ -23,7 +23,7 @@ internal static class IoctlIntegrity
     {
         if (call.OutputMax < IntegrityInformation.Bytes) return NtStatus.InvalidParameter;
 
-        var described = await file.GetAttributesAsync();
+        var described = await file.Attributes.GetAsync();
         if (described.Status != FileStatus.Ok) return described.Status.ToNtStatus();
 
         var hasChecksums = (described.Attributes.Dos & DosAttributes.Integrity) != 0;
@@ -38,7 +38,7 @@ internal static class IoctlIntegrity
         if (!IntegrityRequest.TryParse(call.Input.Span, call.Code == FileControlCode.SetIntegrityInformationEx, out var asked))
             return NtStatus.InvalidParameter;
 
-        var described = await file.GetAttributesAsync();
+        var described = await file.Attributes.GetAsync();
         if (described.Status != FileStatus.Ok) return described.Status.ToNtStatus();
 
         var dos = described.Attributes.Dos;
@@ -46,7 +46,7 @@ internal static class IoctlIntegrity
         if (asked.IsEnforcementOff && !hasChecksums) return NtStatus.InvalidParameter;
 
         var wanted = hasChecksums ? dos | DosAttributes.Integrity : dos & ~DosAttributes.Integrity;
-        var status = wanted == dos ? FileStatus.Ok : await file.SetAttributesAsync(new AttributeChanges { Dos = wanted });
+        var status = wanted == dos ? FileStatus.Ok : await file.Attributes.SetAsync(new AttributeChanges { Dos = wanted });
         return status == FileStatus.Ok ? call.Done() : status.ToNtStatus();
     }
 }

@@ -26,7 +26,7 @@ internal static class IoctlRanges
         if (!ZeroRange.TryParse(call.Input.Span, out var range) || range.Start < 0 || range.End < range.Start)
             return NtStatus.InvalidParameter;
 
-        var status = await file.ZeroRangeAsync(range.Start, range.End);
+        var status = await file.Data.ZeroRangeAsync(range.Start, range.End);
         return status == FileStatus.Ok ? call.Done() : status.ToNtStatus();
     }
 
@@ -43,7 +43,7 @@ internal static class IoctlRanges
             return NtStatus.InvalidParameter;
         }
 
-        var attributes = await file.GetAttributesAsync();
+        var attributes = await file.Attributes.GetAsync();
         if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
 
         var end = Math.Min(asked.Offset + asked.Length, attributes.Attributes.Size);
@@ -53,7 +53,7 @@ internal static class IoctlRanges
         if ((attributes.Attributes.Dos & DosAttributes.Sparse) == 0)
             return Answer(call, [new ByteRange(asked.Offset, end - asked.Offset)], fitting, isCut: false);
 
-        var found = await file.AllocatedRangesAsync(asked.Offset, end, Math.Max(fitting, 1));
+        var found = await file.Data.AllocatedRangesAsync(asked.Offset, end, Math.Max(fitting, 1));
         return found.Status == FileStatus.Ok ? Answer(call, found.Ranges, fitting, found.IsCut) : found.Status.ToNtStatus();
     }
 
@@ -83,7 +83,7 @@ internal static class IoctlRanges
             if (range.Offset < 0 || range.Length < 0 || range.Length > long.MaxValue - range.Offset)
                 return NtStatus.IntegerOverflow;
 
-            var status = await file.ZeroRangeAsync(range.Offset, range.Offset + range.Length);
+            var status = await file.Data.ZeroRangeAsync(range.Offset, range.Offset + range.Length);
             if (status != FileStatus.Ok) return status.ToNtStatus();
             done++;
         }

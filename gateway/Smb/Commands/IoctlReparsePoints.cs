@@ -30,7 +30,7 @@ internal static class IoctlReparsePoints
 
     private static async ValueTask<NtStatus> GetAsync(IoctlCall call, Open file)
     {
-        var attributes = await file.GetAttributesAsync();
+        var attributes = await file.Attributes.GetAsync();
         if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
         if (TypeOf(attributes.Attributes.Type) is { } type) return Answer(call, Describe(type, attributes.Attributes.Device));
         if (attributes.Attributes.Type != InodeType.SymbolicLink) return NtStatus.NotAReparsePoint;
@@ -117,7 +117,7 @@ internal static class IoctlReparsePoints
         if ((file.Access & Writing) == 0) return NtStatus.AccessDenied;
         if (call.Input.Length < sizeof(uint)) return NtStatus.IoReparseDataInvalid;
 
-        var attributes = await file.GetAttributesAsync();
+        var attributes = await file.Attributes.GetAsync();
         if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
         if (attributes.Attributes.Type != InodeType.SymbolicLink) return NtStatus.NotAReparsePoint;
         if ((ReparseTag)BinaryPrimitives.ReadUInt32LittleEndian(call.Input.Span) != ReparseTag.SymbolicLink)

@@ -78,7 +78,7 @@ internal static class IoctlTorture
             return waiting.GivenUp;
         }
 
-        var attributes = await file.GetAttributesAsync(call.Request.Aborted);
+        var attributes = await file.Attributes.GetAsync(call.Request.Aborted);
         return attributes.Status == FileStatus.Ok ? call.Done() : NtStatus.FileClosed;
     }
 }

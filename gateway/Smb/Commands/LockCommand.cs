@@ -49,7 +49,7 @@ internal static class LockCommand
             .Select(element => (element.Offset, element.Length))
             .ToArray();
         var isAll = given.Length == elements.Length;
-        var status = await file.UnlockAsync(given, isAll ? sequence.Number : default);
+        var status = await file.Locks.UnlockAsync(given, isAll ? sequence.Number : default);
         if (status != FileStatus.Ok) return status.ToNtStatus();
         return isAll ? Answer(request, sequence) : NtStatus.InvalidParameter;
     }
@@ -59,7 +59,7 @@ internal static class LockCommand
     {
         var status = elements.Length == 1
             ? await LockAsync(request, file, elements[0], sequence)
-            : StatusOf(await file.LockAllAsync([.. elements.Select(RangeOf)], sequence.Number));
+            : StatusOf(await file.Locks.LockAllAsync([.. elements.Select(RangeOf)], sequence.Number));
         return status == NtStatus.Success ? Answer(request, sequence) : status;
     }
 
@@ -73,18 +73,19 @@ internal static class LockCommand
         SmbRequest request, Open file, LockElement element, LockSequence sequence)
     {
         var exclusive = (element.Flags & LockFlags.Exclusive) != 0;
-        var status = await file.LockAsync(
+        var status = await file.Locks.LockAsync(
             element.Offset, element.Length, exclusive, wait: false, number: sequence.Number);
         if (status != FileStatus.LockConflict) return status.ToNtStatus();
         if ((element.Flags & LockFlags.FailImmediately) != 0) return NtStatus.LockNotGranted;
 
         using var waiting = new PendingWait(request);
-        status = await file.LockAsync(element.Offset, element.Length, exclusive, wait: true, waiting.Begin, sequence.Number, waiting.Stop);
+        status = await file.Locks.LockAsync(
+            element.Offset, element.Length, exclusive, wait: true, waiting.Begin, sequence.Number, waiting.Stop);
         return status switch
         {
             // As on Windows: a conflicting lock of the same tree or session is released before the waiting lock is cancelled.
             FileStatus.RangeNotLocked when IsEnding(request)
-                && !file.IsLocked(element.Offset, element.Length, exclusive, other => !EndsToo(other, request)) => NtStatus.Success,
+                && !file.Locks.IsLocked(element.Offset, element.Length, exclusive, other => !EndsToo(other, request)) => NtStatus.Success,
             FileStatus.Cancelled => waiting.GivenUp,
             _ => StatusOf(status),
         };

@@ -14,7 +14,7 @@ internal static class OpenNames
         Open open, FileInformationClass informationClass, CancellationToken cancellation)
     {
         if (informationClass == FileInformationClass.AlternateName) return Alternate(open);
-        if (await open.PathAsync(cancellation) is not { } path) return null;
+        if (await open.Names.PathAsync(cancellation) is not { } path) return null;
 
         var shown = SmbPath.ToWire(path);
         if (open.IsStream) shown += ":" + StreamNames.ToWire((await StoredStreamAsync(open, cancellation)).Span);

@@ -25,7 +25,7 @@ internal static class OplockBreakCommand
             return status;
         if (open.File is not { } file)
             return NtStatus.InvalidDeviceState;
-        status = await file.AcknowledgeOplockAsync((OplockLevel)asked.Level) switch
+        status = await file.Caching.AcknowledgeOplockAsync((OplockLevel)asked.Level) switch
         {
             FileStatus.NotBreaking => NtStatus.InvalidDeviceState,
             FileStatus.BreakRefused => asked.Level == Smb2OplockLevel.Lease ? NtStatus.InvalidParameter : NtStatus.InvalidOplockProtocol,
@@ -35,7 +35,7 @@ internal static class OplockBreakCommand
             return status;
 
         // The level that the open now holds, at most the level of the break.
-        new OplockBreak((Smb2OplockLevel)file.Oplock, open.Id).Write(request.Response.Reserve(OplockBreak.BodyBytes));
+        new OplockBreak((Smb2OplockLevel)file.Caching.Oplock, open.Id).Write(request.Response.Reserve(OplockBreak.BodyBytes));
         return NtStatus.Success;
     }
 

@@ -29,7 +29,7 @@ internal static class QueryFileInformation
         var status = Check(request, informationClass, file.Access, outputBytesMax);
         if (status != NtStatus.Success) return status;
 
-        var described = await file.GetAttributesAsync(request.Aborted);
+        var described = await file.Attributes.GetAsync(request.Aborted);
         if (described.Status != FileStatus.Ok) return described.Status.ToNtStatus();
 
         var shown = open.Show(described.Attributes);
@@ -174,7 +174,7 @@ internal static class QueryFileInformation
     /// <summary>A link that is pending deletion is not counted (MS-FSA 2.1.5.11.27).</summary>
     private static FileStandardInformation Standard(SmbOpen open, in InodeAttributes attributes)
     {
-        var isDoomed = open.File!.DeletePending;
+        var isDoomed = open.File!.Deletion.IsPending;
         var links = attributes.ShownLinks();
         return new FileStandardInformation
         {

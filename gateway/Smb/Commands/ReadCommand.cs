@@ -49,7 +49,7 @@ internal static class ReadCommand
         while (done < length)
         {
             var part = Math.Min(length - done, FileSystemLimits.TransferBytesMax);
-            var result = await file.ReadAsync((long)read.Offset + done, data.Slice(done, part));
+            var result = await file.Data.ReadAsync((long)read.Offset + done, data.Slice(done, part));
             if (result.Status != FileStatus.Ok) return result.Status.ToNtStatus();
 
             done += result.Bytes;
@@ -67,7 +67,7 @@ internal static class ReadCommand
 
     private static async ValueTask<int> ReadBlankAsync(Open file, ReadRequest read, Memory<byte> data)
     {
-        var attributes = await file.GetAttributesAsync();
+        var attributes = await file.Attributes.GetAsync();
         return attributes.Status == FileStatus.Ok && attributes.Attributes.Size == 0
             ? AfpInfoStream.ReadBlank((long)read.Offset, data.Span)
             : 0;

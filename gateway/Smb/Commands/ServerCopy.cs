@@ -15,7 +15,7 @@ internal sealed class ServerCopy(Open source, Open target)
     /// <summary>Copies one chunk, all or nothing.</summary>
     public async ValueTask<NtStatus> RunAsync(CopyChunk chunk)
     {
-        var attributes = await source.GetAttributesAsync();
+        var attributes = await source.Attributes.GetAsync();
         if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
 
         // The status that Windows returns for a chunk that extends beyond the end of the source.
@@ -27,10 +27,10 @@ internal sealed class ServerCopy(Open source, Open target)
     /// <summary>Copies a range of the source. All or nothing, unless it is longer than a chunk and its bytes must be moved.</summary>
     public async ValueTask<NtStatus> CopyAsync(long from, long to, long length)
     {
-        if (!source.MayRead(from, length) || !target.MayWrite(to, length)) return NtStatus.FileLockConflict;
+        if (!source.Data.MayRead(from, length) || !target.Data.MayWrite(to, length)) return NtStatus.FileLockConflict;
 
         if (source.Tree == target.Tree && source.Inode != target.Inode && length >= FileSystemLimits.CloneBytesMin)
-            return (await target.CloneRangeAsync(source, from, to, length)).ToNtStatus();
+            return (await target.Data.CloneRangeAsync(source, from, to, length)).ToNtStatus();
 
         var status = NtStatus.Success;
         for (long done = 0; done < length && status == NtStatus.Success; done += MovedBytesMax)
@@ -39,7 +39,7 @@ internal sealed class ServerCopy(Open source, Open target)
     }
 
     /// <summary>Makes the copied data durable.</summary>
-    public async ValueTask<NtStatus> FlushAsync() => (await target.FlushAsync()).ToNtStatus();
+    public async ValueTask<NtStatus> FlushAsync() => (await target.Data.FlushAsync()).ToNtStatus();
 
     /// <summary>Reads the whole range before writing it, because source and target may overlap within one file.</summary>
     private async ValueTask<NtStatus> MoveAsync(long from, long to, int length)
@@ -47,12 +47,12 @@ internal sealed class ServerCopy(Open source, Open target)
         var buffer = TransferBuffers.Shared.Rent(length);
         try
         {
-            var read = await source.ReadAsync(from, buffer.AsMemory(0, length));
+            var read = await source.Data.ReadAsync(from, buffer.AsMemory(0, length));
             if (read.Status != FileStatus.Ok) return read.Status.ToNtStatus();
             if (read.Bytes < length) return NtStatus.InvalidViewSize;
 
             var bytes = new ReadOnlySequence<byte>(buffer, 0, length);
-            return (await target.WriteAsync(to, bytes, WriteStability.Unstable)).Status.ToNtStatus();
+            return (await target.Data.WriteAsync(to, bytes, WriteStability.Unstable)).Status.ToNtStatus();
         }
         finally
         {

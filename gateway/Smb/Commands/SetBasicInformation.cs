@@ -36,7 +36,7 @@ internal static class SetBasicInformation
         };
         if (basic.FileAttributes != Smb2FileAttributes.None)
         {
-            var described = await file.GetAttributesAsync();
+            var described = await file.Attributes.GetAsync();
             if (described.Status != FileStatus.Ok) return described.Status.ToNtStatus();
             var kept = open.IsHiddenByName ? Kept | DosAttributes.Hidden : Kept;
             var given = basic.FileAttributes.ToDos();
@@ -47,10 +47,10 @@ internal static class SetBasicInformation
         }
 
         Keep(file, basic);
-        if (changes != default) return (await file.SetAttributesAsync(changes)).ToNtStatus();
+        if (changes != default) return (await file.Attributes.SetAsync(changes)).ToNtStatus();
 
         // Windows applies a delayed write time even if the request sets nothing.
-        file.ShowWriteTime();
+        file.Times.ShowWriteTime();
         return NtStatus.Success;
     }
 
@@ -61,11 +61,11 @@ internal static class SetBasicInformation
     private static void Keep(Open file, in FileBasicInformation basic)
     {
         if (basic.LastAccessTime != FileBasicInformation.Unchanged)
-            file.KeepAccessTime(basic.LastAccessTime != FileBasicInformation.Thaw);
+            file.Times.KeepAccessTime(basic.LastAccessTime != FileBasicInformation.Thaw);
         if (basic.LastWriteTime != FileBasicInformation.Unchanged)
-            file.KeepWriteTime(basic.LastWriteTime != FileBasicInformation.Thaw);
+            file.Times.KeepWriteTime(basic.LastWriteTime != FileBasicInformation.Thaw);
         if (basic.ChangeTime != FileBasicInformation.Unchanged)
-            file.KeepChangeTime(basic.ChangeTime != FileBasicInformation.Thaw);
+            file.Times.KeepChangeTime(basic.ChangeTime != FileBasicInformation.Thaw);
     }
 
     private static TimeChange Change(long time) =>

@@ -55,7 +55,7 @@ internal static class SetFileInformation
     private static async ValueTask<NtStatus> SetDispositionAsync(SmbRequest request, Open file, FileDispositionFlags flags)
     {
         var wait = new BreakWait(request);
-        return wait.StatusOf(await file.SetDeletePendingAsync(
+        return wait.StatusOf(await file.Deletion.SetPendingAsync(
             (flags & FileDispositionFlags.Delete) != 0, wait.Begin, request.Aborted));
     }
 
@@ -107,10 +107,10 @@ internal static class SetFileInformation
     }
 
     private static async ValueTask<NtStatus> AllocateAsync(Open file, long size) =>
-        (await file.AllocateAsync(size)).ToNtStatus();
+        (await file.Data.AllocateAsync(size)).ToNtStatus();
 
     private static async ValueTask<NtStatus> CutAsync(Open file, long size) =>
-        (await file.SetAttributesAsync(new AttributeChanges { Size = size })).ToNtStatus();
+        (await file.Attributes.SetAsync(new AttributeChanges { Size = size })).ToNtStatus();
 
     /// <summary>
     /// Unwritten ranges read as zeros, so all of a file is valid. This does nothing, and succeeds for the callers that NTFS would allow.
@@ -125,7 +125,7 @@ internal static class SetFileInformation
 
     private static async ValueTask<NtStatus> CheckValidDataLengthAsync(Open file, long length)
     {
-        var described = await file.GetAttributesAsync();
+        var described = await file.Attributes.GetAsync();
         if (described.Status != FileStatus.Ok) return described.Status.ToNtStatus();
         return length == described.Attributes.Size ? NtStatus.Success : NtStatus.InvalidParameter;
     }

@@ -64,7 +64,7 @@ internal static class SetNames
         var posix = request.Session.IsApple;
         var wait = new BreakWait(request);
         return wait.StatusOf(
-            await file.RenameAsync(directory, path.Names[^1], replaces, posix, wait.Begin, request.Aborted));
+            await file.Names.RenameAsync(directory, path.Names[^1], replaces, posix, wait.Begin, request.Aborted));
     }
 
     private static async ValueTask<NtStatus> LinkAsync(SmbRequest request, Open file, SmbPath path, bool replaces)
@@ -73,7 +73,7 @@ internal static class SetNames
         if (status != NtStatus.Success) return status;
 
         var wait = new BreakWait(request);
-        var linked = await file.LinkAsync(directory, path.Names[^1], replaces, wait.Begin, request.Aborted);
+        var linked = await file.Names.LinkAsync(directory, path.Names[^1], replaces, wait.Begin, request.Aborted);
         return linked == FileStatus.Exists && request.Header.IsReplay && await IsLinkedAsync(file, directory, path)
             ? NtStatus.Success
             : wait.StatusOf(linked);
@@ -92,7 +92,7 @@ internal static class SetNames
         // The main content cannot be renamed, and no stream can take its place.
         if (!file.IsStream || path.NamesData) return NtStatus.InvalidParameter;
         var wait = new BreakWait(request);
-        return wait.StatusOf(await file.RenameStreamAsync(path.Stream, replaces, wait.Begin, request.Aborted));
+        return wait.StatusOf(await file.Streams.RenameAsync(path.Stream, replaces, wait.Begin, request.Aborted));
     }
 
     /// <summary>Finds the directory of the new name, by the path from the share's root.</summary>

@@ -46,7 +46,7 @@ internal static class SetSecurity
         var status = await SetAsync(request, file, given, parts);
         var setsMode = request.Tree.Share.HasAppleModes && !described.Attributes.HasDescriptor && mode != described.Attributes.Mode;
         return status == NtStatus.Success && setsMode
-            ? (await file.SetAttributesAsync(new AttributeChanges { Mode = mode }, request.Aborted)).ToNtStatus()
+            ? (await file.Attributes.SetAsync(new AttributeChanges { Mode = mode }, request.Aborted)).ToNtStatus()
             : status;
     }
 

@@ -39,7 +39,7 @@ internal static class WriteCommand
         if (!TransferChecks.IsRange(write.Offset, write.Length)) return NtStatus.InvalidParameter;
 
         // A long write is done in parts. A lock on a later part must refuse the earlier ones too.
-        var isLocked = write.Length > FileSystemLimits.TransferBytesMax && !file.MayWrite((long)write.Offset, write.Length);
+        var isLocked = write.Length > FileSystemLimits.TransferBytesMax && !file.Data.MayWrite((long)write.Offset, write.Length);
         return isLocked ? NtStatus.FileLockConflict : NtStatus.Success;
     }
 
@@ -50,7 +50,7 @@ internal static class WriteCommand
         if ((file.Access & AccessMask.WriteData) == 0)
         {
             // An open with append-only access cannot overwrite existing data (MS-SMB2 3.3.5.13).
-            var attributes = await file.GetAttributesAsync();
+            var attributes = await file.Attributes.GetAsync();
             if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
             if (offset < attributes.Attributes.Size) return NtStatus.AccessDenied;
         }
@@ -69,7 +69,7 @@ internal static class WriteCommand
             for (var done = 0; done < data.Length; done += FileSystemLimits.TransferBytesMax)
             {
                 var part = data.Slice(done, Math.Min(data.Length - done, FileSystemLimits.TransferBytesMax));
-                var result = await file.WriteAsync(
+                var result = await file.Data.WriteAsync(
                     offset + done, new ReadOnlySequence<byte>(part), stability, source);
                 if (result.Status != FileStatus.Ok) return result.Status.ToNtStatus();
             }

@@ -48,7 +48,7 @@ internal sealed class DirectoryListing
         InodeAttributes? root = null;
         if (directory.File == request.Tree.Root)
         {
-            var described = await directory.GetAttributesAsync(request.Aborted);
+            var described = await directory.Attributes.GetAsync(request.Aborted);
             if (described.Status == FileStatus.Ok) root = described.Attributes;
         }
 

@@ -32,7 +32,7 @@ internal readonly record struct LockSequence
             && (negotiated.ServerCapabilities & Smb2Capabilities.MultiChannel) != 0;
         var counts = negotiated.Dialect > Smb2Dialect.Smb202 && (open.Durable is not null || hasChannels);
         return counts && open.File is { } file
-            ? new LockSequence(file.LockSequences, new LockNumber(asked.SequenceIndex, asked.SequenceNumber))
+            ? new LockSequence(file.Locks.Sequences, new LockNumber(asked.SequenceIndex, asked.SequenceNumber))
             : default;
     }
 

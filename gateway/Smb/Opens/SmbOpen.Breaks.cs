@@ -14,16 +14,22 @@ internal sealed partial class SmbOpen : IOpenHolder
     /// <summary>Called under locks of the file system, so it takes no lock of its own.</summary>
     public bool IsConnected => _state is State.Opening or State.Connected;
 
-    public void BreakOplock(Open open, OplockLevel to)
+    public void Recall(CachingRecall recall)
+    {
+        if (recall.Lease is { } lease) BreakLease(lease, recall.From, recall.To, recall.Epoch, recall.NeedsAcknowledgement);
+        else BreakOplock(recall.Open, CachingRules.LevelOf(recall.To));
+    }
+
+    private void BreakOplock(Open open, OplockLevel to)
     {
         var body = new byte[OplockBreak.BodyBytes];
         new OplockBreak((Smb2OplockLevel)to, Id).Write(body);
         var delivery = new BreakDelivery(
-            Tree.Session.Server, OwnWays, body, () => open.OplockBreaking, () => GiveUp(open));
+            Tree.Session.Server, OwnWays, body, () => open.Caching.OplockBreaking, () => GiveUp(open));
         _breaks.Send(delivery.Send);
     }
 
-    public void BreakLease(Lease lease, LeaseState from, LeaseState to, ushort epoch, bool acknowledge)
+    private void BreakLease(Lease lease, LeaseState from, LeaseState to, ushort epoch, bool acknowledge)
     {
         var body = new byte[LeaseBreakNotification.BodyBytes];
         new LeaseBreakNotification(
@@ -60,7 +66,7 @@ internal sealed partial class SmbOpen : IOpenHolder
     private void GiveUp(Open open)
     {
         if (!IsPersistent)
-            open.AcknowledgeOplock(OplockLevel.None);
+            open.Caching.AcknowledgeOplock(OplockLevel.None);
     }
 
     private void GiveUp(Lease lease)

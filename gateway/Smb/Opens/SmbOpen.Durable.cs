@@ -30,7 +30,7 @@ internal sealed partial class SmbOpen
 
     /// <summary>The client has handle caching: only then may the open be, or stay, durable (MS-SMB2 3.3.5.9.6).</summary>
     public static bool CachesHandle(Open file) =>
-        file.Oplock == OplockLevel.Batch || (file.Lease is { } lease && (lease.State & LeaseState.Handle) != 0);
+        file.Caching.Oplock == OplockLevel.Batch || (file.Caching.Lease is { } lease && (lease.State & LeaseState.Handle) != 0);
 
     /// <summary>
     /// From now on the open waits this long for its client, whatever it caches (MS-SMB2 3.3.5.15.9). A persistent open stays as it is,
@@ -43,7 +43,7 @@ internal sealed partial class SmbOpen
             if (_state != State.Connected || IsPersistent || File is not { } file)
                 return;
             Durable = new DurableGrant(Durable?.Version ?? 1, timeout, Durable?.CreateGuid ?? Guid.Empty, owner);
-            file.IsResilient = true;
+            file.Caching.IsResilient = true;
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed partial class SmbOpen
         {
             if (_state != State.Connected || Durable is not { } durable || File is not { } file)
                 return false;
-            if (!durable.IsPersistent && !file.IsResilient && !MayStay(file))
+            if (!durable.IsPersistent && !file.Caching.IsResilient && !MayStay(file))
                 return false;
 
             _state = State.Away;
@@ -62,7 +62,7 @@ internal sealed partial class SmbOpen
             if (durable.IsPersistent)
             {
                 // The file system enforces the timeout, as for opens that outlive the server.
-                file.Suspend();
+                file.Persistence?.Suspend();
                 return true;
             }
 
@@ -90,7 +90,7 @@ internal sealed partial class SmbOpen
 
             // Requests that waited for its lease now break it. The break is sent after the response.
             _breaks.Hold();
-            if (File!.TryResume(this, tree.Token, out var lease))
+            if (File!.Persistence!.TryResume(this, tree.Token, out var lease))
             {
                 TakenUp = lease;
                 return true;
@@ -114,10 +114,10 @@ internal sealed partial class SmbOpen
     /// progress, which a disconnected client cannot acknowledge.
     /// </summary>
     private static bool MayStay(Open file) =>
-        !file.DeleteOnClose
-            && !file.DeletePending
-            && !file.OplockBreaking
-            && file.Lease is not { Breaking: true }
+        !file.Deletion.OnClose
+            && !file.Deletion.IsPending
+            && !file.Caching.OplockBreaking
+            && file.Caching.Lease is not { Breaking: true }
             && CachesHandle(file);
 
     private async Task ExpireAsync()

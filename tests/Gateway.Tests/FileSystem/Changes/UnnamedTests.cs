@@ -98,11 +98,7 @@ public sealed class UnnamedTests : TreeFixture
     {
         public bool IsConnected => true;
 
-        public void BreakOplock(Open open, OplockLevel to)
-        {
-        }
-
-        public void BreakLease(Lease lease, LeaseState from, LeaseState to, ushort epoch, bool acknowledge)
+        public void Recall(CachingRecall recall)
         {
         }
 

@@ -9,10 +9,10 @@ namespace Gateway.Tests.FileSystem.Locks;
 public sealed class OpenLockTests : OpenFixture
 {
     private static Task<FileStatus> LockAsync(Open open, ulong offset, ulong length, bool exclusive = true) =>
-        open.LockAsync(offset, length, exclusive, wait: false).AsTask();
+        open.Locks.LockAsync(offset, length, exclusive, wait: false).AsTask();
 
     private static async Task<FileStatus> ReadAsync(Open open, long offset, int length) =>
-        (await open.ReadAsync(offset, new byte[length])).Status;
+        (await open.Data.ReadAsync(offset, new byte[length])).Status;
 
     [Test]
     public async Task LocksAreOfTheOpenAndGivenUpAsTaken()
@@ -23,8 +23,8 @@ public sealed class OpenLockTests : OpenFixture
         Assert.That(await LockAsync(a, 2, 2), Is.EqualTo(FileStatus.LockConflict), "not even its own");
         Assert.That(await LockAsync(a, 0, 10, false), Is.EqualTo(FileStatus.Ok), "shared on top");
         Assert.That(await LockAsync(b, 9, 1, false), Is.EqualTo(FileStatus.LockConflict));
-        Assert.That(await a.UnlockAsync([(0, 5)]), Is.EqualTo(FileStatus.RangeNotLocked));
-        Assert.That(await a.UnlockAsync([(0, 10)]), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await a.Locks.UnlockAsync([(0, 5)]), Is.EqualTo(FileStatus.RangeNotLocked));
+        Assert.That(await a.Locks.UnlockAsync([(0, 10)]), Is.EqualTo(FileStatus.Ok));
         Assert.That(await LockAsync(b, 9, 1, false), Is.EqualTo(FileStatus.Ok), "the exclusive one went first");
         Assert.That(await LockAsync(b, 8, 1), Is.EqualTo(FileStatus.LockConflict));
         await a.CloseAsync();
@@ -44,7 +44,7 @@ public sealed class OpenLockTests : OpenFixture
         Assert.That(await ReadAsync(b, 4, 0), Is.EqualTo(FileStatus.Ok));
         Assert.That(await WriteAsync(b, "x", 4), Is.EqualTo(FileStatus.LockConflict));
         Assert.That(await WriteAsync(b, "x", 5), Is.EqualTo(FileStatus.Ok));
-        await a.UnlockAsync([(0, 5)]);
+        await a.Locks.UnlockAsync([(0, 5)]);
         await LockAsync(a, 0, 5, false);
         Assert.That(await ReadAsync(b, 0, 5), Is.EqualTo(FileStatus.Ok));
         Assert.That(await WriteAsync(a, "x"), Is.EqualTo(FileStatus.LockConflict), "also its own");
@@ -81,19 +81,19 @@ public sealed class OpenLockTests : OpenFixture
         var b = await OpenAsync(NewClient(), "f");
         await LockAsync(a, 0, 10);
         var pended = 0;
-        var waits = b.LockAsync(0, 1, true, wait: true, () => pended++).AsTask();
+        var waits = b.Locks.LockAsync(0, 1, true, wait: true, () => pended++).AsTask();
         Assert.That(await StillRunsAsync(waits));
-        await a.UnlockAsync([(0, 10)]);
+        await a.Locks.UnlockAsync([(0, 10)]);
         Assert.That(await waits, Is.EqualTo(FileStatus.Ok));
         Assert.That(pended, Is.EqualTo(1));
 
         using var source = new CancellationTokenSource();
-        var cancelled = a.LockAsync(0, 1, true, wait: true, null, default, source.Token).AsTask();
+        var cancelled = a.Locks.LockAsync(0, 1, true, wait: true, null, default, source.Token).AsTask();
         Assert.That(await StillRunsAsync(cancelled));
         await source.CancelAsync();
         Assert.That(await cancelled, Is.EqualTo(FileStatus.Cancelled));
 
-        var closed = a.LockAsync(0, 1, true, wait: true).AsTask();
+        var closed = a.Locks.LockAsync(0, 1, true, wait: true).AsTask();
         Assert.That(await StillRunsAsync(closed));
         await a.CloseAsync();
         Assert.That(await closed, Is.EqualTo(FileStatus.RangeNotLocked));
@@ -112,13 +112,13 @@ public sealed class OpenLockTests : OpenFixture
         var granted = new TaskCompletionSource();
         var waits = await Tree.Locks.LockOrWaitAsync(whole, _ => granted.SetResult());
         Assert.That(waits.Status, Is.EqualTo(FileStatus.LockWaiting));
-        await open.UnlockAsync([(5, 1)]);
+        await open.Locks.UnlockAsync([(5, 1)]);
         await granted.Task.WaitAsync(TimeSpan.FromSeconds(10));
 
         Assert.That(await LockAsync(open, 100, 1), Is.EqualTo(FileStatus.LockConflict));
         Assert.That(await ReadAsync(open, 0, 1), Is.EqualTo(FileStatus.LockConflict));
         Assert.That(await WriteAsync(open, "x"), Is.EqualTo(FileStatus.LockConflict));
-        var locking = open.LockAsync(100, 1, true, wait: true).AsTask();
+        var locking = open.Locks.LockAsync(100, 1, true, wait: true).AsTask();
         Assert.That(await StillRunsAsync(locking));
         await Tree.Locks.UnlockAsync(open.Inode, owner, LockRange.Of(0, 0));
         Assert.That(await locking, Is.EqualTo(FileStatus.Ok));
@@ -133,7 +133,7 @@ public sealed class OpenLockTests : OpenFixture
         var since = new LockOwner(Bytes("nfs"), Bytes("2")).In(5);
         await Tree.Locks.LockAsync(new LockRequest(open.Inode, before, LockRange.Of(0, 10), true));
         await Tree.Locks.LockAsync(new LockRequest(open.Inode, since, LockRange.Of(10, 10), true));
-        var locking = open.LockAsync(0, 10, true, wait: true).AsTask();
+        var locking = open.Locks.LockAsync(0, 10, true, wait: true).AsTask();
         Assert.That(await StillRunsAsync(locking));
 
         Assert.That(await Tree.Locks.ReleaseClientAsync(Bytes("nfs"), present: 5), Is.EqualTo((FileStatus.Ok, 1)));

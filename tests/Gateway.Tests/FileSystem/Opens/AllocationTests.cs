@@ -7,7 +7,7 @@ namespace Gateway.Tests.FileSystem.Opens;
 [TestFixture]
 public sealed class AllocationTests : OpenFixture
 {
-    private static async Task<InodeAttributes> ShownAsync(Open open) => (await open.GetAttributesAsync()).Attributes;
+    private static async Task<InodeAttributes> ShownAsync(Open open) => (await open.Attributes.GetAsync()).Attributes;
 
     [TestCase("f")]
     [TestCase("f:stream")]
@@ -15,7 +15,7 @@ public sealed class AllocationTests : OpenFixture
     {
         var open = await OpenAsync(NewClient(), path);
         await WriteAsync(open, "abc");
-        Assert.That(await open.AllocateAsync(10_000), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await open.Data.AllocateAsync(10_000), Is.EqualTo(FileStatus.Ok));
         var shown = await ShownAsync(open);
         Assert.That((shown.Size, shown.Used, shown.ReservedBytes), Is.EqualTo((3L, 3L, 10_000L)));
         Assert.That((await AttributesAsync(open.Inode)).ReservedBytes, Is.Zero, "NFS sees what is used");
@@ -32,8 +32,8 @@ public sealed class AllocationTests : OpenFixture
     {
         var open = await OpenAsync(NewClient(), "f");
         await WriteAsync(open, "abcdef");
-        await open.AllocateAsync(10_000);
-        Assert.That(await open.AllocateAsync(4), Is.EqualTo(FileStatus.Ok));
+        await open.Data.AllocateAsync(10_000);
+        Assert.That(await open.Data.AllocateAsync(4), Is.EqualTo(FileStatus.Ok));
         var shown = await ShownAsync(open);
         Assert.That((shown.Size, shown.ReservedBytes), Is.EqualTo((4L, 0L)));
     }
@@ -42,8 +42,8 @@ public sealed class AllocationTests : OpenFixture
     public async Task ASizeThatIsSetTakesTheSpaceBack()
     {
         var open = await OpenAsync(NewClient(), "f");
-        await open.AllocateAsync(10_000);
-        await open.SetAttributesAsync(new() { Size = 20 });
+        await open.Data.AllocateAsync(10_000);
+        await open.Attributes.SetAsync(new() { Size = 20 });
         Assert.That((await ShownAsync(open)).ReservedBytes, Is.Zero);
     }
 
@@ -51,7 +51,7 @@ public sealed class AllocationTests : OpenFixture
     public async Task WhatTheVolumeHasNotIsRefused()
     {
         var open = await OpenAsync(NewClient(), "f");
-        Assert.That(await open.AllocateAsync(long.MaxValue), Is.EqualTo(FileStatus.NoSpace));
+        Assert.That(await open.Data.AllocateAsync(long.MaxValue), Is.EqualTo(FileStatus.NoSpace));
         Assert.That((await ShownAsync(open)).ReservedBytes, Is.Zero);
     }
 
@@ -61,7 +61,7 @@ public sealed class AllocationTests : OpenFixture
         var reader = NewClient();
         await OpenAsync(reader, "f", Oplock("s"));
         var open = await OpenAsync(NewClient(), "f");
-        await open.AllocateAsync(10_000);
+        await open.Data.AllocateAsync(10_000);
         Assert.That(reader.Breaks(), Is.EqualTo("to None"));
     }
 }

@@ -15,7 +15,7 @@ public sealed class ChangeTimeTests : OpenFixture
         var open = await OpenAsync(NewClient(), "f");
         var before = await AttributesAsync(open.File);
         Assert.That(before.DeclaredChangeTime, Is.Null);
-        Assert.That(await open.SetAttributesAsync(new() { DeclaredChangeTime = Past }), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await open.Attributes.SetAsync(new() { DeclaredChangeTime = Past }), Is.EqualTo(FileStatus.Ok));
         var declared = await AttributesAsync(open.File);
         Assert.That(declared.DeclaredChangeTime, Is.EqualTo(Past));
         Assert.That(declared.ChangeTime, Is.GreaterThan(before.ChangeTime), "NFS sees a change");
@@ -30,19 +30,19 @@ public sealed class ChangeTimeTests : OpenFixture
     public async Task AFrozenChangeTimeOutlivesWhatComesByTheOpen([Values] WriteStability stability)
     {
         var open = await OpenAsync(NewClient(), "f");
-        await open.SetAttributesAsync(new() { DeclaredChangeTime = Far });
-        open.KeepChangeTime(true);
+        await open.Attributes.SetAsync(new() { DeclaredChangeTime = Far });
+        open.Times.KeepChangeTime(true);
         var before = (await AttributesAsync(open.File)).ChangeTime;
-        await open.WriteAsync(0, new(Bytes("x")), stability);
-        await open.SetAttributesAsync(new() { Dos = DosAttributes.Hidden });
-        await open.SetAttributesAsync(new() { Size = 5 });
-        await open.FlushAsync();
+        await open.Data.WriteAsync(0, new(Bytes("x")), stability);
+        await open.Attributes.SetAsync(new() { Dos = DosAttributes.Hidden });
+        await open.Attributes.SetAsync(new() { Size = 5 });
+        await open.Data.FlushAsync();
         var after = await AttributesAsync(open.File);
         Assert.That(after.DeclaredChangeTime, Is.EqualTo(Far));
         Assert.That(after.ChangeTime, Is.GreaterThan(before));
 
-        open.KeepChangeTime(false);
-        await open.SetAttributesAsync(new() { Dos = DosAttributes.None });
+        open.Times.KeepChangeTime(false);
+        await open.Attributes.SetAsync(new() { Dos = DosAttributes.None });
         Assert.That((await AttributesAsync(open.File)).DeclaredChangeTime, Is.Null);
     }
 
@@ -51,7 +51,7 @@ public sealed class ChangeTimeTests : OpenFixture
     {
         var open = await OpenAsync(NewClient(), "f");
         var other = await OpenAsync(NewClient(), "f");
-        open.KeepChangeTime(true);
+        open.Times.KeepChangeTime(true);
         await WriteAsync(open, "x");
         Assert.That((await AttributesAsync(open.File)).DeclaredChangeTime, Is.Not.Null);
         await WriteAsync(other, "y");
@@ -65,8 +65,8 @@ public sealed class ChangeTimeTests : OpenFixture
         await WriteAsync(open, "x");
         Advance(2 * 365 * 86_400);
         var before = (await AttributesAsync(open.File)).AccessTime;
-        open.KeepAccessTime(frozen);
-        await open.ReadAsync(0, new byte[1]);
+        open.Times.KeepAccessTime(frozen);
+        await open.Data.ReadAsync(0, new byte[1]);
         Advance(5);
         await Tree.RunBackgroundRoundAsync();
         Assert.That((await AttributesAsync(open.File)).AccessTime, frozen ? Is.EqualTo(before) : Is.GreaterThan(before));
@@ -83,7 +83,7 @@ public sealed class ChangeTimeTests : OpenFixture
             BirthTime = TimeChange.To(Far),
             DeclaredChangeTime = Far,
         };
-        Assert.That(await open.SetAttributesAsync(all), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await open.Attributes.SetAsync(all), Is.EqualTo(FileStatus.Ok));
         await open.CloseAsync();
         await ReopenAsync();
         var shown = await AttributesAsync(await FindAsync(Tree.Root, "f"));

@@ -14,7 +14,7 @@ public sealed class DeletionTests : OpenFixture
         var first = await OpenAsync(NewClient(), "f", options: OpenOptions.DeleteOnClose);
         var second = await OpenAsync(NewClient(), "f");
         await first.CloseAsync();
-        Assert.That(second.DeletePending);
+        Assert.That(second.Deletion.IsPending);
         Assert.That(await OpenStatusAsync(NewClient(), "F"), Is.EqualTo(FileStatus.DeletePending));
         Assert.That(await LookupStatusAsync(Tree.Root, "f"), Is.EqualTo(FileStatus.Ok));
         await second.CloseAsync();
@@ -46,9 +46,9 @@ public sealed class DeletionTests : OpenFixture
     public async Task DeletionCanBeTakenBack()
     {
         var open = await OpenAsync(NewClient(), "f");
-        Assert.That(await open.SetDeletePendingAsync(true), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await open.Deletion.SetPendingAsync(true), Is.EqualTo(FileStatus.Ok));
         Assert.That(await OpenStatusAsync(NewClient(), "f"), Is.EqualTo(FileStatus.DeletePending));
-        Assert.That(await open.SetDeletePendingAsync(false), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await open.Deletion.SetPendingAsync(false), Is.EqualTo(FileStatus.Ok));
         await open.CloseAsync();
         Assert.That(await LookupStatusAsync(Tree.Root, "f"), Is.EqualTo(FileStatus.Ok));
     }
@@ -59,7 +59,7 @@ public sealed class DeletionTests : OpenFixture
         var file = await CreateAsync(Tree.Root, "f", mode: 0x1FF);
         await Tree.Names.LinkAsync(file, Tree.Root, Bytes("g"), Root);
         var open = await OpenAsync(NewClient(0), "f");
-        await open.SetDeletePendingAsync(true);
+        await open.Deletion.SetPendingAsync(true);
         Assert.That(await OpenStatusAsync(NewClient(0), "g"), Is.EqualTo(FileStatus.Ok));
         await open.CloseAsync();
         Assert.That(await LookupStatusAsync(Tree.Root, "f"), Is.EqualTo(FileStatus.NoEntry));
@@ -74,7 +74,7 @@ public sealed class DeletionTests : OpenFixture
         Assert.That(made.Status, Is.EqualTo(FileStatus.CannotDelete));
 
         var open = (await TryOpenAsync(NewClient(), "f", attributes: DosAttributes.ReadOnly)).Open!;
-        Assert.That(await open.SetDeletePendingAsync(true), Is.EqualTo(FileStatus.CannotDelete));
+        Assert.That(await open.Deletion.SetPendingAsync(true), Is.EqualTo(FileStatus.CannotDelete));
         await open.CloseAsync();
         Assert.That(
             await OpenStatusAsync(NewClient(), "f", access: AccessMask.WriteData), Is.EqualTo(FileStatus.AccessDenied));
@@ -87,14 +87,14 @@ public sealed class DeletionTests : OpenFixture
     {
         var directory = await OpenAsync(NewClient(), "d", options: OpenOptions.Directory | OpenOptions.DeleteOnClose);
         var file = await OpenAsync(NewClient(), "d/f");
-        Assert.That(await directory.SetDeletePendingAsync(true), Is.EqualTo(FileStatus.NotEmpty));
+        Assert.That(await directory.Deletion.SetPendingAsync(true), Is.EqualTo(FileStatus.NotEmpty));
         await directory.CloseAsync();
         Assert.That(await LookupStatusAsync(Tree.Root, "d"), Is.EqualTo(FileStatus.Ok));
 
         directory = await OpenAsync(NewClient(), "d", options: OpenOptions.Directory);
-        await file.SetDeletePendingAsync(true);
+        await file.Deletion.SetPendingAsync(true);
         await file.CloseAsync();
-        Assert.That(await directory.SetDeletePendingAsync(true), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await directory.Deletion.SetPendingAsync(true), Is.EqualTo(FileStatus.Ok));
         Assert.That(await OpenStatusAsync(NewClient(), "d/g"), Is.EqualTo(FileStatus.DeletePending));
         await directory.CloseAsync();
         Assert.That(await LookupStatusAsync(Tree.Root, "d"), Is.EqualTo(FileStatus.NoEntry));
@@ -104,7 +104,7 @@ public sealed class DeletionTests : OpenFixture
     public async Task AStreamGoesAlone()
     {
         var stream = await OpenAsync(NewClient(), "f:s");
-        await stream.SetDeletePendingAsync(true);
+        await stream.Deletion.SetPendingAsync(true);
         Assert.That(await OpenStatusAsync(NewClient(), "f:s"), Is.EqualTo(FileStatus.DeletePending));
         Assert.That(await OpenStatusAsync(NewClient(), "f"), Is.EqualTo(FileStatus.Ok));
         await stream.CloseAsync();
@@ -117,9 +117,9 @@ public sealed class DeletionTests : OpenFixture
     {
         var first = await OpenAsync(NewClient(), "f");
         var second = await OpenAsync(NewClient(), "f");
-        Assert.That(await first.RenameAsync(Tree.Root, Bytes("g"), false), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await first.Names.RenameAsync(Tree.Root, Bytes("g"), false), Is.EqualTo(FileStatus.Ok));
         Assert.That(second.Name.ToArray(), Is.EqualTo(Bytes("g")));
-        Assert.That(await second.SetDeletePendingAsync(true), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await second.Deletion.SetPendingAsync(true), Is.EqualTo(FileStatus.Ok));
         await first.CloseAsync();
         await second.CloseAsync();
         Assert.That(await LookupStatusAsync(Tree.Root, "g"), Is.EqualTo(FileStatus.NoEntry));
@@ -132,14 +132,14 @@ public sealed class DeletionTests : OpenFixture
         var sharing = await OpenAsync(NewClient(), "g", access: AccessMask.ReadData);
         var target = await OpenAsync(
             NewClient(), "g", access: AccessMask.ReadData, share: ShareModes.Read | ShareModes.Write);
-        Assert.That(await source.RenameAsync(Tree.Root, Bytes("G"), false), Is.EqualTo(FileStatus.Exists));
-        Assert.That(await source.RenameAsync(Tree.Root, Bytes("g"), true), Is.EqualTo(FileStatus.AccessDenied));
+        Assert.That(await source.Names.RenameAsync(Tree.Root, Bytes("G"), false), Is.EqualTo(FileStatus.Exists));
+        Assert.That(await source.Names.RenameAsync(Tree.Root, Bytes("g"), true), Is.EqualTo(FileStatus.AccessDenied));
         await target.CloseAsync();
-        Assert.That(await source.RenameAsync(Tree.Root, Bytes("g"), true), Is.EqualTo(FileStatus.Ok));
-        Assert.That((await sharing.ReadAsync(0, new byte[1])).Status, Is.EqualTo(FileStatus.Ok), "it keeps its file");
+        Assert.That(await source.Names.RenameAsync(Tree.Root, Bytes("g"), true), Is.EqualTo(FileStatus.Ok));
+        Assert.That((await sharing.Data.ReadAsync(0, new byte[1])).Status, Is.EqualTo(FileStatus.Ok), "it keeps its file");
         await sharing.CloseAsync();
-        Assert.That(await source.RenameAsync(Tree.Root, Bytes("G"), false), Is.EqualTo(FileStatus.Ok), "its own name");
-        Assert.That((await source.PathAsync())!.Single().ToArray(), Is.EqualTo(Bytes("G")));
+        Assert.That(await source.Names.RenameAsync(Tree.Root, Bytes("G"), false), Is.EqualTo(FileStatus.Ok), "its own name");
+        Assert.That((await source.Names.PathAsync())!.Single().ToArray(), Is.EqualTo(Bytes("G")));
     }
 
     [Test]
@@ -147,11 +147,11 @@ public sealed class DeletionTests : OpenFixture
     {
         var directory = await OpenAsync(NewClient(), "d", options: OpenOptions.Directory);
         var file = await OpenAsync(NewClient(), "d/f");
-        Assert.That(await directory.RenameAsync(Tree.Root, Bytes("e"), false), Is.EqualTo(FileStatus.AccessDenied));
+        Assert.That(await directory.Names.RenameAsync(Tree.Root, Bytes("e"), false), Is.EqualTo(FileStatus.AccessDenied));
         await file.CloseAsync();
-        Assert.That(await directory.RenameAsync(Tree.Root, Bytes("e"), false), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await directory.Names.RenameAsync(Tree.Root, Bytes("e"), false), Is.EqualTo(FileStatus.Ok));
         file = await OpenAsync(NewClient(), "e/f");
-        Assert.That((await file.PathAsync())!.Select(name => name.ToArray()), Is.EqualTo(new[] { Bytes("e"), Bytes("f") }));
+        Assert.That((await file.Names.PathAsync())!.Select(name => name.ToArray()), Is.EqualTo(new[] { Bytes("e"), Bytes("f") }));
     }
 
     [Test]
@@ -159,8 +159,8 @@ public sealed class DeletionTests : OpenFixture
     {
         var directory = await OpenAsync(NewClient(), "d", options: OpenOptions.Directory);
         var file = await OpenAsync(NewClient(), "d/f");
-        Assert.That(await directory.RenameAsync(Tree.Root, Bytes("e"), false, posix: true), Is.EqualTo(FileStatus.Ok));
-        Assert.That((await file.PathAsync())!.Select(name => name.ToArray()), Is.EqualTo(new[] { Bytes("e"), Bytes("f") }));
+        Assert.That(await directory.Names.RenameAsync(Tree.Root, Bytes("e"), false, posix: true), Is.EqualTo(FileStatus.Ok));
+        Assert.That((await file.Names.PathAsync())!.Select(name => name.ToArray()), Is.EqualTo(new[] { Bytes("e"), Bytes("f") }));
     }
 
     [Test]
@@ -169,6 +169,6 @@ public sealed class DeletionTests : OpenFixture
         var directory = await OpenAsync(NewClient(), "d", options: OpenOptions.Directory);
         var file = await OpenAsync(NewClient(), "d/f");
         Assert.That(
-            await file.RenameAsync(directory.File, Bytes("g"), false), Is.EqualTo(FileStatus.SharingViolation));
+            await file.Names.RenameAsync(directory.File, Bytes("g"), false), Is.EqualTo(FileStatus.SharingViolation));
     }
 }

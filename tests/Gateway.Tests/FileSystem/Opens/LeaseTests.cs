@@ -18,7 +18,7 @@ public sealed class LeaseTests : OpenFixture
     public async Task OnlySomeStatesAreGranted(string asked, string granted)
     {
         var open = await OpenAsync(NewClient(), "f", Lease(1, asked));
-        Assert.That(Text(open.Lease!.State), Is.EqualTo(granted));
+        Assert.That(Text(open.Caching.Lease!.State), Is.EqualTo(granted));
     }
 
     [TestCase("R", "RWH", "RWH")]
@@ -31,7 +31,7 @@ public sealed class LeaseTests : OpenFixture
         var client = NewClient();
         await OpenAsync(client, "f", Lease(1, held));
         var again = await OpenAsync(client, "f", Lease(1, asked));
-        Assert.That(Text(again.Lease!.State), Is.EqualTo(becomes));
+        Assert.That(Text(again.Caching.Lease!.State), Is.EqualTo(becomes));
         Assert.That(client.Breaks(), Is.Empty);
     }
 
@@ -47,8 +47,8 @@ public sealed class LeaseTests : OpenFixture
         var client = NewClient();
         var first = await OpenAsync(client, "f", Lease(1, held));
         var second = await OpenAsync(client, "f", Lease(2, asked));
-        Assert.That(Text(first.Lease!.State), Is.EqualTo(broken));
-        Assert.That(Text(second.Lease!.State), Is.EqualTo(granted));
+        Assert.That(Text(first.Caching.Lease!.State), Is.EqualTo(broken));
+        Assert.That(Text(second.Caching.Lease!.State), Is.EqualTo(granted));
         Assert.That(client.Breaks(), Is.EqualTo(held == broken ? "" : $"{held}>{broken}"));
     }
 
@@ -60,8 +60,8 @@ public sealed class LeaseTests : OpenFixture
     {
         var first = await OpenAsync(NewClient(), "f", Lease(1, held));
         var second = await OpenAsync(NewClient(), "f", Oplock(asked));
-        Assert.That(Text(first.Lease!.State), Is.EqualTo(broken));
-        Assert.That(second.Oplock, Is.EqualTo(LevelOf(granted)));
+        Assert.That(Text(first.Caching.Lease!.State), Is.EqualTo(broken));
+        Assert.That(second.Caching.Oplock, Is.EqualTo(LevelOf(granted)));
     }
 
     [TestCase("s", "RH")]
@@ -71,8 +71,8 @@ public sealed class LeaseTests : OpenFixture
     {
         var first = await OpenAsync(NewClient(), "f", Oplock(held));
         var second = await OpenAsync(NewClient(), "f", Lease(1, asked));
-        Assert.That(first.Oplock, Is.EqualTo(OplockLevel.LevelTwo));
-        Assert.That(Text(second.Lease!.State), Is.EqualTo("R"));
+        Assert.That(first.Caching.Oplock, Is.EqualTo(OplockLevel.LevelTwo));
+        Assert.That(Text(second.Caching.Lease!.State), Is.EqualTo("R"));
     }
 
     [Test]
@@ -95,12 +95,12 @@ public sealed class LeaseTests : OpenFixture
         Assert.That(client.Breaks(), Is.EqualTo("RWH>RH"));
 
         var own = await OpenAsync(client, "f", Lease(1, "RWH"));
-        Assert.That(own.Lease!.Breaking);
-        Assert.That(Text(own.Lease.State), Is.EqualTo("RWH"));
+        Assert.That(own.Caching.Lease!.Breaking);
+        Assert.That(Text(own.Caching.Lease.State), Is.EqualTo("RWH"));
 
-        Assert.That(first.Lease!.Acknowledge(StateOf("RWH")), Is.EqualTo(FileStatus.BreakRefused));
-        Assert.That(first.Lease.Acknowledge(StateOf("RH")), Is.EqualTo(FileStatus.Ok));
-        Assert.That(first.Lease.Acknowledge(StateOf("RH")), Is.EqualTo(FileStatus.NotBreaking));
+        Assert.That(first.Caching.Lease!.Acknowledge(StateOf("RWH")), Is.EqualTo(FileStatus.BreakRefused));
+        Assert.That(first.Caching.Lease.Acknowledge(StateOf("RH")), Is.EqualTo(FileStatus.Ok));
+        Assert.That(first.Caching.Lease.Acknowledge(StateOf("RH")), Is.EqualTo(FileStatus.NotBreaking));
         Assert.That((await second).Status, Is.EqualTo(FileStatus.Ok));
     }
 
@@ -116,12 +116,12 @@ public sealed class LeaseTests : OpenFixture
         Assert.That(client.Breaks(), Is.EqualTo("RWH>RH"));
         Assert.That(client.LastEpoch, Is.EqualTo(0x13));
 
-        first.Lease!.Acknowledge(StateOf("RH"));
+        first.Caching.Lease!.Acknowledge(StateOf("RH"));
         Assert.That(client.Breaks(), Is.EqualTo("RH>R"));
         Assert.That(client.LastEpoch, Is.EqualTo(0x13));
         Assert.That(await StillRunsAsync(second) && await StillRunsAsync(third));
 
-        first.Lease.Acknowledge(StateOf("R"));
+        first.Caching.Lease.Acknowledge(StateOf("R"));
         Assert.That(client.Breaks(), Is.EqualTo("R>!"));
         Assert.That((await second).Status, Is.EqualTo(FileStatus.Ok));
         Assert.That((await third).Action, Is.EqualTo(OpenAction.Overwritten));
@@ -140,8 +140,8 @@ public sealed class LeaseTests : OpenFixture
         }
 
         Assert.That(client.Breaks(), Is.EqualTo("RH>"));
-        Assert.That(first.Lease!.Breaking);
-        Assert.That(first.Lease.Acknowledge(LeaseState.None), Is.EqualTo(FileStatus.Ok));
+        Assert.That(first.Caching.Lease!.Breaking);
+        Assert.That(first.Caching.Lease.Acknowledge(LeaseState.None), Is.EqualTo(FileStatus.Ok));
     }
 
     [Test]
@@ -152,9 +152,9 @@ public sealed class LeaseTests : OpenFixture
         var second = TryOpenAsync(NewClient(), "f", Lease(2, "RWH"));
         await StillRunsAsync(second);
         Advance(36);
-        Assert.That(Text((await second).Open!.Lease!.State), Is.EqualTo("RH"));
-        Assert.That(first.Lease!.State, Is.EqualTo(LeaseState.None));
-        Assert.That(first.Lease.Acknowledge(StateOf("RH")), Is.EqualTo(FileStatus.NotBreaking));
+        Assert.That(Text((await second).Open!.Caching.Lease!.State), Is.EqualTo("RH"));
+        Assert.That(first.Caching.Lease!.State, Is.EqualTo(LeaseState.None));
+        Assert.That(first.Caching.Lease.Acknowledge(StateOf("RH")), Is.EqualTo(FileStatus.NotBreaking));
     }
 
     [Test]
@@ -168,7 +168,7 @@ public sealed class LeaseTests : OpenFixture
         Assert.That(client.LastEpoch, Is.EqualTo(0x13));
         Assert.That(await OpenStatusAsync(NewClient(), "f"), Is.EqualTo(FileStatus.Ok));
         Assert.That(client.Breaks(), Is.EqualTo("RW>R"));
-        Assert.That(first.Lease!.Epoch, Is.EqualTo(0x14));
+        Assert.That(first.Caching.Lease!.Epoch, Is.EqualTo(0x14));
     }
 
     [Test]
@@ -179,10 +179,10 @@ public sealed class LeaseTests : OpenFixture
         var second = await OpenAsync(client, "f", Lease(2, "R"));
         Assert.That(await WriteAsync(first, "x"), Is.EqualTo(FileStatus.Ok));
         Assert.That(client.Breaks(), Is.EqualTo("R>!"));
-        Assert.That(Text(first.Lease!.State) + Text(second.Lease!.State), Is.EqualTo("R"));
+        Assert.That(Text(first.Caching.Lease!.State) + Text(second.Caching.Lease!.State), Is.EqualTo("R"));
 
-        Assert.That(await second.LockAsync(0, 1, true, false), Is.EqualTo(FileStatus.Ok));
-        Assert.That(first.Lease.State, Is.EqualTo(LeaseState.None));
+        Assert.That(await second.Locks.LockAsync(0, 1, true, false), Is.EqualTo(FileStatus.Ok));
+        Assert.That(first.Caching.Lease.State, Is.EqualTo(LeaseState.None));
     }
 
     [Test]
@@ -204,7 +204,7 @@ public sealed class LeaseTests : OpenFixture
         var first = await OpenAsync(client, "f", Lease(1, "RWH"));
         client.IsConnected = false;
         var second = await OpenAsync(NewClient(), "f", Lease(1, "RWH"));
-        Assert.That(Text(second.Lease!.State), Is.EqualTo("RWH"));
+        Assert.That(Text(second.Caching.Lease!.State), Is.EqualTo("RWH"));
         Assert.That(client.Ended, Is.EqualTo(new[] { first }));
         Assert.That(client.Breaks(), Is.Empty);
         Assert.That(first.IsClosed);
@@ -217,13 +217,13 @@ public sealed class LeaseTests : OpenFixture
         await MakeDirectoryAsync(Tree.Root, "d", mode: 0x1FF);
         var directory = await OpenAsync(
             client, "d", LeaseV2(1, "RWH", 0x22), AccessMask.ReadData, options: OpenOptions.Directory);
-        Assert.That(Text(directory.Lease!.State), Is.EqualTo("RH"));
+        Assert.That(Text(directory.Caching.Lease!.State), Is.EqualTo("RH"));
 
         var own = await OpenAsync(client, "d/own", LeaseV2(2, "RWH", 0, parent: 1));
         Assert.That(client.Breaks(), Is.Empty);
         await OpenAsync(client, "d/other", LeaseV2(3, "RWH", 0));
         Assert.That(client.Breaks(), Is.EqualTo("RH>"));
-        Assert.That(own.Lease!.ParentKey, Is.EqualTo(Key(1)));
+        Assert.That(own.Caching.Lease!.ParentKey, Is.EqualTo(Key(1)));
     }
 
     [Test]
@@ -237,7 +237,7 @@ public sealed class LeaseTests : OpenFixture
         Assert.That(client.Breaks(), Is.EqualTo("RH>"));
 
         var again = await OpenAsync(client, "d", caching, AccessMask.ReadData, options: OpenOptions.Directory);
-        Assert.That(Text(again.Lease!.State), Is.EqualTo("RH"));
+        Assert.That(Text(again.Caching.Lease!.State), Is.EqualTo("RH"));
         await WriteAsync(other, "x");
         Assert.That(client.Breaks(), Is.Empty);
         await other.CloseAsync();
@@ -261,8 +261,8 @@ public sealed class LeaseTests : OpenFixture
     public async Task FirstKindOfLeaseIsNotForDirectories()
     {
         var open = await OpenAsync(NewClient(), "d", Lease(1, "RWH"), options: OpenOptions.Directory);
-        Assert.That(open.Lease, Is.Null);
-        Assert.That(open.Oplock, Is.EqualTo(OplockLevel.None));
+        Assert.That(open.Caching.Lease, Is.Null);
+        Assert.That(open.Caching.Oplock, Is.EqualTo(OplockLevel.None));
     }
 
     [Test]
@@ -271,10 +271,10 @@ public sealed class LeaseTests : OpenFixture
         var client = NewClient(answers: false);
         var first = await OpenAsync(client, "f", Lease(1, "RH"));
         var second = await OpenAsync(NewClient(), "f", Lease(2, "RH"));
-        var renaming = second.RenameAsync(Tree.Root, Bytes("g"), false).AsTask();
+        var renaming = second.Names.RenameAsync(Tree.Root, Bytes("g"), false).AsTask();
         Assert.That(await StillRunsAsync(renaming));
         Assert.That(client.Breaks(), Is.EqualTo("RH>R"));
-        first.Lease!.Acknowledge(StateOf("R"));
+        first.Caching.Lease!.Acknowledge(StateOf("R"));
         Assert.That(await renaming, Is.EqualTo(FileStatus.Ok));
         Assert.That(first.Name.ToArray(), Is.EqualTo(Bytes("g")));
     }
@@ -288,14 +288,14 @@ public sealed class LeaseTests : OpenFixture
         using var stop = new CancellationTokenSource();
         var told = 0;
         var waiting = renames
-            ? second.RenameAsync(Tree.Root, Bytes("g"), false, false, () => told++, stop.Token).AsTask()
-            : second.SetDeletePendingAsync(true, () => told++, stop.Token).AsTask();
+            ? second.Names.RenameAsync(Tree.Root, Bytes("g"), false, false, () => told++, stop.Token).AsTask()
+            : second.Deletion.SetPendingAsync(true, () => told++, stop.Token).AsTask();
         Assert.That(await StillRunsAsync(waiting));
         Assert.That(told, Is.EqualTo(1));
         await stop.CancelAsync();
         Assert.That(await waiting, Is.EqualTo(FileStatus.Cancelled));
         Assert.That(first.Name.ToArray(), Is.EqualTo(Bytes("f")));
-        Assert.That(first.DeletePending, Is.False);
+        Assert.That(first.Deletion.IsPending, Is.False);
     }
 
     [Test]
@@ -303,7 +303,7 @@ public sealed class LeaseTests : OpenFixture
     {
         await OpenAsync(NewClient(), "f", Lease(1, "RH"));
         var open = await OpenAsync(NewClient(), "f");
-        Assert.That(await open.SetDeletePendingAsync(true, () => Assert.Fail("told")), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await open.Deletion.SetPendingAsync(true, () => Assert.Fail("told")), Is.EqualTo(FileStatus.Ok));
     }
 
     [Test]
@@ -312,7 +312,7 @@ public sealed class LeaseTests : OpenFixture
         var client = NewClient(answers: false);
         var first = await OpenAsync(client, "f", Lease(1, "RH"));
         var second = await OpenAsync(NewClient(), "f");
-        var waiting = second.SetDeletePendingAsync(true).AsTask();
+        var waiting = second.Deletion.SetPendingAsync(true).AsTask();
         Assert.That(await StillRunsAsync(waiting));
         await second.CloseAsync();
         Assert.That(await waiting, Is.EqualTo(FileStatus.Closed));
@@ -327,7 +327,7 @@ public sealed class LeaseTests : OpenFixture
         var first = await OpenAsync(client, "f", Lease(1, "RH"));
         var writer = await OpenAsync(NewClient(), "f");
         client.IsConnected = false;
-        if (cuts) await OkAsync(writer.SetAttributesAsync(new AttributeChanges { Size = 1 }));
+        if (cuts) await OkAsync(writer.Attributes.SetAsync(new AttributeChanges { Size = 1 }));
         else await WriteAsync(writer, "x");
         Assert.That(client.Ended, Is.EqualTo(new[] { first }), "it would come back to what it has cached");
     }

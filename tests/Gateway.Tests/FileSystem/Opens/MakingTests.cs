@@ -28,7 +28,7 @@ public sealed class MakingTests : OpenFixture
         var open = await OpenAsync(
             NewClient(), path, Oplock("b"), share: ShareModes.None, disposition: OpenDisposition.Create);
         Assert.That(seen, Is.EqualTo(FileStatus.SharingViolation));
-        Assert.That(open.Oplock, Is.EqualTo(OplockLevel.LevelTwo), "the other one has broken it");
+        Assert.That(open.Caching.Oplock, Is.EqualTo(OplockLevel.LevelTwo), "the other one has broken it");
     }
 
     [TestCase("f")]
@@ -52,7 +52,7 @@ public sealed class MakingTests : OpenFixture
         Open? second = null;
         WhenAdded(() => second = Now(OpenAsync(client, "f", Lease(1, "RH"))));
         var first = await OpenAsync(client, "f", Lease(1, "RWH"), disposition: OpenDisposition.Create);
-        Assert.That(second!.Lease, Is.SameAs(first.Lease));
+        Assert.That(second!.Caching.Lease, Is.SameAs(first.Caching.Lease));
         Assert.That(client.Breaks(), Is.Empty);
     }
 
@@ -105,7 +105,7 @@ public sealed class MakingTests : OpenFixture
     public async Task NothingIsMadeInADirectoryThatIsDoomedMeanwhile()
     {
         var directory = await OpenAsync(NewClient(), "d", options: OpenOptions.Directory);
-        Before(StoreCall.Execute, () => Now(directory.SetDeletePendingAsync(true).AsTask()));
+        Before(StoreCall.Execute, () => Now(directory.Deletion.SetPendingAsync(true).AsTask()));
         Assert.That(await OpenStatusAsync(NewClient(), "d/f"), Is.EqualTo(FileStatus.DeletePending));
         await directory.CloseAsync();
         Assert.That(await LookupStatusAsync(Tree.Root, "d"), Is.EqualTo(FileStatus.NoEntry));

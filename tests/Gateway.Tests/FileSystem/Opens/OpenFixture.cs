@@ -97,7 +97,7 @@ public abstract class OpenFixture : TreeFixture
     }
 
     protected static async Task<FileStatus> WriteAsync(Open open, string text, long offset = 0) =>
-        (await open.WriteAsync(offset, new ReadOnlySequence<byte>(Bytes(text)), WriteStability.FileSync)).Status;
+        (await open.Data.WriteAsync(offset, new ReadOnlySequence<byte>(Bytes(text)), WriteStability.FileSync)).Status;
 
     protected Client NewClient(uint uid = 1000, bool answers = true) => new(TokenOf(uid)) { Answers = answers };
 
@@ -131,18 +131,21 @@ public abstract class OpenFixture : TreeFixture
 
         public ushort LastEpoch { get; private set; }
 
-        public void BreakOplock(Open open, OplockLevel to)
+        public void Recall(CachingRecall recall)
         {
-            _breaks.Add($"to {to}");
-            if (ClosesInstead) _ = open.CloseAsync().AsTask();
-            else if (Answers && open.OplockBreaking) _ = open.AcknowledgeOplockAsync(to).AsTask();
-        }
+            var (open, from, to, acknowledge) = recall;
+            if (recall.Lease is { } lease)
+            {
+                _breaks.Add($"{Text(from)}>{Text(to)}{(acknowledge ? "" : "!")}");
+                LastEpoch = recall.Epoch;
+                if (acknowledge && Answers) _ = lease.AcknowledgeAsync(to).AsTask();
+                return;
+            }
 
-        public void BreakLease(Lease lease, LeaseState from, LeaseState to, ushort epoch, bool acknowledge)
-        {
-            _breaks.Add($"{Text(from)}>{Text(to)}{(acknowledge ? "" : "!")}");
-            LastEpoch = epoch;
-            if (acknowledge && Answers) _ = lease.AcknowledgeAsync(to).AsTask();
+            var level = CachingRules.LevelOf(to);
+            _breaks.Add($"to {level}");
+            if (ClosesInstead) _ = open.CloseAsync().AsTask();
+            else if (Answers && acknowledge) _ = open.Caching.AcknowledgeOplockAsync(level).AsTask();
         }
 
         public void Closed(Open open) => Ended.Add(open);

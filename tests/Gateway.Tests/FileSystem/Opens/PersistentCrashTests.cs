@@ -59,18 +59,18 @@ public sealed class PersistentCrashTests : PersistentFixture
         if (opened is not null) await TryAsync(client, "old", null, LeaseV2(2, "RWH", 1));
         if (made is not null)
         {
-            await made.LockAllAsync([(0, 1, true), (5, 1, false)], new LockNumber(1, 0));
-            await made.LockAsync(10, 1, true, wait: false, number: new LockNumber(2, 0));
-            await made.UnlockAsync([(0, 1), (5, 1)], new LockNumber(1, 1));
+            await made.Locks.LockAllAsync([(0, 1, true), (5, 1, false)], new LockNumber(1, 0));
+            await made.Locks.LockAsync(10, 1, true, wait: false, number: new LockNumber(2, 0));
+            await made.Locks.UnlockAsync([(0, 1), (5, 1)], new LockNumber(1, 1));
         }
 
         // Ends the caching of the first opens, with and without an acknowledgement.
         var breaking = await TryAsync(other, "new", null);
         if (breaking is { } writer) await WriteAsync(writer, "x");
-        if (made is not null) await PatientlyAsync(token => made.RenameAsync(Tree.Root, Bytes("renamed"), false, cancellation: token));
+        if (made is not null) await PatientlyAsync(token => made.Names.RenameAsync(Tree.Root, Bytes("renamed"), false, cancellation: token));
 
         var stream = await TryAsync(client, "old:s", grants.Dequeue(), Oplock("s"));
-        if (stream is not null) await PatientlyAsync(token => stream.RenameStreamAsync(Bytes("t"), false, cancellation: token));
+        if (stream is not null) await PatientlyAsync(token => stream.Streams.RenameAsync(Bytes("t"), false, cancellation: token));
         var overwriting = await TryAsync(client, "old", grants.Dequeue(), disposition: OpenDisposition.OverwriteIf);
 
         var first = await TryAsync(client, Doomed, grants.Dequeue(), options: OpenOptions.DeleteOnClose);
@@ -82,7 +82,7 @@ public sealed class PersistentCrashTests : PersistentFixture
         if (unnamed is not null) await unnamed.CloseAsync();
         if (stream is not null)
         {
-            await PatientlyAsync(token => stream.SetDeletePendingAsync(true, cancellation: token));
+            await PatientlyAsync(token => stream.Deletion.SetPendingAsync(true, cancellation: token));
             await stream.CloseAsync();
         }
 

@@ -35,13 +35,13 @@ public abstract class PersistentFixture : OpenFixture
     }
 
     /// <summary>The open of the earlier epoch.</summary>
-    protected Open Absent(Open former) => Tree.Opens.Absent.Single(open => open.Persistent!.Id == former.Persistent!.Id);
+    protected Open Absent(Open former) => Tree.Opens.Absent.Single(open => open.Persistence!.Grant.Id == former.Persistence!.Grant.Id);
 
     /// <summary>The client comes back for its open.</summary>
     protected Open Resume(Open former, Client client)
     {
         var open = Absent(former);
-        Assert.That(open.TryResume(client, client.Token, out _));
+        Assert.That(open.Persistence!.TryResume(client, client.Token, out _));
         return open;
     }
 }

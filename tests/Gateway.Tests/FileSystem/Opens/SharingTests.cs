@@ -40,7 +40,7 @@ public sealed class SharingTests : OpenFixture
 
         Assert.That(await WriteAsync(first, "x"), Is.EqualTo(FileStatus.Ok));
         Assert.That(client.Breaks(), Is.EqualTo("to None"), "its own level II goes too");
-        Assert.That(first.AcknowledgeOplock(OplockLevel.None), Is.EqualTo(FileStatus.BreakRefused), "that takes no answer");
+        Assert.That(first.Caching.AcknowledgeOplock(OplockLevel.None), Is.EqualTo(FileStatus.BreakRefused), "that takes no answer");
     }
 
     [Test]
@@ -50,7 +50,7 @@ public sealed class SharingTests : OpenFixture
         client.ClosesInstead = true;
         await OpenAsync(client, "f", Oplock("b"), share: ShareModes.None);
         var second = await OpenAsync(NewClient(), "f", Oplock("b"), share: ShareModes.None);
-        Assert.That(second.Oplock, Is.EqualTo(OplockLevel.Batch));
+        Assert.That(second.Caching.Oplock, Is.EqualTo(OplockLevel.Batch));
     }
 
     [Test]
@@ -71,7 +71,7 @@ public sealed class SharingTests : OpenFixture
         await OpenAsync(client, "f", Oplock("x"));
         var second = await OpenAsync(NewClient(), "f", Oplock("x"), disposition: disposition);
         Assert.That(client.Breaks(), Is.EqualTo(told));
-        Assert.That(second.Oplock, Is.EqualTo(OplockLevel.LevelTwo));
+        Assert.That(second.Caching.Oplock, Is.EqualTo(OplockLevel.LevelTwo));
     }
 
     [Test]
@@ -82,8 +82,8 @@ public sealed class SharingTests : OpenFixture
         var second = TryOpenAsync(NewClient(), "f", Oplock("b"));
         Assert.That(await StillRunsAsync(second));
         Advance(36);
-        Assert.That((await second).Open!.Oplock, Is.EqualTo(OplockLevel.LevelTwo));
-        Assert.That(first.Oplock, Is.EqualTo(OplockLevel.None));
+        Assert.That((await second).Open!.Caching.Oplock, Is.EqualTo(OplockLevel.LevelTwo));
+        Assert.That(first.Caching.Oplock, Is.EqualTo(OplockLevel.None));
     }
 
     [Test]
@@ -92,7 +92,7 @@ public sealed class SharingTests : OpenFixture
         var client = NewClient();
         await OpenAsync(client, "f", Oplock("x"));
         var second = await OpenAsync(NewClient(), "f", Oplock("x"), AccessMask.ReadAttributes);
-        Assert.That(second.Oplock, Is.EqualTo(OplockLevel.None));
+        Assert.That(second.Caching.Oplock, Is.EqualTo(OplockLevel.None));
         Assert.That(client.Breaks(), Is.Empty);
     }
 

@@ -30,7 +30,7 @@ public sealed class TeamTests : TreeFixture, IOpenHolder
         Assert.That((file.Mode, file.Uid, file.Gid, file.HasDescriptor), Is.EqualTo((0x1B4u, 1000u, 100u, false)));
 
         var changed = (await OpenAsync(Carol, "d/f", OpenDisposition.Open)).Open!;
-        var written = await changed.WriteAsync(0, new ReadOnlySequence<byte>([1, 2, 3]), WriteStability.FileSync);
+        var written = await changed.Data.WriteAsync(0, new ReadOnlySequence<byte>([1, 2, 3]), WriteStability.FileSync);
         Assert.That(written.Status, Is.EqualTo(FileStatus.Ok));
         await changed.CloseAsync();
         Assert.That((await AttributesAsync(file.Inode)).Size, Is.EqualTo(3));
@@ -88,10 +88,7 @@ public sealed class TeamTests : TreeFixture, IOpenHolder
         await result.Open.CloseAsync();
     }
 
-    void IOpenHolder.BreakOplock(Open open, OplockLevel to) => Assert.Fail("nothing is cached");
-
-    void IOpenHolder.BreakLease(Lease lease, LeaseState from, LeaseState to, ushort epoch, bool acknowledge) =>
-        Assert.Fail("nothing is cached");
+    void IOpenHolder.Recall(CachingRecall recall) => Assert.Fail("nothing is cached");
 
     void IOpenHolder.Closed(Open open) => Assert.Fail("nobody is away");
 

@@ -16,7 +16,7 @@ public sealed class UnopenedTests : OpenFixture
         var writing = WriteAsync(open.File, 0, Bytes("x"));
         Assert.That(await StillRunsAsync(writing));
         Assert.That(client.Breaks(), Is.EqualTo("RWH>"));
-        open.Lease!.Acknowledge(LeaseState.None);
+        open.Caching.Lease!.Acknowledge(LeaseState.None);
         Assert.That((await writing).Status, Is.EqualTo(FileStatus.Ok));
     }
 
@@ -61,12 +61,12 @@ public sealed class UnopenedTests : OpenFixture
         var removing = Tree.Names.RemoveAsync(Tree.Root, Bytes("f"), Root).AsTask();
         Assert.That(await StillRunsAsync(removing));
         Assert.That(client.Breaks(), Is.EqualTo("RH>R"));
-        open.Lease!.Acknowledge(StateOf("R"));
+        open.Caching.Lease!.Acknowledge(StateOf("R"));
         Assert.That((await removing).Status, Is.EqualTo(FileStatus.Ok));
         Assert.That(await LookupStatusAsync(Tree.Root, "f"), Is.EqualTo(FileStatus.NoEntry));
 
         var into = new byte[7];
-        Assert.That((await open.ReadAsync(0, into)).Status, Is.EqualTo(FileStatus.Ok));
+        Assert.That((await open.Data.ReadAsync(0, into)).Status, Is.EqualTo(FileStatus.Ok));
         Assert.That(into, Is.EqualTo(Bytes("content")));
         await open.CloseAsync();
         Assert.That((await Tree.Attributes.GetAsync(open.File)).Status, Is.EqualTo(FileStatus.Stale));
@@ -99,8 +99,8 @@ public sealed class UnopenedTests : OpenFixture
         var locking = Tree.Locks.LockAsync(WholeOf(open)).AsTask();
         Assert.That(await StillRunsAsync(locking));
         Assert.That(client.Breaks(), Is.EqualTo("RWH>"));
-        await open.LockAsync(0, 1, exclusive: true, wait: false);
-        open.Lease!.Acknowledge(LeaseState.None);
+        await open.Locks.LockAsync(0, 1, exclusive: true, wait: false);
+        open.Caching.Lease!.Acknowledge(LeaseState.None);
         Assert.That((await locking).Status, Is.EqualTo(FileStatus.LockConflict), "the client told of its lock first");
     }
 
@@ -112,8 +112,8 @@ public sealed class UnopenedTests : OpenFixture
         var testing = Tree.Locks.TestAsync(WholeOf(open)).AsTask();
         Assert.That(await StillRunsAsync(testing));
         Assert.That(client.Breaks(), Is.EqualTo("RWH>RH"));
-        await open.LockAsync(0, 1, exclusive: true, wait: false);
-        open.Lease!.Acknowledge(StateOf("RH"));
+        await open.Locks.LockAsync(0, 1, exclusive: true, wait: false);
+        open.Caching.Lease!.Acknowledge(StateOf("RH"));
         Assert.That((await testing).Status, Is.EqualTo(FileStatus.LockConflict));
     }
 
@@ -125,11 +125,11 @@ public sealed class UnopenedTests : OpenFixture
         var whole = WholeOf(first);
         await Tree.Locks.LockAsync(whole);
         var second = await OpenAsync(NewClient(), "f", Lease(1, "RWH"));
-        Assert.That(Text(second.Lease!.State), Is.Empty);
+        Assert.That(Text(second.Caching.Lease!.State), Is.Empty);
         await second.CloseAsync();
         await Tree.Locks.UnlockAsync(whole.Inode, whole.Owner, whole.Range);
         var third = await OpenAsync(NewClient(), "f", Lease(2, "RWH"));
-        Assert.That(Text(third.Lease!.State), Is.EqualTo("RWH"));
+        Assert.That(Text(third.Caching.Lease!.State), Is.EqualTo("RWH"));
     }
 
     [Test]
@@ -142,7 +142,7 @@ public sealed class UnopenedTests : OpenFixture
         var opening = OpenAsync(NewClient(), "f", Lease(2, "RWH"));
         Assert.That(await StillRunsAsync(opening));
         await held.CloseAsync();
-        Assert.That(Text((await opening).Lease!.State), Is.Empty);
+        Assert.That(Text((await opening).Caching.Lease!.State), Is.Empty);
         Assert.That((await locking).Status, Is.EqualTo(FileStatus.Ok));
     }
 

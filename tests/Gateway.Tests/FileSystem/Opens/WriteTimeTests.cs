@@ -77,15 +77,15 @@ public sealed class WriteTimeTests : OpenFixture
         Assert.That(Held(await AttributesAsync(open.File)), Is.EqualTo(made));
         await (what switch
         {
-            "flush" => open.FlushAsync().AsTask(),
-            "size" => open.SetAttributesAsync(new() { Size = 1 }).AsTask(),
-            "attributes" => open.SetAttributesAsync(new() { Dos = DosAttributes.Hidden }).AsTask(),
-            "time" => open.SetAttributesAsync(new() { ModifyTime = TimeChange.To(new Timestamp(5)) }).AsTask(),
+            "flush" => open.Data.FlushAsync().AsTask(),
+            "size" => open.Attributes.SetAsync(new() { Size = 1 }).AsTask(),
+            "attributes" => open.Attributes.SetAsync(new() { Dos = DosAttributes.Hidden }).AsTask(),
+            "time" => open.Attributes.SetAsync(new() { ModifyTime = TimeChange.To(new Timestamp(5)) }).AsTask(),
             "overwrite" => OpenAsync(NewClient(), "f", disposition: OpenDisposition.Overwrite),
             "nfs write" => WriteAsync(open.File, 0, [1]),
             "nfs touch" => Tree.Attributes.SetAsync(open.File, new() { ModifyTime = TimeChange.ToServerTime }, null, Root).AsTask(),
             "close" => open.CloseAsync().AsTask(),
-            _ => Task.Run(open.ShowWriteTime),
+            _ => Task.Run(open.Times.ShowWriteTime),
         });
         var shown = await AttributesAsync(open.File);
         Assert.That(Held(shown), Is.Null);
@@ -102,7 +102,7 @@ public sealed class WriteTimeTests : OpenFixture
         await WriteAsync(open, "b");
         var written = (await AttributesAsync(open.File)).ModifyTime;
         Advance(isLong ? 5 : 1);
-        await open.SettleWriteTimeAsync();
+        await open.Times.SettleWriteTimeAsync();
         var settled = await AttributesAsync(open.File);
         Assert.That(Held(settled), Is.Null);
         Assert.That(settled.ModifyTime, isLong ? Is.GreaterThan(written) : Is.EqualTo(written));
@@ -115,7 +115,7 @@ public sealed class WriteTimeTests : OpenFixture
     {
         var (open, _) = await MadeAsync();
         await WriteAsync(open, "a");
-        await open.SetAttributesAsync(new() { ModifyTime = TimeChange.To(new Timestamp(5)) });
+        await open.Attributes.SetAsync(new() { ModifyTime = TimeChange.To(new Timestamp(5)) });
         await WriteAsync(open, "b");
         Advance(5);
         await open.CloseAsync();
@@ -131,6 +131,6 @@ public sealed class WriteTimeTests : OpenFixture
         await WriteAsync(open, "a");
         var listed = (await Tree.Directories.LookupAsync(Tree.Root, Bytes("f"), Root)).Attributes;
         Assert.That(Held(listed), Is.EqualTo(made));
-        Assert.That(Held((await open.GetAttributesAsync()).Attributes), Is.EqualTo(made));
+        Assert.That(Held((await open.Attributes.GetAsync()).Attributes), Is.EqualTo(made));
     }
 }

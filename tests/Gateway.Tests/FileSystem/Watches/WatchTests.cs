@@ -33,9 +33,9 @@ public sealed class WatchTests : OpenFixture
         var waits = NextAsync(watch);
         var open = await OpenAsync(NewClient(0), "smb");
         Assert.That(await waits, Is.EqualTo("Added:smb"));
-        await open.RenameAsync(Tree.Root, Bytes("new"), false);
+        await open.Names.RenameAsync(Tree.Root, Bytes("new"), false);
         Assert.That(await NextAsync(watch), Is.EqualTo("RenamedOldName:smb RenamedNewName:new"));
-        await open.SetDeletePendingAsync(true);
+        await open.Deletion.SetPendingAsync(true);
         await open.CloseAsync();
         Assert.That(await NextAsync(watch), Is.EqualTo("Removed:new"));
     }
@@ -97,7 +97,7 @@ public sealed class WatchTests : OpenFixture
         using var watch = Tree.Watches.Add(open.File, Everything, true, 1 << 16)!;
         var waits = NextAsync(watch);
         Assert.That(await StillRunsAsync(waits));
-        await open.SetDeletePendingAsync(true);
+        await open.Deletion.SetPendingAsync(true);
         Assert.That(await waits, Is.EqualTo("DirectoryDeleted"));
         Assert.That(await NextAsync(watch), Is.EqualTo("DirectoryDeleted"));
     }

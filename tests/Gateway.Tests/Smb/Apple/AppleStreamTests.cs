@@ -27,7 +27,7 @@ public sealed class AppleStreamTests : OpenFixture
         var open = await OpenAsync(NewClient(), "f:AFP_AfpInfo");
         var status = await AfpInfoStream.WriteAsync(open, offset, Bytes(text), WriteStability.FileSync);
         Assert.That(status, Is.EqualTo(taken ? NtStatus.Success : NtStatus.InvalidParameter));
-        Assert.That((await open.GetAttributesAsync()).Attributes.Size, Is.Zero);
+        Assert.That((await open.Attributes.GetAsync()).Attributes.Size, Is.Zero);
     }
 
     [TestCase(60), TestCase(24), TestCase(70)]
@@ -40,7 +40,7 @@ public sealed class AppleStreamTests : OpenFixture
         var status = await AfpInfoStream.WriteAsync(open, 0, content.AsMemory(0, written), WriteStability.FileSync);
         Assert.That(status, Is.EqualTo(NtStatus.Success));
         var read = new byte[100];
-        Assert.That((await open.ReadAsync(0, read)).Bytes, Is.EqualTo(AfpMetadata.Bytes));
+        Assert.That((await open.Data.ReadAsync(0, read)).Bytes, Is.EqualTo(AfpMetadata.Bytes));
         Assert.That(read[..60], Is.EqualTo(content[..60]));
         Assert.That(AfpInfoStream.SetSize(60), Is.EqualTo(NtStatus.Success));
         Assert.That(AfpInfoStream.SetSize(61), Is.EqualTo(NtStatus.AllottedSpaceExceeded));
@@ -87,7 +87,7 @@ public sealed class AppleStreamTests : OpenFixture
     {
         var open = await OpenAsync(NewClient(), "f:tags");
         await WriteAsync(open, "red");
-        await open.SetAttributesAsync(new AttributeChanges { Size = 0 });
+        await open.Attributes.SetAsync(new AttributeChanges { Size = 0 });
         AppleStreams.Emptied(open);
         if (written.Length > 0) await WriteAsync(open, written);
         await open.CloseAsync();
@@ -108,5 +108,5 @@ public sealed class AppleStreamTests : OpenFixture
     private async Task<int> CountStreamsAsync(InodeId file) => (await Tree.Streams.ListAsync(file)).Streams.Count;
 
     private async Task<bool> IsShownAsync(Open open) => await AppleStreams.IsShownAsync(
-        Apple, Tree.Reader, open.Inode, open.StreamName, (await open.GetAttributesAsync()).Attributes.Size, open.Caller);
+        Apple, Tree.Reader, open.Inode, open.StreamName, (await open.Attributes.GetAsync()).Attributes.Size, open.Caller);
 }

@@ -11,8 +11,8 @@ public sealed class NfsAccessEntriesTests : OpenFixture
     public async Task TheyTellOwnerAndModeAndAreTakenOutAgain()
     {
         var open = await OpenAsync(NewClient(1234), "f");
-        await open.SetAttributesAsync(Mode(0x1A4));
-        var attributes = (await open.GetAttributesAsync()).Attributes;
+        await open.Attributes.SetAsync(Mode(0x1A4));
+        var attributes = (await open.Attributes.GetAsync()).Attributes;
         var plain = (await Tree.Security.ReadDescriptorAsync(open.File)).Descriptor!;
 
         var shown = NfsAccessEntries.Show(plain, attributes);

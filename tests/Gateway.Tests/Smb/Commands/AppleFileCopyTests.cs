@@ -36,7 +36,7 @@ public sealed class AppleFileCopyTests : OpenFixture
         await WriteAsync(source, "content");
         var target = await OpenAsync(NewClient(), "b");
         var other = await OpenAsync(NewClient(), "b");
-        Assert.That(await other.LockAsync(5, 1, exclusive: true, wait: false), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await other.Locks.LockAsync(5, 1, exclusive: true, wait: false), Is.EqualTo(FileStatus.Ok));
         Assert.That((await new AppleFileCopy(source, target).RunAsync(default)).Status, Is.EqualTo(NtStatus.FileLockConflict));
     }
 
@@ -45,7 +45,7 @@ public sealed class AppleFileCopyTests : OpenFixture
     {
         var (source, target) = await TaggedAsync();
         var other = await OpenAsync(NewClient(), path);
-        Assert.That(await other.LockAsync(0, 1, exclusive: true, wait: false), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await other.Locks.LockAsync(0, 1, exclusive: true, wait: false), Is.EqualTo(FileStatus.Ok));
         Assert.That((await new AppleFileCopy(source, target).RunAsync(default)).Status, Is.EqualTo(NtStatus.FileLockConflict));
         await other.CloseAsync();
         Assert.That(await TextAsync("b:tags"), Is.EqualTo("old"));
@@ -74,7 +74,7 @@ public sealed class AppleFileCopyTests : OpenFixture
         Assert.That(await StillRunsAsync(copying));
         Assert.That(told, Is.EqualTo(1));
         client.Answers = true;
-        other.Lease!.Acknowledge(StateOf("RH"));
+        other.Caching.Lease!.Acknowledge(StateOf("RH"));
         Assert.That((await copying).Status, Is.EqualTo(NtStatus.Success));
         Assert.That(client.Breaks(), Is.EqualTo(breaks));
     }
@@ -86,7 +86,7 @@ public sealed class AppleFileCopyTests : OpenFixture
         foreach (var path in new[] { "a:AFP_Resource", "a:tags" })
         {
             var stream = await OpenAsync(NewClient(), path);
-            await stream.SetAttributesAsync(new AttributeChanges { Size = 0 });
+            await stream.Attributes.SetAsync(new AttributeChanges { Size = 0 });
             await stream.CloseAsync();
         }
 
@@ -124,9 +124,9 @@ public sealed class AppleFileCopyTests : OpenFixture
     private async Task<string> TextAsync(string path)
     {
         var open = await OpenAsync(NewClient(), path, disposition: OpenDisposition.Open);
-        var size = (await open.GetAttributesAsync()).Attributes.Size;
+        var size = (await open.Attributes.GetAsync()).Attributes.Size;
         var content = new byte[size];
-        var read = await open.ReadAsync(0, content);
+        var read = await open.Data.ReadAsync(0, content);
         await open.CloseAsync();
         Assert.That(read.Bytes, Is.EqualTo(size));
         return System.Text.Encoding.UTF8.GetString(content);

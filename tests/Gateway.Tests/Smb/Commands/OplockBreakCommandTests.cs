@@ -27,7 +27,7 @@ public sealed class OplockBreakCommandTests : RequestHost
 
         Assert.That(Acknowledge(file, level).Status, Is.EqualTo(status));
         Assert.That(other.Await(waiting).Status, Is.EqualTo(NtStatus.Success));
-        Assert.That(Host.Server.Opens.ListAll().Select(open => (byte)open.File!.Oplock), Is.All.Zero);
+        Assert.That(Host.Server.Opens.ListAll().Select(open => (byte)open.File!.Caching.Oplock), Is.All.Zero);
     }
 
     private SmbReply Acknowledge(SmbFileId file, byte level) =>

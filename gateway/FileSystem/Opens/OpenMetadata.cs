@@ -1,0 +1,44 @@
+namespace Gateway.FileSystem.Opens;
+
+/// <summary>Reads and sets attributes through an open. Those of a stream are its file's, except for the size.</summary>
+public readonly struct OpenMetadata(Open open)
+{
+    /// <summary>The attributes of the file, with the size of the open content.</summary>
+    public async ValueTask<AttributesResult> GetAsync(CancellationToken cancellation = default)
+    {
+        var file = await open.Tree.Attributes.GetAsync(open.File, cancellation);
+        if (file.Status != FileStatus.Ok || (!open.IsStream && open.Content.ReservedBytes == 0)) return file;
+
+        var content = open.IsStream ? await open.Tree.Attributes.GetAsync(open.Inode, cancellation) : file;
+        if (content.Status != FileStatus.Ok) return content;
+
+        var (size, used) = (content.Attributes.Size, content.Attributes.Used);
+        return new AttributesResult(
+            FileStatus.Ok,
+            file.Attributes with { Size = size, Used = used, IsStream = open.IsStream, ReservedBytes = open.Content.ReservedBytes });
+    }
+
+    /// <summary>
+    /// Sets attributes of the file, and the size of the content. A write time that the client sets is frozen until the last open is
+    /// closed (MS-FSA 2.1.5.14.2, UserSetModifyTime).
+    /// </summary>
+    public async ValueTask<FileStatus> SetAsync(AttributeChanges changes, CancellationToken cancellation = default)
+    {
+        if (changes.Size is { } size)
+        {
+            var truncated = await open.Data.TruncateAsync(size, cancellation);
+            changes = changes with { Size = null };
+            if (truncated != FileStatus.Ok || changes == default) return truncated;
+        }
+
+        if (changes.ModifyTime.Kind == TimeChangeKind.ClientTime) open.Times.KeepWriteTime(true);
+        var result = await open.Tree.Attributes.SetAsync(
+            open.File, changes, null, open.Caller, null, DataAccess.CheckedAtOpen, cancellation);
+        open.Times.ShowWriteTime();
+        if (result.Status == FileStatus.Ok) open.Table.BreakDirectory(open.Directory, open);
+        return result.Status;
+    }
+
+    /// <summary>Null when the file no longer exists.</summary>
+    internal Timestamp? ReadBirthTime() => open.Tree.View.TryDescribe(open.File, out var file) ? file.BirthTime : null;
+}

@@ -1,0 +1,172 @@
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Opens;
+
+/// <summary>Keeps the row of a persistent open current, and waits for its client after a disconnect or a takeover.</summary>
+/// <remarks>The state changes under the lock of the opened file.</remarks>
+public sealed class OpenPersistence
+{
+    private readonly Open _open;
+    private bool _isChanged;
+    private bool _isWaiting;
+    private ITimer? _timeout;
+
+    private OpenPersistence(Open open, PersistentGrant grant)
+    {
+        _open = open;
+        Grant = grant;
+        Content.File.PersistentOpens++;
+    }
+
+    public PersistentGrant Grant { get; }
+
+    private OpenedContent Content => _open.Content;
+
+    /// <summary>
+    /// The client is disconnected. Requests that conflict with its caching wait until it reconnects, or until the grant times out. Then
+    /// the open is closed and its holder is notified.
+    /// </summary>
+    public void Suspend()
+    {
+        lock (Content.Sync)
+        {
+            if (_isWaiting || _open.IsClosed) return;
+
+            StartWaiting();
+            _open.Caching.Suspend();
+            Content.Signal();
+        }
+    }
+
+    /// <summary>The client has reconnected: requests that wait for its caching break it now. False if the open no longer waits.</summary>
+    /// <param name="holder">Must be connected already.</param>
+    /// <param name="token">A token of the same user as before.</param>
+    /// <param name="lease">The state to report to the client, before any break that begins now.</param>
+    public bool TryResume(IOpenHolder holder, SecurityToken token, out LeaseView? lease)
+    {
+        lease = null;
+        lock (Content.Sync)
+        {
+            if (!_isWaiting) return false;
+
+            StopWaiting();
+            _open.Bind(holder, token);
+            lease = _open.Caching.Lease?.View;
+            Content.Signal();
+            return true;
+        }
+    }
+
+    /// <summary>Makes a new open persistent if that is requested and possible. Under the lock, before caching is granted.</summary>
+    internal static void Begin(Open open, PersistentGrant? grant)
+    {
+        if (grant is null || open.IsDirectory || !open.Table.TryCountPersistent(open)) return;
+
+        open.Persistence = new OpenPersistence(open, grant);
+        open.Persistence.NoteChange();
+    }
+
+    /// <summary>Recreates an open of an earlier epoch from its row, without its locks and caching. Under the lock.</summary>
+    internal static Open Restore(OpenedContent content, OpenedName name, OpenRecord record, SecurityToken token)
+    {
+        var request = new OpenRequest
+        {
+            Root = record.Root,
+            Path = [],
+            Stream = record.Stream,
+            Access = record.Access,
+            Share = record.Share,
+            Disposition = OpenDisposition.Open,
+            Options = record.Options,
+            Token = token,
+            Client = record.Client,
+            Holder = AbsentHolder.Instance,
+        };
+        var open = new Open(content, name, request, record.Type, record.Access) { Action = record.Action };
+        open.Persistence = new OpenPersistence(open, record.Grant);
+        return open;
+    }
+
+    /// <summary>Starts the time in which the client may reconnect. Under the lock.</summary>
+    internal void StartWaiting()
+    {
+        _isWaiting = true;
+        _timeout = Content.Table.StartTimer(Grant.Timeout, () => _ = ExpireAsync());
+    }
+
+    /// <summary>Under the lock. If the volume is being closed, its next owner gives the client the full time again.</summary>
+    internal void StopWaiting()
+    {
+        _isWaiting = false;
+        _timeout?.Dispose();
+        _timeout = null;
+    }
+
+    /// <summary>The open is being closed. Under the lock.</summary>
+    internal void Detach()
+    {
+        Content.File.PersistentOpens--;
+        StopWaiting();
+    }
+
+    /// <summary>Marks the row as outdated. Under the lock.</summary>
+    internal void NoteChange()
+    {
+        _isChanged = true;
+        Content.File.IsChanged = true;
+    }
+
+    /// <summary>Writes the row if it is outdated. Under the lock, in a mutation.</summary>
+    internal void RecordChange(MutationContext rows)
+    {
+        if (!_isChanged) return;
+
+        _isChanged = false;
+        OpenRows.Put(rows, Describe());
+    }
+
+    /// <summary>Deletes the rows of a detached open, and that of its lease unless another persistent open has it.</summary>
+    internal void Erase(MutationContext rows)
+    {
+        OpenRows.Delete(rows, Grant.Id);
+        if (_open.Caching.Lease is { } lease && Content.Table.FindLease(lease.Client, lease.Key) is not { IsRecorded: true })
+            OpenRows.DeleteLease(rows, lease.Client, lease.Key);
+    }
+
+    private OpenRecord Describe() => new()
+    {
+        Grant = Grant,
+        Type = _open.Type,
+        Action = _open.Action,
+        Oplock = _open.Caching.Oplock,
+        LeaseKey = _open.Caching.Lease?.Key ?? Guid.Empty,
+        Share = _open.Share,
+        Access = _open.Access,
+        Options = _open.Options,
+        DeletePending = _open.Deletion.IsPending,
+        Uid = _open.Token.Caller.Uid,
+        Gid = _open.Token.Caller.Gid,
+        File = _open.File,
+        Content = _open.Inode,
+        Root = _open.Root,
+        Directory = _open.Directory,
+        Name = _open.OpenedName.Place.Name,
+        Stream = _open.StreamName.ToArray(),
+        Client = _open.Client,
+    };
+
+    private async Task ExpireAsync()
+    {
+        lock (Content.Sync)
+        {
+            if (!_isWaiting) return;
+
+            StopWaiting();
+        }
+
+        await _open.CloseAsync();
+        _open.Holder.Closed(_open);
+    }
+}
