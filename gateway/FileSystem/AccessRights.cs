@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem;
 
-/// <summary>Rights to ask for and to be granted (the bits of RFC 1813 §3.3.4).</summary>
+/// <summary>Requested or granted rights (the bits of RFC 1813 §3.3.4).</summary>
 [Flags]
 public enum AccessRights : uint
 {
@@ -28,7 +28,7 @@ public enum AccessRights : uint
 /// <summary>How a data operation checks the mode bits.</summary>
 public enum DataAccess
 {
-    /// <summary>The bits decide.</summary>
+    /// <summary>The mode bits decide.</summary>
     ByMode,
 
     /// <summary>
@@ -37,6 +37,6 @@ public enum DataAccess
     /// </summary>
     OwnerOverride,
 
-    /// <summary>The caller holds an open that was checked when it was made.</summary>
+    /// <summary>The caller holds an open whose rights were checked when it was created.</summary>
     CheckedAtOpen,
 }

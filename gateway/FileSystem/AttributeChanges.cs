@@ -6,28 +6,26 @@ namespace Gateway.FileSystem;
 /// </summary>
 public readonly record struct AttributeChanges
 {
-    /// <summary>Permission bits; others than 07777 are ignored.</summary>
+    /// <summary>Permission bits; bits outside 07777 are ignored.</summary>
     public uint? Mode { get; init; }
 
     public uint? Uid { get; init; }
 
     public uint? Gid { get; init; }
 
-    /// <summary>New size of a regular file in bytes: cuts, or extends by a hole.</summary>
+    /// <summary>New size of a regular file in bytes: truncates it, or extends it by a hole.</summary>
     public long? Size { get; init; }
 
     public TimeChange AccessTime { get; init; }
 
     public TimeChange ModifyTime { get; init; }
 
-    /// <summary>All DOS attributes; null leaves them.</summary>
+    /// <summary>All DOS attributes; null leaves them unchanged.</summary>
     public DosAttributes? Dos { get; init; }
 
     public TimeChange BirthTime { get; init; }
 
-    /// <summary>
-    /// What clients of protocols in which it can be set are told as the change time, until the next change.
-    /// </summary>
+    /// <summary>The change time reported over protocols that can set it (SMB), until the next change.</summary>
     public Timestamp? DeclaredChangeTime { get; init; }
 }
 

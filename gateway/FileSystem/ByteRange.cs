@@ -6,7 +6,7 @@ public readonly record struct ByteRange(long Start, long Length)
     public long End => Start + Length;
 }
 
-/// <param name="Status">Ok, Stale, Unavailable, or InvalidArgument for what has no content.</param>
-/// <param name="Ranges">In order, never touching each other.</param>
-/// <param name="IsCut">There are more than were asked for.</param>
+/// <param name="Status">Ok, Stale, Unavailable, or InvalidArgument for an inode without content.</param>
+/// <param name="Ranges">Sorted, and never adjacent.</param>
+/// <param name="IsCut">There are more ranges than were requested.</param>
 public readonly record struct AllocatedRangesResult(FileStatus Status, IReadOnlyList<ByteRange> Ranges, bool IsCut);

@@ -1,12 +1,12 @@
 namespace Gateway.FileSystem;
 
-/// <summary>Who asks, after the protocol has squashed or mapped the identity. Uid 0 may do everything.</summary>
+/// <summary>The identity of a request, after the protocol has squashed or mapped it. Uid 0 may do everything.</summary>
 public readonly struct Caller(uint uid, uint gid, ReadOnlyMemory<uint> groups = default)
 {
     /// <summary>Supplementary groups beyond this are ignored.</summary>
     public const int GroupsMax = 1024;
 
-    /// <summary>The user and the group of those who did not prove who they are.</summary>
+    /// <summary>The uid and gid of unauthenticated users.</summary>
     public const uint Nobody = 65534;
 
     public uint Uid { get; } = uid;
@@ -16,8 +16,8 @@ public readonly struct Caller(uint uid, uint gid, ReadOnlyMemory<uint> groups = 
     public ReadOnlyMemory<uint> Groups { get; } = groups.Length <= GroupsMax ? groups : groups[..GroupsMax];
 
     /// <summary>
-    /// Rights were checked when the open was made that the caller acts through: mode bits and ownership are not asked
-    /// again, but what is made belongs to the caller.
+    /// The caller acts through an open whose rights were already checked. Mode bits and ownership are not checked again, but new inodes
+    /// still belong to the caller.
     /// </summary>
     public bool IsTrusted { get; init; }
 
@@ -32,7 +32,7 @@ public readonly struct Caller(uint uid, uint gid, ReadOnlyMemory<uint> groups = 
     /// <summary>The caller's open freezes the change time that SMB clients see.</summary>
     internal bool KeepsDeclared => Through is { KeepsChangeTime: true };
 
-    /// <summary>May do everything.</summary>
+    /// <summary>Bypasses all permission checks.</summary>
     internal bool IsUnbound => IsRoot || IsTrusted;
 
     public static Caller Root => new(0, 0);

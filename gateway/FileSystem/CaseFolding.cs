@@ -3,12 +3,12 @@ using System.Text;
 namespace Gateway.FileSystem;
 
 /// <summary>
-/// Names without regard to case: two names are one to SMB when their folded forms are equal. Lower case is the folded
-/// form, as most names are written so already and then need no row of their own for it.
+/// Case-insensitive comparison: SMB treats two names as the same when their folded forms are equal. The folded form is lower case, because
+/// most names are in lower case already and then need no extra row.
 /// </summary>
 /// <remarks>
-/// Works on UTF-8. Bytes that are no UTF-8, and characters beyond the BMP, fold to themselves. Folding again changes
-/// nothing. The result is stored in rows: it must never change.
+/// Works on UTF-8. Invalid bytes and characters beyond the BMP fold to themselves. Folding is idempotent. The result is stored in rows, so
+/// the mapping must never change.
 /// </remarks>
 public static class CaseFolding
 {
@@ -59,7 +59,7 @@ public static class CaseFolding
         return buffer[..length];
     }
 
-    /// <summary>True when two names are one without regard to case.</summary>
+    /// <summary>True when two names are equal, ignoring case.</summary>
     public static bool AreEqual(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
     {
         Span<byte> oneBuffer = stackalloc byte[FoldedBytesMax];
@@ -67,7 +67,7 @@ public static class CaseFolding
         return Fold(one, oneBuffer).SequenceEqual(Fold(other, otherBuffer));
     }
 
-    /// <summary>Index of the first byte that may not be folded already; -1 when all are.</summary>
+    /// <summary>Index of the first byte that may need folding; -1 when there is none.</summary>
     private static int FirstUnsure(ReadOnlySpan<byte> name)
     {
         var upper = name.IndexOfAnyInRange((byte)'A', (byte)'Z');

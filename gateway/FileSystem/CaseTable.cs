@@ -1,16 +1,15 @@
 namespace Gateway.FileSystem;
 
-/// <summary>Which characters are lower case of which: what <see cref="CaseFolding"/> is made of.</summary>
+/// <summary>The mapping to lower case that <see cref="CaseFolding"/> uses.</summary>
 /// <remarks>
-/// The simple one-to-one mappings of Unicode 16 within the BMP, written down rather than asked of the runtime: folded
-/// names are stored, so a newer runtime must not fold them otherwise. A character folds to its lower case when the
-/// two are each other's; beside those only the final sigma folds to the other one, as in NTFS's table.
-/// What is merely compatible stays what it is: the dotless ı and İ, the long ſ, the micro sign, ẞ, the signs for
-/// ohm, kelvin and ångström, the combining iota.
+/// The simple one-to-one mappings of Unicode 16 within the BMP. They are listed here and not taken from the runtime: folded names are
+/// stored, so a newer runtime must not fold them differently. A character folds to its lower case when the two map to each other. The only
+/// addition is the final sigma, which folds to the ordinary one, as in the table of NTFS. Characters that are merely compatible are not
+/// folded: the dotless ı and İ, the long ſ, the micro sign, ẞ, the signs for ohm, kelvin and ångström, the combining iota.
 /// </remarks>
 internal static class CaseTable
 {
-    /// <summary>First and last character, distance from one to the next, and what to add for the lower case.</summary>
+    /// <summary>First and last character, the step between characters, and the offset to the lower case.</summary>
     public static readonly (int First, int Last, int Step, int Delta)[] Runs =
     [
         (0x0041, 0x005A, 1, 32), (0x00C0, 0x00D6, 1, 32), (0x00D8, 0x00DE, 1, 32), (0x0100, 0x012E, 2, 1),

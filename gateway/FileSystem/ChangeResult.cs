@@ -5,23 +5,18 @@ namespace Gateway.FileSystem;
 /// the operation failed.
 /// </summary>
 /// <remarks>
-/// When <see cref="RecordedReply.IsReplayed"/> is set the operation was done before; then only the recorded bytes
-/// count.
+/// When <see cref="RecordedReply.IsReplayed"/> is set, the operation was done earlier and only the recorded bytes are valid.
 /// </remarks>
 public sealed class ChangeResult
 {
     public required FileStatus Status { get; init; }
 
-    /// <summary>
-    /// The inode made, set, linked or removed. For a removed inode <c>After</c> is null when it is gone.
-    /// </summary>
+    /// <summary>The inode that was created, changed, linked or removed. <c>After</c> is null when it no longer exists.</summary>
     public InodeChange Inode { get; init; }
 
-    /// <summary>The directory changed; for a rename the one the entry left.</summary>
+    /// <summary>The directory that changed; for a rename, the source directory.</summary>
     public InodeChange Directory { get; init; }
 
-    /// <summary>
-    /// Rename only: the directory the entry went to. Equal to <see cref="Directory"/> when it is the same.
-    /// </summary>
+    /// <summary>Rename only: the target directory. Equal to <see cref="Directory"/> for a rename within one directory.</summary>
     public InodeChange TargetDirectory { get; init; }
 }

@@ -1,8 +1,8 @@
 namespace Gateway.FileSystem;
 
 /// <summary>
-/// Attributes that DOS and Windows keep with a file (MS-FSCC 2.6), as far as they are settable. The numbers are stored
-/// in rows. NFS does not see them and they bind nobody by themselves.
+/// The settable file attributes of DOS and Windows (MS-FSCC 2.6). The numbers are stored in rows. NFS does not see them, and they restrict
+/// nothing by themselves.
 /// </summary>
 [Flags]
 public enum DosAttributes : ushort
@@ -16,11 +16,11 @@ public enum DosAttributes : ushort
     Archive = 0x20,
     Temporary = 0x100,
 
-    /// <summary>The client wants holes to be kept; the volume keeps them anyway.</summary>
+    /// <summary>The client asked for a sparse file. The volume keeps holes in any case.</summary>
     Sparse = 0x200,
     Offline = 0x1000,
     NotContentIndexed = 0x2000,
 
-    /// <summary>The client wants checksums; the volume has them anyway.</summary>
+    /// <summary>The client asked for checksums. The volume has them in any case.</summary>
     Integrity = 0x8000,
 }

@@ -1,11 +1,11 @@
 namespace Gateway.FileSystem;
 
-/// <summary>The numbers by which clients tell files apart.</summary>
+/// <summary>The file ids that clients see.</summary>
 internal static class FileIds
 {
     private const ulong HistoryBit = 1UL << 63;
 
-    /// <summary>The inode number, or, of an inode of the past, one that looks random and is above all inode numbers.</summary>
+    /// <summary>The inode number. For an inode in history, a pseudo-random number above all inode numbers.</summary>
     public static ulong Of(ulong inode, ulong historyKey)
     {
         if (historyKey == 0) return inode;

@@ -1,11 +1,9 @@
 namespace Gateway.FileSystem;
 
-/// <summary>
-/// Outcome of a file system operation, in no protocol's words. Each protocol translates it in one place.
-/// </summary>
+/// <summary>The protocol-neutral outcome of a file system operation. Each protocol translates it in one place.</summary>
 public enum FileStatus
 {
-    /// <summary>Done; every change that is answered as stable is durable on a majority.</summary>
+    /// <summary>Success. Every change that is reported as stable is durable on a majority.</summary>
     Ok,
 
     /// <summary>EPERM: only the owner or root may do this.</summary>
@@ -17,7 +15,7 @@ public enum FileStatus
     /// <summary>EIO: no replica has an intact copy of the data.</summary>
     InputOutput,
 
-    /// <summary>EACCES: the mode bits refuse it.</summary>
+    /// <summary>EACCES: the permissions deny it.</summary>
     AccessDenied,
 
     /// <summary>EEXIST.</summary>
@@ -29,10 +27,10 @@ public enum FileStatus
     /// <summary>EISDIR.</summary>
     IsDirectory,
 
-    /// <summary>EROFS: the past cannot be changed.</summary>
+    /// <summary>EROFS: history is read-only.</summary>
     ReadOnly,
 
-    /// <summary>EINVAL: an argument that this kind of inode cannot take.</summary>
+    /// <summary>EINVAL: an argument is invalid for this type of inode.</summary>
     InvalidArgument,
 
     /// <summary>EFBIG: beyond <see cref="FileSystemLimits.FileBytesMax"/>.</summary>
@@ -50,7 +48,7 @@ public enum FileStatus
     /// <summary>ENOTEMPTY.</summary>
     NotEmpty,
 
-    /// <summary>ESTALE: the inode is gone.</summary>
+    /// <summary>ESTALE: the inode no longer exists.</summary>
     Stale,
 
     /// <summary>The handle was not sealed by this volume.</summary>
@@ -59,70 +57,70 @@ public enum FileStatus
     /// <summary>The guard of a change did not match the inode's change time.</summary>
     GuardMismatch,
 
-    /// <summary>The cookie was never given out for this directory.</summary>
+    /// <summary>The cookie was never issued for this directory.</summary>
     BadCookie,
 
-    /// <summary>The inode is of a kind this operation does not know, e.g. a special file of unknown type.</summary>
+    /// <summary>The operation does not support this type of inode, e.g. a special file of unknown type.</summary>
     BadType,
 
     /// <summary>
-    /// No majority answers, or ownership of the volume was lost. The change may or may not have happened: the
-    /// caller answers "try again later", never a definite failure.
+    /// No majority responds, or ownership of the volume was lost. The change may or may not have happened: the protocol must reply "try
+    /// again later", never with a definite failure.
     /// </summary>
     Unavailable,
 
-    /// <summary>A conflicting lock or share reservation is held by somebody else.</summary>
+    /// <summary>Another owner holds a conflicting lock or share reservation.</summary>
     LockConflict,
 
     /// <summary>The lock request waits; its callback is called when it is granted.</summary>
     LockWaiting,
 
-    /// <summary>EDEADLK: the lock request would wait for an owner that waits for its own.</summary>
+    /// <summary>EDEADLK: the lock request would wait for an owner that waits for the requester.</summary>
     Deadlock,
 
-    /// <summary>The range passes the end of all offsets.</summary>
+    /// <summary>The range extends beyond the largest offset.</summary>
     InvalidLockRange,
 
-    /// <summary>The open has no lock of just this range.</summary>
+    /// <summary>The open has no lock of exactly this range.</summary>
     RangeNotLocked,
 
-    /// <summary>An acknowledgement of a break that nobody waits for.</summary>
+    /// <summary>An acknowledgement arrived while no break is in progress.</summary>
     NotBreaking,
 
-    /// <summary>An acknowledgement of a break that keeps more than was asked to be given up.</summary>
+    /// <summary>The acknowledgement of a break keeps more caching than the break allows.</summary>
     BreakRefused,
 
-    /// <summary>The right to see audit entries is not given to this caller.</summary>
+    /// <summary>The caller lacks the privilege to access audit entries.</summary>
     PrivilegeNotHeld,
 
-    /// <summary>The caller may not make that one the owner: neither itself nor one of its groups.</summary>
+    /// <summary>The caller may not assign this owner: it is neither the caller nor one of its groups.</summary>
     InvalidOwner,
 
-    /// <summary>The caller gave up waiting; nothing was changed.</summary>
+    /// <summary>The caller cancelled the wait; nothing was changed.</summary>
     Cancelled,
 
-    /// <summary>The open ended while its operation waited; nothing was changed.</summary>
+    /// <summary>The open was closed while its operation waited; nothing was changed.</summary>
     Closed,
 
     /// <summary>A limit on locks, waiters, shares or monitored hosts is reached (ENOLCK).</summary>
     LockLimit,
 
-    /// <summary>A directory on the way to the last name is missing.</summary>
+    /// <summary>An intermediate directory of the path does not exist.</summary>
     PathNotFound,
 
-    /// <summary>A symbolic link stands where a directory is needed; the client resolves it.</summary>
+    /// <summary>An intermediate component of the path is a symbolic link; the client resolves it.</summary>
     StoppedOnSymbolicLink,
 
-    /// <summary>The inode is no reparse point, that is, no symbolic link.</summary>
+    /// <summary>The inode is not a reparse point, that is, not a symbolic link.</summary>
     NotAReparsePoint,
 
-    /// <summary>An open does not share what is asked for.</summary>
+    /// <summary>The share mode of another open denies the requested access.</summary>
     SharingViolation,
 
-    /// <summary>The name goes with its last open; nobody may open it any more.</summary>
+    /// <summary>The name is removed with its last open, and can no longer be opened.</summary>
     DeletePending,
 
-    /// <summary>The read-only attribute forbids to remove it.</summary>
+    /// <summary>The read-only attribute prevents the deletion.</summary>
     CannotDelete,
 
     /// <summary>The limit on opens of the volume is reached.</summary>
@@ -134,7 +132,7 @@ public enum FileStatus
     /// <summary>The extended attributes of the inode would be larger than 64 KiB.</summary>
     ExtendedAttributesTooLarge,
 
-    /// <summary>The change would pass the quota of a user, a group or a directory.</summary>
+    /// <summary>The change would exceed the quota of a user, a group or a directory.</summary>
     QuotaExceeded,
 
     /// <summary>The inode cannot be moved or linked into another quota directory. Clients copy it instead.</summary>

@@ -7,7 +7,7 @@ public static class FileSystemLimits
 
     public const int NameBytesMax = 255;
 
-    /// <summary>PATH_MAX less the terminator.</summary>
+    /// <summary>PATH_MAX without the terminator.</summary>
     public const int SymbolicLinkBytesMax = 4095;
 
     /// <summary>Hard links of one file.</summary>
@@ -24,7 +24,7 @@ public static class FileSystemLimits
     /// <summary>Largest single read or write.</summary>
     public const int TransferBytesMax = 4 << 20;
 
-    /// <summary>Less is cheaper copied than shared: sharing leaves extents that every later read has to walk.</summary>
+    /// <summary>Smaller ranges are cheaper to copy than to share: sharing leaves extents that every later read has to walk.</summary>
     public const int CloneBytesMin = 64 << 10;
 
     /// <summary>Cookies of the entries "." and ".."; those of real entries follow and are never reused.</summary>

@@ -4,23 +4,22 @@ using System.Security.Cryptography;
 namespace Gateway.FileSystem;
 
 /// <summary>
-/// Makes and checks file handles: (volume, inode, generation) under a keyed MAC of the volume. The key is a row of the
-/// volume, so a handle is good on every gateway and across restarts, does not depend on the path that led to the
-/// inode, and cannot be forged.
+/// Creates and verifies file handles: (volume, inode, generation) under a keyed MAC. The key is a row of the volume, so a handle is valid
+/// on every gateway and across restarts, does not depend on the path to the inode, and cannot be forged.
 /// </summary>
 /// <remarks>
 /// <code>
 /// 0      1        4           20          28            32                    48
 /// | 0x01 | zero   | volume id | inode LE  | generation  | SipHash-2-4-128 of the rest |
 /// </code>
-/// The same inode always gives the same bytes: clients compare handles. Inodes of the past have longer ones (<c>HistorySeal</c>).
+/// The same inode always gives the same bytes: clients compare handles. Inodes in history have longer ones (<c>HistorySeal</c>).
 /// Thread-safe.
 /// </remarks>
 public class HandleSeal
 {
     public const int HandleBytes = 48;
 
-    /// <summary>The longest handle that NFS version 3 has (RFC 1813 §2.4), and that of an inode of the past.</summary>
+    /// <summary>The longest handle of NFS version 3 (RFC 1813 §2.4), and the length of a handle into history.</summary>
     public const int HandleBytesMax = 64;
 
     public const int KeyBytes = SipHash.KeyBytes;
@@ -42,7 +41,7 @@ public class HandleSeal
 
     private protected SipHash Hash { get; }
 
-    /// <summary>Reads the volume a handle claims to be of, to find its seal; proves nothing.</summary>
+    /// <summary>Reads the volume id of a handle, to find its seal. Does not verify the handle.</summary>
     public static bool TryReadVolume(ReadOnlySpan<byte> handle, out Guid volumeId)
     {
         volumeId = default;
@@ -81,8 +80,8 @@ public class HandleSeal
     }
 
     /// <summary>
-    /// Hides the tag at the end of a handle that its protocol has changed, and so protects that change too. A second call undoes the
-    /// first. The first byte must be that of no handle made here; otherwise the mask could be the tag of one.
+    /// Masks the tag at the end of a handle that a protocol has modified, which authenticates the modification too. A second call undoes
+    /// the first. The first byte must differ from that of all handles created here; otherwise the mask could be the tag of one.
     /// </summary>
     public void MaskTag(Span<byte> handle)
     {

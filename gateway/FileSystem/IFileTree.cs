@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem;
 
-/// <summary>A file system that a name can lead into: the present one of a volume, or one of its history.</summary>
+/// <summary>A file system that a name can lead into: the live tree of a volume, or a tree of its history.</summary>
 public interface IFileTree
 {
     InodeId Root { get; }

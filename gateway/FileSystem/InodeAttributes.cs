@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem;
 
-/// <summary>Attributes of an inode as POSIX knows them.</summary>
+/// <summary>The POSIX attributes of an inode.</summary>
 public readonly record struct InodeAttributes
 {
     public required InodeId Inode { get; init; }
@@ -22,7 +22,7 @@ public readonly record struct InodeAttributes
     /// <summary>Bytes occupied, holes not counted.</summary>
     public required long Used { get; init; }
 
-    /// <summary>Space that the content was asked to have while it is open; 0 when it was not.</summary>
+    /// <summary>The allocation size that was requested for the content while it is open; 0 if none was.</summary>
     public long ReservedBytes { get; init; }
 
     /// <summary>Only for block and character devices.</summary>
@@ -31,31 +31,28 @@ public readonly record struct InodeAttributes
     /// <summary>Constant per volume, the same on every gateway.</summary>
     public required ulong FileSystemId { get; init; }
 
-    /// <summary>Tells the inodes of one past time from those of others; 0 for the present.</summary>
+    /// <summary>Distinguishes the inodes of one point in time from those of others; 0 for the live tree.</summary>
     public ulong HistoryKey { get; init; }
 
     /// <summary>
-    /// Unique within the volume, the past included. With the same number there as now, programs would take a file of the past for the
-    /// present one.
+    /// Unique within the volume, including its history. With equal ids, programs would take an earlier version for the current file.
     /// </summary>
     public ulong FileId => FileIds.Of(Inode.Number, HistoryKey);
 
-    /// <summary>The file system of the inode, when its name leads into another one; null for the one in which the name is.</summary>
+    /// <summary>The file system of the inode, when its name leads into another one; otherwise null.</summary>
     public IFileTree? Into { get; init; }
 
     public required Timestamp AccessTime { get; init; }
 
     public required Timestamp ModifyTime { get; init; }
 
-    /// <summary>What clients with opens are shown in its place while writes through opens go on; null for itself.</summary>
+    /// <summary>The write time that clients with opens see while updates of it are held back; otherwise null.</summary>
     public Timestamp? HeldModifyTime { get; init; }
 
     /// <summary>Grows with every change of the inode, even within one clock tick.</summary>
     public required Timestamp ChangeTime { get; init; }
 
-    /// <summary>
-    /// What a client declared as the change time, while nothing changed since; for protocols in which it can be set.
-    /// </summary>
+    /// <summary>The change time that a client has set, until the next change. For protocols that can set it.</summary>
     public Timestamp? DeclaredChangeTime { get; init; }
 
     public required Timestamp BirthTime { get; init; }
@@ -63,15 +60,15 @@ public readonly record struct InodeAttributes
     public DosAttributes Dos { get; init; }
 
     /// <summary>
-    /// What the extended attributes take as OS/2 counts them (MS-FSCC 2.4.12): 0 when there are none, else 4 and for
-    /// each one 5 and the bytes of name and value.
+    /// The size of the extended attributes as OS/2 counts it (MS-FSCC 2.4.12): 0 when there are none, otherwise 4, plus 5 and the bytes of
+    /// name and value for each.
     /// </summary>
     public uint ExtendedAttributeBytes { get; init; }
 
     /// <summary>There are named streams.</summary>
     public bool HasStreams { get; init; }
 
-    /// <summary>A security descriptor is stored; otherwise mode and owner say all.</summary>
+    /// <summary>A security descriptor is stored; otherwise mode and owner determine it.</summary>
     public bool HasDescriptor { get; init; }
 
     /// <summary>A named stream: size and space are its own, the rest is its file's.</summary>
@@ -84,5 +81,5 @@ public readonly record struct DeviceNumber(uint Major, uint Minor);
 /// <summary>What weak cache consistency needs from before a change (RFC 1813 wcc_attr).</summary>
 public readonly record struct AttributesBefore(long Size, Timestamp ModifyTime, Timestamp ChangeTime);
 
-/// <summary>An inode around a change; either side is null when it is not known.</summary>
+/// <summary>The attributes of an inode before and after a change; either is null when it is not known.</summary>
 public readonly record struct InodeChange(AttributesBefore? Before, InodeAttributes? After);

@@ -1,8 +1,8 @@
 namespace Gateway.FileSystem;
 
 /// <summary>
-/// An inode of the volume: inode number (never reused within the volume) and the generation it was made with, so that a
-/// handle from before a restore to an older state does not reach a newer file.
+/// Identifies an inode: its number (never reused within the volume) and the generation in which it was created, so that a handle from
+/// before a restore to an older state does not reach a newer file.
 /// </summary>
 public readonly record struct InodeId(ulong Number, uint Generation)
 {

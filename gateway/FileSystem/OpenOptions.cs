@@ -30,7 +30,7 @@ public enum OpenOptions : uint
 
     RandomAccess = 0x800,
 
-    /// <summary>The inode is removed when its last open ends.</summary>
+    /// <summary>The inode is removed when its last open is closed.</summary>
     DeleteOnClose = 0x1000,
 
     OpenById = 0x2000,

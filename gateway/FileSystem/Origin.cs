@@ -5,6 +5,6 @@ namespace Gateway.FileSystem;
 /// <param name="User">Null if the protocol knows only a uid.</param>
 public sealed record Origin(string Protocol, string? User, string Address)
 {
-    /// <summary>An open that was restored after a takeover, and whose client has not come back.</summary>
+    /// <summary>For an open that was restored after a takeover, and whose client has not reconnected.</summary>
     public static Origin Unknown { get; } = new("", null, "");
 }

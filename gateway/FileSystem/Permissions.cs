@@ -11,13 +11,13 @@ internal static class Permissions
     public const uint Write = 2;
     public const uint Execute = 1;
 
-    /// <summary>Write permission of anybody.</summary>
+    /// <summary>The write bits of owner, group and others.</summary>
     public const uint AnyWrite = 0x92;
 
     private const uint GroupExecute = 0x8;
     public const uint AnyExecute = 0x49;
 
-    /// <summary>Writing, or giving away, takes set-user-id and set-group-id from a file.</summary>
+    /// <summary>A write or a change of owner clears set-user-id and set-group-id.</summary>
     public static ushort WithoutPrivileges(ushort mode) =>
         (ushort)(mode & ~(SetUid | ((mode & GroupExecute) != 0 ? SetGid : 0)));
 }

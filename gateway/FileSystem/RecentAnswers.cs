@@ -1,13 +1,12 @@
 namespace Gateway.FileSystem;
 
 /// <summary>
-/// What requests were answered that leave nothing behind by which a late copy would be known. Carried out after the client has
-/// had its answer, and has gone on, a copy would be a change that nobody asked for.
+/// Remembers the results of requests that leave no row by which a late duplicate could be recognized. Executing such a duplicate, after the
+/// client has had its reply and moved on, would make a change that nobody asked for.
 /// </summary>
 /// <remarks>
-/// In memory only. Whoever serves the volume next need not know, as nothing is carried out there that was sent before it opened
-/// the volume. The oldest go first, at <see cref="AnswersMax"/> and after <see cref="RecordedReply.TimeToLive"/>. For one
-/// thread at a time.
+/// In memory only. The next owner does not need it, because it executes nothing that was sent before it opened the volume. The oldest
+/// entries are evicted at <see cref="AnswersMax"/> and after <see cref="RecordedReply.TimeToLive"/>. Not thread-safe.
 /// </remarks>
 internal sealed class RecentAnswers<TAnswer>
     where TAnswer : struct
@@ -20,20 +19,20 @@ internal sealed class RecentAnswers<TAnswer>
     public int Count => _byAge.Count;
 
     /// <param name="request">Hash of client and request.</param>
-    /// <param name="clock">Nanoseconds, of one clock for all.</param>
+    /// <param name="clock">Nanoseconds; all calls use the same clock.</param>
     public TAnswer? Find(UInt128 request, long clock) =>
         _byRequest.TryGetValue(request, out var answered) && !RecordedReply.IsExpired(answered.Clock, clock) ? answered.Answer : null;
 
     /// <param name="request">Hash of client and request.</param>
-    /// <param name="clock">Nanoseconds, of one clock for all.</param>
-    /// <param name="answer">Not one that says "not now": such requests come again.</param>
+    /// <param name="clock">Nanoseconds; all calls use the same clock.</param>
+    /// <param name="answer">Never "try again later": such requests are retried.</param>
     public void Add(UInt128 request, long clock, TAnswer answer)
     {
         while (_byAge.TryPeek(out var oldest) && (_byAge.Count >= AnswersMax || RecordedReply.IsExpired(oldest.Clock, clock)))
         {
             _byAge.Dequeue();
 
-            // Answered again since the first was too old: that one counts.
+            // If the request was answered again after this entry expired, keep the newer entry.
             if (_byRequest.TryGetValue(oldest.Request, out var answered) && answered.Clock == oldest.Clock)
                 _byRequest.Remove(oldest.Request);
         }

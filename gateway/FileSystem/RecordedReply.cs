@@ -3,8 +3,8 @@ using System.Buffers;
 namespace Gateway.FileSystem;
 
 /// <summary>
-/// The reply of a request that must take effect exactly once. It becomes a row in the same mutation as the effect, so
-/// that a retransmission gets the first answer from any gateway, after any crash (quorum-protocol.md §12.1).
+/// The reply of a request that must take effect exactly once. It becomes a row in the same mutation as the effect, so that a retransmission
+/// gets the original reply from any gateway, after any crash (quorum-protocol.md §12.1).
 /// </summary>
 /// <remarks>
 /// Replies are kept for <see cref="TimeToLive"/>, at most <see cref="RepliesPerClientMax"/> per client and <see cref="RepliesMax"/> in
@@ -36,7 +36,7 @@ public abstract class RecordedReply
     /// <summary>The bytes of the reply, once the operation succeeded; empty when it failed.</summary>
     public ReadOnlyMemory<byte> Bytes { get; private set; }
 
-    /// <summary>True when the operation had been done before and <see cref="Bytes"/> is its first answer.</summary>
+    /// <summary>True when the operation had been done before and <see cref="Bytes"/> is the original reply.</summary>
     public bool IsReplayed { get; private set; }
 
     /// <summary>

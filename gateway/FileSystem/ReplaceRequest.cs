@@ -1,8 +1,8 @@
 namespace Gateway.FileSystem;
 
 /// <summary>
-/// What is left of a file that is overwritten or superseded (MS-FSA 2.1.5.1.2): its content, extended attributes and
-/// streams go, in one change; names, owner, birth time and descriptor stay.
+/// Overwrites or supersedes a file (MS-FSA 2.1.5.1.2). Its content, extended attributes and streams are removed in one change; names,
+/// owner, birth time and descriptor are kept.
 /// </summary>
 public sealed record ReplaceRequest
 {
@@ -12,6 +12,6 @@ public sealed record ReplaceRequest
 
     public IReadOnlyList<ExtendedAttribute> ExtendedAttributes { get; init; } = [];
 
-    /// <summary>Streams that stay, as somebody has them open.</summary>
+    /// <summary>Streams that are kept because they are open.</summary>
     public IReadOnlyCollection<InodeId> KeptStreams { get; init; } = [];
 }

@@ -18,9 +18,7 @@ public readonly record struct ReadLinkResult(
 /// </summary>
 public readonly record struct ReadResult(FileStatus Status, int Bytes, bool EndOfFile, InodeAttributes? Attributes);
 
-/// <summary>
-/// All bytes were taken, or none. <see cref="Stability"/> is what was reached, never less than asked for.
-/// </summary>
+/// <summary>All bytes were written, or none. <see cref="Stability"/> is the level reached, never less than requested.</summary>
 public readonly record struct WriteResult(
     FileStatus Status, int Bytes, WriteStability Stability, ulong Verifier, InodeChange File);
 
@@ -51,12 +49,12 @@ public enum WriteStability : byte
 /// <summary>What Create does with an existing name.</summary>
 public enum CreateMode : byte
 {
-    /// <summary>An existing regular file is taken, and cut when the changes say a size.</summary>
+    /// <summary>An existing regular file is used, and truncated if the changes include a size.</summary>
     Unchecked = 0,
 
     /// <summary>An existing name is refused.</summary>
     Guarded = 1,
 
-    /// <summary>An existing file made with the same verifier is the caller's own, retransmitted.</summary>
+    /// <summary>An existing file with the same verifier was created by an earlier transmission of this request.</summary>
     Exclusive = 2,
 }

@@ -4,8 +4,8 @@ namespace Gateway.FileSystem;
 /// A named stream (MS-FSA 2.1.1.5): an inode without a name in any directory, whose content is read and written like
 /// that of any file.
 /// </summary>
-/// <param name="Status">Ok, NoEntry, Exists, Stale, NameTooLong, TooManyStreams, or BadType for what has none.</param>
-/// <param name="Attributes">Size and space of the stream; times, owner and DOS attributes of its file.</param>
+/// <param name="Status">Ok, NoEntry, Exists, Stale, NameTooLong, TooManyStreams, or BadType for an inode that cannot have streams.</param>
+/// <param name="Attributes">The stream's own size and space; the times, owner and DOS attributes of its file.</param>
 /// <param name="ActualName">As it is stored.</param>
 public readonly record struct StreamResult(
     FileStatus Status, InodeAttributes Attributes, ReadOnlyMemory<byte> ActualName);

@@ -1,11 +1,11 @@
 namespace Gateway.FileSystem;
 
-/// <summary>The group of those who share a volume (ADR 11): that of its root, and of users who are not given another.</summary>
+/// <summary>The group of the users who share a volume (ADR 11): the group of its root, and the default group of new users.</summary>
 public static class TeamGroup
 {
     /// <summary>What Debian and Fedora call "users".</summary>
     public const uint Gid = 100;
 
-    /// <summary>Of the root of a new volume, 02775: what is made in it stays the group's.</summary>
+    /// <summary>The mode of a new volume's root, 02775: new files in it inherit the group.</summary>
     internal const ushort RootMode = 0x5FD;
 }

@@ -5,12 +5,12 @@ using Gateway.Replication.Rows;
 namespace Gateway.FileSystem.Access;
 
 /// <summary>
-/// Decides who may do what with an inode: by its POSIX lists or its descriptor when it has them, otherwise by its permission bits. Each
-/// of the three can also be shown as the others, so all clients see and set the same rights in their own form.
+/// Checks access to an inode: by its POSIX ACLs or its security descriptor if it has them, otherwise by its permission bits. Each of the
+/// three can be converted to the others, so all clients see and set the same rights in their own form.
 /// </summary>
 internal class InodeAccess(SidMap sids)
 {
-    /// <summary>How descriptors name the users and groups of the volume.</summary>
+    /// <summary>Maps the users and groups of the volume to SIDs.</summary>
     public SidMap Sids => sids;
 
     /// <summary>True when all of the wanted rwx bits are granted. Root may execute a file that has at least one execute bit.</summary>
@@ -37,7 +37,7 @@ internal class InodeAccess(SidMap sids)
             _ => Allows(rows, number, inode, caller, wanted),
         };
 
-    /// <summary>True when listings that leave out what their reader may not read show the inode.</summary>
+    /// <summary>True when access-based enumeration shows the inode to this user.</summary>
     public virtual bool AllowsReading(IRowReader rows, ulong number, in Inode inode, SecurityToken token)
     {
         if (token.IsAdministrator) return true;
@@ -47,8 +47,8 @@ internal class InodeAccess(SidMap sids)
     }
 
     /// <summary>
-    /// True when the user may look up names in a directory. Permission bits and POSIX lists cannot be bypassed: on Unix, a closed directory
-    /// is what protects the files in it.
+    /// True when the user may look up names in a directory. Permission bits and POSIX ACLs cannot be bypassed: on Unix, the permissions of
+    /// a directory protect the files in it.
     /// </summary>
     public virtual bool AllowsTraversal(IRowReader rows, ulong number, in Inode inode, SecurityToken token)
     {
@@ -58,17 +58,17 @@ internal class InodeAccess(SidMap sids)
             : Allows(rows, number, inode, token.Caller, Permissions.Execute);
     }
 
-    /// <summary>Takes away what is denied by more than the inode's own descriptor.</summary>
+    /// <summary>Removes the rights that are denied by something other than the inode's own descriptor.</summary>
     public virtual AccessMask Limit(IRowReader rows, ulong number, SecurityToken token, AccessMask rights) => rights;
 
-    /// <summary>To be called when a name has led to an inode. In the past, access depends on names too.</summary>
+    /// <summary>Call when a name has been resolved to an inode. In history, access depends on names too.</summary>
     public virtual void NoteName(IRowReader rows, ulong directory, ReadOnlySpan<byte> name, ulong number)
     {
     }
 
     /// <summary>
-    /// Whoever may write to a directory may remove or rename its entries. If the directory is sticky, or its descriptor does not grant
-    /// that, the caller must own the entry or the directory, or have the right to delete the entry.
+    /// A caller that may write to a directory may remove or rename its entries. If the directory is sticky, or its descriptor does not
+    /// grant that, the caller must own the entry or the directory, or have the right to delete the entry.
     /// </summary>
     public bool AllowsRemoval(
         IRowReader rows, ulong directory, in Inode above, ulong number, in Inode entry, in Caller caller)
@@ -102,7 +102,7 @@ internal class InodeAccess(SidMap sids)
     }
 
     /// <summary>
-    /// The stored descriptor of an inode, or one made from its lists or permission bits. For a stream, that of its file.
+    /// The stored descriptor of an inode, or one derived from its POSIX ACLs or permission bits. For a stream, that of its file.
     /// </summary>
     public SecurityDescriptor DescriptorOf(IRowReader rows, ulong number, in Inode inode)
     {
@@ -124,7 +124,7 @@ internal class InodeAccess(SidMap sids)
             : throw new InvalidDataException("A stored security descriptor is malformed.");
     }
 
-    /// <summary>The stored POSIX lists of an inode, or lists made from its descriptor or permission bits.</summary>
+    /// <summary>The stored POSIX ACLs of an inode, or ones derived from its descriptor or permission bits.</summary>
     public PosixLists ListsOf(IRowReader rows, ulong number, in Inode inode)
     {
         if ((inode.Flags & InodeFlags.HasPosixLists) != 0) return PosixListRows.Get(rows, number);
@@ -133,7 +133,7 @@ internal class InodeAccess(SidMap sids)
             : new PosixLists(PosixList.OfMode(inode.Mode), null);
     }
 
-    /// <summary>The default list for new inodes in a directory. Null when they get permission bits only.</summary>
+    /// <summary>The default ACL for new inodes in a directory. Null when they get permission bits only.</summary>
     public PosixList? DefaultOf(IRowReader rows, ulong number, in Inode directory) =>
         (directory.Flags & (InodeFlags.HasPosixLists | InodeFlags.HasDescriptor)) == 0 ? null : ListsOf(rows, number, directory).Default;
 

@@ -6,8 +6,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Access;
 
 /// <summary>
-/// The directories that are served by their path. Only root may make, move or remove a name on such a path: anybody else could put a
-/// directory of their own there, and read what others save in it. Thread-safe.
+/// The directories that shares and exports serve by path. Only root may create, move or remove a name on such a path: any other user could
+/// put their own directory there, and read what others save in it. Thread-safe.
 /// </summary>
 internal sealed class ServedRoots(IVolumeStore store)
 {
@@ -30,7 +30,7 @@ internal sealed class ServedRoots(IVolumeStore store)
         _reserved = new Reserved(names.ToFrozenSet(), paths.ToFrozenSet());
     }
 
-    /// <summary>True when the caller may not make, move or remove this name, whatever the permissions are.</summary>
+    /// <summary>True when the caller may not create, move or remove this name, whatever the permissions are.</summary>
     public bool Forbids(IRowReader rows, InodeId directory, ReadOnlySpan<byte> name, in Caller caller)
     {
         var reserved = _reserved;
@@ -66,7 +66,7 @@ internal sealed class ServedRoots(IVolumeStore store)
         return hash.ToHashCode();
     }
 
-    /// <param name="NameHashes">Of all names in the paths. They spare nearly every change the search for its path.</param>
+    /// <param name="NameHashes">Hashes of all names in the paths. With them, nearly no change needs to look up its path.</param>
     /// <param name="Paths">The served directories and those above them.</param>
     private sealed record Reserved(FrozenSet<int> NameHashes, FrozenSet<string> Paths);
 }

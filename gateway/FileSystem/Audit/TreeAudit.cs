@@ -3,28 +3,26 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Audit;
 
-/// <summary>Tells a listener who did what in a volume. Thread-safe, except where the sequencer is named.</summary>
-/// <param name="listener">Null if nobody listens.</param>
+/// <summary>Reports the operations in a volume to an audit listener. Thread-safe, except for members marked "Sequencer only".</summary>
+/// <param name="listener">Null if auditing is disabled.</param>
 internal sealed class TreeAudit(IVolumeStore store, AuditListener? listener, TimeProvider clock)
 {
     private const int DirectoriesMax = 1024;
     private const int RecentMax = 8192;
 
-    /// <summary>Reads or writes of one file by one person are told once in this time.</summary>
+    /// <summary>Reads or writes of one file by one user are reported once in this interval.</summary>
     private static readonly TimeSpan Repeat = TimeSpan.FromMinutes(10);
 
     private readonly Dictionary<ulong, string> _directories = [];
     private readonly Use?[] _recent = listener is null ? [] : new Use?[RecentMax];
     private ulong _epoch;
 
-    /// <summary>
-    /// Successes, refusals and unknown outcomes count. Programs cause other failures all the time, such as a missing name.
-    /// </summary>
+    /// <summary>Successes, refusals and unknown outcomes are audited. Other failures, such as a missing name, are routine.</summary>
     public static bool Counts(FileStatus status) => status
         is FileStatus.Ok or FileStatus.AccessDenied or FileStatus.NotPermitted or FileStatus.QuotaExceeded or FileStatus.NoSpace
         or FileStatus.Unavailable;
 
-    /// <summary>Sequencer only. The paths are found here, because a moment later the directories may be gone.</summary>
+    /// <summary>Sequencer only. The paths are resolved here, because the directories may be removed right afterwards.</summary>
     public AuditEvent? Describe(MutationContext rows, in AuditSubject subject, in Caller caller, FileStatus status)
     {
         if (listener is null || !Counts(status)) return null;
@@ -41,12 +39,12 @@ internal sealed class TreeAudit(IVolumeStore store, AuditListener? listener, Tim
 
     public void Tell(in AuditEvent audited) => listener?.OnAudit(audited);
 
-    /// <summary>Tells of a read or a write, unless the same was told a short time ago.</summary>
+    /// <summary>Reports a read or a write, unless the same one was reported recently.</summary>
     public void TellUse(AuditAction kind, InodeId inode, in Caller caller, FileStatus status)
     {
         if (listener is null || (kind == AuditAction.Read && !listener.WantsReads) || !Counts(status)) return;
 
-        // Two uses with the same slot only cause a repeated record.
+        // A collision of slots only causes a repeated record.
         var (origin, now) = (caller.Origin ?? Origin.Unknown, clock.GetTimestamp());
         var key = (kind, inode.Number, caller.Uid, origin, status);
         ref var last = ref _recent[key.GetHashCode() & (RecentMax - 1)];
@@ -57,7 +55,7 @@ internal sealed class TreeAudit(IVolumeStore store, AuditListener? listener, Tim
         listener.OnAudit(new AuditEvent(kind, origin, caller.Uid, new AuditPath(InodePath.Of(rows, inode.Number)), default, status));
     }
 
-    /// <summary>Tells of an open that was denied, as the act that it was meant for.</summary>
+    /// <summary>Reports a denied open as the operation that it was intended for.</summary>
     public void TellDenied(AuditAction kind, InodeId root, IReadOnlyList<ReadOnlyMemory<byte>> names, in Caller caller)
     {
         if (listener is null || (kind == AuditAction.Read && !listener.WantsReads)) return;

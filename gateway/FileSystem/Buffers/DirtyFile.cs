@@ -4,13 +4,13 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Buffers;
 
 /// <summary>
-/// What is written to one file and not yet durable, and for a while after: size and time linger, so that a reader
-/// whose snapshot is from before the last attach still sees them.
+/// The writes to one file that are not yet durable. Size and time are kept a while longer, so that a reader whose snapshot predates the
+/// last attach still sees them.
 /// </summary>
 /// <remarks>All members are guarded by <see cref="Sync"/>, which is never held across a wait.</remarks>
 internal sealed class DirtyFile(InodeId id)
 {
-    /// <summary>A change time from a clock that was ahead. The writes are later, although their time is less.</summary>
+    /// <summary>A change time from a clock that was ahead. The writes are later, although their time is lower.</summary>
     private long _superseded;
 
     public Lock Sync { get; } = new();
@@ -29,10 +29,10 @@ internal sealed class DirtyFile(InodeId id)
     /// <summary>Time of the last write.</summary>
     public long Time { get; private set; }
 
-    /// <summary>The epoch in which the writes were taken.</summary>
+    /// <summary>The epoch in which the writes were accepted.</summary>
     public ulong Epoch { get; set; }
 
-    /// <summary>Taken from the table; whoever still holds it looks again.</summary>
+    /// <summary>Removed from the table. A caller that still holds the entry must look it up again.</summary>
     public bool IsDead { get; set; }
 
     /// <summary>The file was removed: nothing of it needs to become durable.</summary>
@@ -41,11 +41,11 @@ internal sealed class DirtyFile(InodeId id)
     public bool IsDraining { get; set; }
 
     /// <summary>
-    /// Grows when a size or time was set: what a reader saw of the buffers before is not to be mixed with rows after.
+    /// Incremented when a size or time is set. A reader must not combine buffers from before that with rows from after it.
     /// </summary>
     public int Resets { get; private set; }
 
-    /// <summary>Not null while somebody works on the file alone.</summary>
+    /// <summary>Not null while one operation has exclusive use of the file.</summary>
     public TaskCompletionSource? Exclusive { get; set; }
 
     /// <summary>When the file was last used, by the monotonic clock.</summary>
@@ -53,10 +53,10 @@ internal sealed class DirtyFile(InodeId id)
 
     public int LastCapacity { get; set; }
 
-    /// <summary>A client has set the write time, and has the file open still: writes do not move it.</summary>
+    /// <summary>A client has set the write time and still has the file open: writes do not update it.</summary>
     public bool KeepsWriteTime { get; set; }
 
-    /// <summary>The last write left alone what clients are told as the change time.</summary>
+    /// <summary>The last write did not update the change time that SMB clients see.</summary>
     public bool KeepsDeclared { get; set; }
 
     public WriteBuffer? Open => Buffers.Count > 0 && !Buffers[^1].IsSealed ? Buffers[^1] : null;
@@ -74,7 +74,7 @@ internal sealed class DirtyFile(InodeId id)
         inode.Used = Math.Max(inode.Used, Math.Min(inode.Size, inode.Used + waiting));
     }
 
-    /// <summary>Takes note of a write: the time shown always changes.</summary>
+    /// <summary>Records a write. The reported time always changes.</summary>
     public void Note(long end, long now, long changeTime)
     {
         End = Math.Max(End, end);

@@ -56,7 +56,7 @@ internal sealed class DirtyFiles(IVolumeStore store, TimeProvider clock)
         lock (file.Sync) return file.Buffers.Count > 0 || file.Exclusive is not null;
     }
 
-    /// <summary>Like <see cref="IsBuffered"/>, but false for a flushed file that somebody works on alone.</summary>
+    /// <summary>Like <see cref="IsBuffered"/>, but false for a flushed file that is in exclusive use.</summary>
     public bool HasBuffers(ulong number)
     {
         if (!TryGet(number, out var file)) return false;

@@ -1,8 +1,6 @@
 namespace Gateway.FileSystem.Buffers;
 
-/// <summary>
-/// A bounded amount of memory, handed out first come, first served; takers wait when it is used up. Thread-safe.
-/// </summary>
+/// <summary>A memory budget, granted in order of arrival. Callers wait when it is exhausted. Thread-safe.</summary>
 internal sealed class WriteBudget(long bytesMax, TimeProvider clock)
 {
     private const int WaitersMax = 16384;
@@ -37,7 +35,7 @@ internal sealed class WriteBudget(long bytesMax, TimeProvider clock)
         }
     }
 
-    /// <summary>True when the bytes were taken; false when they did not come free within the patience.</summary>
+    /// <summary>True when the bytes were granted; false when they did not become free in time.</summary>
     public async ValueTask<bool> TakeAsync(long bytes, TimeSpan patience, CancellationToken cancellation)
     {
         var waiter = new Waiter(bytes);
@@ -62,7 +60,7 @@ internal sealed class WriteBudget(long bytesMax, TimeProvider clock)
         {
             lock (_sync)
             {
-                // Granted just now: the bytes are ours and are used.
+                // Granted at the last moment: the bytes are already counted as used.
                 if (!_waiters.Remove(waiter)) return true;
             }
 

@@ -4,8 +4,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Buffers;
 
 /// <summary>
-/// Written bytes of one file in order of arrival; full, or asked for, it becomes one slice. Guarded by the lock of its
-/// <see cref="DirtyFile"/>; sealed, bytes and fragments do not change any more.
+/// The bytes written to one file, in order of arrival. When it is full or flushed, it becomes one slice. Guarded by the lock of its
+/// <see cref="DirtyFile"/>. Once it is sealed, bytes and fragments no longer change.
 /// </summary>
 internal sealed class WriteBuffer(byte[] bytes, int capacity)
 {
@@ -23,21 +23,21 @@ internal sealed class WriteBuffer(byte[] bytes, int capacity)
 
     public bool IsSealed { get; private set; }
 
-    /// <summary>Sealed, and decided where it goes: into a slice, or into rows.</summary>
+    /// <summary>Sealed, and its destination is decided: a slice, or inline rows.</summary>
     public bool IsPlaced { get; set; }
 
     public bool ClearsPrivileges { get; set; }
 
-    /// <summary>All writes in it leave alone what clients are told as the change time.</summary>
+    /// <summary>No write in it updates the change time that SMB clients see.</summary>
     public bool KeepsDeclared { get; set; } = true;
 
-    /// <summary>Time of the last write in it, as it was shown.</summary>
+    /// <summary>The time of the last write in it, as reported to clients.</summary>
     public long Time { get; set; }
 
-    /// <summary>The slice being written; null until then, and for bytes few enough to ride in rows.</summary>
+    /// <summary>The slice write in progress; null before it starts, and for data small enough to be stored inline.</summary>
     public Task<SliceWriteResult>? Writing { get; set; }
 
-    /// <summary>It has a write whose caller was answered before the data was durable.</summary>
+    /// <summary>It contains a write that was acknowledged before the data was durable.</summary>
     public bool HasUnstable { get; set; }
 
     /// <summary>Completes with the outcome of the current attempt to make it durable.</summary>

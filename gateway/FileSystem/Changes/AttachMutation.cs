@@ -6,8 +6,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// Makes written bytes the content of a file, in place of what was there. The bytes are fragments of a durable slice, or inline
-/// in the rows. A write over very many extents takes several runs, each of them bounded.
+/// Attaches written bytes to a file, replacing the content of their ranges. The bytes are fragments of a durable slice, or inline in the
+/// rows. A write over very many extents takes several bounded runs.
 /// </summary>
 internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentList fragments) : Mutation
 {
@@ -37,15 +37,15 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
 
     public bool ClearsPrivileges { get; init; }
 
-    /// <summary>The change time that SMB clients are shown stays as it is.</summary>
+    /// <summary>Keeps the change time that SMB clients see.</summary>
     public bool KeepsDeclared { get; init; }
 
     public FileStatus Status { get; private set; }
 
-    /// <summary>True when all fragments are part of the file, or the write has failed for good.</summary>
+    /// <summary>True when all fragments are part of the file, or the write has failed permanently.</summary>
     public bool Done { get; private set; }
 
-    /// <summary>True when the space of an earlier cut must be freed first.</summary>
+    /// <summary>True when the space of an earlier truncation must be freed first.</summary>
     public bool MustReclaim { get; private set; }
 
     public InodeChange File { get; private set; }
@@ -71,7 +71,7 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
 
         if (_referenced && Slice is { } slice && !SystemRows.IsReferenced(context, slice.Id))
         {
-            // Others have overwritten all that the runs before attached, so the nodes free the slice.
+            // Other writes have replaced everything that the earlier runs attached, so the nodes free the slice.
             Status = FileStatus.Unavailable;
             Done = true;
             return;
@@ -177,7 +177,7 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
         _within = 0;
     }
 
-    /// <summary>The file is gone: discards the slice if no row has ever referred to it.</summary>
+    /// <summary>The file was deleted: discards the slice if no row has ever referred to it.</summary>
     private void Abandon(MutationContext context)
     {
         if (Slice is not { } slice || _referenced) return;

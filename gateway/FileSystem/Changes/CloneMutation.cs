@@ -6,8 +6,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// Gives a range of one file the content of a range of another file, or of the same one. Extents share their slices; inline bytes are
-/// copied. Each run continues where the last one ended, up to the limits of one mutation.
+/// Clones a range of one file into another file, or into the same one. Extents share their slices; inline bytes are copied. Each run
+/// continues where the last one ended, up to the limits of one mutation.
 /// </summary>
 internal sealed class CloneMutation(QuotaGuard quotas, InodeId source, long offset, InodeId target, long targetOffset, long length)
     : Mutation
@@ -22,14 +22,14 @@ internal sealed class CloneMutation(QuotaGuard quotas, InodeId source, long offs
 
     public InodeId Target => target;
 
-    /// <summary>The change time that SMB clients are shown stays as it is.</summary>
+    /// <summary>Keeps the change time that SMB clients see.</summary>
     public bool KeepsDeclared { get; init; }
 
     public FileStatus Status { get; private set; }
 
     public bool Done { get; private set; }
 
-    /// <summary>True when the space of an earlier cut of the target must be freed first.</summary>
+    /// <summary>True when the space of an earlier truncation of the target must be freed first.</summary>
     public bool MustReclaim { get; private set; }
 
     public override void Execute(MutationContext context)

@@ -7,8 +7,8 @@ namespace Gateway.FileSystem.Changes;
 internal static class ContentCut
 {
     /// <summary>
-    /// Cuts or extends. What is too much for one mutation is left to the background, and the file must not grow until
-    /// that is done. The caller puts the inode, and has seen to it that no cut of a growing file is under way.
+    /// Truncates or extends. Extents beyond the limit of one mutation are freed in the background, and the file must not grow until then.
+    /// The caller writes the inode, and ensures that no truncation of a growing file is in progress.
     /// </summary>
     public static void SetSize(MutationContext context, ulong number, ref Inode inode, long size)
     {

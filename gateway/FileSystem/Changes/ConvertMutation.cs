@@ -9,7 +9,7 @@ namespace Gateway.FileSystem.Changes;
 /// Turns an empty file or directory into a symbolic link, or a symbolic link into an empty file. SMB clients do this to an
 /// inode that they have open (MS-FSA 2.1.5.10.37, FSCTL_SET_REPARSE_POINT).
 /// </summary>
-/// <param name="target">The target of the link; null to make a file.</param>
+/// <param name="target">The target of the link; null to convert to a file.</param>
 internal sealed class ConvertMutation(VolumeContext volume, Caller caller, InodeId id, byte[]? target)
     : TreeMutation(volume, caller, null)
 {
@@ -47,7 +47,7 @@ internal sealed class ConvertMutation(VolumeContext volume, Caller caller, Inode
     }
 
     /// <summary>
-    /// Directory entries hold the type too. Of an inode with several names not all entries can be found, so it is refused.
+    /// Directory entries hold the type too. An inode with several names is refused, because not all its entries can be found.
     /// </summary>
     private FileStatus Rename(MutationContext context, in Inode inode)
     {

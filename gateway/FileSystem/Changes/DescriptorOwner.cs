@@ -2,10 +2,10 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Changes;
 
-/// <summary>What a descriptor means for those who see owner, group and permission bits only.</summary>
+/// <summary>The owner, group and permission bits that correspond to a descriptor.</summary>
 internal readonly record struct DescriptorOwner(uint Uid, uint Gid, uint Mode)
 {
-    /// <summary>An owner or group that is nobody known to POSIX leaves the one there is.</summary>
+    /// <summary>An owner or group SID without a POSIX id leaves the current one unchanged.</summary>
     public static DescriptorOwner Of(SecurityDescriptor descriptor, SidMap sids, uint uid, uint gid, bool directory)
     {
         if (descriptor.Owner is { } owner && sids.TryUser(owner, out var user)) uid = user;

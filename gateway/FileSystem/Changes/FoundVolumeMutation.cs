@@ -4,15 +4,15 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
-/// <summary>Reads the volume's identity; in a new volume makes it, and the root directory.</summary>
-/// <param name="owner">Uid whose the root directory is then.</param>
+/// <summary>Reads the volume's identity. In a new volume, creates it and the root directory.</summary>
+/// <param name="owner">The uid that owns a new root directory.</param>
 internal sealed class FoundVolumeMutation(uint owner) : Mutation
 {
     private readonly byte[] _secrets = RandomNumberGenerator.GetBytes(16 + HandleSeal.KeyBytes);
 
     public VolumeIdentity Identity { get; private set; } = new(Guid.Empty, new byte[HandleSeal.KeyBytes], 0);
 
-    /// <summary>A full volume must open, so that something can be removed.</summary>
+    /// <summary>A full volume must open, so that files can be removed.</summary>
     public override bool FreesSpace => true;
 
     public override void Execute(MutationContext context)

@@ -2,7 +2,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
-/// <summary>What reads and changes must ask of, or report to, the opens of their volume. Thread-safe.</summary>
+/// <summary>The opens of a volume, as reads and mutations need them. Thread-safe.</summary>
 internal interface IOpenFiles
 {
     /// <summary>The number of opens. While it is 0, there is nothing to yield.</summary>

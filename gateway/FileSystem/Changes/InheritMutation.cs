@@ -6,7 +6,7 @@ namespace Gateway.FileSystem.Changes;
 
 /// <summary>
 /// Gives a new file the owner, permissions, attributes and birth time of the file that it is about to replace. The caller must be allowed
-/// to write the old one, because the new content passes for its owner's.
+/// to write the old one, because the new content will belong to its owner.
 /// </summary>
 internal sealed class InheritMutation(VolumeContext volume, Caller caller, InodeId old, InodeId successor)
     : TreeMutation(volume, caller, null)
@@ -20,7 +20,7 @@ internal sealed class InheritMutation(VolumeContext volume, Caller caller, Inode
             return FileStatus.AccessDenied;
         if (!Volume.Quotas.Allows(context, to, to with { Uid = from.Uid, Gid = from.Gid })) return FileStatus.QuotaExceeded;
 
-        // New content must not run with the privileges that were given to the old one.
+        // New content must not run with the set-id privileges of the old content.
         to.Mode = (ushort)(from.Mode & PosixList.ModeBits);
         (to.Uid, to.Gid, to.BirthTime, to.Dos) = (from.Uid, from.Gid, from.BirthTime, from.Dos | DosAttributes.Archive);
         DescriptorRows.Delete(context, successor.Number, ref to);

@@ -4,14 +4,14 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
-/// <summary>The properties of an inode that is to be made, without its name.</summary>
+/// <summary>The properties of an inode that is to be created, without its name.</summary>
 internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
 {
     private const ushort FileModeDefault = 0x180;
     private const ushort DirectoryModeDefault = 0x1C0;
     private const ushort LinkMode = 0x1FF;
 
-    /// <summary>The directory's default list; null when the directory has none, or the inode does not inherit it.</summary>
+    /// <summary>The directory's default ACL; null when the directory has none, or the inode does not inherit it.</summary>
     private PosixList? _inherited;
 
     public InodeType Type => type;
@@ -25,16 +25,16 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
 
     public IReadOnlyList<ExtendedAttribute> ExtendedAttributes { get; init; } = [];
 
-    /// <summary>Name of a stream that is made with the inode; empty for none.</summary>
+    /// <summary>Name of a stream that is created with the inode; empty for none.</summary>
     public byte[] Stream { get; init; } = [];
 
-    /// <summary>Self-relative. The attributes agree with it.</summary>
+    /// <summary>Self-relative, and consistent with the attributes.</summary>
     public byte[]? Descriptor { get; init; }
 
     /// <summary>An inode without a mode of its own gets its permission bits from those of the directory.</summary>
     public bool InheritsMode { get; init; }
 
-    /// <summary>The inode for a place in a directory.</summary>
+    /// <summary>Builds the inode for this parent directory.</summary>
     public Inode In(MutationContext context, VolumeContext volume, ulong directory, in Inode parent, in Caller caller)
     {
         var clock = context.ClockNanoseconds;
@@ -68,7 +68,7 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
         return inode;
     }
 
-    /// <summary>Puts the rows of the inode. Its stream gets the next number.</summary>
+    /// <summary>Writes the rows of the inode. Its stream gets the next number.</summary>
     public void Put(MutationContext context, ulong number, ref Inode inode)
     {
         if (Stream.Length > 0) StreamRows.Make(context, number, ref inode, number + 1, Stream);
@@ -89,7 +89,7 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
 
         var mode = (ushort)((changes.Mode ?? ModeDefault(parent)) & Permissions.All);
 
-        // Only bits that the default list grants too (acl(5), object creation).
+        // Only bits that the default ACL grants too (acl(5), object creation).
         if (_inherited is not null) mode = (ushort)(mode & (_inherited.Mode | (Permissions.All & ~PosixList.ModeBits)));
         if (type == InodeType.Directory)
             return (ushort)(mode | (parent.Mode & Permissions.SetGid));

@@ -4,8 +4,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// Removes inodes with all that is theirs, within one mutation. What is too much for one mutation stays behind reclaim
-/// rows for the background.
+/// Removes inodes with all their rows, within one mutation. Work beyond the limit of one mutation is recorded in reclaim rows for the
+/// background.
 /// </summary>
 internal sealed class InodeRemoval(MutationContext context)
 {
@@ -35,7 +35,7 @@ internal sealed class InodeRemoval(MutationContext context)
         if (inode.IsFile) RemoveContent(number, ref inode);
     }
 
-    /// <summary>Removes a stream and its name; the caller looks after the flag of the file.</summary>
+    /// <summary>Removes a stream and its name. The caller updates the flag of the file.</summary>
     public void RemoveStream(ulong file, in StreamLink stream)
     {
         StreamRows.Delete(context, file, stream.Name);

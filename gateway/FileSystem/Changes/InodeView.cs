@@ -13,7 +13,7 @@ namespace Gateway.FileSystem.Changes;
 /// <param name="fileSystemId">The fsid of all inodes.</param>
 /// <param name="dirty">Written data that is not durable yet.</param>
 /// <param name="opens">Opens that hold write times back.</param>
-/// <param name="past">Null for the present.</param>
+/// <param name="past">Null for the live tree.</param>
 internal sealed class InodeView(IVolumeStore store, ulong fileSystemId, DirtyFiles dirty, IOpenFiles opens, IHistoricalView? past)
 {
     /// <summary>The fsid of all inodes.</summary>
@@ -42,7 +42,7 @@ internal sealed class InodeView(IVolumeStore store, ulong fileSystemId, DirtyFil
         return past is null ? attributes : attributes with { HistoryKey = past.Key };
     }
 
-    /// <summary>The number by which clients know an inode.</summary>
+    /// <summary>The file id that clients see.</summary>
     public ulong FileIdOf(ulong number) => past is null ? number : past.FileIdOf(number);
 
     /// <summary>False when the inode does not exist.</summary>
@@ -55,7 +55,7 @@ internal sealed class InodeView(IVolumeStore store, ulong fileSystemId, DirtyFil
         return found;
     }
 
-    /// <summary>The attributes of an inode that an operation leaves as it is; nothing when it does not exist.</summary>
+    /// <summary>The attributes of an inode that an operation does not change; empty when it does not exist.</summary>
     public InodeChange Unchanged(InodeId id)
     {
         using var rows = store.OpenSnapshot();
@@ -64,7 +64,7 @@ internal sealed class InodeView(IVolumeStore store, ulong fileSystemId, DirtyFil
             : default;
     }
 
-    /// <summary>The attributes before a change, with the present ones.</summary>
+    /// <summary>Pairs the attributes before a change with the current ones.</summary>
     public InodeChange Since(AttributesBefore? before, InodeId inode) =>
         new(before, TryDescribe(inode, out var attributes) ? attributes : null);
 }

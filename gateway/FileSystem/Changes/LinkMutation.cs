@@ -83,7 +83,7 @@ internal sealed class LinkMutation(
         return inode.Links >= Volume.LinksMax ? FileStatus.TooManyLinks : FileStatus.Ok;
     }
 
-    // While the volume is counted, the inodes may not say yet where they belong.
+    // While the volume is being counted, inodes may not have their final quota directory yet.
     private bool IsElsewhere(MutationContext context, in Inode inode)
     {
         var place = NameRows.TryGetOwn(context, id.Number, out var above, out _)

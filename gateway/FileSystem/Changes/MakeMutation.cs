@@ -7,9 +7,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
-/// <summary>
-/// Makes an inode of any type under a new name: CREATE, MKDIR, SYMLINK, MKNOD (RFC 1813 §3.3.8 to §3.3.11).
-/// </summary>
+/// <summary>Creates an inode of any type under a new name: CREATE, MKDIR, SYMLINK, MKNOD (RFC 1813 §3.3.8 to §3.3.11).</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "A new node meets every rule of the file system.")]
 internal sealed class MakeMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId directory, byte[] name, InodeDraft draft)

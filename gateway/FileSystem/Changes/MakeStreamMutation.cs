@@ -4,13 +4,13 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
-/// <summary>Makes a named stream. The status is Exists when the file has a stream of this name.</summary>
+/// <summary>Creates a named stream. The status is Exists when the file has a stream of this name.</summary>
 internal sealed class MakeStreamMutation(VolumeContext volume, Caller caller, InodeId file, byte[] name)
     : TreeMutation(volume, caller, null)
 {
     public InodeClaim? Claim { get; init; }
 
-    /// <summary>The stream that was made, or that existed.</summary>
+    /// <summary>The stream that was created, or that existed.</summary>
     public StreamResult Stream { get; private set; } = new(FileStatus.Stale, default, default);
 
     protected override ChangeResult Run(MutationContext context)

@@ -5,7 +5,9 @@ namespace Gateway.FileSystem.Changes;
 
 /// <summary>Runs the mutations of names and attributes, with the steps before and after each of them. Thread-safe.</summary>
 /// <param name="dropBuffers">Discards the buffered writes of a file that was removed.</param>
-/// <param name="redirect">Gets each mutation that the store refused. True if the client should look the name up again and retry.</param>
+/// <param name="redirect">
+/// Receives each mutation that the store refused. True if the client should look the name up again and retry.
+/// </param>
 internal sealed class MutationRunner(
     IVolumeStore store, VolumeContext volume, Action<ulong> dropBuffers, Func<TreeMutation, ValueTask<bool>> redirect)
 {
@@ -37,12 +39,12 @@ internal sealed class MutationRunner(
 
         foreach (var file in mutation.Destroyed) dropBuffers(file);
 
-        // If the last open ended before the mutation was committed, it could not remove the inode.
+        // If the last open was closed before the mutation was committed, it could not remove the inode.
         if (mutation.Unnamed is { } unnamed) await EndUnnamedAsync(unnamed);
         return mutation.Result;
     }
 
-    /// <summary>The answer to a request that is refused before it reaches the sequencer, with the attributes of the directory.</summary>
+    /// <summary>The result of a request that is refused before it reaches the sequencer, with the attributes of the directory.</summary>
     public ChangeResult Refuse(FileStatus status, InodeId directory)
     {
         var known = volume.View.Unchanged(directory);
@@ -50,8 +52,7 @@ internal sealed class MutationRunner(
     }
 
     /// <summary>
-    /// The last open of an inode ended: removes the inode when it has no name. To be called after the open has left the
-    /// table of opens.
+    /// The last open of an inode was closed: removes the inode if it has no name. Call after the open has left the table of opens.
     /// </summary>
     public async ValueTask EndUnnamedAsync(InodeId id)
     {

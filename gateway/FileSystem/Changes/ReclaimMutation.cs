@@ -5,12 +5,12 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// Frees a bounded part of what a removed or cut file left behind: extents, then locks. The file is listed in an
-/// <c>X</c> row until all is gone, so that the work goes on after a restart.
+/// Frees a bounded part of what a removed or truncated file left behind: extents, then locks. An <c>X</c> row lists the file until all is
+/// freed, so that the work continues after a restart.
 /// </summary>
 internal sealed class ReclaimMutation(ulong number) : Mutation
 {
-    /// <summary>A remove or truncate of no more extents frees them at once.</summary>
+    /// <summary>A remove or truncate of up to this many extents frees them at once.</summary>
     public const int ExtentsAtOnceMax = 256;
 
     private readonly List<Extent> _scratch = [];

@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Changes;
 /// </summary>
 internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> runs, SliceRef slice) : Mutation
 {
-    /// <summary>Extents that were put in place of others.</summary>
+    /// <summary>The number of new extents that replaced old ones.</summary>
     public int Replaced { get; private set; }
 
     public override void Execute(MutationContext context)
@@ -36,7 +36,9 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
         }
     }
 
-    /// <summary>Replaces what is still as it was copied; what was written again meanwhile splits the run.</summary>
+    /// <summary>
+    /// Replaces the extents that are unchanged since they were copied. A range that was rewritten meanwhile splits the run.
+    /// </summary>
     private void Replace(MutationContext context, ref Inode inode, RelocatedRun run)
     {
         for (var first = 0; first < run.Extents.Count;)
@@ -51,7 +53,7 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
     private bool IsUnchanged(MutationContext context, in Extent extent) =>
         ExtentRows.TryGet(context, id.Number, extent.End, out var present) && present == extent;
 
-    /// <summary>One extent of a slice gains nothing from being in another one.</summary>
+    /// <summary>Moving a single extent from one slice to another gains nothing.</summary>
     private static bool IsWorth(RelocatedRun run, int first, int count) =>
         count > 1 || (count == 1 && run.Extents[first].IsInline);
 
@@ -62,7 +64,7 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
         var end = run.Extents[first + count - 1].End;
         for (var i = first; i < first + count; i++)
         {
-            // The past gets the same bytes in the slice, so they are not kept a second time.
+            // History refers to the same bytes in the slice, so they are not stored twice.
             var extent = run.Extents[i];
             if (extent.IsInline && extent.Length > ExtentRows.InlineKeptBytes)
                 ExtentRows.KeepOldValue(context, id.Number, extent, slice, run.SliceOffset + (int)(extent.Start - run.Start), since);
@@ -81,7 +83,7 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
     }
 }
 
-/// <summary>Neighbouring extents that become one.</summary>
+/// <summary>Adjacent extents that are merged into one.</summary>
 internal sealed record RelocatedRun(IReadOnlyList<Extent> Extents, int SliceOffset)
 {
     public long Start => Extents[0].Start;

@@ -4,19 +4,19 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// Removes some entries of a directory without a name, and the directory when it is empty. Directories in it lose their names too, so each
-/// is removed by itself.
+/// Removes some entries of an unnamed directory, and the directory when it is empty. Its subdirectories become unnamed too, and are removed
+/// separately.
 /// </summary>
 internal sealed class RemoveDetachedMutation(VolumeContext volume, InodeId directory) : Mutation
 {
     private const int EntriesMax = 250;
 
-    /// <summary>Long access lists in tombstones, and files with many streams, must not make the mutation too large.</summary>
+    /// <summary>Long ACLs in tombstones, and files with many streams, must not make the mutation too large.</summary>
     private const int TombstoneBytesMax = 256 << 10;
 
     private const int FilesMax = 500;
 
-    /// <summary>True when the directory is gone.</summary>
+    /// <summary>True when the directory was removed.</summary>
     public bool Done { get; private set; }
 
     /// <summary>The files and streams that the last run has removed.</summary>

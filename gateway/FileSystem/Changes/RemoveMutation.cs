@@ -9,7 +9,7 @@ internal sealed class RemoveMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId directory, byte[] name, bool ofDirectory)
     : TreeMutation(volume, caller, reply)
 {
-    /// <summary>The inode that the name must lead to; it may be of any kind. Null accepts any inode of the right kind.</summary>
+    /// <summary>The inode that the name must refer to; it may be of any kind. Null accepts any inode of the right kind.</summary>
     public InodeId? Expected { get; init; }
 
     protected override AuditSubject? Subject => new(AuditAction.Remove, directory, name);

@@ -5,7 +5,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
-/// <summary>Removes a named stream if its name still leads to the expected one.</summary>
+/// <summary>Removes a named stream if its name still refers to the expected one.</summary>
 internal sealed class RemoveStreamMutation(VolumeContext volume, Caller caller, InodeId file, byte[] name, InodeId expected)
     : TreeMutation(volume, caller, null)
 {

@@ -13,7 +13,7 @@ internal sealed class RenameMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId from, byte[] fromName, InodeId to, byte[] toName)
     : TreeMutation(volume, caller, reply)
 {
-    /// <summary>The inode that the old name must lead to; null accepts any.</summary>
+    /// <summary>The inode that the old name must refer to; null accepts any.</summary>
     public InodeId? Expected { get; init; }
 
     /// <summary>An existing target is replaced.</summary>
@@ -104,9 +104,7 @@ internal sealed class RenameMutation(
         return isForbidden && !ChangesNothing() ? FileStatus.NotPermitted : FileStatus.Ok;
     }
 
-    /// <summary>
-    /// True when both names are equal. Also when both lead to the same file: POSIX demands that, Windows does not.
-    /// </summary>
+    /// <summary>True when both names are equal. Also when both refer to the same file: POSIX requires that, Windows does not.</summary>
     private bool ChangesNothing() =>
         (_sameDirectory && fromName.AsSpan().SequenceEqual(toName))
         || (_hasTarget && _targetLink.Inode == _link.Inode && Expected is null);
@@ -127,7 +125,7 @@ internal sealed class RenameMutation(
         return FileStatus.Ok;
     }
 
-    /// <summary>Only a single inode takes its charge along. A tree cannot be counted in one mutation.</summary>
+    /// <summary>Only a single inode can move between quotas: a tree cannot be counted in one mutation.</summary>
     private FileStatus CheckQuotas(MutationContext context)
     {
         if (!_moved.IsDirectory && _from.QuotaDirectory == _to.QuotaDirectory) return FileStatus.Ok;

@@ -7,9 +7,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>
-/// The recorded replies of a volume. Rows are the truth; the index in memory only finds them, is checked against them
-/// at every use, and is rebuilt from them whenever the epoch changes. Of what was refused there are no rows: <see
-/// cref="RecentAnswers{TAnswer}"/>.
+/// The recorded replies of a volume. The rows are authoritative. The index in memory only locates them, is checked against them at every
+/// use, and is rebuilt whenever the epoch changes. Refusals have no rows: see <see cref="RecentAnswers<TAnswer>"/>.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -42,8 +41,8 @@ internal sealed class ReplyTable(SipHash hash)
     public int Count => _byAge.Count;
 
     /// <summary>
-    /// True when the request was answered before. When it was done then, the reply holds the first answer, and the result says
-    /// no more than that.
+    /// True when the request was answered before. If it succeeded then, the reply holds the original bytes and the result has only a
+    /// status.
     /// </summary>
     public bool TryReplay(MutationContext rows, RecordedReply reply, [NotNullWhen(true)] out ChangeResult? answer)
     {
@@ -62,7 +61,7 @@ internal sealed class ReplyTable(SipHash hash)
         return answer is not null;
     }
 
-    /// <summary>Remembers that the request was refused, unless it was told to come again.</summary>
+    /// <summary>Remembers that the request was refused, unless the status asks the client to retry.</summary>
     public void Refuse(MutationContext rows, RecordedReply reply, FileStatus status)
     {
         if (status is FileStatus.Unavailable or FileStatus.LockConflict) return;
@@ -86,7 +85,7 @@ internal sealed class ReplyTable(SipHash hash)
         return true;
     }
 
-    /// <summary>Encodes the reply and puts it, and removes some that are too old or too many.</summary>
+    /// <summary>Encodes and stores the reply, and evicts a few replies that have expired or exceed the limits.</summary>
     public void Record(MutationContext rows, RecordedReply reply, ChangeResult result)
     {
         _encoder.ResetWrittenCount();
@@ -139,7 +138,7 @@ internal sealed class ReplyTable(SipHash hash)
         Span<byte> key = stackalloc byte[KeyBytesMax];
         rows.Delete(KeyOf(key, entry.Client, entry.Sequence));
 
-        // Ages grow in one order for all, so the oldest of all is also the oldest of its client.
+        // All replies age in the same order, so the oldest one overall is also the oldest of its client.
         var clientHash = HashOf(entry.Client, default);
         var own = _byClient[clientHash];
         own.Dequeue();
@@ -151,7 +150,7 @@ internal sealed class ReplyTable(SipHash hash)
         }
     }
 
-    // After the clock went back, replies count as given now: a retransmission may still come, and they must not stay for ever.
+    // After the clock went back, replies count as sent now: a retransmission may still arrive, and they must still expire.
     private void FollowClock(long now)
     {
         if (!RecordClock.IsAhead(_latestClock, now)) return;

@@ -7,14 +7,14 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
-/// <summary>SETATTR (RFC 1813 §3.3.2), with the rules of POSIX on who may set what.</summary>
+/// <summary>SETATTR (RFC 1813 §3.3.2), with the permission rules of POSIX.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Meets the rules of all attributes.")]
 internal sealed class SetAttributesMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId id, AttributeChanges changes, Timestamp? guard,
     DataAccess access)
     : TreeMutation(volume, caller, reply)
 {
-    /// <summary>True when the space of an earlier cut must be freed first. Nothing was changed then.</summary>
+    /// <summary>True when the space of an earlier truncation must be freed first. Nothing was changed then.</summary>
     public bool MustReclaim { get; private set; }
 
     /// <summary>The change makes the file smaller, so it is allowed when the nodes are full.</summary>
@@ -48,7 +48,7 @@ internal sealed class SetAttributesMutation(
         var (before, rights) = (inode.Before(), (inode.Uid, inode.Gid, inode.Mode));
         SetOwnerAndMode(context, ref inode);
 
-        // POSIX marks the change time after every chown and chmod, also after one to the present values.
+        // POSIX updates the change time after every chown and chmod, even if the values stay the same.
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
         if (changes.Size is { } size) SetSize(context, ref inode, size);
         if (changes.Dos is { } dos) inode.Dos = dos;
@@ -110,8 +110,8 @@ internal sealed class SetAttributesMutation(
     }
 
     /// <summary>
-    /// A descriptor goes when the owner, the group or the permission bits become different, because it would contradict them. It says
-    /// nothing about set-user-id and set-group-id. POSIX lists stay, because they contain the permission bits.
+    /// A descriptor is removed when the owner, the group or the permission bits change, because it would contradict them. Set-user-id and
+    /// set-group-id do not affect it. POSIX ACLs are kept, because they contain the permission bits.
     /// </summary>
     private void SetOwnerAndMode(MutationContext context, ref Inode inode)
     {
@@ -132,7 +132,7 @@ internal sealed class SetAttributesMutation(
         }
         else if (!inode.IsDirectory && (gives || (changes.Size is not null && !Caller.IsRoot)))
         {
-            // Also after a chown to the present owner: POSIX demands that unless the caller is root, and Linux does it for root too.
+            // Also after a chown to the current owner: POSIX requires that unless the caller is root, and Linux does it for root too.
             inode.Mode = Permissions.WithoutPrivileges(inode.Mode);
         }
     }

@@ -40,8 +40,8 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
     }
 
     /// <summary>
-    /// True when a client writes back the descriptor that was made from the permission bits or the POSIX lists. They stay then: a
-    /// descriptor cannot hold the mask of a list, nor every sticky bit.
+    /// True when a client writes back the descriptor that was derived from the permission bits or the POSIX ACLs. These are then kept: a
+    /// descriptor cannot express the mask of an ACL, nor every sticky bit.
     /// </summary>
     private bool IsWrittenBack(MutationContext context, in Inode inode) =>
         (inode.Flags & InodeFlags.HasDescriptor) == 0

@@ -7,7 +7,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
 
-/// <summary>Sets POSIX lists, and the permission bits to match them.</summary>
+/// <summary>Sets POSIX ACLs, and the permission bits to match them.</summary>
 internal sealed class SetPosixListsMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId id, PosixListChanges changes)
     : TreeMutation(volume, caller, reply)

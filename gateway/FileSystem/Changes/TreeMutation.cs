@@ -24,7 +24,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     public RecordedReply? Reply => reply;
 
-    /// <summary>For the audit trail; null if there is nothing to tell.</summary>
+    /// <summary>For the audit trail; null if there is nothing to report.</summary>
     public AuditEvent? AuditEvent { get; private set; }
 
     /// <summary>Inodes of the files and streams that the change removed.</summary>
@@ -33,16 +33,16 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     /// <summary>An inode that lost its last name while it was open.</summary>
     public InodeId? Unnamed { get; private set; }
 
-    /// <summary>Place of the change in the order of notices; 0 when nobody listens.</summary>
+    /// <summary>The sequence number of the change among the notifications; 0 when there is no listener.</summary>
     public ulong Place { get; private set; }
 
-    /// <summary>The notices to send once the change is durable.</summary>
+    /// <summary>The notifications to send once the change is durable.</summary>
     public IReadOnlyList<TreeChange> Told => _told ?? (IReadOnlyList<TreeChange>)[];
 
     /// <summary>Deletes the rows of a persistent open in the same journal entry, even if the change is refused.</summary>
     public Action<MutationContext>? EraseOpen { get; init; }
 
-    // A retransmission gets the first answer even when the store is full.
+    // A retransmission gets the original reply even when the store is full.
     public sealed override bool FreesSpace => reply is not null || Frees;
 
     public sealed override bool NeedsSpace => !Frees;
@@ -55,7 +55,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     protected VolumeContext Volume => volume;
 
-    /// <summary>True when the change time that SMB clients are shown must stay, because the client has asked for that.</summary>
+    /// <summary>True when the client has frozen the change time that SMB clients see.</summary>
     protected bool KeepsDeclared => caller.KeepsDeclared;
 
     /// <summary>False when another mutation completes the request and records the reply.</summary>
@@ -78,8 +78,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     }
 
     /// <summary>
-    /// To be called before the mutation runs: makes clients give up their caches of what it changes. Opens have done that
-    /// before they change anything.
+    /// Call before the mutation runs: breaks the caching of what it changes. Operations through an open have already done that.
     /// </summary>
     public ValueTask YieldAsync(CancellationToken cancellation) =>
         caller.IsTrusted ? ValueTask.CompletedTask : YieldAsync(volume.Opens, cancellation);
@@ -124,7 +123,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         Directory = inode.Type == 0 ? default : new InodeChange(inode.Before(), volume.View.Describe(directory.Number, inode)),
     };
 
-    /// <summary>Sets the times of a directory whose entries have changed, and puts it.</summary>
+    /// <summary>Updates the times of a directory whose entries have changed, and writes it.</summary>
     protected InodeChange PutChanged(MutationContext context, InodeId id, ref Inode directory, in AttributesBefore before)
     {
         directory.TouchContent(context.ClockNanoseconds);
@@ -133,8 +132,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     }
 
     /// <summary>
-    /// Takes one link from an inode. An inode without links is destroyed; if it is open, it stays without a name until the last
-    /// open ends.
+    /// Removes one link of an inode. An inode without links is destroyed; if it is open, it stays without a name until the last open is
+    /// closed.
     /// </summary>
     /// <param name="directory">With <paramref name="name"/>, the link.</param>
     /// <param name="isReplaced">Another inode gets the name.</param>
@@ -162,7 +161,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         Destroy(context, number, inode);
     }
 
-    /// <summary>Keeps what must outlast an inode that has lost its last name.</summary>
+    /// <summary>Saves the tombstone and the quota of an inode that has lost its last name.</summary>
     protected void Bury(MutationContext context, ulong number, in Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced)
     {
         var account = WaitingQuotas.AccountOf(context, number, inode);
@@ -174,7 +173,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     protected virtual string PathOfRemoved(MutationContext context, ulong number, ulong directory, ReadOnlySpan<byte> name) =>
         InodePath.Join(InodePath.Of(context, directory), name);
 
-    /// <summary>One for all that the mutation removes.</summary>
+    /// <summary>One instance serves everything that the mutation removes.</summary>
     protected InodeRemoval RemovalIn(MutationContext context) => _removal ??= new InodeRemoval(context);
 
     protected void Destroy(MutationContext context, ulong number, Inode inode)
@@ -191,19 +190,19 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         _destroyed = removal.Files;
     }
 
-    /// <summary>Reports a change of an inode by its youngest name.</summary>
+    /// <summary>Reports a change of an inode by its newest name.</summary>
     protected void TellChange(MutationContext context, InodeId id, in Inode inode, ChangedParts parts)
     {
         if (Place == 0 || parts == ChangedParts.None) return;
         if (ChangeNames.Describe(context, id.Number, inode, parts) is { } change) Tell(change);
     }
 
-    /// <summary>Adds a notice. To be called only while <see cref="IsTold"/>.</summary>
+    /// <summary>Adds a notification. Call only while <see cref="IsTold"/>.</summary>
     protected void Tell(TreeChange change) => (_told ??= []).Add(change);
 
     protected bool IsTold => Place != 0;
 
-    /// <summary>The notice of a changed name.</summary>
+    /// <summary>The notification of a changed name.</summary>
     protected static TreeChange OfName(
         TreeChangeKind kind, InodeId inode, InodeType type, InodeId directory, ReadOnlyMemory<byte> name) => new()
         {
@@ -215,7 +214,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
             Name = name,
         };
 
-    /// <summary>The notice of a removed name. To be made before the removal.</summary>
+    /// <summary>The notification of a removed name. Create it before the removal.</summary>
     protected static TreeChange OfRemoval(
         in NameLink link, in Inode inode, InodeId directory, ReadOnlyMemory<byte> name) =>
         OfName(TreeChangeKind.Removed, new InodeId(link.Inode, inode.Generation), inode.Type, directory, name) with

@@ -15,7 +15,7 @@ namespace Gateway.FileSystem.Changes;
 /// </remarks>
 internal static class UnnamedInodes
 {
-    /// <summary>Puts the inode.</summary>
+    /// <summary>Marks the inode as unnamed, and writes it.</summary>
     public static void Keep(MutationContext rows, ulong number, ref Inode inode)
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
@@ -26,7 +26,7 @@ internal static class UnnamedInodes
         InodeRows.Put(rows, number, inode);
     }
 
-    /// <summary>Numbers of those behind a number, in order.</summary>
+    /// <summary>The numbers of unnamed inodes above <paramref name="after"/>, in order.</summary>
     public static List<ulong> List(IRowReader rows, ulong after, int max)
     {
         var found = new List<ulong>();

@@ -16,7 +16,7 @@ internal sealed class VolumeContext(
     IVolumeStore store, VolumeIdentity identity, InodeAccess access, IOpenFiles opens, DirtyFiles dirty, TreeChanges notices, int linksMax,
     IHistoricalView? past)
 {
-    /// <summary>Makes the attributes of the answers.</summary>
+    /// <summary>Builds the attributes for results.</summary>
     public InodeView View { get; } = new(store, past?.FileSystemId ?? identity.FileSystemId, dirty, opens, past);
 
     public VolumeIdentity Identity => identity;
@@ -24,13 +24,13 @@ internal sealed class VolumeContext(
     /// <summary>Written data that is not durable yet.</summary>
     public DirtyFiles Dirty => dirty;
 
-    /// <summary>Who may do what.</summary>
+    /// <summary>The permission checks.</summary>
     public InodeAccess Access => access;
 
     /// <summary>Names that only root may change.</summary>
     public ServedRoots Roots { get; } = new(store);
 
-    /// <summary>False for the past, which cannot be changed.</summary>
+    /// <summary>False for history, which is read-only.</summary>
     public bool IsWritable => past is null;
 
     /// <summary>Open files outlive their last name, and persistent opens have rows that change with names.</summary>
@@ -39,7 +39,7 @@ internal sealed class VolumeContext(
     /// <summary>Reports changes to listeners.</summary>
     public TreeChanges Notices => notices;
 
-    /// <summary>Answers of requests that must take effect only once.</summary>
+    /// <summary>The replies to requests that must take effect only once.</summary>
     public ReplyTable Replies { get; } = new(new SipHash(identity.HandleKey));
 
     /// <summary>How many hard links a file may have.</summary>

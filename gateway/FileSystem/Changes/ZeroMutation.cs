@@ -10,7 +10,7 @@ internal sealed class ZeroMutation(InodeId id, long start, long end) : Mutation
 
     public override bool FreesSpace => true;
 
-    /// <summary>The change time that SMB clients are shown stays as it is.</summary>
+    /// <summary>Keeps the change time that SMB clients see.</summary>
     public bool KeepsDeclared { get; init; }
 
     public FileStatus Status { get; private set; }

@@ -5,12 +5,12 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Data;
 
 /// <summary>
-/// Access times by the rule of relatime: noted in memory, written by and by, many in one mutation. A read costs a
-/// look at the times it has read anyway. Thread-safe.
+/// Updates access times by the rule of relatime. They are collected in memory and written later, many in one mutation. A read only compares
+/// times that it has already loaded. Thread-safe.
 /// </summary>
 internal sealed class AccessTimes(IVolumeStore store, TimeProvider clock, TimeSpan delay, bool isOn)
 {
-    /// <summary>Inodes noted at most; more are not noted, which relatime allows.</summary>
+    /// <summary>The most pending updates. Further ones are dropped, which relatime allows.</summary>
     private const int NotedMax = 1 << 16;
 
     private const int PerMutationMax = 256;
@@ -45,11 +45,11 @@ internal sealed class AccessTimes(IVolumeStore store, TimeProvider clock, TimeSp
             batch.Clear();
         }
 
-        // Refused for lack of space or ownership: an access time is no promise.
+        // A failure for lack of space or ownership is ignored: access times are best effort.
         if (batch.Count > 0) await store.ExecuteAsync(new AccessMutation([.. batch]));
     }
 
-    // A time in the future stays if a client has set it. It does not if the clock was ahead, which the change time shows.
+    // A time in the future is kept if a client has set it, but not if the clock was ahead, which the change time shows.
     private static bool Replaces(long now, in Inode inode) =>
         now > inode.AccessTime || (inode.AccessTime <= inode.ChangeTime && RecordClock.IsAhead(inode.ChangeTime, now));
 

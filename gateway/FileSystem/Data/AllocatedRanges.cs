@@ -3,7 +3,7 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Data;
 
-/// <summary>Where a file has content: neighbouring extents joined.</summary>
+/// <summary>The allocated ranges of a file, with adjacent extents joined.</summary>
 internal static class AllocatedRanges
 {
     public static AllocatedRangesResult Find(IRowReader rows, ulong inode, long start, long end, int max)

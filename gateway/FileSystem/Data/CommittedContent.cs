@@ -9,7 +9,7 @@ namespace Gateway.FileSystem.Data;
 /// <summary>The content of a file, or the target of a link, as it was committed at one moment.</summary>
 public sealed class CommittedContent
 {
-    /// <summary>Zeros that no extent covers cost time as well; more are not digested.</summary>
+    /// <summary>Hashing holes takes time too. A file with more is not hashed.</summary>
     private const long HoleBytesMax = 64L << 30;
 
     private static readonly byte[] Zeros = new byte[1 << 20];
@@ -71,7 +71,7 @@ public sealed class CommittedContent
             _pieces.Add(new Piece(0, target.Length, target.ToArray(), default, 0));
     }
 
-    // What is behind the end waits to be freed.
+    // Extents beyond the size are waiting to be freed.
     private void AddExtents(IRowReader rows, ulong number)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];

@@ -5,14 +5,13 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Data;
 
 /// <summary>
-/// Runs changes of the content of files to their end. A mutation is bounded, so a change of a very fragmented file takes
-/// several. Thread-safe.
+/// Runs changes of file content to completion. A mutation is bounded, so a change of a very fragmented file takes several. Thread-safe.
 /// </summary>
 internal sealed class ContentChanges(IVolumeStore store, Settler settler)
 {
     private const int ReclaimsPerRoundMax = 64;
 
-    /// <summary>Makes written bytes the content of their file.</summary>
+    /// <summary>Attaches written bytes to their file.</summary>
     public async ValueTask<FileStatus> AttachAsync(AttachMutation attach)
     {
         for (; ; )
@@ -58,7 +57,7 @@ internal sealed class ContentChanges(IVolumeStore store, Settler settler)
         return zero.Status;
     }
 
-    /// <summary>Frees all that a cut or removed file left behind.</summary>
+    /// <summary>Frees all that a truncated or removed file left behind.</summary>
     public async ValueTask<FileStatus> ReclaimAsync(ulong number)
     {
         for (; ; )
@@ -69,7 +68,7 @@ internal sealed class ContentChanges(IVolumeStore store, Settler settler)
         }
     }
 
-    /// <summary>Frees some of what large removes and truncates left behind, also before a restart.</summary>
+    /// <summary>Frees some of what large removes and truncates left behind, including those from before a restart.</summary>
     public async Task ReclaimSomeAsync(CancellationToken stopping)
     {
         var found = new List<ulong>();

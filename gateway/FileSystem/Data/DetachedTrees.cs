@@ -5,14 +5,14 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Data;
 
 /// <summary>
-/// Directories without a name, and what is below them: what a restore has left over. The background removes them while no restore
-/// runs, also after a restart. Thread-safe.
+/// Unnamed directories and their content, left over by a restore. The background work removes them while no restore runs, even after a
+/// restart. Thread-safe.
 /// </summary>
 internal sealed class DetachedTrees(IVolumeStore store, VolumeContext volume, WriteBack writeBack)
 {
     private const int InodesPerRead = 256;
 
-    /// <summary>Removes the trees that nobody uses.</summary>
+    /// <summary>Removes the trees that are not open.</summary>
     public async Task RemoveAsync(CancellationToken stopping)
     {
         foreach (var directory in Find())

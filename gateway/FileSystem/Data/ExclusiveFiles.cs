@@ -2,9 +2,7 @@ using Gateway.FileSystem.Buffers;
 
 namespace Gateway.FileSystem.Data;
 
-/// <summary>
-/// One or two files whose written data is durable, and to which nobody writes until this is disposed.
-/// </summary>
+/// <summary>Exclusive use of one or two files: their written data is durable, and further writes wait until this is disposed.</summary>
 internal sealed class ExclusiveFiles : IDisposable
 {
     private readonly List<DirtyFile> _files = [];
@@ -16,10 +14,7 @@ internal sealed class ExclusiveFiles : IDisposable
     /// <summary>Not Ok when written data could not be made durable.</summary>
     public FileStatus Status { get; private set; }
 
-    /// <summary>
-    /// Enters the files in the order of their numbers, so that two callers who want the same two files do not wait for each
-    /// other.
-    /// </summary>
+    /// <summary>Takes the files in the order of their numbers, so that two callers cannot deadlock.</summary>
     public static async ValueTask<ExclusiveFiles> EnterAsync(
         WriteBack writeBack, InodeId inode, InodeId? second, CancellationToken cancellation)
     {

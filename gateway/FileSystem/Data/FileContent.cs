@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.FileSystem.Data;
 
-/// <summary>The parts that read, write and keep the content of the files of one volume.</summary>
+/// <summary>The parts that read, write and maintain the content of the files of one volume.</summary>
 internal sealed class FileContent
 {
     public FileContent(IVolumeStore store, VolumeContext volume, FileTreeOptions options, TimeProvider clock, ILogger logger)

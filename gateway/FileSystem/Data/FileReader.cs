@@ -25,9 +25,9 @@ public sealed class FileReader
     }
 
     /// <summary>
-    /// Reads into the destination, at most <see cref="FileSystemLimits.TransferBytesMax"/> bytes. Holes read as zeros. A very
-    /// fragmented file may give fewer bytes without being at its end. InputOutput when no inode has an intact copy. An SMB
-    /// client that has written data in its cache writes it back first.
+    /// Reads into the destination, at most <see cref="FileSystemLimits.TransferBytesMax"/> bytes. Holes read as zeros. A very fragmented
+    /// file may return fewer bytes without being at its end. InputOutput when no node has an intact copy. An SMB client that has written
+    /// data in its cache writes it back first.
     /// </summary>
     public ValueTask<ReadResult> ReadAsync(
         InodeId inode, long offset, Memory<byte> destination, Caller caller, DataAccess access,

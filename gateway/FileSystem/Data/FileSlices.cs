@@ -39,8 +39,8 @@ public sealed class FileSlices
     /// </summary>
     /// <param name="path">Where to look.</param>
     /// <param name="slices">The slices to look for.</param>
-    /// <param name="countMax">The search ends when it has found this many files.</param>
-    /// <param name="cancellation">Ends the search.</param>
+    /// <param name="countMax">The most files to return.</param>
+    /// <param name="cancellation">Cancels the search.</param>
     /// <remarks>Reads everything below the path, in one snapshot.</remarks>
     public IReadOnlyList<FoundFile> FindFiles(
         IReadOnlyList<byte[]> path, IReadOnlySet<SliceId> slices, int countMax, CancellationToken cancellation)

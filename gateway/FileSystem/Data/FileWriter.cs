@@ -30,9 +30,8 @@ public sealed class FileWriter
     public long BufferedBytes => _content.WriteBack.BufferedBytes;
 
     /// <summary>
-    /// Writes up to <see cref="FileSystemLimits.TransferBytesMax"/> bytes, all or none. The bytes must not change until the call
-    /// completes. With a <paramref name="source"/> they may be borrowed for longer, which saves a copy. Clients of SMB give up
-    /// what they cache of the file.
+    /// Writes up to <see cref="FileSystemLimits.TransferBytesMax"/> bytes, all or none. The bytes must not change until the call completes.
+    /// With a <paramref name="source"/> they may be borrowed for longer, which saves a copy. SMB clients lose their caching of the file.
     /// </summary>
     public ValueTask<WriteResult> WriteAsync(
         InodeId inode, long offset, ReadOnlySequence<byte> bytes, WriteStability stability, Caller caller,
@@ -49,7 +48,7 @@ public sealed class FileWriter
         var status = Check(inode, 0, 0, caller, DataAccess.OwnerOverride, out _, out var before);
         if (status == FileStatus.Ok) status = await _content.WriteBack.FlushAsync(inode.Number);
 
-        // Read after the flush: when the epoch ended meanwhile, the client must see it.
+        // Read after the flush: if the epoch changed meanwhile, the client must see that.
         var verifier = _store.WriteVerifier;
         if (status is FileStatus.Ok or FileStatus.Stale)
             status = await _store.ConfirmAsync(status, FileStatus.Unavailable, cancellation);
@@ -125,7 +124,7 @@ public sealed class FileWriter
 
         var clears = !caller.IsRoot && Permissions.WithoutPrivileges(inode.Mode) != inode.Mode;
 
-        // Refused here and not at the commit, when the client no longer knows which program wrote it.
+        // Refuse the write now: at the commit, the client no longer knows which program wrote it.
         var space = await _store.FindSpaceAsync(bytes.Length + _content.WriteBack.BufferedBytes, cancellation);
         if (space != StoreOutcome.Ok) return Refused(StoreStatus.Of(space));
 

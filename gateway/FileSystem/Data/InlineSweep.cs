@@ -4,10 +4,8 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Data;
 
-/// <summary>
-/// Goes through the files with inline data, some in each round. Finds those that should be settled, and counts the bytes.
-/// </summary>
-/// <remarks>For one caller at a time, except <see cref="InlineBytes"/>.</remarks>
+/// <summary>Scans the files with inline data, some in each round. Finds those that should be settled, and counts the bytes.</summary>
+/// <remarks>Not thread-safe, except for <see cref="InlineBytes"/>.</remarks>
 internal sealed class InlineSweep(
     IVolumeStore store, FileTreeOptions options, TimeProvider clock, DirtyFiles dirty)
 {

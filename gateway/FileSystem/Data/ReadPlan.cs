@@ -5,21 +5,19 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Data;
 
-/// <summary>
-/// One read: where its bytes come from. Inline bytes and holes are filled in while the snapshot is open.
-/// </summary>
+/// <summary>The sources of the bytes of one read. Inline bytes and holes are filled in while the snapshot is open.</summary>
 internal sealed class ReadPlan
 {
-    /// <summary>A read of a file so fragmented returns fewer bytes than asked for; the client asks again.</summary>
+    /// <summary>A read that spans more extents returns fewer bytes than requested; the client reads the rest.</summary>
     public const int ExtentsMax = 2048;
 
     private readonly List<SlicePiece> _slices = [];
 
-    /// <summary>What the write-back buffer has, oldest first.</summary>
+    /// <summary>The pieces in the write-back buffer, oldest first.</summary>
     public List<BufferedPiece> Buffered { get; } = [];
 
     /// <summary>
-    /// Fills what the rows have of [offset, offset + destination) and notes the slices. Returns the bytes covered.
+    /// Fills in the inline bytes and holes of [offset, offset + destination) and notes the slices. Returns the bytes covered.
     /// </summary>
     public int Resolve(IRowReader rows, ulong inode, long offset, Memory<byte> destination)
     {
@@ -56,7 +54,7 @@ internal sealed class ReadPlan
         return span.Length;
     }
 
-    /// <summary>Reads the slices, then lays the buffered bytes over them.</summary>
+    /// <summary>Reads the slices, then overlays the buffered bytes.</summary>
     public async ValueTask<StoreOutcome> FillAsync(
         IVolumeStore store, long offset, Memory<byte> destination, CancellationToken cancellation)
     {

@@ -7,12 +7,12 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Data;
 
 /// <summary>
-/// What one new slice can take of a file: runs of neighbouring extents, <paramref name="Bytes"/> in all.
-/// <paramref name="Next"/> is where the next pass begins, 0 at the end of the file.
+/// The part of a file that goes into one new slice: runs of adjacent extents, <paramref name="Bytes"/> in total. <paramref name="Next"/> is
+/// where the next pass begins, 0 at the end of the file.
 /// </summary>
 internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int Bytes, long Next)
 {
-    /// <summary>Extents are merged from this many in a row.</summary>
+    /// <summary>The fewest adjacent extents that are merged.</summary>
     public const int MergedExtentsMin = 8;
 
     private const int ExtentsMax = 1024;
@@ -21,13 +21,13 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
     private const int SmallExtentBytes = 256 << 10;
 
     /// <summary>
-    /// A run is merged when its extents are smaller than this on the average: what a merge saves later readers is the
-    /// number of extents, and what it costs is to read and write all of the run.
+    /// A run is merged when its extents are smaller than this on average. The gain for later reads grows with the number of extents; the
+    /// cost is reading and writing the whole run.
     /// </summary>
     private const int MergedMeanBytesMax = 64 << 10;
 
     /// <summary>Chooses runs from an offset on, copying inline bytes while the snapshot is open.</summary>
-    /// <param name="merges">Also merges small extents of slices; else inline data moves, and nothing else.</param>
+    /// <param name="merges">True to merge small extents of slices too. Otherwise only inline data moves.</param>
     public static SettlePass Plan(IVolumeStore store, InodeId inode, long from, bool merges, byte[] bytes)
     {
         using var rows = store.OpenSnapshot();
@@ -45,7 +45,7 @@ internal readonly record struct SettlePass(IReadOnlyList<RelocatedRun> Runs, int
             if (count == 0) count = InlineAt(extents, i, space);
             if (count == 0)
             {
-                // No room left: the next pass begins here.
+                // The slice is full: the next pass begins here.
                 if (extents[i].IsInline) return new SettlePass(runs, filled, extents[i].Start);
                 i++;
                 continue;

@@ -8,12 +8,12 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Data;
 
 /// <summary>
-/// Moves inline data into slices, for files that are quiet or have much of it, and merges small neighbouring extents. J rows list the
-/// files with inline data, so a restart forgets nothing.
+/// Moves inline data into slices, for files that are idle or have much of it, and merges small adjacent extents. J rows list the files with
+/// inline data, so a restart forgets nothing.
 /// </summary>
 /// <remarks>
-/// A merge reads and writes far more bytes than were written. So a busy file is merged only after as many bytes were moved out of its
-/// rows as it holds: merging then costs at most as much again. This also limits the space of slices of which little is still used.
+/// A merge reads and writes far more bytes than were written. So a busy file is merged only after as many bytes were moved out of its rows
+/// as it holds: merging then costs at most as much again. This also limits the space of slices that are mostly unused.
 /// </remarks>
 internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeProvider clock, DirtyFiles dirty)
 {
@@ -51,7 +51,7 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
     }
 
     /// <summary>
-    /// Notes a file that has got many small extents, which are merged once it is quiet. A restart forgets this, which only costs speed.
+    /// Notes a file that has received many small extents, which are merged once it is idle. A restart forgets this, which only costs speed.
     /// </summary>
     public void Suggest(InodeId inode)
     {
@@ -87,7 +87,7 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
         }
     }
 
-    /// <summary>When too many files are noted, a further file is merged only when it is quiet. The same happens after a restart.</summary>
+    /// <summary>When too many files are noted, a further file is merged only when it is idle. The same happens after a restart.</summary>
     private void NoteMoved(InodeId inode, long bytes)
     {
         if (_movedWhileBusy.Count < BusyFilesMax || _movedWhileBusy.ContainsKey(inode))

@@ -15,8 +15,8 @@ internal sealed partial class WriteBack
     private static readonly TimeSpan LingerTime = TimeSpan.FromSeconds(2);
 
     /// <summary>
-    /// To be called before a synchronous write, which must not overtake earlier ones. It waits until they are durable, and then needs no
-    /// buffer. Only beside unstable writes it must be buffered itself. Otherwise synchronous writes would keep each other in buffers long
+    /// Call before a synchronous write, which must not overtake earlier writes. It waits until they are durable, and then needs no buffer.
+    /// It is buffered itself only while unstable writes are buffered. Otherwise synchronous writes would keep each other in buffers long
     /// after the last unstable one, and small ones would cost a slice each instead of a few rows.
     /// </summary>
     public async ValueTask<(FileStatus Status, bool MustBuffer)> PrecedeAsync(ulong number, CancellationToken cancellation)
@@ -123,7 +123,7 @@ internal sealed partial class WriteBack
         exclusive?.SetResult();
     }
 
-    /// <summary>Periodic work: writes out data that is idle or has failed before, and removes files that have none left.</summary>
+    /// <summary>Periodic work: flushes data that is idle or has failed before, and removes files that have none left.</summary>
     public void Tick()
     {
         foreach (var (number, file) in dirty.All)
@@ -173,7 +173,7 @@ internal sealed partial class WriteBack
         }
         catch (Exception e)
         {
-            // The volume stops by itself after such a failure, but nobody may wait for ever.
+            // The volume stops by itself after such a failure, but waiting callers must be released.
             LogDrainFailed(logger, file.Inode.Number, e);
             Finish(file, null, FileStatus.Unavailable);
         }
@@ -210,7 +210,7 @@ internal sealed partial class WriteBack
         {
             await Task.Yield();
 
-            // The limits of late nodes count the bytes of slices, so a buffer that is mostly empty is copied.
+            // The limits for slow nodes count the bytes of slices, so a buffer that is mostly empty is copied.
             var source = buffer.Filled >= buffer.Capacity / 2 ? new BufferLoan(this, buffer) : null;
             return await store.WriteSliceAsync(buffer.Written, source);
         }
@@ -287,8 +287,8 @@ internal sealed partial class WriteBack
         EventId = 3001, Level = LogLevel.Error, Message = "Written data of inode {Inode} could not be made durable")]
     private static partial void LogDrainFailed(ILogger logger, ulong inode, Exception exception);
 
-    // The room is free before anybody can see the file flushed. Readers, and nodes that are late, may need the bytes longer. They have
-    // limits of their own and hold up no writer.
+    // The budget is returned before the flush becomes visible. Readers and slow nodes may need the bytes longer. They have limits of their
+    // own and do not delay writers.
     private void Take(DirtyFile file, WriteBuffer buffer, List<WriteBuffer> removed)
     {
         file.Buffers.Remove(buffer);
@@ -297,7 +297,7 @@ internal sealed partial class WriteBack
         removed.Add(buffer);
     }
 
-    /// <summary>Removes what was written before the epoch changed. It is lost, and the write verifier says so.</summary>
+    /// <summary>Removes what was written before the epoch changed. It is lost, which the new write verifier shows.</summary>
     private void TakeLost(DirtyFile file, List<WriteBuffer> removed)
     {
         foreach (var buffer in file.Buffers.ToArray())
@@ -312,9 +312,10 @@ internal sealed partial class WriteBack
     /// <summary>Reports the failure to all callers that wait. The buffers stay for the next attempt.</summary>
     /// <param name="file">The file of the buffers.</param>
     /// <param name="unknown">
-    /// A buffer that may be attached nevertheless. It needs a new slice: the old one is discarded once others have overwritten it.
+    /// A buffer that may have been attached despite the failure. It needs a new slice: the old one is discarded once it has been
+    /// overwritten.
     /// </param>
-    /// <param name="failed">Gets what must be completed outside of the lock.</param>
+    /// <param name="failed">Receives the tasks to complete outside the lock.</param>
     private static void Retry(DirtyFile file, WriteBuffer? unknown, List<TaskCompletionSource<FileStatus>> failed)
     {
         foreach (var buffer in file.Buffers)

@@ -5,8 +5,8 @@ namespace Gateway.FileSystem.Data;
 internal sealed partial class WriteBack
 {
     /// <summary>
-    /// Pins the buffered pieces of a range, oldest first, in <paramref name="pieces"/>. Where they overlap, later pieces count. To be
-    /// called before the snapshot is opened; check <see cref="IsCurrent"/> afterwards.
+    /// Pins the buffered pieces of a range, oldest first, in <paramref name="pieces"/>. Where they overlap, later pieces win. Call before
+    /// the snapshot is opened; check <see cref="IsCurrent"/> afterwards.
     /// </summary>
     public DirtyView View(ulong number, long offset, int length, List<BufferedPiece> pieces)
     {
@@ -47,7 +47,7 @@ internal sealed partial class WriteBack
     }
 }
 
-/// <summary>A pinned piece of a buffer and its place in the file.</summary>
+/// <summary>A pinned piece of a buffer and its position in the file.</summary>
 internal readonly record struct BufferedPiece(WriteBuffer Buffer, int BufferOffset, long Start, int Length);
 
 /// <summary>The state of a file's buffers that a read has seen.</summary>

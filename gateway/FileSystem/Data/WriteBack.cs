@@ -30,7 +30,7 @@ internal sealed partial class WriteBack(
     public long BufferedBytes => _budget.Used;
 
     /// <summary>
-    /// Takes all bytes of a write, or none. They become durable with <see cref="FlushAsync(ulong)"/>, or later in the background.
+    /// Accepts all bytes of a write, or none. They become durable with <see cref="FlushAsync(ulong)"/>, or later in the background.
     /// </summary>
     public async ValueTask<FileStatus> AppendAsync(
         InodeId inode, long offset, ReadOnlySequence<byte> data, bool isUnstable, long changeTime, bool clearsPrivileges,
@@ -157,7 +157,7 @@ internal sealed partial class WriteBack(
         return (FileStatus.Ok, new WriteBuffer(_buffers.Rent(capacity), capacity));
     }
 
-    /// <summary>Starts to write out all buffered data.</summary>
+    /// <summary>Starts to flush all buffered data.</summary>
     private void Relieve()
     {
         foreach (var (_, file) in dirty.All)

@@ -14,7 +14,7 @@ namespace Gateway.FileSystem.Data;
 /// </summary>
 internal sealed class WritePlacement(IVolumeStore store, VolumeContext volume, FileTreeOptions options, Settler settler)
 {
-    /// <summary>True when a write of this length belongs into the rows.</summary>
+    /// <summary>True when a write of this length is stored inline.</summary>
     public bool IsInline(long length, in Inode inode) =>
         length <= options.InlineBytesMax && settler.TakesInline
         && inode.InlineBytes < (ulong)options.InlineBytesPerFileMax;

@@ -4,13 +4,13 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.History;
 
-/// <summary>Finds what was deleted in a directory, as far as the history reaches back. Thread-safe.</summary>
+/// <summary>Finds the deleted entries of a directory, within the retained history. Thread-safe.</summary>
 internal sealed class DeletedNames(IVolumeStore store)
 {
-    /// <summary>Deleted directories that are looked through in one call.</summary>
+    /// <summary>The most deleted directories that one call searches.</summary>
     private const int DirectoriesMax = 1000;
 
-    /// <summary>What was deleted last comes first. What was moved elsewhere is not among it.</summary>
+    /// <summary>The most recently deleted entry comes first. Entries that were moved elsewhere are not included.</summary>
     public (FileStatus Status, IReadOnlyList<DeletedName> Names) List(InodeId directory, int countMax)
     {
         using var present = store.OpenSnapshot();
@@ -42,10 +42,7 @@ internal sealed class DeletedNames(IVolumeStore store)
         return (FileStatus.Ok, found);
     }
 
-    /// <summary>
-    /// The moment in which somebody began to empty a directory, which was deleted when nothing was left in it. The one before shows it
-    /// whole.
-    /// </summary>
+    /// <summary>The moment in which a deleted directory began to be emptied. The moment before shows its full content.</summary>
     private static uint FindEmptied(IHistoryView past, ulong directory, uint gone, ref int directories)
     {
         if (--directories < 0) return gone;
@@ -63,8 +60,6 @@ internal sealed class DeletedNames(IVolumeStore store)
     }
 }
 
-/// <summary>A name that led to a file or directory.</summary>
-/// <param name="Second">
-/// When it was deleted, or when somebody began to empty the directory. At this time the past shows it as it was before.
-/// </param>
+/// <summary>The name of a deleted file or directory.</summary>
+/// <param name="Second">When it was deleted, or when the directory began to be emptied. History shows it intact at this time.</param>
 public sealed record DeletedName(ReadOnlyMemory<byte> Name, InodeType Type, long Size, long Second);

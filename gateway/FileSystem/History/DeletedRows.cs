@@ -4,37 +4,37 @@ using Gateway.Replication.Rows.History;
 
 namespace Gateway.FileSystem.History;
 
-/// <summary>The names that were deleted in a directory, as rows of the directory in which they are listed.</summary>
+/// <summary>The deleted names of a directory, as rows of the virtual directory that lists them.</summary>
 internal sealed class DeletedRows
 {
-    /// <summary>Of more names, those that were deleted last are listed.</summary>
+    /// <summary>If there are more names, the most recently deleted ones are listed.</summary>
     public const int CountMax = 50_000;
 
     private const int MarkEnd = 1_000_000_000;
 
     public static DeletedRows None { get; } = new();
 
-    /// <summary>Finds and lists the names.</summary>
+    /// <summary>The rows for lookup and listing.</summary>
     public RowList Rows { get; private init; } = new([]);
 
-    /// <summary>Where the names lead. The place of an inode, added to the first number, is its number in the rows.</summary>
+    /// <summary>The inodes of the names. The number of an inode in the rows is the first number plus its index.</summary>
     public IReadOnlyList<DeletedInode> Inodes { get; private init; } = [];
 
-    /// <summary>Names are missing because their files are somewhere else.</summary>
+    /// <summary>Some names are omitted because their files were moved elsewhere.</summary>
     public bool HasMoved { get; private init; }
 
     /// <summary>The moment in which the last one was deleted.</summary>
     public uint LastGone => Inodes.Count == 0 ? 0 : Inodes.Max(inode => inode.Gone);
 
-    /// <summary>Below a billion. Hardly ever the same for other names.</summary>
+    /// <summary>A hash of the entries, below a billion.</summary>
     public int Mark { get; private init; }
 
-    /// <summary>True for the kinds of rows that find and list names.</summary>
+    /// <summary>True for the kinds of rows that lookups and listings use.</summary>
     public static bool Has(byte kind) => kind is RowKeys.NamePrefix or RowKeys.EntryPrefix or RowKeys.FoldedPrefix;
 
     /// <param name="past">The rows at the floor.</param>
-    /// <param name="directory">Its names are looked for.</param>
-    /// <param name="gone">The moment in which it was deleted itself; 0 if it is there.</param>
+    /// <param name="directory">The directory whose deleted names are read.</param>
+    /// <param name="gone">The moment in which the directory itself was deleted; 0 if it still exists.</param>
     /// <param name="first">The number of the first inode.</param>
     public static DeletedRows Read(IHistoryView past, ulong directory, uint gone, ulong first)
     {
@@ -62,11 +62,12 @@ internal sealed class DeletedRows
     }
 
     /// <summary>
-    /// A directory is emptied before it is deleted, which takes a while. So it has what was deleted there since its last new file.
+    /// Emptying a directory before its deletion takes a while. So a deleted directory shows everything that was deleted since its last new
+    /// file.
     /// </summary>
     private static void KeepLast(List<(GoneRow Row, NameLink Link)> found)
     {
-        // A file that was renamed has its last name only. The new name does not count as a new file: an NFS client renames what it has open
+        // A renamed file is listed under its last name only. The new name does not count as a new file: an NFS client renames an open file
         // instead of deleting it.
         var made = found.Select(one => (one.Link.Inode, one.Row.Made)).ToHashSet();
         var renamed = found.Select(one => (one.Link.Inode, Made: one.Row.Gone)).Where(made.Contains).ToHashSet();
@@ -96,8 +97,8 @@ internal sealed class DeletedRows
     }
 }
 
-/// <summary>What a deleted name led to.</summary>
-/// <param name="Inode">Its number then.</param>
+/// <summary>The inode of a deleted name.</summary>
+/// <param name="Inode">Its number at the time.</param>
 /// <param name="Gone">The moment in which the name was deleted.</param>
-/// <param name="IsEmptied">A directory that was deleted with the name, and so had nothing in it any more.</param>
+/// <param name="IsEmptied">A directory that was deleted with the name, and was therefore empty.</param>
 internal readonly record struct DeletedInode(ulong Inode, uint Gone, bool IsEmptied);

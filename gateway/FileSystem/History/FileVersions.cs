@@ -6,8 +6,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.History;
 
 /// <summary>
-/// Finds the times that show a file as it was before each of its changes. Versions follow the name, because most programs save by making a
-/// new file and renaming it. Where no file had the name, they follow the file.
+/// Finds the times that show a file as it was before each of its changes. Versions follow the name, because most programs save by creating
+/// a new file and renaming it. Where no file had the name, they follow the file.
 /// </summary>
 internal sealed class FileVersions
 {
@@ -28,15 +28,15 @@ internal sealed class FileVersions
     }
 
     /// <summary>
-    /// Newest first. Each version tells when it was made, so the one before it is found at that second. Null while old values are still
-    /// being loaded.
+    /// Newest first. Each version has its change time, so the previous one is found at that second. Null while old values are still being
+    /// loaded.
     /// </summary>
     public List<long>? List(long now, int countMax)
     {
         var found = new List<long>();
         if (!InodeRows.TryGet(_present, _file, out var inode)) return found;
 
-        // A clock that went back may have given a change a time at which it was not there yet. The next one is tried then.
+        // After the clock went back, a change may have a time at which it was not yet visible. The next time is tried then.
         var (shown, time) = ((_file.Number, inode.ChangeTime), now + 1);
         long? next = inode.ChangeTime / NanosecondsPerSecond;
         for (var tries = 0; next is not null && tries < 2 * countMax && found.Count < countMax; tries++)
@@ -50,7 +50,7 @@ internal sealed class FileVersions
             Add(before, time);
         }
 
-        // Behind the window there are only moments with names.
+        // Before the window there are only snapshots.
         foreach (var named in Snapshot.ReadAll(_present).Where(one => one.Second < time).Reverse().Take(countMax - found.Count))
         {
             using var rows = HistoricalRows.Open(_store, PointInTime.Of(named), out var isIncomplete);
@@ -77,7 +77,7 @@ internal sealed class FileVersions
         return InodeRows.TryGet(past, number, out var inode) ? (number, inode.ChangeTime) : null;
     }
 
-    /// <summary>An earlier second at which the name may have been there. Null if it never was.</summary>
+    /// <summary>An earlier second at which the name may have existed. Null if it never did.</summary>
     private long? FindRemoval(IRowReader past, long time)
     {
         if (_name is null || HistoryDirectory.Find(_present, past, _directory) is not { } directory) return null;

@@ -9,7 +9,7 @@ namespace Gateway.FileSystem.History;
 internal static class HistoricalRows
 {
     /// <summary>There are no rows if the history does not reach back to the time.</summary>
-    /// <param name="isIncomplete">True if there are none for now, because old values are still being loaded.</param>
+    /// <param name="isIncomplete">True if the rows are not available yet, because old values are still being loaded.</param>
     public static IRowView Open(IVolumeStore store, long second, out bool isIncomplete)
     {
         isIncomplete = false;

@@ -8,11 +8,11 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.History;
 
 /// <summary>
-/// Who may do what with an inode of the past: those who were allowed to then, and are allowed to with all its <see cref="Successors"/>. So
-/// a file that is closed to somebody today is closed in the past too (history.md).
+/// Checks access to an inode in history. A user must have had the access then, and must have it now on all its <see cref="Successors"/>. So
+/// a user that is denied access to a file today is denied its earlier versions too (history.md).
 /// </summary>
-/// <param name="current">The access rules of the present file system.</param>
-/// <param name="folder">Null for the file system of a time.</param>
+/// <param name="current">The access rules of the live tree.</param>
+/// <param name="folder">Null for the tree of a point in time.</param>
 internal sealed class HistoryAccess(IVolumeStore store, InodeAccess current, HistoryNames names, HistoryFolder? folder)
     : InodeAccess(current.Sids)
 {
@@ -45,7 +45,7 @@ internal sealed class HistoryAccess(IVolumeStore store, InodeAccess current, His
     public override bool AllowsTraversal(IRowReader rows, ulong number, in Inode inode, SecurityToken token) =>
         current.AllowsTraversal(rows, number, inode, token) && AllowsNow(rows, number, token, Passes(token));
 
-    // The right to delete may come from the directory of then, and is of no use in the past.
+    // The right to delete is left as it is: it may come from the directory at that time, and has no effect in history.
     public override AccessMask Limit(IRowReader rows, ulong number, SecurityToken token, AccessMask rights)
     {
         var isReached = AllowsNow(rows, number, token, (IRowReader latest, ulong one, in Inode inode) =>

@@ -3,12 +3,12 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.History;
 
-/// <summary>Finds what a present directory was at an earlier time.</summary>
+/// <summary>Finds the directory that corresponds to a current one at an earlier time.</summary>
 internal static class HistoryDirectory
 {
     /// <summary>
-    /// The directory itself if it was there. Otherwise the one that had its name in the same parent. Longer paths are not followed: anybody
-    /// could make the path of a closed directory that was deleted, and get to what was below it.
+    /// The directory itself if it existed then. Otherwise the one that had its name in the same parent. Longer paths are not followed: any
+    /// user could recreate the path of a deleted private directory, and reach its former content.
     /// </summary>
     public static ulong? Find(IRowReader present, IRowReader past, ulong directory)
     {

@@ -5,9 +5,8 @@ using Gateway.Replication.Rows;
 namespace Gateway.FileSystem.History;
 
 /// <summary>
-/// The names that an inode had in the past. An NFS handle has none, and the rows tell only the youngest. So the other names by which
-/// clients find inodes are remembered for a while: those of hard links, and all names from before the rows <c>B</c> had a history.
-/// Thread-safe.
+/// The names that an inode had in history. An NFS handle carries no name, and the rows hold only the newest. So the other names by which
+/// clients find inodes are cached: those of hard links, and all names from before the <c>B</c> rows had a history. Thread-safe.
 /// </summary>
 internal sealed class HistoryNames
 {
@@ -16,7 +15,7 @@ internal sealed class HistoryNames
     private readonly ConcurrentDictionary<ulong, (ulong Directory, byte[] Name)> _found = new();
     private int _count;
 
-    /// <summary>To be called when a name has led to an inode.</summary>
+    /// <summary>Call when a name has been resolved to an inode.</summary>
     public void Note(IRowReader rows, ulong directory, ReadOnlySpan<byte> name, ulong number)
     {
         if (NameRows.TryGetOwn(rows, number, out var above, out var own) && above == directory && name.SequenceEqual(own)) return;
@@ -25,7 +24,7 @@ internal sealed class HistoryNames
         _found[number] = (directory, name.ToArray());
     }
 
-    /// <summary>The known names of an inode in rows of the past.</summary>
+    /// <summary>The known names of an inode in historical rows.</summary>
     public IEnumerable<(ulong Directory, byte[] Name)> Of(IRowReader rows, ulong number)
     {
         if (NameRows.TryGetOwn(rows, number, out var directory, out var name)) yield return (directory, name);

@@ -4,7 +4,7 @@ using Gateway.Replication.Rows.History;
 namespace Gateway.FileSystem.History;
 
 /// <summary>
-/// Makes and checks the handles of inodes as they were at a time. A handle says all that is needed to open them, on every gateway.
+/// Creates and verifies the handles of inodes at a point in time. A handle contains all that any gateway needs to open the inode.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -37,7 +37,7 @@ internal sealed class HistorySeal(Guid volumeId, ReadOnlySpan<byte> key, PointIn
         return HandleBytesMax;
     }
 
-    /// <summary>Checks a handle in constant time; false when this volume did not make it for an inode of the past.</summary>
+    /// <summary>Verifies a handle in constant time; false unless this volume issued it for an inode in history.</summary>
     public bool TryOpen(ReadOnlySpan<byte> handle, out InodeId inode, out PointInTime at)
     {
         (inode, at) = (default, default);

@@ -4,8 +4,8 @@ using Gateway.Replication.Rows.History;
 
 namespace Gateway.FileSystem.History;
 
-/// <summary>The present rows, in which deleted inodes still have their last inode and permissions.</summary>
-/// <param name="present">The present rows.</param>
+/// <summary>The current rows, in which deleted inodes still have their last inode and permissions.</summary>
+/// <param name="present">The current rows.</param>
 /// <param name="past">Has the last rows of inodes that were deleted by a version without tombstones.</param>
 internal sealed class LatestRows(IRowReader present, IHistoryView? past) : IRowReader
 {

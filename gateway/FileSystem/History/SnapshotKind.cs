@@ -1,9 +1,9 @@
 namespace Gateway.FileSystem.History;
 
-/// <summary>Who takes a snapshot. The numbers are stored.</summary>
+/// <summary>How a snapshot was created. The numbers are stored.</summary>
 public enum SnapshotKind : byte
 {
-    /// <summary>A person or a script, which also deletes it.</summary>
+    /// <summary>Created by a user or a script, and never deleted automatically.</summary>
     Manual = 0,
 
     Hourly = 1,

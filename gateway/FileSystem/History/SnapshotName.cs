@@ -2,13 +2,13 @@ using System.Text;
 
 namespace Gateway.FileSystem.History;
 
-/// <summary>Names of snapshots. They are names of directories too, on every system.</summary>
+/// <summary>The rules for snapshot names, which must be valid directory names on every client system.</summary>
 public static class SnapshotName
 {
     private const int CharactersMax = 100;
     private const string Allowed = " .,_-+()";
 
-    /// <summary>Null if the name is good. Otherwise, what a name must be.</summary>
+    /// <summary>Null if the name is valid. Otherwise the reason why it is not.</summary>
     public static string? Check(string name)
     {
         if (name.Length is 0 or > CharactersMax) return $"a snapshot's name has 1 to {CharactersMax} characters";

@@ -4,8 +4,8 @@ using Gateway.Replication.Rows;
 namespace Gateway.FileSystem.History;
 
 /// <summary>
-/// What an inode of the past has become: the inode itself as it is now or last was, and the inodes that have or last had its name. A
-/// program that saves by renaming makes a new inode each time, and users take them all for one file.
+/// The successors of an inode in history: the inode itself in its current or last state, and the inodes that have or last had its name. A
+/// program that saves by renaming creates a new inode each time, and users regard them all as one file.
 /// </summary>
 internal sealed class Successors
 {
@@ -17,10 +17,12 @@ internal sealed class Successors
     private readonly HistoryNames _names;
     private readonly bool _isDirectory;
 
-    /// <summary>The directories above the inode of the past, the nearest first. Empty unless it had one name, which is known.</summary>
+    /// <summary>
+    /// The ancestors of the historical inode, nearest first. Empty unless it had exactly one name, and that name is known.
+    /// </summary>
     private readonly List<ulong> _above = [];
 
-    /// <summary>Where the inodes are, or last were.</summary>
+    /// <summary>The current or last directories of the inodes.</summary>
     private readonly HashSet<ulong> _directories = [];
 
     /// <summary>The owners of files whose directory is not known, because only older hard links are left.</summary>
@@ -46,12 +48,12 @@ internal sealed class Successors
         Add(number, 0, []);
     }
 
-    /// <summary>Each must allow what is wanted.</summary>
+    /// <summary>Each of them must allow the requested access.</summary>
     public List<(ulong Number, Inode Inode)> Inodes { get; } = [];
 
     /// <summary>
-    /// True if the caller could get to all the inodes. A share or a mount may begin below a closed directory. So it is enough to get there
-    /// from a directory that has not moved, and from which the caller could also have come to the inode of the past.
+    /// True if the caller can reach all the inodes. A share or a mount may begin below an inaccessible directory. So it is enough to reach
+    /// them from a directory that has not moved, and from which the caller could also have reached the historical inode.
     /// </summary>
     /// <param name="passes">True if the caller may look up names in a directory.</param>
     public bool AreReached(uint uid, Func<ulong, bool> passes)
@@ -68,7 +70,7 @@ internal sealed class Successors
         InodeRows.TryGet(_then, directory, out var then) && InodeRows.TryGet(_latest, directory, out var latest)
         && then.Parent == latest.Parent;
 
-    /// <summary>A directory of the past, and those that have got its name or its path.</summary>
+    /// <summary>A historical directory, and those that have taken over its name or its path.</summary>
     private HashSet<ulong> FindDirectories(ulong directory)
     {
         HashSet<ulong> found = [];

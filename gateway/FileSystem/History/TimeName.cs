@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Gateway.FileSystem.History;
 
-/// <summary>Names of times, as users type them in paths and as they are listed. All are in UTC.</summary>
+/// <summary>The text forms of times, as users type them in paths and as they are listed. All are in UTC.</summary>
 public static class TimeName
 {
     /// <summary>Without colons, which Windows does not allow in names.</summary>
@@ -26,13 +26,13 @@ public static class TimeName
     public static string FormatToken(long second) =>
         DateTimeOffset.FromUnixTimeSeconds(second).ToString(Token, CultureInfo.InvariantCulture);
 
-    /// <summary>False when the name is none of a time.</summary>
+    /// <summary>False when the name is not a time.</summary>
     public static bool TryParse(ReadOnlySpan<byte> name, out long second)
     {
         second = 0;
         if (name.Length > CharactersMax) return false;
 
-        // Names that are looked up without regard to case come in lower case.
+        // Case-insensitive lookups pass names in lower case.
         var text = Encoding.ASCII.GetString(name).ToUpperInvariant();
         var isTime = DateTimeOffset.TryParseExact(
             text, Formats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time);

@@ -4,12 +4,12 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.History;
 
-/// <summary>Deletes the tombstones and former names that neither the window nor a snapshot needs. For one thread.</summary>
+/// <summary>Deletes the tombstones and former names that neither the window nor a snapshot needs. Not thread-safe.</summary>
 internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
 {
     private const int RowsPerPage = 1000;
 
-    /// <summary>A sweep reads all these rows. The pause after it is at least so many times as long.</summary>
+    /// <summary>A sweep reads all these rows. The pause after it is at least this many times its duration.</summary>
     private const int PauseFactor = 20;
 
     private static readonly TimeSpan UsualPause = TimeSpan.FromMinutes(10);
@@ -32,11 +32,11 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
             (floor, snapshots) = (isKept ? HistoryRow.Read(history).Floor : uint.MaxValue, Snapshot.ReadAll(rows));
         }
 
-        // Without history the floor is always the same, but the history may have been on in between.
+        // Without history the floor is always the same, but the history may have been enabled in between.
         var state = (floor, snapshots.Count, snapshots.LastOrDefault()?.Number ?? 0);
         if (state == _swept && (floor != uint.MaxValue || !HasRows())) return;
 
-        // Names come first: the inodes that had them last are needed as long as they are.
+        // Names come first: the last inode of a name is needed as long as the name is.
         var holders = new HashSet<ulong>();
         var isDone = await SweepAsync(RowKeys.FormerNamePrefix, floor, snapshots, holders, stopping)
             && await SweepAsync(RowKeys.TombstonePrefix, floor, snapshots, holders, stopping);
@@ -69,7 +69,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
         {
             var page = ReadPage(kind, floor, ref next);
 
-            // Any directory may be the last one of a file that a snapshot has.
+            // Any directory may be the last parent of a file in a snapshot.
             if (kind == RowKeys.TombstonePrefix && snapshots is [var oldest, ..])
                 page.RemoveAll(row => holders.Contains(row.Inode) || (row.IsDirectory && oldest.Number < row.Gone));
             if (stopping.IsCancellationRequested || !TryKeepForSnapshots(page, snapshots, holders)) return false;
@@ -86,7 +86,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
         using var rows = store.OpenSnapshot();
         using var cursor = rows.OpenCursor();
 
-        // If the history was switched on meanwhile, its rows are needed.
+        // If the history was enabled meanwhile, its rows are needed.
         floor = Math.Min(floor, HistoryRow.Find(rows)?.Floor ?? Moment.FindPresent(rows).Number);
         var more = cursor.Seek(next);
         for (var count = 0; more && cursor.Key[0] == kind && count < RowsPerPage; count++, more = cursor.MoveNext())
@@ -98,7 +98,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
         return page;
     }
 
-    /// <summary>Takes the rows out of a page whose inode or name is in a snapshot. False if one cannot be read now.</summary>
+    /// <summary>Removes the rows from a page whose inode or name is in a snapshot. False if a snapshot cannot be read now.</summary>
     private bool TryKeepForSnapshots(List<Found> page, List<Snapshot> snapshots, HashSet<ulong> holders)
     {
         foreach (var snapshot in Enumerable.Reverse(snapshots).Where(one => page.Exists(row => one.Number < row.Gone)))
@@ -130,7 +130,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
         {
             foreach (var row in page)
             {
-                // The name may have been given up again since.
+                // The name may have been removed again since.
                 if (context.TryGet(row.Key, out var value) && Read(row.Key, value).Gone == row.Gone) context.Delete(row.Key);
             }
         }

@@ -9,8 +9,8 @@ namespace Gateway.FileSystem.Locks;
 /// grants both kinds and checks each against the other.
 /// </summary>
 /// <remarks>
-/// Thread-safe. Locks stop other lock requests, and reads and writes through opens. Waiting requests are in memory only, and are served
-/// in the order of <see cref="LockWaiters"/>.
+/// Thread-safe. Locks block other lock requests, and reads and writes through opens. Waiting requests are in memory only, and are served in
+/// the order of <see cref="LockWaiters"/>.
 /// </remarks>
 public sealed partial class ByteRangeLocks
 {
@@ -43,7 +43,7 @@ public sealed partial class ByteRangeLocks
         var outcome = await ExecuteAsync(mutation, request.Inode, cancellation);
         if (outcome != StoreOutcome.Ok) return new LockResult(StoreStatus.Of(outcome), null);
 
-        // A lock that changes from exclusive to shared may let others in.
+        // A downgrade from exclusive to shared may unblock other requests.
         if (mutation.Result.Status == FileStatus.Ok && !request.Exclusive) await WakeAsync(request.Inode.Number);
         return mutation.Result;
     }
@@ -67,7 +67,7 @@ public sealed partial class ByteRangeLocks
         if (_waiters.Add(request, granted, _store.OpenSnapshot, out var refusal) is not { } waiter)
             return new LockResult(refusal, tried.Conflict);
 
-        // A lock that was released between the attempt and the queueing has woken nobody.
+        // A release between the attempt and the queueing has not woken this waiter.
         await WakeAsync(request.Inode.Number);
         return _waiters.Announce(waiter)
             ? new LockResult(FileStatus.LockWaiting, tried.Conflict)
@@ -126,7 +126,7 @@ public sealed partial class ByteRangeLocks
         return (FileStatus.Ok, release.Inodes.Count);
     }
 
-    /// <summary>Makes or replaces the owner's reservation. LockConflict when the reservation of another owner denies it.</summary>
+    /// <summary>Creates or replaces the owner's reservation. LockConflict when the reservation of another owner denies it.</summary>
     public ValueTask<FileStatus> ShareAsync(
         InodeId inode, LockOwner owner, ShareAccess access, ShareAccess deny, CancellationToken cancellation = default) =>
         RunAsync(new ShareMutation(inode, owner, access, deny, ends: false, this), cancellation);
@@ -189,7 +189,7 @@ public sealed partial class ByteRangeLocks
         if (outcome != StoreOutcome.Ok || mutation.Result.Status == FileStatus.LockConflict) return;
         if (mutation.Result.Status != FileStatus.Ok)
         {
-            // The file is gone, or a limit is reached: waiting does not help.
+            // The file was deleted, or a limit is reached: waiting does not help.
             _waiters.Remove(waiter.Request);
             return;
         }

@@ -5,18 +5,16 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Locks;
 
-/// <summary>
-/// The index of locks and share reservations by client: whose they are, and in which life of the client they were taken.
-/// </summary>
+/// <summary>The index of locks and share reservations by client, with the client's state number at the time of each.</summary>
 /// <remarks>
 /// <code>
 /// 'O' | client bytes (1) | client | 'L' or 'H' | inode BE | id BE     0x01 | client state LE
 /// </code>
-/// Rows from before there were numbers are empty: see <see cref="FindUnnumbered"/>.
+/// Older rows without a state number are empty: see <see cref="FindUnnumbered"/>.
 /// </remarks>
 internal static class ClientLockRows
 {
-    /// <summary>Rows that one mutation removes or changes at most.</summary>
+    /// <summary>The most rows that one mutation removes or changes.</summary>
     public const int ChangesMax = 1024;
 
     private const byte Version = 1;
@@ -36,7 +34,7 @@ internal static class ClientLockRows
         rows.Delete(Key(key, client, kind, inode, id));
     }
 
-    /// <summary>The number that the client had when it took the lock; 0 when it is not known.</summary>
+    /// <summary>The client's state number when it took the lock; 0 when it is not known.</summary>
     public static int StateOf(IRowReader rows, byte kind, ulong inode, ulong id, ReadOnlySpan<byte> client)
     {
         Span<byte> key = stackalloc byte[KeyBytesMax];
@@ -54,13 +52,11 @@ internal static class ClientLockRows
         return cursor.Seek(prefix) && cursor.Key.StartsWith(prefix);
     }
 
-    /// <summary>
-    /// Removes what a client holds, up to a bound; true when nothing is left to remove. Lists the inodes.
-    /// </summary>
-    /// <param name="rows">Of the volume.</param>
-    /// <param name="client">Whose.</param>
-    /// <param name="present">What was taken with this number stays; 0 for nothing.</param>
-    /// <param name="inodes">Gets the inodes that had locks of the client.</param>
+    /// <summary>Removes a limited number of a client's locks and reservations. True when none is left to remove.</summary>
+    /// <param name="rows">The mutation.</param>
+    /// <param name="client">The client.</param>
+    /// <param name="present">Locks that were taken with this state number are kept; 0 keeps none.</param>
+    /// <param name="inodes">Receives the inodes that had locks of the client.</param>
     public static bool RemoveSome(MutationContext rows, ReadOnlySpan<byte> client, int present, HashSet<ulong> inodes)
     {
         var found = new List<(byte Kind, ulong Inode, ulong Id)>();
@@ -89,7 +85,7 @@ internal static class ClientLockRows
         return found.Count < ChangesMax;
     }
 
-    /// <summary>The keys of rows from before there were numbers, each with its client.</summary>
+    /// <summary>The keys of older rows without a state number, each with its client.</summary>
     public static List<(byte[] Key, byte[] Client)> FindUnnumbered(IRowReader rows)
     {
         var found = new List<(byte[], byte[])>();

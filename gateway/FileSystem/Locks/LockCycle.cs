@@ -3,20 +3,20 @@ using Gateway.Replication.Rows;
 namespace Gateway.FileSystem.Locks;
 
 /// <summary>
-/// Would a request wait for ever: for an owner that waits, maybe through others, for the owner that asks?
-/// NLM4_DEADLCK of RFC 1813 §6.1.3, EDEADLK of POSIX.
+/// Detects deadlocks: a request that would wait for an owner that waits, directly or indirectly, for the requester. NLM4_DEADLCK of
+/// RFC 1813 §6.1.3, EDEADLK of POSIX.
 /// </summary>
 /// <remarks>
-/// As in POSIX, an owner that waits for one lock is taken as unable to give up another. The queues must not change
-/// meanwhile, and the snapshot must be younger than that: what still waits cannot have given up what it holds there.
+/// As in POSIX, an owner that waits for one lock is assumed not to release another. The queues must be locked, and the snapshot must be
+/// opened after that: an owner that still waits cannot have released what the snapshot shows.
 /// </remarks>
 internal sealed class LockCycle(IRowReader rows, LockWaiters waiters)
 {
-    /// <summary>Waiters followed. A longer cycle is not found: its clients can still give up by themselves.</summary>
+    /// <summary>The most waiters that are followed. A longer cycle is not detected; its clients can still cancel.</summary>
     public const int FollowedMax = 32;
 
-    /// <param name="request">What would wait.</param>
-    /// <param name="ahead">Waiters of the same file that it would stand behind.</param>
+    /// <param name="request">The request that would wait.</param>
+    /// <param name="ahead">The waiters of the same file that it would queue behind.</param>
     public bool WouldClose(LockRequest request, IEnumerable<LockWaiter> ahead)
     {
         var seen = new HashSet<LockOwner>();

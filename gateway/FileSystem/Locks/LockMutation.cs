@@ -4,8 +4,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Locks;
 
 /// <summary>
-/// Takes or gives up a range by POSIX's rules: one owner's locks never overlap each other, neighbours of a kind are one
-/// lock, another kind replaces what it covers. So does the same kind under another number of the client.
+/// Locks or unlocks a range by the rules of POSIX: the locks of one owner never overlap, adjacent locks of the same kind merge, and a lock
+/// replaces the parts of the other kind that it covers. It also replaces the same kind with another state number.
 /// </summary>
 internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeLocks locks) : Mutation
 {
@@ -84,7 +84,7 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
         return FileStatus.Ok;
     }
 
-    /// <summary>What the owner holds in the range or next to it, with the number of its client that it was taken under.</summary>
+    /// <summary>The owner's locks in the range or adjacent to it, each with the client's state number.</summary>
     private IEnumerable<StoredLock> OwnBeside(MutationContext context, List<StoredLock> held)
     {
         foreach (var own in held)
@@ -97,7 +97,7 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
         }
     }
 
-    // What was taken under different numbers stays apart: a notice of the client may free the one and not the other.
+    // Locks with different state numbers do not merge: a restart notification may release one and not the other.
     private bool Merges(LockRequest own) =>
         !unlocks && own.Exclusive == request.Exclusive && own.Owner.ClientState == request.Owner.ClientState;
 
@@ -112,7 +112,7 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
     private static bool Contains(LockRange outer, LockRange inner) =>
         outer.Start <= inner.Start && outer.Last >= inner.Last;
 
-    /// <summary>True when the ranges overlap or stand side by side.</summary>
+    /// <summary>True when the ranges overlap or are adjacent.</summary>
     private static bool Touches(LockRange a, LockRange b) =>
         a.Overlaps(b) || (a.Last != ulong.MaxValue && a.Last + 1 == b.Start) || (
             b.Last != ulong.MaxValue && b.Last + 1 == a.Start);

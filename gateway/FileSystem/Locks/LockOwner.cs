@@ -1,8 +1,8 @@
 namespace Gateway.FileSystem.Locks;
 
 /// <summary>
-/// Who holds a lock: a client (all of whose locks go when it restarts) and an owner within the client, for NLM the
-/// svid and the owner handle. Opaque bytes, compared as such.
+/// The holder of a lock: a client (all of whose locks are released when it restarts) and an owner within the client, for NLM the svid and
+/// the owner handle. Both are opaque bytes.
 /// </summary>
 public sealed class LockOwner : IEquatable<LockOwner>
 {
@@ -20,7 +20,7 @@ public sealed class LockOwner : IEquatable<LockOwner>
         ClientState = clientState;
     }
 
-    /// <exception cref="ArgumentException">A part is over its bound, or the client is empty.</exception>
+    /// <exception cref="ArgumentException">A part is too long, or the client is empty.</exception>
     public LockOwner(ReadOnlySpan<byte> client, ReadOnlySpan<byte> owner)
     {
         if (client.Length is 0 or > ClientBytesMax)
@@ -37,12 +37,12 @@ public sealed class LockOwner : IEquatable<LockOwner>
     public ReadOnlySpan<byte> Owner => _owner;
 
     /// <summary>
-    /// The number by which the client tells its lives apart, as it was when it asked for the lock; 0 when it does not say. It says
-    /// nothing about who the owner is: it may change while the client lives.
+    /// The client's NSM state number when it requested the lock; 0 when it sent none. It is not part of the owner's identity, because it
+    /// may change without a restart.
     /// </summary>
     public int ClientState { get; }
 
-    /// <summary>The same owner in another life of its client, or under another number in the same one.</summary>
+    /// <summary>The same owner with another state number.</summary>
     public LockOwner In(int clientState) => clientState == ClientState ? this : new LockOwner(this, clientState);
 
     public bool Equals(LockOwner? other) =>

@@ -115,7 +115,7 @@ internal static class LockRows
         ClientLockRows.Delete(rows, prefix, inode, id, client);
     }
 
-    /// <summary>Removes locks and shares of an inode that is gone, up to a bound; true when none is left.</summary>
+    /// <summary>Removes a limited number of the locks and reservations of a deleted inode. True when none is left.</summary>
     public static bool RemoveSome(MutationContext rows, ulong inode)
     {
         var left = ClientLockRows.ChangesMax;

@@ -2,13 +2,10 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Locks;
 
-/// <summary>
-/// Requests that wait for a lock, per file in order of arrival. In memory only: clients ask again. Thread-safe.
-/// </summary>
+/// <summary>The requests that wait for a lock, per file in order of arrival. In memory only: clients retry. Thread-safe.</summary>
 /// <remarks>
-/// A request does not pass an earlier one that it conflicts with, or exclusive requests would never have their turn.
-/// Except where standing in line is all that would make it wait for ever: an owner that holds what the earlier one
-/// waits for, and asks for more, overtakes it.
+/// A request does not overtake an earlier one that it conflicts with, or exclusive requests would starve. The exception is a request that
+/// would deadlock only because of the queue: an owner that holds what the earlier request waits for, and requests more, overtakes it.
 /// </remarks>
 internal sealed class LockWaiters
 {
@@ -32,8 +29,8 @@ internal sealed class LockWaiters
     }
 
     /// <summary>
-    /// Queues a request; a repeated one keeps its place. Null with LockLimit when a limit is reached, or with Deadlock
-    /// when it would wait for ever.
+    /// Queues a request; a repeated one keeps its place. Null with LockLimit when a limit is reached, or with Deadlock when it would
+    /// deadlock.
     /// </summary>
     public LockWaiter? Add(
         LockRequest request, Action<LockRequest> granted, Func<IRowView> openSnapshot, out FileStatus status)
@@ -46,7 +43,7 @@ internal sealed class LockWaiters
             {
                 if (present.Request != request) continue;
 
-                // Equal, but perhaps under another number of its client.
+                // The same request, but possibly with another state number.
                 present.Request = request;
                 present.Granted = granted;
                 return present;
@@ -76,10 +73,10 @@ internal sealed class LockWaiters
         }
     }
 
-    /// <summary>Everything an owner waits for, on any file. For use while the queues stand still.</summary>
+    /// <summary>All waiting requests of an owner, on any file. Call under the lock.</summary>
     internal IReadOnlyList<LockWaiter> WaitingOf(LockOwner owner) => _byOwner.GetValueOrDefault(owner, []);
 
-    /// <summary>Those of its file that a waiter does not pass. For use while the queues stand still.</summary>
+    /// <summary>The waiters of the same file that a waiter does not overtake. Call under the lock.</summary>
     internal IEnumerable<LockWaiter> AheadOf(LockWaiter waiter) =>
         waiter.Overtakes ? [] : _byInode[waiter.Request.Inode.Number].TakeWhile(other => other != waiter);
 
@@ -95,7 +92,7 @@ internal sealed class LockWaiters
         }
     }
 
-    /// <summary>Those of a client that asked under another number than the present one; 0 for all.</summary>
+    /// <summary>Removes the waiters of a client whose state number is not <paramref name="present"/>; 0 removes all.</summary>
     public void RemoveOfClient(ReadOnlySpan<byte> client, int present)
     {
         lock (_sync)
@@ -133,9 +130,7 @@ internal sealed class LockWaiters
         }
     }
 
-    /// <summary>
-    /// The lock is held. True when its owner waits to be called; false when it was cancelled meanwhile.
-    /// </summary>
+    /// <summary>The lock is now held. Returns whether to call the waiter back, or that it was cancelled meanwhile.</summary>
     public GrantOutcome Grant(LockWaiter waiter)
     {
         lock (_sync)
@@ -150,7 +145,7 @@ internal sealed class LockWaiters
         }
     }
 
-    /// <summary>True when the waiter is to be told later; false when it holds its lock already.</summary>
+    /// <summary>True when the waiter will be called back later; false when it already holds its lock.</summary>
     public bool Announce(LockWaiter waiter)
     {
         lock (_sync)
@@ -160,7 +155,7 @@ internal sealed class LockWaiters
         }
     }
 
-    /// <summary>One at a time wakes a file's waiters; who comes meanwhile makes it go round again.</summary>
+    /// <summary>Only one caller at a time wakes the waiters of a file. A concurrent call makes it run another pass.</summary>
     public bool TryBeginWaking(ulong inode)
     {
         lock (_sync)
@@ -171,7 +166,7 @@ internal sealed class LockWaiters
         }
     }
 
-    /// <summary>False when it must go round again.</summary>
+    /// <summary>False when another pass is needed.</summary>
     public bool TryEndWaking(ulong inode)
     {
         lock (_sync)
@@ -182,7 +177,7 @@ internal sealed class LockWaiters
         }
     }
 
-    // The queues stand still here, and the snapshot is opened after they do.
+    // Called under the lock, so the snapshot is opened after the queues have stopped changing.
     private Stance StanceOf(LockRequest request, List<LockWaiter> waiters, Func<IRowView> openSnapshot)
     {
         using var rows = openSnapshot();

@@ -5,8 +5,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Locks;
 
 /// <summary>
-/// The files that have locks or reservations of other protocols than that of opens, so that what is done through opens
-/// looks for them only there. It may name too many: files stay in it. Thread-safe.
+/// The files that have lock or reservation rows, so that operations through opens search the rows only for those. It may contain too many:
+/// files are never removed from it. Thread-safe.
 /// </summary>
 internal sealed class LockedInodes
 {
@@ -19,7 +19,7 @@ internal sealed class LockedInodes
     {
         _store = store;
 
-        // Locks have no history, and those of now do not count in the past.
+        // Locks have no history, and current locks do not apply to earlier versions.
         if (store is ReadOnlyStore) return;
 
         using var rows = _store.OpenSnapshot();
@@ -38,7 +38,7 @@ internal sealed class LockedInodes
 
     public void NoteReserved(ulong inode) => _reserved.TryAdd(inode, 0);
 
-    /// <summary>A lock of the file is being asked for, until <see cref="EndAsking"/>: nobody gets to cache it meanwhile.</summary>
+    /// <summary>A lock request for the file is in progress until <see cref="EndAsking"/>. No caching is granted meanwhile.</summary>
     public void BeginAsking(ulong inode) => _asked.AddOrUpdate(inode, 1, static (_, count) => count + 1);
 
     public void EndAsking(ulong inode)
@@ -53,7 +53,8 @@ internal sealed class LockedInodes
     }
 
     /// <summary>
-    /// True when the file has a lock or is about to: who cached it would take locks and read what is locked without asking.
+    /// True when the file has a lock or is about to get one. A client that cached it would lock and read locked ranges without asking the
+    /// server.
     /// </summary>
     public bool ForbidsCaching(InodeId inode)
     {
@@ -64,7 +65,7 @@ internal sealed class LockedInodes
         return LockRows.ReadLocks(rows, inode).Count > 0;
     }
 
-    /// <summary>True when a lock stands against a read or write of an open.</summary>
+    /// <summary>True when a lock conflicts with a read or write through an open.</summary>
     public bool Blocks(InodeId inode, long offset, long length, bool writes)
     {
         if (_locked.IsEmpty || !_locked.ContainsKey(inode.Number)) return false;

@@ -56,7 +56,8 @@ public sealed class MonitorList
     public async ValueTask<FileStatus> RemoveIdleAsync() => StoreStatus.Of(await _store.ExecuteAsync(new AllIdleMutation()));
 
     /// <summary>
-    /// Removes a host if it has no locks or share reservations and its content is still the given one. Returns whether the host is gone.
+    /// Removes a host if it has no locks or share reservations and its content is still the given one. Returns whether the host was
+    /// removed.
     /// </summary>
     public ValueTask<(FileStatus Status, bool Gone)> RemoveIdleAsync(ReadOnlySpan<byte> client, byte[] content)
     {
@@ -67,10 +68,10 @@ public sealed class MonitorList
     }
 
     /// <summary>
-    /// Adds <see cref="LockOwner.ClientState"/> to the rows of locks and reservations that were written without it. To be called before
-    /// the first lock request.
+    /// Adds <see cref="LockOwner.ClientState"/> to the rows of locks and reservations that were written without it. Call before the first
+    /// lock request.
     /// </summary>
-    /// <param name="stateOf">Returns the number that a client had when it took all it holds; 0 when it is not known.</param>
+    /// <param name="stateOf">Returns the state number with which a client took all its locks; 0 when it is not known.</param>
     public async ValueTask<FileStatus> NumberLocksAsync(Func<byte[], int> stateOf)
     {
         List<(byte[] Key, byte[] Client)> found;

@@ -2,7 +2,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Locks;
 
-/// <summary>Gives rows of the index by client the number that they were written without.</summary>
+/// <summary>Adds the state number to rows of the client index that were written without one.</summary>
 internal sealed class NumberMutation(IReadOnlyList<(byte[] Key, int State)> found) : Mutation
 {
     public override bool FreesSpace => true;
@@ -12,7 +12,7 @@ internal sealed class NumberMutation(IReadOnlyList<(byte[] Key, int State)> foun
         Span<byte> value = stackalloc byte[ClientLockRows.ValueBytes];
         foreach (var (key, state) in found)
         {
-            // A lock may have gone meanwhile, with its file.
+            // The lock may have been deleted meanwhile, with its file.
             if (context.TryGet(key, out var row) && row.IsEmpty) context.Put(key, ClientLockRows.Value(value, state));
         }
     }

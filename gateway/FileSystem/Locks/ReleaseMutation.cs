@@ -2,9 +2,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Locks;
 
-/// <summary>
-/// Removes some of what a client holds, except what it took under its present number; repeated until <see cref="Done"/>.
-/// </summary>
+/// <summary>Removes some of a client's locks, except those with its current state number. Repeat until <see cref="Done"/>.</summary>
 internal sealed class ReleaseMutation(byte[] client, int present) : Mutation
 {
     public override bool FreesSpace => true;

@@ -3,7 +3,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Locks;
 
-/// <summary>Makes, replaces or ends an owner's share reservation.</summary>
+/// <summary>Creates, replaces or removes an owner's share reservation.</summary>
 internal sealed class ShareMutation(
     InodeId inodeId, LockOwner owner, ShareAccess access, ShareAccess deny, bool ends, ByteRangeLocks locks) : Mutation
 {

@@ -4,8 +4,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Names;
 
 /// <summary>
-/// Where names lead according to the committed rows. The answers do not confirm that this gateway still owns the volume. Use them only
-/// for decisions that are followed by a mutation or a confirmed read. Thread-safe.
+/// Resolves names in the committed rows. The results do not confirm that this gateway still owns the volume. Use them only for decisions
+/// that are followed by a mutation or a confirmed read. Thread-safe.
 /// </summary>
 internal sealed class CommittedNames(IVolumeStore store)
 {
@@ -15,7 +15,7 @@ internal sealed class CommittedNames(IVolumeStore store)
         return InodeRows.TryGet(rows, inode, out _);
     }
 
-    /// <summary>True when the name leads to the inode.</summary>
+    /// <summary>True when the name refers to the inode.</summary>
     public bool IsNamed(InodeId directory, ReadOnlySpan<byte> name, InodeId inode)
     {
         using var rows = store.OpenSnapshot();
@@ -31,7 +31,7 @@ internal sealed class CommittedNames(IVolumeStore store)
         return InodeRows.TryGet(rows, directory, out var inode) && inode.IsDirectory && inode.Entries == 0;
     }
 
-    /// <summary>The inode that a name leads to; null when there is none.</summary>
+    /// <summary>The inode that a name refers to; null when there is none.</summary>
     public InodeId? Find(InodeId directory, ReadOnlySpan<byte> name)
     {
         using var rows = store.OpenSnapshot();
@@ -41,7 +41,7 @@ internal sealed class CommittedNames(IVolumeStore store)
             : null;
     }
 
-    /// <summary>True when a directory is another one, or below it.</summary>
+    /// <summary>True when <paramref name="directory"/> is <paramref name="above"/>, or is below it.</summary>
     public bool IsWithin(InodeId directory, InodeId above)
     {
         if (directory == above) return true;

@@ -33,11 +33,11 @@ public sealed class DirectoryReader
     }
 
     /// <summary>
-    /// Passes the entries of a directory to the visitor, in the order in which the names were made. Starts after the cookie; 0 is the
-    /// beginning. A name that stays during the whole listing is passed exactly once, whatever others add and remove.
+    /// Passes the entries of a directory to the visitor, in order of creation. Starts after the cookie; 0 is the beginning. A name that
+    /// exists during the whole listing is passed exactly once, whatever others add and remove.
     /// </summary>
     /// <remarks>
-    /// EndOfDirectory is false when the visitor refused an entry. The status is BadCookie for a cookie that was never given.
+    /// EndOfDirectory is false when the visitor refused an entry. The status is BadCookie for a cookie that was never issued.
     /// </remarks>
     public ValueTask<ReadDirectoryResult> ListAsync(
         InodeId directory, ulong cookie, DirectoryVisitor visitor, Caller caller,
@@ -161,5 +161,5 @@ public sealed class DirectoryReader
         : throw new InvalidDataException("A name leads nowhere.");
 }
 
-/// <summary>Finds a name that a directory has without an entry, such as <c>.snapshots</c>.</summary>
+/// <summary>Finds a virtual name that has no directory entry, such as <c>.snapshots</c>.</summary>
 internal delegate bool UnlistedLookup(InodeId directory, ReadOnlySpan<byte> name, out InodeAttributes found);

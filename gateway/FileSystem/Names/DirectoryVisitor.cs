@@ -4,8 +4,8 @@ namespace Gateway.FileSystem.Names;
 
 /// <summary>Receives the entries of a directory one by one.</summary>
 /// <remarks>
-/// Called from within a snapshot: encode at once and return; nothing of the entry may be kept. When the whole
-/// call fails afterwards, what was encoded must be thrown away.
+/// Called while a snapshot is open: encode the entry at once, and keep no reference to it. If the whole call fails afterwards, the encoded
+/// entries must be discarded.
 /// </remarks>
 public abstract class DirectoryVisitor
 {
@@ -15,12 +15,12 @@ public abstract class DirectoryVisitor
     public abstract bool WantsAttributes { get; }
 
     /// <summary>
-    /// Who <see cref="DirectoryEntry.IsReadable"/> is asked for, which costs a read per entry, and another one where a
-    /// descriptor is stored; null when nobody asks.
+    /// The user for whom <see cref="DirectoryEntry.IsReadable"/> is computed; null to skip that. It costs a read per entry, and another one
+    /// where a descriptor is stored.
     /// </summary>
     public virtual SecurityToken? Reader => null;
 
-    /// <summary>Takes an entry; false when it does not fit any more, it is then not counted as read.</summary>
+    /// <summary>Takes an entry. False when it no longer fits; it then does not count as read.</summary>
     public abstract bool Visit(in DirectoryEntry entry);
 }
 
@@ -33,7 +33,7 @@ public readonly ref struct DirectoryEntry()
 
     public required InodeType Type { get; init; }
 
-    /// <summary>Position behind this entry: listing goes on from here, whatever others add and remove.</summary>
+    /// <summary>The position after this entry. A listing can resume here, regardless of concurrent changes.</summary>
     public required ulong Cookie { get; init; }
 
     /// <summary>The visitor's <see cref="DirectoryVisitor.Reader"/>, if there is one, may read the inode.</summary>

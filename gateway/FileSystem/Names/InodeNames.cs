@@ -5,8 +5,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Names;
 
 /// <summary>
-/// Changes the names of existing inodes: removes, renames, and adds further ones. Callers that have an inode open say which inode a
-/// name must lead to. Thread-safe.
+/// Changes the names of existing inodes: remove, rename and link. Callers that have an inode open pass the inode that a name must refer to.
+/// Thread-safe.
 /// </summary>
 public sealed class InodeNames
 {
@@ -36,7 +36,7 @@ public sealed class InodeNames
     }
 
     /// <summary>
-    /// Removes a name of any inode, of a directory only when it is empty. NoEntry when the name does not lead to the expected inode.
+    /// Removes a name of any inode, of a directory only when it is empty. NoEntry when the name does not refer to the expected inode.
     /// </summary>
     public ValueTask<ChangeResult> RemoveAsync(
         InodeId directory, ReadOnlyMemory<byte> name, InodeId expected, Caller caller,

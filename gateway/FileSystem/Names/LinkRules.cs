@@ -8,7 +8,7 @@ internal sealed record LinkRules
     /// <summary>How names are compared with those in directories.</summary>
     public NameMatch Match { get; init; }
 
-    /// <summary>Each directory on the way must let this user pass; null checks nobody.</summary>
+    /// <summary>The user that must be allowed to traverse each directory; null skips the check.</summary>
     public SecurityToken? Token { get; init; }
 
     /// <summary>The status when a name before the last one is missing.</summary>
@@ -22,11 +22,11 @@ internal sealed record LinkRules
 
     /// <summary>
     /// The path by which clients know the root of the walk. Absolute targets below it are followed. If null, no absolute target is
-    /// followed, because it is meant for the client that made the link, whose mount point is not known here.
+    /// followed, because it is meant for the client that created the link, whose mount point is not known here.
     /// </summary>
     public IReadOnlyList<byte[]>? RootPath { get; init; }
 
-    /// <summary>The rules of opens: any case, and PathNotFound as MS-FSA has it.</summary>
+    /// <summary>The rules for opens: case is ignored, and PathNotFound is as in MS-FSA.</summary>
     public static LinkRules OfOpens(SecurityToken? token) => new()
     {
         Match = NameMatch.IgnoreCase,

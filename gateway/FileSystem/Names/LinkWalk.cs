@@ -7,7 +7,7 @@ namespace Gateway.FileSystem.Names;
 /// <summary>
 /// A walk through symbolic links, as POSIX defines it, except that no link leads out of the directory that is the root of the walk.
 /// </summary>
-/// <remarks>The whole path is walked in one snapshot, so nobody can move a directory away meanwhile.</remarks>
+/// <remarks>The whole path is walked in one snapshot, so a concurrent rename cannot affect it.</remarks>
 internal sealed class LinkWalk
 {
     /// <summary>How many links are followed on one path, including those in targets. Linux has the same limit.</summary>
@@ -38,7 +38,7 @@ internal sealed class LinkWalk
     /// <param name="names">The path.</param>
     /// <param name="last">True to follow a link at the end of the path too.</param>
     /// <param name="rules">How names and links are treated.</param>
-    /// <param name="cancellation">Ends the wait for a volume that is not available.</param>
+    /// <param name="cancellation">Cancels the wait for a volume that is not available.</param>
     public static async ValueTask<LinkWalkResult> RunAsync(
         PathWalker paths, InodeId root, IReadOnlyList<ReadOnlyMemory<byte>> names, bool last, LinkRules rules,
         CancellationToken cancellation)
@@ -52,7 +52,8 @@ internal sealed class LinkWalk
 
     /// <summary>
     /// The inode that a link in a directory leads to, as a listing shows it to this user. Null when there is none, or when it is not below
-    /// the root. Also null when the link is inside the directory that it leads to, because programs that copy whole trees would never end.
+    /// the root. Also null when the link is inside the directory that it leads to, because programs that copy whole trees would recurse
+    /// endlessly.
     /// </summary>
     public static LinkTarget? Find(
         PathWalker paths, InodeId root, InodeId directory, ReadOnlyMemory<byte> name, SecurityToken token)

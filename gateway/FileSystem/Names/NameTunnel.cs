@@ -3,24 +3,24 @@ using System.Text;
 namespace Gateway.FileSystem.Names;
 
 /// <summary>
-/// Names of files that were just given up. Many programs save by removing a file, or moving it away, and giving its name to a new one.
-/// The new file gets the creation time of the old one, and its long name if the program knows only the short one (MS-FSA 2.1.5.1.1,
-/// TunnelCacheList).
+/// File name tunneling: remembers the names that files have just lost. Many programs save by removing or renaming a file, and giving its
+/// name to a new one. The new file gets the creation time of the old one, and its long name if the program knows only the short one
+/// (MS-FSA 2.1.5.1.1, TunnelCacheList).
 /// </summary>
-/// <remarks>Threading: any.</remarks>
+/// <remarks>Thread-safe.</remarks>
 internal sealed class NameTunnel(TimeProvider clock)
 {
-    /// <summary>More would be more than anybody saves within the time.</summary>
+    /// <summary>More files than users save within <see cref="TimeMax"/>.</summary>
     public const int NamesMax = 1024;
 
-    /// <summary>As NTFS.</summary>
+    /// <summary>As in NTFS.</summary>
     public static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(15);
 
     private readonly Lock _sync = new();
     private readonly Queue<Entry> _byAge = new();
     private readonly Dictionary<Key, Entry> _byName = [];
 
-    /// <summary>A file loses its name.</summary>
+    /// <summary>Call when a file loses its name.</summary>
     public void Keep(InodeId directory, byte[] name, Timestamp birthTime)
     {
         var shortName = ShortName.Of(name) is { } text ? Key.Of(directory, Encoding.ASCII.GetBytes(text)) : (Key?)null;
@@ -36,8 +36,8 @@ internal sealed class NameTunnel(TimeProvider clock)
     }
 
     /// <summary>
-    /// The name and the creation time for a file that asks for this name. They are given once. The name differs from the requested one
-    /// only if that is a short name.
+    /// The name and the creation time for a file that asks for this name. They are returned only once. The name differs from the requested
+    /// one only if that is a short name.
     /// </summary>
     public bool TryTake(InodeId directory, ReadOnlyMemory<byte> name, out (ReadOnlyMemory<byte> Name, Timestamp BirthTime) former)
     {

@@ -28,8 +28,7 @@ public sealed class PathWalker
     internal VolumeContext Volume { get; }
 
     /// <summary>
-    /// Follows names from a directory. With a token, each directory on the way must let its user pass (MS-FSA 2.1.5.1, path
-    /// traversal).
+    /// Follows names from a directory. With a token, each directory must allow its user to traverse it (MS-FSA 2.1.5.1, path traversal).
     /// </summary>
     public ValueTask<WalkResult> WalkAsync(
         InodeId start, IReadOnlyList<ReadOnlyMemory<byte>> names, NameMatch match, SecurityToken? token,
@@ -42,8 +41,7 @@ public sealed class PathWalker
     }
 
     /// <summary>
-    /// The names from a directory to an inode below it, by the youngest name of the inode. Null when it is not there, or has no known
-    /// name.
+    /// The names from a directory to an inode below it, by the newest name of the inode. Null when it is not there, or has no known name.
     /// </summary>
     public ValueTask<IReadOnlyList<ReadOnlyMemory<byte>>?> PathBelowAsync(
         InodeId above, InodeId inode, CancellationToken cancellation = default)
@@ -88,7 +86,7 @@ public sealed class PathWalker
         return found;
     }
 
-    /// <summary>The inode that a name leads to, and the name as it is stored. Short names lead to inodes too if case is ignored.</summary>
+    /// <summary>Resolves a name to its inode and its stored spelling. Short names are resolved too if case is ignored.</summary>
     internal FileStatus Find(
         IRowView rows, ulong directory, ReadOnlyMemory<byte> name, NameMatch match, out ulong number,
         out ReadOnlyMemory<byte> stored)

@@ -3,13 +3,13 @@ using System.Text;
 namespace Gateway.FileSystem.Names;
 
 /// <summary>
-/// Names of the form 8.3 for clients that ask for one (MS-FSCC 2.1.5.2.1). They are made of the long name alone and are
-/// not stored: the first two letters, a number of five digits with a tilde in it, and the extension.
+/// 8.3 names for clients that request them (MS-FSCC 2.1.5.2.1). They are derived from the long name alone and are not stored: the first two
+/// letters, a number of five digits with a tilde in it, and the extension.
 /// </summary>
 /// <remarks>
-/// NTFS counts (<c>LONGNA~1</c>) and stores; a number made of the name gives the same short name for as long as the file
-/// has its long one, and again when the name comes back, without a row for each. Two names of a directory share one in
-/// about one of a million pairs or less; the older of them is then found by it.
+/// NTFS numbers short names (<c>LONGNA~1</c>) and stores them. A hash of the name needs no row, and gives the same short name for as long
+/// as the file has its long one, and again when that name is reused. About one pair of names in a million or fewer collides; the short name
+/// then finds the older one.
 /// </remarks>
 internal static class ShortName
 {
@@ -31,7 +31,7 @@ internal static class ShortName
 
     private static ReadOnlySpan<byte> Allowed => "!#$%&'()-@^_`{}~"u8;
 
-    /// <summary>The name is one already, in either case, and needs no other.</summary>
+    /// <summary>True if the name is already a valid 8.3 name, in either case, and needs no other.</summary>
     public static bool IsShort(ReadOnlySpan<byte> name)
     {
         var dot = name.IndexOf((byte)'.');
@@ -43,7 +43,7 @@ internal static class ShortName
             && IsPlain(extension);
     }
 
-    /// <summary>Writes the short name of a long one; gives its bytes.</summary>
+    /// <summary>Writes the short name of a long one, and returns its length.</summary>
     public static int Make(ReadOnlySpan<byte> name, Span<byte> target)
     {
         var dot = name.LastIndexOf((byte)'.');
@@ -77,8 +77,8 @@ internal static class ShortName
     }
 
     /// <summary>
-    /// A name, in either case, of the form that <see cref="Make"/> gives: it may stand for a long one, and then for one
-    /// with this <see cref="NumberOf"/>.
+    /// True for a name, in either case, of the form that <see cref="Make"/> produces. It may stand for a long name with this
+    /// <see cref="NumberOf"/>.
     /// </summary>
     public static bool IsMade(ReadOnlySpan<byte> name, out uint number)
     {
@@ -104,14 +104,14 @@ internal static class ShortName
         return !IsShort(name) && Ascii.EqualsIgnoreCase(shortName, made[..Make(name, made)]);
     }
 
-    /// <summary>Below <see cref="Numbers"/>; the same for every way of writing the name in upper and lower case.</summary>
+    /// <summary>Below <see cref="Numbers"/>; independent of the case of the name.</summary>
     public static uint NumberOf(ReadOnlySpan<byte> name)
     {
         Span<byte> buffer = stackalloc byte[CaseFolding.FoldedBytesMax];
         var hash = Offset;
         foreach (var unit in CaseFolding.Fold(name, buffer)) hash = unchecked((hash ^ unit) * Prime);
 
-        // The last bytes have moved only the low bits so far.
+        // So far, the last bytes have affected only the low bits.
         return (hash ^ (hash >> 15)) % Numbers;
     }
 

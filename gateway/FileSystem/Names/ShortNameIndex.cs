@@ -4,20 +4,22 @@ using Gateway.Replication.Rows;
 namespace Gateway.FileSystem.Names;
 
 /// <summary>
-/// Finds long names by their short ones. No row does: most clients never ask, and every create would pay. A directory is
-/// walked through when somebody asks first; later questions walk through what was added since.
+/// Finds long names by their short names. There are no rows for this: most clients never ask, and every create would pay for them. A
+/// directory is scanned on the first lookup; later lookups scan only the entries added since.
 /// </summary>
 /// <remarks>
-/// <para>Threading: any. Directories are walked outside the lock, so two that ask at the same time may both do it.</para>
-/// <para>What was found is looked up again in the rows, so names that are gone meanwhile do no harm; they stay until all is
-/// forgotten because it has become too much. Cookies grow and are not used again, so nothing that was added is missed.</para>
+/// <para>Thread-safe. Directories are scanned outside the lock, so two concurrent lookups may both scan.</para>
+/// <para>A match is checked against the rows, so removed names do no harm. They stay until the index is cleared at its limit. Cookies grow
+/// and are never reused, so no new entry is missed.</para>
 /// </remarks>
 internal sealed class ShortNameIndex(int namesMax = ShortNameIndex.NamesMax)
 {
-    /// <summary>Long names remembered, of all directories together: at most 64 MiB. Those of a larger directory are not found.</summary>
+    /// <summary>
+    /// The most long names in the index, of all directories together: at most 64 MiB. Further names of a larger directory are not found.
+    /// </summary>
     public const int NamesMax = 1 << 20;
 
-    /// <summary>A directory takes as much memory as so many names, also when it has none.</summary>
+    /// <summary>The memory of a directory, even an empty one, counted in names.</summary>
     private const int DirectoryWeight = 16;
 
     private readonly Lock _sync = new();
@@ -72,7 +74,7 @@ internal sealed class ShortNameIndex(int namesMax = ShortNameIndex.NamesMax)
 
                 if (known.End == from) Add(known, added, end);
 
-                // Otherwise all was forgotten meanwhile, or another one walked, and less far.
+                // Otherwise the index was cleared meanwhile, or a concurrent scan ended earlier.
                 if (known.End >= end) return known.Find(number);
             }
         }
@@ -115,12 +117,12 @@ internal sealed class ShortNameIndex(int namesMax = ShortNameIndex.NamesMax)
     {
         private readonly Dictionary<uint, ulong> _first = [];
 
-        /// <summary>The rare ones whose number another name had before.</summary>
+        /// <summary>The rare names whose number collides with that of an earlier one.</summary>
         private readonly List<(uint Number, ulong Cookie)> _further = [];
 
         public int Count => _first.Count + _further.Count;
 
-        /// <summary>Behind the last cookie that was walked over.</summary>
+        /// <summary>One past the last cookie that was scanned.</summary>
         public ulong End { get; set; } = FileSystemLimits.FirstEntryCookie;
 
         public void Add(uint number, ulong cookie)

@@ -3,7 +3,7 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Notices;
 
-/// <summary>Finds the names by which a change of an inode is told.</summary>
+/// <summary>Finds the name under which a change of an inode is reported.</summary>
 internal static class ChangeNames
 {
     private const ChangedParts OfContent = ChangedParts.Size | ChangedParts.LastWrite;

@@ -1,12 +1,12 @@
 namespace Gateway.FileSystem.Notices;
 
 /// <summary>
-/// Tells listeners what changed in a tree. A change is described inside its mutation, where it also gets its place in
-/// the order, and told when the mutation is durable. With nobody listening it costs a comparison.
+/// Notifies listeners of the changes in a tree. A change is described inside its mutation, where it also gets its sequence number, and is
+/// published when the mutation is durable. Without listeners it costs one comparison.
 /// </summary>
 /// <remarks>
-/// Thread-safe. One thread at a time tells; what others bring meanwhile waits for it, so a change may be told a moment
-/// after its operation was answered.
+/// Thread-safe. One thread at a time notifies, and other threads queue their changes for it. So a change may be published shortly after the
+/// reply to its operation.
 /// </remarks>
 public sealed class TreeChanges
 {
@@ -41,13 +41,13 @@ public sealed class TreeChanges
         lock (_sync) _listeners = Array.FindAll(_listeners, other => other != listener);
     }
 
-    /// <summary>Takes the next place in the order. It must be given back by <see cref="Tell(ulong, IReadOnlyList{TreeChange})"/>.</summary>
+    /// <summary>Takes the next sequence number. It must be passed to <see cref="Tell(ulong, IReadOnlyList{TreeChange})"/>.</summary>
     internal ulong TakePlace()
     {
         lock (_sync) return ++_issued;
     }
 
-    /// <summary>Tells what happened at a place; nothing when the change failed.</summary>
+    /// <summary>Publishes the changes of a sequence number; none if the mutation failed.</summary>
     internal void Tell(ulong place, IReadOnlyList<TreeChange> changes)
     {
         lock (_sync)
@@ -66,7 +66,7 @@ public sealed class TreeChanges
         TellAllDue();
     }
 
-    /// <summary>Tells what has no place in the order of mutations.</summary>
+    /// <summary>Publishes a change that is not ordered among the mutations.</summary>
     internal void Tell(TreeChange change)
     {
         lock (_sync)

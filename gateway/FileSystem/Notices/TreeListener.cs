@@ -1,14 +1,14 @@
 namespace Gateway.FileSystem.Notices;
 
-/// <summary>Hears of the changes of a tree, those of all protocols.</summary>
+/// <summary>Receives the changes of a tree, from all protocols.</summary>
 public abstract class TreeListener
 {
-    /// <summary>False when nobody wants to know at the moment: changes are then not even described.</summary>
+    /// <summary>False while no notifications are wanted. Changes are then not even described.</summary>
     public abstract bool IsListening { get; }
 
     /// <summary>
-    /// Called once a change is durable, or shown although it is not yet (unstable writes); one change at a time, in the
-    /// order in which the changes were made. Must not block nor throw.
+    /// Called once a change is durable, or visible without being durable (unstable writes). Changes arrive one at a time, in the order in
+    /// which they were made. Must not block or throw.
     /// </summary>
     public abstract void OnChange(TreeChange change);
 }

@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>Holds the persistent opens of an earlier epoch until a protocol takes them, or their time is over.</summary>
+/// <summary>Holds the persistent opens of an earlier epoch until a protocol adopts them, or they time out.</summary>
 internal sealed class AbsentHolder : IOpenHolder
 {
     public static AbsentHolder Instance { get; } = new();

@@ -1,8 +1,8 @@
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// What must be said once the lock of the opened file is left: to holders of opens, notices of breaks, and which opens end
-/// because their client is away; to the sequencer, what changed of persistent opens.
+/// The work that must wait until the lock of the opened file is released: sending recalls to holders, closing the opens of disconnected
+/// clients, and recording the changes of persistent opens.
 /// </summary>
 internal sealed class BreakList
 {
@@ -24,8 +24,7 @@ internal sealed class BreakList
     }
 
     /// <summary>
-    /// What was broken without asking the holder is recorded: before anything that is done because of it, as the
-    /// sequencer keeps the order.
+    /// Records a break that needs no acknowledgement. The sequencer orders the record before any change that depends on it.
     /// </summary>
     public void AddRecord(OpenedFile file)
     {
@@ -33,7 +32,7 @@ internal sealed class BreakList
         if (file.IsChanged && !_recorded.Contains(file)) _recorded.Add(file);
     }
 
-    /// <summary>Tells the holders, and no more: of directories, which have no persistent opens, and after what is recorded.</summary>
+    /// <summary>Only sends the recalls. For directories, which have no persistent opens, and after the changes were recorded.</summary>
     public void Send()
     {
         if (_recalls is null) return;
@@ -41,7 +40,7 @@ internal sealed class BreakList
         _recalls = null;
     }
 
-    /// <summary>Records what changed, tells the holders, and ends the opens whose client is away.</summary>
+    /// <summary>Records the changes, sends the recalls, and closes the opens of disconnected clients.</summary>
     public ValueTask SendAsync()
     {
         if (_recorded is not null || _ended is not null) return RecordAndEndAsync();
@@ -49,7 +48,7 @@ internal sealed class BreakList
         return ValueTask.CompletedTask;
     }
 
-    // When it cannot be recorded now, what changed stays marked and is recorded with the next change.
+    // A change that cannot be recorded now stays marked, and is recorded with the next one.
     private async ValueTask RecordAndEndAsync()
     {
         var (recorded, ended) = (_recorded, _ended);

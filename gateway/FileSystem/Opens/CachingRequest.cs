@@ -1,9 +1,9 @@
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>What caching an open asks for: nothing, an oplock, or a lease.</summary>
+/// <summary>The caching that an open requests: none, an oplock, or a lease.</summary>
 public readonly record struct CachingRequest
 {
-    /// <summary><see cref="OplockLevel.Lease"/> when the lease fields count.</summary>
+    /// <summary><see cref="OplockLevel.Lease"/> when the lease fields are valid.</summary>
     public OplockLevel Level { get; private init; }
 
     public Guid Key { get; private init; }

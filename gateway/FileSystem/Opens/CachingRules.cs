@@ -3,15 +3,15 @@ using Gateway.FileSystem.Security;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// Who must give up caching before an open, and what the open may cache itself: MS-FSA 2.1.4.12 and 2.1.5.18 with the
-/// additions of MS-SMB2 3.3.5.9.8, where Windows and Samba agree. Everything runs under the lock of the opened file.
+/// Decides which caching must be broken before an open, and what the open may cache itself: MS-FSA 2.1.4.12 and 2.1.5.18 with the additions
+/// of MS-SMB2 3.3.5.9.8, where Windows and Samba agree. Everything runs under the lock of the opened file.
 /// </summary>
 internal static class CachingRules
 {
     private const AccessMask PlainStat =
         AccessMask.Synchronize | AccessMask.ReadAttributes | AccessMask.WriteAttributes;
 
-    /// <summary>An open for attributes only disturbs nobody's oplock.</summary>
+    /// <summary>An open for attributes only breaks no oplock.</summary>
     public static bool IsStatOpen(AccessMask access) => IsWithin(access, PlainStat);
 
     /// <summary>An oplock in terms of leases.</summary>
@@ -24,7 +24,7 @@ internal static class CachingRules
     };
 
     /// <summary>
-    /// Breaks what stands in the way of a new open. True when it must wait for answers and then be tried anew.
+    /// Breaks the caching that conflicts with a new open. True when the open must wait for acknowledgements and then be retried.
     /// </summary>
     public static bool Contend(OpenedContent content, in Contender contender, BreakList breaks, out Others others)
     {
@@ -55,17 +55,17 @@ internal static class CachingRules
         if (contender.Overwrites) to &= ~(LeaseState.Handle | LeaseState.Read);
 
         var breaking = open.Caching.Lease is { Breaking: true };
-        // What breaks already is waited for; but a directory is only read anew, which concerns nobody else.
+        // Wait for a break in progress, except on a directory: its client only has to list it again, which affects no other client.
         if ((state & ~to) == 0) return breaking && !open.IsDirectory;
 
-        // Cutting would break what is left at once.
+        // The truncation would break the rest at once.
         if (contender.Overwrites) to = LeaseState.None;
         open.Caching.Break(to, breaks);
-        // Looked at once more: a client that is away loses what nobody waits for.
+        // Check again: a disconnected client may already have lost the caching.
         return (open.Caching.State & awaited) != 0 || (breaking && !contender.IsFirst);
     }
 
-    /// <summary>What the open gets of what it asked for; any oplock level in terms of leases.</summary>
+    /// <summary>The part of the requested caching that is granted. An oplock level is expressed as a lease state.</summary>
     public static LeaseState Granted(
         OpenedContent content, in CachingRequest asked, in Others others, bool isDirectory)
     {
@@ -77,7 +77,7 @@ internal static class CachingRules
         return others.HandleCached ? LeaseState.None : granted;
     }
 
-    /// <summary>The oplock that means the state; one without writing is level II.</summary>
+    /// <summary>The oplock that corresponds to the state; level II for one without write caching.</summary>
     public static OplockLevel LevelOf(LeaseState state) => state switch
     {
         LeaseState.All => OplockLevel.Batch,
@@ -89,7 +89,7 @@ internal static class CachingRules
     internal static bool IsWithin(AccessMask access, AccessMask bits) => access != 0 && (access & ~bits) == 0;
 }
 
-/// <summary>An open about to be made, as those who cache see it.</summary>
+/// <summary>A requested open, as the caching rules see it.</summary>
 internal readonly record struct Contender
 {
     private const AccessMask LeaseStat = AccessMask.ReadControl;
@@ -100,10 +100,10 @@ internal readonly record struct Contender
 
     public required AccessMask Access { get; init; }
 
-    /// <summary>Share modes are in its way: who caches the open itself may yet close it.</summary>
+    /// <summary>It has a sharing violation, which a client with handle caching may still resolve by closing its open.</summary>
     public bool Violates { get; init; }
 
-    /// <summary>It cuts the file, whatever its access says.</summary>
+    /// <summary>It truncates the file, regardless of its access mask.</summary>
     public bool Overwrites { get; init; }
 
     /// <summary>It has not waited before.</summary>
@@ -112,7 +112,7 @@ internal readonly record struct Contender
     public bool Owns(Lease lease) =>
         Caching.Level == OplockLevel.Lease && lease.Key == Caching.Key && lease.Client == Client;
 
-    /// <summary>Reading the security descriptor disturbs oplocks, but not leases.</summary>
+    /// <summary>Reading the security descriptor breaks oplocks, but not leases.</summary>
     public bool SparesCaching(bool lease)
     {
         if (Overwrites) return false;
@@ -121,19 +121,19 @@ internal readonly record struct Contender
     }
 }
 
-/// <summary>What other opens of the content there are.</summary>
+/// <summary>A summary of the other opens of the content.</summary>
 internal struct Others
 {
-    /// <summary>An open that is more than a look at attributes.</summary>
+    /// <summary>Another open has caching, or more access than to attributes.</summary>
     public bool Any;
 
-    /// <summary>Somebody caches an open.</summary>
+    /// <summary>Another open has handle caching.</summary>
     public bool HandleCached;
 
-    /// <summary>Somebody has an oplock.</summary>
+    /// <summary>Another open has an oplock.</summary>
     public bool Oplocks;
 
-    /// <summary>Somebody goes on caching writes.</summary>
+    /// <summary>Another open keeps its write caching.</summary>
     public bool Writes;
 
     public void Note(Open open, LeaseState state)

@@ -4,16 +4,16 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>Enters the open of what is being made, inside the mutation that makes it.</summary>
+/// <summary>Admits the open of a new inode, inside the mutation that creates it.</summary>
 internal sealed class Entrance(OpenTable table, OpenRequest request, Place place, InodeType type, AccessMask granted)
 {
-    /// <summary>Null unless it was let in; to be revoked when the mutation does not end with Ok.</summary>
+    /// <summary>Null unless it was admitted. It must be revoked when the mutation does not end with Ok.</summary>
     public Open? Open { get; private set; }
 
-    /// <summary>A <see cref="InodeClaim"/>.</summary>
+    /// <summary>An <see cref="InodeClaim"/>.</summary>
     public FileStatus Enter(MutationContext rows, InodeId file, InodeId content)
     {
-        // Nothing may come into a directory that goes with its last open.
+        // Nothing may be created in a directory whose deletion is pending.
         if (table.IsDoomed(place.Directory)) return FileStatus.DeletePending;
 
         var admission = new OpenAdmission(table, request, waited: false).EnterNew(file, type, content, place, granted);
@@ -24,7 +24,7 @@ internal sealed class Entrance(OpenTable table, OpenRequest request, Place place
             return FileStatus.Ok;
         }
 
-        // There is but one wait that what is made can meet: for its file's removal.
+        // A new stream can only have to wait for the removal of its file.
         return admission.Refusal ?? FileStatus.DeletePending;
     }
 }

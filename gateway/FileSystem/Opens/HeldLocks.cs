@@ -3,9 +3,9 @@ using Gateway.FileSystem.Locks;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// The byte-range locks that opens hold on one content, by the rules of MS-FSA 2.1.4.10 and 2.1.5.8: they belong to the
-/// open, do not merge, and are given up as they were taken. In memory, as they end with the open; those of persistent
-/// opens are rows besides. Guarded by the lock of the opened file, except where said.
+/// The byte-range locks that opens hold on one content, by the rules of MS-FSA 2.1.4.10 and 2.1.5.8: they belong to the open, do not merge,
+/// and are released with the range that they were taken with. They are in memory, because they end with the open; those of persistent opens
+/// are also rows. Guarded by the lock of the opened file, unless noted otherwise.
 /// </summary>
 internal sealed class HeldLocks
 {
@@ -18,7 +18,7 @@ internal sealed class HeldLocks
 
     public int Count => _count;
 
-    /// <summary>The lock that is in the way of another one; null when there is none.</summary>
+    /// <summary>A lock that conflicts with the wanted one; null when there is none.</summary>
     public OpenLock? Conflict(in OpenLock wanted)
     {
         foreach (var held in _held)
@@ -29,11 +29,11 @@ internal sealed class HeldLocks
         return null;
     }
 
-    /// <summary>True when one of certain opens has a lock that is in the way of another one.</summary>
+    /// <summary>True when an open that <paramref name="counts"/> has a lock that conflicts with the wanted one.</summary>
     public bool Conflicts(OpenLock wanted, Predicate<Open> counts) =>
         _held.Exists(held => counts(held.Owner) && held.ConflictsWith(wanted));
 
-    /// <summary>A lock that stands against one of another protocol.</summary>
+    /// <summary>A lock that conflicts with one of another protocol.</summary>
     public OpenLock? Conflict(LockRange range, bool exclusive)
     {
         foreach (var held in _held)
@@ -45,8 +45,8 @@ internal sealed class HeldLocks
     }
 
     /// <summary>
-    /// True when a read or write must not be done: an exclusive lock stands against all others, a shared one against
-    /// every write, also of who holds it.
+    /// True when a lock prevents a read or write. An exclusive lock blocks all other opens. A shared lock blocks every write, even its
+    /// holder's.
     /// </summary>
     public bool Blocks(Open by, ulong offset, ulong length, bool writes)
     {
@@ -66,7 +66,7 @@ internal sealed class HeldLocks
         _count = _held.Count;
     }
 
-    /// <summary>Gives up one lock of just this range, an exclusive one first; false when there is none.</summary>
+    /// <summary>Releases one lock of exactly this range, an exclusive one first; false when there is none.</summary>
     public bool Remove(Open owner, ulong offset, ulong length, out OpenLock removed)
     {
         var found = -1;
@@ -85,14 +85,14 @@ internal sealed class HeldLocks
         return true;
     }
 
-    /// <summary>Takes back a lock that was just added.</summary>
+    /// <summary>Undoes a lock that was just added.</summary>
     public void Remove(in OpenLock added) => RemoveAt(_held.LastIndexOf(added));
 
     public void RemoveAll(Open owner)
     {
         if (_held.RemoveAll(held => held.Owner == owner) > 0) _count = _held.Count;
 
-        // Also those of this open that wait: they see that it is closed.
+        // This also wakes the waiters of this open, which then see that it is closed.
         Wake();
     }
 
@@ -100,11 +100,11 @@ internal sealed class HeldLocks
 
     public int CountOf(Open owner) => _held.Count(held => held.Owner == owner);
 
-    /// <summary>Completes when a lock was given up. Take it under the lock, await it outside.</summary>
+    /// <summary>Completes when a lock was released. Get the task under the lock, await it outside.</summary>
     public Task WhenFreed() =>
         (_freed ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 
-    /// <summary>Those who wait try again.</summary>
+    /// <summary>Wakes the waiters, so that they try again.</summary>
     public void Wake()
     {
         _freed?.TrySetResult();
@@ -119,17 +119,17 @@ internal sealed class HeldLocks
     }
 }
 
-/// <summary>A lock of an open. A length of zero locks the place between two bytes.</summary>
+/// <summary>A lock of an open. A length of zero locks the position between two bytes.</summary>
 internal readonly record struct OpenLock(Open Owner, ulong Offset, ulong Length, bool Exclusive)
 {
-    /// <summary>Names the row of the lock among those of a persistent open; 0 without one.</summary>
+    /// <summary>Identifies the row of the lock within a persistent open; 0 without a row.</summary>
     public ulong Id { get; init; }
 
-    /// <summary>As others see it, who know no locks without bytes.</summary>
+    /// <summary>The range as other protocols see it, which have no zero-length locks.</summary>
     public LockRange Range => Length == 0 ? new LockRange(Offset, Offset) : LockRange.Of(Offset, Length);
 
     /// <summary>
-    /// Shared locks go together, and a shared one goes on top of the owner's exclusive one; nothing else overlaps.
+    /// Shared locks are compatible, and an owner may stack a shared lock on its exclusive one. Any other overlap conflicts.
     /// </summary>
     public bool ConflictsWith(in OpenLock wanted)
     {
@@ -144,7 +144,7 @@ internal readonly record struct OpenLock(Open Owner, ulong Offset, ulong Length,
             ? range.Start < Offset && Offset <= range.Last
             : range.Start <= Offset + (Length - 1) && Offset <= range.Last;
 
-    // Ends are behind the last byte and may be 2^64.
+    // The ends are exclusive and may be 2^64.
     private static bool Overlap(ulong a, ulong aLength, ulong b, ulong bLength) =>
         a < (UInt128)b + bLength && b < (UInt128)a + aLength;
 }

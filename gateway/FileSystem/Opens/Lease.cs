@@ -7,17 +7,17 @@ namespace Gateway.FileSystem.Opens;
 /// The caching that a client's opens of one file share under one key (MS-SMB2 3.3.1.12). All members may be called from any thread.
 /// </summary>
 /// <remarks>
-/// The state changes under the lock of the opened file. A break is sent once. What others need meanwhile is gathered in <see
-/// cref="_required"/> and is broken in steps after the acknowledgement, as Windows does.
+/// The state changes under the lock of the opened file. A break is sent once. What other opens need meanwhile accumulates in
+/// <see cref="_required"/> and is broken in steps after the acknowledgement, as Windows does.
 /// </remarks>
 public sealed class Lease
 {
-    /// <summary>A lease cannot go through more changes before one of them is recorded.</summary>
+    /// <summary>The most changes of a lease that can happen before one of them is recorded.</summary>
     private const ushort EpochsLostMax = 16;
 
     private readonly List<Open> _opens = [];
 
-    // The state that the client was asked to fall back to, and the state that others need meanwhile. Both count only while breaking.
+    // The state that the client was asked to break to, and the state that other opens need meanwhile. Both are valid only during a break.
     private LeaseState _requested;
     private LeaseState _required;
     private ITimer? _timer;
@@ -53,7 +53,7 @@ public sealed class Lease
 
     public Guid Key { get; }
 
-    /// <summary>1 or 2, as in the request that made the lease. Later requests of the other version do not change it.</summary>
+    /// <summary>1 or 2, as in the request that created the lease. Later requests of the other version do not change it.</summary>
     public int Version { get; }
 
     public Guid? ParentKey { get; }
@@ -63,13 +63,13 @@ public sealed class Lease
     /// <summary>The client has yet to acknowledge a break (SMB2_LEASE_FLAG_BREAK_IN_PROGRESS).</summary>
     public bool Breaking { get; private set; }
 
-    /// <summary>The state that the client was asked to break to; counts only while <see cref="Breaking"/>.</summary>
+    /// <summary>The state that the client was asked to break to; valid only while <see cref="Breaking"/>.</summary>
     public LeaseState BreakingTo => _requested;
 
     /// <summary>Counts the changes of state; only clients of version 2 see it.</summary>
     public ushort Epoch { get; private set; }
 
-    /// <summary>The present state. Under the lock.</summary>
+    /// <summary>The current state. Under the lock.</summary>
     internal LeaseView View => new(State, Epoch);
 
     internal OpenedContent Content { get; }
@@ -80,8 +80,8 @@ public sealed class Lease
     internal bool IsUnused => _opens.Count == 0;
 
     /// <summary>
-    /// Takes the client's answer to a break (MS-SMB2 3.3.5.22.2). NotBreaking when no answer is awaited, BreakRefused when the client
-    /// keeps more than it was asked to.
+    /// Takes the client's acknowledgement of a break (MS-SMB2 3.3.5.22.2). NotBreaking when none is expected, BreakRefused when the client
+    /// keeps more than the break allows.
     /// </summary>
     public FileStatus Acknowledge(LeaseState state)
     {
@@ -114,15 +114,15 @@ public sealed class Lease
     }
 
     /// <summary>
-    /// The client of an open is away. If no other open of the lease has a connected client, nobody can answer the break in progress: it
-    /// is sent again when the client is back.
+    /// The client of an open is disconnected. If no other open of the lease has a connected client, the break in progress cannot be
+    /// acknowledged: it is sent again after the reconnect.
     /// </summary>
     internal void Suspend()
     {
         if (!IsConnected) EndBreak();
     }
 
-    /// <summary>Puts the row of the lease if it has changed. To be called under the lock, in a mutation.</summary>
+    /// <summary>Writes the row of the lease if it has changed. Call under the lock, in a mutation.</summary>
     internal void RecordChange(MutationContext rows)
     {
         if (!_changed) return;
@@ -140,7 +140,7 @@ public sealed class Lease
     }
 
     /// <summary>
-    /// The holder asks for more. Granted only when the request includes the present state and can be granted whole, and never during a
+    /// The holder requests more. Granted only when the request includes the current state and can be granted in full, and never during a
     /// break (MS-SMB2 3.3.5.9.8).
     /// </summary>
     internal void Upgrade(LeaseState requested, LeaseState granted)
@@ -152,7 +152,7 @@ public sealed class Lease
         NoteChange();
     }
 
-    /// <summary>Asks the client to fall back to no more than <paramref name="to"/>. Does nothing when it holds no more.</summary>
+    /// <summary>Asks the client to cache no more than <paramref name="to"/>. Does nothing if that is so already.</summary>
     internal void Break(LeaseState to, BreakList breaks)
     {
         to &= State;
@@ -174,7 +174,7 @@ public sealed class Lease
         var from = State;
         if (from == LeaseState.Read)
         {
-            // The end of plain read caching needs no answer: it ends with the notice.
+            // A break of plain read caching needs no acknowledgement: it takes effect at once.
             State = LeaseState.None;
             Content.Recount();
             NoteChange();
@@ -204,8 +204,8 @@ public sealed class Lease
     }
 
     /// <summary>
-    /// Ends the caching of reads while the client is away. The client learns this when it is back. Does nothing if the client may have
-    /// written data or must close a handle: others wait for that.
+    /// Ends read caching while the client is disconnected, which it learns when it reconnects. Does nothing if the client may have cached
+    /// writes or must close a handle: other opens wait for that.
     /// </summary>
     private void LoseReading(LeaseState to, BreakList breaks)
     {
@@ -258,7 +258,7 @@ public sealed class Lease
         _timer = Content.Table.StartTimer(() => Expire(generation));
     }
 
-    /// <summary>The client did not answer in time, and loses all of its caching (MS-SMB2 3.3.6.1).</summary>
+    /// <summary>The client did not acknowledge in time, and loses all of its caching (MS-SMB2 3.3.6.1).</summary>
     private void Expire(int generation)
     {
         if (IsRecorded)

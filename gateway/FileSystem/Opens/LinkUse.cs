@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>Which symbolic links an open follows by itself; at others it ends with StoppedOnSymbolicLink.</summary>
+/// <summary>Which symbolic links an open follows on the server. At others it fails with StoppedOnSymbolicLink.</summary>
 public enum LinkUse
 {
     None,

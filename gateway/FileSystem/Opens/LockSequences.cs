@@ -1,10 +1,10 @@
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// Which numbered lock requests of an open were carried out last, so that those sent again are not carried out twice
-/// (MS-SMB2 3.3.1.10, LockSequenceArray).
+/// The most recently executed numbered lock requests of an open, so that a replayed one is not executed twice (MS-SMB2 3.3.1.10,
+/// LockSequenceArray).
 /// </summary>
-/// <remarks>Threading: any.</remarks>
+/// <remarks>Thread-safe.</remarks>
 public sealed class LockSequences
 {
     private const int Indexes = 64;
@@ -17,8 +17,7 @@ public sealed class LockSequences
     }
 
     /// <summary>
-    /// True when the request with this number was the last one of its index to be carried out. If not, none counts as
-    /// carried out until <see cref="Complete"/>.
+    /// True when this request is the last one that was executed for its index. Otherwise the index is cleared until <see cref="Complete"/>.
     /// </summary>
     public bool IsReplay(LockNumber request)
     {
@@ -33,7 +32,7 @@ public sealed class LockSequences
         }
     }
 
-    /// <summary>The request with this number was carried out.</summary>
+    /// <summary>Records that the request was executed.</summary>
     public void Complete(LockNumber request)
     {
         if (!Counts(request)) return;
@@ -45,7 +44,7 @@ public sealed class LockSequences
         }
     }
 
-    /// <summary>As it will be once the request is carried out; null for one that has no number.</summary>
+    /// <summary>The array as it will be after the request; null for a request without a number.</summary>
     internal byte[]? After(LockNumber request)
     {
         if (!Counts(request)) return null;
@@ -58,7 +57,7 @@ public sealed class LockSequences
         }
     }
 
-    /// <summary>Takes over what <see cref="After"/> gave in an earlier epoch.</summary>
+    /// <summary>Restores what <see cref="After"/> returned in an earlier epoch.</summary>
     internal void Restore(byte[] last)
     {
         lock (_gate)

@@ -2,7 +2,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>A rename of an open file, or a further name for it (MS-FSA 2.1.5.14.11 and 2.1.5.14.6).</summary>
+/// <summary>A rename of an open file, or a new hard link to it (MS-FSA 2.1.5.14.11 and 2.1.5.14.6).</summary>
 internal sealed class NameChange(Open open, InodeId to, ReadOnlyMemory<byte> name, bool replace)
 {
     private readonly Place _from = open.OpenedName.Place;
@@ -75,7 +75,7 @@ internal sealed class NameChange(Open open, InodeId to, ReadOnlyMemory<byte> nam
         return status == FileStatus.Ok && !posix && Table.OpensBelow(open.File).Any() ? FileStatus.AccessDenied : status;
     }
 
-    /// <summary>The old name keeps the creation time of the file, and the file gets that of the new name.</summary>
+    /// <summary>Tunneling: the old name keeps the creation time of the file, and the file gets that of the new name.</summary>
     private async ValueTask TunnelAsync()
     {
         if (open.Attributes.ReadBirthTime() is not { } own) return;

@@ -2,7 +2,7 @@ using Gateway.FileSystem.Notices;
 
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>Keeps the names of opens right when files are renamed by no open, as NFS does.</summary>
+/// <summary>Updates the names of opens when files are renamed without an open, as over NFS.</summary>
 internal sealed class NameFollower(OpenTable table) : TreeListener
 {
     public override bool IsListening => table.Count != 0;

@@ -3,12 +3,10 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>
-/// Puts an open into the table when share modes and caching of others let it, and gives it caching of its own.
-/// </summary>
+/// <summary>Adds an open to the table if the share modes and caching of other opens allow it, and grants its caching.</summary>
 internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool waited)
 {
-    /// <summary>Puts the open into the table, if nothing is in its way.</summary>
+    /// <summary>Adds the open to the table, unless something conflicts.</summary>
     public async ValueTask<Admission> EnterAsync(
         InodeAttributes file, InodeId content, Place place, AccessMask granted)
     {
@@ -18,9 +16,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         return admission;
     }
 
-    /// <summary>
-    /// The same for a content that is being made: nobody has it yet, so there is nothing to break or to wait for.
-    /// </summary>
+    /// <summary>The same for content that is being created. It has no opens yet, so there is nothing to break or to wait for.</summary>
     public Admission EnterNew(InodeId file, InodeType type, InodeId content, Place place, AccessMask granted)
     {
         for (; ; )
@@ -30,7 +26,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         }
     }
 
-    /// <summary>Nothing when the table's entry has just been given up: then there is another one.</summary>
+    /// <summary>Returns the default when the table's entry has just been retired: the caller retries with a new one.</summary>
     private Admission Enter(
         InodeId file, InodeType type, InodeId content, Place place, AccessMask granted, BreakList breaks)
     {
@@ -52,13 +48,13 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         var name = entry.FindName(place.Directory, place.Name);
         if (name is { DeletePending: true } || present is { DeletePending: true })
         {
-            // The last open has ended already: what it removes will be gone, and is not pending to anybody.
+            // If the last open is already closed, wait for the removal instead of reporting a pending deletion.
             return (name?.Removal ?? present?.Removal) is { } removal
                 ? new Admission(null, null, removal)
                 : Admission.Refused(FileStatus.DeletePending);
         }
 
-        // Before any open is disturbed for what will be refused.
+        // Check this first, so that a refused request breaks nothing.
         if (!MayUseKey(inode)) return Admission.Refused(FileStatus.InvalidArgument);
 
         var contender = new Contender
@@ -91,7 +87,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         return new Admission(open, null, null);
     }
 
-    /// <summary>Reservations of NLM stand against opens that are for data.</summary>
+    /// <summary>Share reservations of NLM conflict only with opens for data.</summary>
     private bool IsReserved(InodeId inode, AccessMask granted)
     {
         var accessed = SharingRules.Accessed(granted);
@@ -110,7 +106,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         var content = open.Content;
         if (asked.Level == OplockLevel.None) return;
 
-        // Directories have leases of the second kind only (MS-SMB2 3.3.5.9.11); an oplock on one makes Windows hang.
+        // Directories get only leases of version 2 (MS-SMB2 3.3.5.9.11); an oplock on one makes Windows hang.
         if (open.IsDirectory && asked.Version < 2) return;
 
         var granted = table.Tree.Locks.Inodes.ForbidsCaching(content.Inode)
@@ -125,7 +121,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         var lease = content.Leases.Find(known => known.Key == asked.Key && known.Client == request.Client);
         if (lease is not null)
         {
-            // Directories have no writing to cache, whatever is asked.
+            // Directories have no write caching, whatever is requested.
             lease.Upgrade(open.IsDirectory ? asked.State & ~LeaseState.Write : asked.State, granted);
         }
         else
@@ -139,7 +135,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
     }
 }
 
-/// <summary>An open, or why there is none, or what to wait for; nothing of these when it must be tried anew.</summary>
+/// <summary>An open, a refusal, or a task to wait for. All null: retry.</summary>
 internal readonly record struct Admission(Open? Open, FileStatus? Refusal, Task? Wait)
 {
     public static Admission Refused(FileStatus status) => new(null, status, null);

@@ -7,7 +7,7 @@ internal sealed partial class OpenAttempt
 {
     private bool MakesDirectory => (request.Options & OpenOptions.Directory) != 0;
 
-    /// <summary>Makes the inode when only the last name is missing, with its stream if one is requested.</summary>
+    /// <summary>Creates the inode when only the last name is missing, with its stream if one is requested.</summary>
     private async ValueTask<Step> MakeAsync(
         InodeAttributes directory, ReadOnlyMemory<byte> name, CancellationToken cancellation)
     {
@@ -30,7 +30,7 @@ internal sealed partial class OpenAttempt
             : Undo(entrance, made.Status);
     }
 
-    /// <summary>Makes a stream of an existing file.</summary>
+    /// <summary>Creates a stream of an existing file.</summary>
     private async ValueTask<Step> MakeStreamAsync(WalkResult walk, Place place, CancellationToken cancellation)
     {
         var (status, maximal) = await OpenRights.MaximalAsync(
@@ -49,7 +49,7 @@ internal sealed partial class OpenAttempt
             walk.Attributes.Inode, request.Stream, request.Token.Caller.Trusted(), entrance.Enter, cancellation);
         if (made.Status != FileStatus.Ok) return Undo(entrance, made.Status);
 
-        // If the file has lost its name meanwhile, the stream goes with it.
+        // If the file has lost its name meanwhile, the stream is removed with it.
         return IsThere(entrance.Open!, place)
             ? await FinishAsync(entrance.Open!, walk.Attributes, cancellation)
             : Undo(entrance, FileStatus.Stale);
@@ -62,7 +62,7 @@ internal sealed partial class OpenAttempt
         return FinishAsync(open, OpenAction.Created, maximal, FileStatus.Ok, cancellation);
     }
 
-    /// <summary>Revokes the open when nothing was made, or the outcome is not known.</summary>
+    /// <summary>Revokes the open when nothing was created, or the outcome is not known.</summary>
     private static Step Undo(Entrance entrance, FileStatus status)
     {
         if (entrance.Open is { } open) open.Revoke();
@@ -82,7 +82,7 @@ internal sealed partial class OpenAttempt
         return deletes && (request.Attributes & DosAttributes.ReadOnly) != 0 ? FileStatus.CannotDelete : FileStatus.Ok;
     }
 
-    /// <summary>The maker of a file gets all requested rights, whatever the descriptor of the file grants.</summary>
+    /// <summary>The creator of a file gets all requested rights, whatever the descriptor of the file grants.</summary>
     private AccessMask GrantNew()
     {
         var wanted = AccessCheck.MapGeneric(request.Access);

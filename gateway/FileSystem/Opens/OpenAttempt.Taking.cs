@@ -36,7 +36,7 @@ internal sealed partial class OpenAttempt
             status = await OverwriteAsync(open, cancellation);
         }
 
-        // Recorded only when the file is in the state that the answer describes.
+        // Recorded only when the file is in the state that the response describes.
         open.Action = action;
         if (status == FileStatus.Ok && open.Content.File.IsChanged)
             status = StoreStatus.Of(await table.RecordAsync(open.Content.File));

@@ -5,8 +5,8 @@ using Gateway.FileSystem.Security;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// One attempt to open (MS-FSA 2.1.5.1). After a wait, or when names have changed meanwhile, it starts again from the path and forgets
-/// what it has seen.
+/// One attempt to open (MS-FSA 2.1.5.1). After a wait, or when names have changed meanwhile, it starts again from the path without earlier
+/// results.
 /// </summary>
 [SuppressMessage(
     "Maintainability", "CA1506", Justification = "An open asks about everything that a file has.")]
@@ -78,7 +78,7 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
             table.Tree.Paths, request.Root, request.Path, FollowsLast, LinkRules.OfOpens(request.Token), cancellation);
         _link = linked.Link;
 
-        // The row of a persistent open has no link, so in the next epoch the target would be deleted instead.
+        // The row of a persistent open does not record the link, so in the next epoch the target would be deleted instead.
         if (_link is not null && MayDelete) request = request with { Persistent = null };
         var step = await TryAsync(linked.Walk, linked.Missing, cancellation);
         if (step.Result?.Open is { } open && _link is { } link) open.Link = new OpenedLink(open, link);
@@ -176,7 +176,7 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
             ? new Place(request.Root, [])
             : new Place(walk.Directory.Inode, walk.Names[^1].ToArray());
 
-    /// <summary>The end of an attempt: a result, something to wait for, or nothing when names have changed.</summary>
+    /// <summary>The outcome of one try: a result, a task to wait for, or neither when names have changed.</summary>
     private readonly record struct Step(OpenResult? Result, Task? Wait)
     {
         public static Step Again => default;

@@ -5,8 +5,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// Takes locks for an open, all or none. It runs in the sequencer as the locks of the other protocols do: so neither can
-/// be granted behind the other's back. Locks of a persistent open become rows in it, with the number of the request.
+/// Takes locks for an open, all or none. It runs in the sequencer like the locks of the other protocols, so conflicting locks cannot be
+/// granted concurrently. For a persistent open it also writes the rows of the locks and the number of the request.
 /// </summary>
 internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wanted, LockNumber number) : Mutation
 {
@@ -37,7 +37,7 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
         }
     }
 
-    /// <summary>Grants the locks without the sequencer. Only opens lock files of the past.</summary>
+    /// <summary>Grants the locks without the sequencer. Only opens lock files in history.</summary>
     public FileStatus GrantInHistory()
     {
         lock (Content.Sync) return GrantAll();

@@ -11,7 +11,7 @@ public sealed class OpenLocks
 
     internal OpenLocks(Open open) => _open = open;
 
-    /// <summary>The numbered lock requests that were carried out.</summary>
+    /// <summary>The numbered lock requests that were executed.</summary>
     public LockSequences Sequences { get; } = new();
 
     /// <summary>The most locks that the open may hold.</summary>
@@ -21,7 +21,7 @@ public sealed class OpenLocks
 
     /// <summary>
     /// Locks a range (MS-FSA 2.1.5.8). LockConflict when it is not free and <paramref name="wait"/> is not set. RangeNotLocked when the
-    /// open ended meanwhile, Cancelled when the request was cancelled.
+    /// open was closed meanwhile, Cancelled when the request was cancelled.
     /// </summary>
     /// <param name="pending">Called once, before the request waits.</param>
     /// <param name="number">Recorded with the lock of a persistent open.</param>
@@ -53,7 +53,7 @@ public sealed class OpenLocks
     }
 
     /// <summary>
-    /// Releases one lock for each range, which must be exactly that of the lock. Ends with RangeNotLocked at the first range without
+    /// Releases one lock for each range, which must be exactly that of the lock. Stops with RangeNotLocked at the first range without
     /// one; the ranges before it are released.
     /// </summary>
     /// <param name="ranges">At least one.</param>
@@ -93,7 +93,7 @@ public sealed class OpenLocks
         return _open.Tree.Locks.Inodes.Blocks(_open.Inode, (long)offset, (long)Math.Max(1, length), exclusive);
     }
 
-    /// <summary>Takes over the locks of an earlier epoch. Under the lock.</summary>
+    /// <summary>Restores the locks of an earlier epoch. Under the lock.</summary>
     internal void Restore(IEnumerable<LockRecord> locks, byte[] sequences)
     {
         foreach (var held in locks)
@@ -124,7 +124,7 @@ public sealed class OpenLocks
             Task freed;
             lock (Content.Sync) freed = Content.Locks.WhenFreed();
 
-            // A lock that was released before the wait began has woken nobody.
+            // A release before the wait began has not woken this waiter.
             var status = await TryLockAsync(wanted, number);
             if (status != FileStatus.LockConflict) return status;
             try

@@ -3,7 +3,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>What an open asks for (MS-SMB2 3.3.5.9, MS-FSA 2.1.5.1), in no protocol's encoding.</summary>
+/// <summary>A protocol-neutral request to open a file (MS-SMB2 3.3.5.9, MS-FSA 2.1.5.1).</summary>
 public sealed record OpenRequest
 {
     /// <summary>The directory the path starts from.</summary>
@@ -21,10 +21,10 @@ public sealed record OpenRequest
     /// <summary>Name of a stream of the file; empty for its main content.</summary>
     public ReadOnlyMemory<byte> Stream { get; init; }
 
-    /// <summary>NotDirectory is answered when the path leads to a file, or when a file would be made.</summary>
+    /// <summary>The status is NotDirectory when the path leads to a file, or when a file would be created.</summary>
     public bool NamesDirectory { get; init; }
 
-    /// <summary>Wanted rights; generic ones and MAXIMUM_ALLOWED too.</summary>
+    /// <summary>The requested rights, which may include generic ones and MAXIMUM_ALLOWED.</summary>
     public required AccessMask Access { get; init; }
 
     public required ShareModes Share { get; init; }
@@ -36,40 +36,39 @@ public sealed record OpenRequest
     /// <summary>No link leads out of <see cref="Root"/>.</summary>
     public LinkUse Links { get; init; }
 
-    /// <summary>Of a file that is made or overwritten.</summary>
+    /// <summary>For a file that is created or overwritten.</summary>
     public DosAttributes Attributes { get; init; }
 
-    /// <summary>Bytes that a file which is made or overwritten is going to take: NoSpace when they are not free. Not kept free.</summary>
+    /// <summary>
+    /// The allocation size of a file that is created or overwritten. NoSpace when that much is not free; it is not reserved.
+    /// </summary>
     public long AllocationBytes { get; init; }
 
-    /// <summary>Of a file that is made; null to inherit.</summary>
+    /// <summary>For a file that is created; null to inherit.</summary>
     public SecurityDescriptor? Descriptor { get; init; }
 
-    /// <summary>Of a file that is made or overwritten.</summary>
+    /// <summary>For a file that is created or overwritten.</summary>
     public IReadOnlyList<ExtendedAttribute> ExtendedAttributes { get; init; } = [];
 
     public required SecurityToken Token { get; init; }
 
-    /// <summary>Nothing of the share may be changed.</summary>
+    /// <summary>The share is read-only.</summary>
     public bool ReadOnlyShare { get; init; }
 
     public CachingRequest Caching { get; init; }
 
-    /// <summary>The ClientGuid of the connection: where lease keys belong.</summary>
+    /// <summary>The ClientGuid of the connection, which scopes lease keys.</summary>
     public Guid Client { get; init; }
 
     public required IOpenHolder Holder { get; init; }
 
-    /// <summary>
-    /// Makes the open persistent, unless it is one of a directory or there are too many: then it is as any other (<see
-    /// cref="Open.IsPersistent"/>).
-    /// </summary>
+    /// <summary>Makes the open persistent, unless it is of a directory or there are too many (<see cref="Open.IsPersistent"/>).</summary>
     public PersistentGrant? Persistent { get; init; }
 
     /// <summary>Called once, before the open waits for others to give up their caching.</summary>
     public Action? Pending { get; init; }
 
-    /// <summary>All that the caller may do with the file, when an open of it has shown that; null asks descriptors.</summary>
+    /// <summary>The caller's maximal access, if known from another open of the file; null to read the descriptors.</summary>
     internal AccessMask? Maximal { get; init; }
 
     /// <summary>What the open is for, as the audit trail records it if the open is denied.</summary>

@@ -18,6 +18,6 @@ public readonly record struct OpenResult(FileStatus Status)
     /// <summary>All rights the caller could have had (MS-SMB2 2.2.14.2.5).</summary>
     public AccessMask MaximalAccess { get; init; }
 
-    /// <summary>StoppedOnSymbolicLink: names of the path behind the link.</summary>
+    /// <summary>StoppedOnSymbolicLink: names of the path after the link.</summary>
     public int NamesLeft { get; init; }
 }

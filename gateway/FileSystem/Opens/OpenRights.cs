@@ -17,7 +17,7 @@ internal static class OpenRights
     private const AccessMask Writes = DataWrites | AccessMask.WriteExtendedAttributes | AccessMask.DeleteChild
         | AccessMask.WriteAttributes | AccessMask.Delete | AccessMask.WriteDacl | AccessMask.WriteOwner;
 
-    /// <summary>Ok, or the status for rights that nobody gets.</summary>
+    /// <summary>Ok, or the status for rights that are never granted.</summary>
     public static FileStatus Check(AccessMask wanted, SecurityToken token)
     {
         if (wanted == AccessMask.None || (wanted & Undefined) != 0) return FileStatus.AccessDenied;

@@ -5,11 +5,11 @@ namespace Gateway.FileSystem.Opens;
 public sealed partial class OpenTable
 {
     /// <summary>
-    /// To be called before a file is renamed or marked for deletion through an open. Other clients close the opens that they only
-    /// cache, or answer that they keep them (MS-FSA 2.1.4.12, HANDLE caching).
+    /// Call before a file is renamed or marked for deletion through an open. Other clients close the opens that they only cache, or
+    /// acknowledge the break and keep them (MS-FSA 2.1.4.12, HANDLE caching).
     /// </summary>
     /// <param name="pending">Called before this waits.</param>
-    /// <returns>Closed when the open itself ended meanwhile, Cancelled when the wait was cancelled.</returns>
+    /// <returns>Closed when the open itself was closed meanwhile, Cancelled when the wait was cancelled.</returns>
     internal ValueTask<FileStatus> YieldHandlesAsync(Open by, Action? pending, CancellationToken cancellation) =>
         YieldHandlesAsync(by.File, by, by, pending, cancellation);
 
@@ -19,12 +19,12 @@ public sealed partial class OpenTable
         YieldHandlesAsync(file, by, null, pending, cancellation);
 
     /// <summary>The same for everything below a directory that is renamed through an open.</summary>
-    /// <param name="sparesOwn">True to leave alone the files that only the client that renames has open.</param>
+    /// <param name="sparesOwn">True to skip the files that only the renaming client has open.</param>
     internal async ValueTask<FileStatus> YieldHandlesBelowAsync(Open by, bool sparesOwn, Action? pending, CancellationToken cancellation)
     {
         var files = OpensBelow(by.File).Where(open => !sparesOwn || open.Client != by.Client).Select(open => open.Content.File).ToHashSet();
 
-        // All clients are told before any is waited for, so that the waits for silent ones do not add up.
+        // Send all breaks before waiting for any, so that the timeouts of unresponsive clients do not add up.
         foreach (var file in files)
         {
             var breaks = new BreakList();
@@ -68,8 +68,8 @@ public sealed partial class OpenTable
             : ValueTask.CompletedTask;
 
     /// <summary>
-    /// To be called when the entries of a directory, or the attributes of one, have changed. Clients that cache the directory read it
-    /// again, except the client whose directory lease covers the change (MS-SMB2 3.3.4.7, ParentLeaseKey).
+    /// Call when the entries of a directory, or the attributes of one, have changed. Clients that cache the directory read it again, except
+    /// the client whose directory lease covers the change (MS-SMB2 3.3.4.7, ParentLeaseKey).
     /// </summary>
     internal void BreakDirectory(InodeId directory, Open? by)
     {

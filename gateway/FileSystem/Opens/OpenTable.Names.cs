@@ -5,7 +5,7 @@ namespace Gateway.FileSystem.Opens;
 
 public sealed partial class OpenTable
 {
-    /// <summary>True for a directory that is removed with its last open: nothing may be made in it.</summary>
+    /// <summary>True for a directory that is removed with its last open: nothing may be created in it.</summary>
     internal bool IsDoomed(InodeId directory)
     {
         if (Find(directory) is not { } entry) return false;
@@ -76,7 +76,7 @@ public sealed partial class OpenTable
         }
     }
 
-    /// <summary>Follows a rename without an open, as NFS makes it: the opens get the new name of their file.</summary>
+    /// <summary>Follows a rename without an open, as over NFS: the opens get the new name of their file.</summary>
     internal void Follow(InodeId inode, InodeId from, ReadOnlySpan<byte> fromName, InodeId to, ReadOnlySpan<byte> toName)
     {
         if (Find(inode) is not { } entry) return;

@@ -29,8 +29,8 @@ public sealed partial class OpenTable
     public ValueTask<ulong?> TakePersistentIdAsync() => _persistentIds.TakeAsync();
 
     /// <summary>
-    /// Changes the opens of a file and puts their rows, in the sequencer and under the lock of the file. When the outcome is not Ok,
-    /// the change may or may not have been made.
+    /// Changes the opens of a file and writes their rows, in the sequencer and under the lock of the file. When the outcome is not Ok, the
+    /// change may or may not have been made.
     /// </summary>
     internal ValueTask<StoreOutcome> RecordAsync(OpenedFile file, Action<MutationContext>? change = null) =>
         Store.ExecuteAsync(new RecordMutation(file, change));
@@ -50,8 +50,8 @@ public sealed partial class OpenTable
     }
 
     /// <summary>
-    /// Restores the persistent opens of earlier epochs. To be called before any other operation: the opens count for everybody from
-    /// then on. Their clients have the time of the grant to come back.
+    /// Restores the persistent opens of earlier epochs. Call before any other operation: the opens affect all clients from then on. Their
+    /// clients have the timeout of the grant to reconnect.
     /// </summary>
     internal async ValueTask RestoreAsync()
     {
@@ -67,11 +67,11 @@ public sealed partial class OpenTable
         // Clients may see the new epochs of their leases only when those are durable.
         await Task.WhenAll(_files.Values.Where(file => file.IsChanged).Select(file => RecordAsync(file).AsTask()));
 
-        // These belong to files that are gone, which happens only in a damaged volume.
+        // These belong to files that no longer exist, which happens only in a damaged volume.
         foreach (var record in lost) await Store.ExecuteAsync(new ForgetMutation(this, record));
     }
 
-    /// <summary>Stops waiting for absent clients, because the volume is being closed.</summary>
+    /// <summary>Stops waiting for disconnected clients, because the volume is being closed.</summary>
     internal void StopAwaiting()
     {
         foreach (var open in All())

@@ -26,8 +26,8 @@ public sealed partial class OpenTable
     }
 
     /// <summary>
-    /// To be called before a write: holds its time back, shortly for the first write of an open and longer for others. Does nothing
-    /// when writes do not move the write time.
+    /// Call before a write. Holds the new write time back: briefly for the first write of an open, and longer for later ones. Does nothing
+    /// when the write time is frozen.
     /// </summary>
     internal void HoldWriteTime(OpenedFile file, bool isFirst)
     {
@@ -49,7 +49,7 @@ public sealed partial class OpenTable
         }
     }
 
-    /// <summary>True when the last write is still hidden, and so long ago that the end of the open counts as another time.</summary>
+    /// <summary>True when the last write is still hidden, and so old that the close counts as a new write time.</summary>
     internal bool HidesOldWrite(OpenedFile file) =>
         file.Hold is { } hold && IsHeld(hold) && _clock.GetElapsedTime(file.WrittenAt) > _options.WriteTimeDelay;
 

@@ -9,7 +9,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// The opens of all clients on a volume, and the caching that they were granted. They are in memory and end with the process, except
+/// The opens of all clients on a volume, and the caching that they were granted. They are in memory and are lost with the process, except
 /// persistent ones.
 /// </summary>
 /// <remarks>
@@ -50,14 +50,14 @@ public sealed partial class OpenTable : IOpenFiles
 
     internal CommittedNames Names { get; }
 
-    /// <summary>Names that SMB clients have just given up.</summary>
+    /// <summary>The names that files have just lost through SMB.</summary>
     internal NameTunnel Tunnel { get; }
 
     internal OpenTableOptions Options => _options;
 
     /// <summary>
-    /// Opens, makes or overwrites a file, directory or stream. Waits until other clients have given up conflicting caches. Cancelled
-    /// when the wait is cancelled.
+    /// Opens, creates or overwrites a file, directory or stream. Waits until other clients have given up conflicting caches. Cancelled when
+    /// the wait is cancelled.
     /// </summary>
     public async ValueTask<OpenResult> OpenAsync(OpenRequest request, CancellationToken cancellation = default)
     {
@@ -138,7 +138,7 @@ public sealed partial class OpenTable : IOpenFiles
         return false;
     }
 
-    /// <summary>Counts an ended open, and wakes those who wait for its locks.</summary>
+    /// <summary>Accounts for a closed open, and wakes the requests that wait for its locks.</summary>
     internal void Left(Open open)
     {
         Release(open.Content.File);

@@ -4,8 +4,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// Gives up locks of a persistent open, one after the other until one is not there: what was given up before it stays so
-/// (MS-SMB2 3.3.5.14.1). The number of the request is recorded when all went.
+/// Releases locks of a persistent open in order, and stops at the first that is not held; the earlier ones stay released
+/// (MS-SMB2 3.3.5.14.1). The number of the request is recorded when all were released.
 /// </summary>
 internal sealed class OpenUnlockMutation(Open owner, ulong open, IReadOnlyList<OpenLock> given, LockNumber number) : Mutation
 {

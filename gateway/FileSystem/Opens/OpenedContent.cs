@@ -1,8 +1,8 @@
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// The main content or a stream of an opened file: what share modes, caching and byte-range locks are about. Guarded by
-/// the lock of the file, except where said.
+/// The main content or a stream of an opened file: the unit of share modes, caching and byte-range locks. Guarded by the lock of the file,
+/// unless noted otherwise.
 /// </summary>
 internal sealed class OpenedContent(OpenedFile file, InodeId inode)
 {
@@ -27,8 +27,8 @@ internal sealed class OpenedContent(OpenedFile file, InodeId inode)
     public HeldLocks Locks { get; } = new();
 
     /// <summary>
-    /// Space a client asked for before it writes; shown as allocated until the size is set or the last open ends. Not
-    /// under the lock.
+    /// The allocation size that a client requested. Reported as allocated until the size is set or the last open is closed. Not under the
+    /// lock.
     /// </summary>
     public long ReservedBytes
     {
@@ -36,24 +36,24 @@ internal sealed class OpenedContent(OpenedFile file, InodeId inode)
         set => Volatile.Write(ref _reservedBytes, value);
     }
 
-    /// <summary>A stream that goes with its last open.</summary>
+    /// <summary>The stream is removed with its last open.</summary>
     public bool DeletePending { get; set; }
 
-    /// <summary>Asked at the last open's end whether a stream stays; null for one that does.</summary>
+    /// <summary>Decides at the last close whether a stream is kept. Null to keep it.</summary>
     public Func<Open, ValueTask<bool>>? IsKept { get; set; }
 
-    /// <summary>Completes when the stream is gone; not null while its last open takes it away.</summary>
+    /// <summary>Completes when the stream has been removed. Not null while the last close removes it.</summary>
     public Task? Removal { get; set; }
 
-    /// <summary>Something about to happen to the content holds the entry in the table.</summary>
+    /// <summary>Operations in progress that keep the entry in the table.</summary>
     public int Uses { get; set; }
 
     public bool IsUnused => Opens.Count == 0 && Uses == 0;
 
-    /// <summary>Leases and oplocks that let clients cache. May be read without the lock.</summary>
+    /// <summary>The number of leases and oplocks that allow caching. May be read without the lock.</summary>
     public int Cached => _cached;
 
-    /// <summary>Completes with the next change of opens or caching. Take it under the lock, await it outside.</summary>
+    /// <summary>Completes with the next change of opens or caching. Get the task under the lock, await it outside.</summary>
     public Task WhenChanged() =>
         (_changed ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
 

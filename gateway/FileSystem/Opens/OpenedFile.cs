@@ -20,12 +20,10 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
 
     public InodeId Inode => inode;
 
-    /// <summary>It left the table; whoever still has it looks it up again.</summary>
+    /// <summary>Removed from the table. A caller that still holds the entry must look it up again.</summary>
     public bool IsRetired { get; set; }
 
-    /// <summary>
-    /// A client set the write time: writes leave it alone until the last open ends. Not under the lock.
-    /// </summary>
+    /// <summary>A client set the write time: writes do not update it until the last open is closed. Not under the lock.</summary>
     public bool KeepsWriteTime
     {
         get => _keepsWriteTime;
@@ -53,7 +51,7 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
         set => _persistentOpens = value;
     }
 
-    /// <summary>Rows of its opens have to be put. Read without the lock, changed under it.</summary>
+    /// <summary>Rows of its opens must be written. Read without the lock, changed under it.</summary>
     public bool IsChanged
     {
         get => _isChanged;
@@ -94,14 +92,14 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
         return added;
     }
 
-    /// <summary>Drops what no open uses any more.</summary>
+    /// <summary>Drops the contents and names that have no open.</summary>
     public void Tidy()
     {
         Contents.RemoveAll(content => content.IsUnused);
         Names.RemoveAll(name => name.Opens == 0);
     }
 
-    /// <summary>What the rows of certain opens say is not so any more. Under the lock.</summary>
+    /// <summary>Marks the rows of the matching opens as outdated. Under the lock.</summary>
     public void NoteChange(Predicate<Open> isMeant)
     {
         if (PersistentOpens == 0) return;
@@ -115,7 +113,7 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
         }
     }
 
-    /// <summary>Puts the rows that have changed. Under the lock, in a mutation.</summary>
+    /// <summary>Writes the rows that have changed. Under the lock, in a mutation.</summary>
     public void Record(MutationContext rows)
     {
         if (!IsChanged) return;

@@ -1,24 +1,24 @@
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// The name of a file that opens came by; they share it, so that a rename moves all of them. Deletion is of names, as
-/// the file may have others (MS-FSA 2.1.1.5, Link.IsDeleted).
+/// A name by which a file was opened. Its opens share it, so that a rename moves all of them. Deletion applies to a name, because the file
+/// may have others (MS-FSA 2.1.1.5, Link.IsDeleted).
 /// </summary>
 internal sealed class OpenedName(InodeId directory, byte[] name)
 {
-    /// <summary>Both parts change at once.</summary>
+    /// <summary>Directory and name change atomically.</summary>
     public Place Place { get; set; } = new(directory, name);
 
-    /// <summary>Opens of any stream of the file that came by this name.</summary>
+    /// <summary>The number of opens by this name, of any stream of the file.</summary>
     public int Opens { get; set; }
 
-    /// <summary>The name goes when its last open ends; nobody may open it any more.</summary>
+    /// <summary>The name is removed with its last open, and can no longer be opened.</summary>
     public bool DeletePending { get; set; }
 
-    /// <summary>Who asked for the deletion. The last open, whose end carries it out, may be of somebody else.</summary>
+    /// <summary>The origin of the deletion. The last open, whose close performs it, may belong to another user.</summary>
     public Origin? DeletedBy { get; set; }
 
-    /// <summary>Completes when the name is gone; not null while its last open takes it away.</summary>
+    /// <summary>Completes when the name has been removed. Not null while the last close removes it.</summary>
     public Task? Removal { get; set; }
 }
 

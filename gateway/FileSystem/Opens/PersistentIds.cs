@@ -5,13 +5,13 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// Ids of the persistent opens of a volume: none is ever given twice, by whatever process, as they are a permutation of a
-/// counter of which each process takes blocks; and none can be guessed, as the permutation is keyed by the volume.
+/// Issues the ids of a volume's persistent opens. An id is a permutation of a counter from which each process takes blocks, so none is ever
+/// issued twice. The permutation is keyed by the volume, so none can be guessed.
 /// </summary>
-/// <remarks>Threading: any.</remarks>
+/// <remarks>Thread-safe.</remarks>
 internal sealed class PersistentIds(SipHash hash, Func<Mutation, ValueTask<StoreOutcome>> execute)
 {
-    /// <summary>A block is this power of two of ids, so that most opens do not take one.</summary>
+    /// <summary>A block has 2 to this power ids, so that few opens need a new block.</summary>
     private const int BlockBits = 20;
 
     /// <summary>Four rounds make a permutation of a keyed function (Luby and Rackoff).</summary>
@@ -37,13 +37,13 @@ internal sealed class PersistentIds(SipHash hash, Func<Mutation, ValueTask<Store
             if (await execute(taken) != StoreOutcome.Ok) return null;
             lock (_sync)
             {
-                // Of two who found none left, the block of one is lost.
+                // If two callers both took a new block, one of the blocks is wasted.
                 (_next, _left) = (taken.Block << BlockBits, 1 << BlockBits);
             }
         }
     }
 
-    /// <summary>One to one: the halves change places, one of them mixed with a function of the other.</summary>
+    /// <summary>A Feistel network: in each round the halves swap, and one is mixed with a function of the other.</summary>
     internal ulong Permute(ulong number)
     {
         var (left, right) = ((uint)(number >> 32), (uint)number);

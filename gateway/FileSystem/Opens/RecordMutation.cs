@@ -3,14 +3,14 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>
-/// Changes what the opens of a file are, and puts what their rows have to say then: in one step of the sequencer, so that
-/// what others do because of the change becomes durable after it.
+/// Changes the opens of a file and writes their rows in one step of the sequencer, so that changes that depend on it become durable after
+/// it.
 /// </summary>
-/// <param name="file">Whose opens.</param>
-/// <param name="change">Under the lock of the file; null when it was changed before.</param>
+/// <param name="file">The file of the opens.</param>
+/// <param name="change">Runs under the lock of the file; null when the change was already made.</param>
 internal sealed class RecordMutation(OpenedFile file, Action<MutationContext>? change = null) : Mutation
 {
-    /// <summary>Rows of opens are few and small, and without them nothing could be opened to be deleted.</summary>
+    /// <summary>Rows of opens are few and small, and without them no file on a full volume could be opened for deletion.</summary>
     public override bool FreesSpace => true;
 
     /// <summary>False when the change was not made.</summary>

@@ -3,14 +3,14 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>Share modes against access (MS-FSA 2.1.5.1.2.2). Runs under the lock of the opened file.</summary>
+/// <summary>Checks share modes against access (MS-FSA 2.1.5.1.2.2). Runs under the lock of the opened file.</summary>
 internal static class SharingRules
 {
     private const AccessMask Reads = AccessMask.ReadData | AccessMask.Execute;
     private const AccessMask Writes = AccessMask.WriteData | AccessMask.AppendData;
     private const AccessMask Counts = Reads | Writes | AccessMask.Delete;
 
-    /// <summary>True when an open of the file stands against the new one.</summary>
+    /// <summary>True when an open of the file conflicts with the new one.</summary>
     public static bool Violates(OpenedFile file, InodeId content, AccessMask access, ShareModes share)
     {
         if ((access & Counts) == 0) return false;
@@ -27,12 +27,12 @@ internal static class SharingRules
         return false;
     }
 
-    /// <summary>Access in the words of reservations.</summary>
+    /// <summary>An access mask as the access of a share reservation.</summary>
     public static ShareAccess Accessed(AccessMask access) =>
         ((access & Reads) != 0 ? ShareAccess.Read : ShareAccess.None)
         | ((access & Writes) != 0 ? ShareAccess.Write : ShareAccess.None);
 
-    /// <summary>What a share mode leaves to reservations.</summary>
+    /// <summary>The access that a share mode allows to share reservations.</summary>
     public static ShareAccess Shared(ShareModes share) =>
         ((share & ShareModes.Read) != 0 ? ShareAccess.Read : ShareAccess.None)
         | ((share & ShareModes.Write) != 0 ? ShareAccess.Write : ShareAccess.None);

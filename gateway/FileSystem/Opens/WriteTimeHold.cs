@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>What is shown as the write time of a file that is being written, in place of the newer one that it has.</summary>
-/// <param name="Shown">The write time before the first write that is not shown.</param>
-/// <param name="Until">From then on the file's own is shown; by the monotonic clock.</param>
+/// <summary>The write time that is reported for a file that is being written, instead of its newer actual one.</summary>
+/// <param name="Shown">The write time before the first hidden write.</param>
+/// <param name="Until">When the actual write time is reported again, by the monotonic clock.</param>
 internal sealed record WriteTimeHold(Timestamp Shown, long Until);

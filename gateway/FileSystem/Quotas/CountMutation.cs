@@ -6,7 +6,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Quotas;
 
 /// <summary>
-/// Lets some entries of marked directories count where their directory does. The marks are rows, so the next owner goes on with them.
+/// Charges a batch of entries of marked directories to the quota of their directory. The marks are rows, so the next owner continues the
+/// count.
 /// </summary>
 internal sealed class CountMutation : Mutation
 {
@@ -48,7 +49,7 @@ internal sealed class CountMutation : Mutation
         return true;
     }
 
-    /// <summary>Returns the cookie to go on with, or null at the end of the directory.</summary>
+    /// <summary>Returns the cookie to continue at, or null at the end of the directory.</summary>
     private ulong? Count(MutationContext context, ulong directory, ulong cookie)
     {
         if (!InodeRows.TryGet(context, directory, out var parent)) return null;

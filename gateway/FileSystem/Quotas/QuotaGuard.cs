@@ -7,11 +7,12 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Quotas;
 
 /// <summary>
-/// Decides whether a change fits into the quotas. A write reserves its room when it is accepted, so a later COMMIT never fails for a quota.
+/// Decides whether a change fits into the quotas. A write reserves its space when it is accepted, so a later COMMIT never fails for a
+/// quota.
 /// </summary>
 /// <remarks>
 /// Thread-safe. A reservation is kept for a moment after its bytes are counted in the rows. So the sum of all reservations may be too high,
-/// and an exact one is made before anything is refused.
+/// and an exact one is computed before anything is refused.
 /// </remarks>
 internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvider clock)
 {
@@ -19,7 +20,7 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
     private readonly Dictionary<ulong, Reservation> _reservations = [];
     private Int128 _reserved;
 
-    /// <summary>True if a mutation may change an inode so. For a new inode, <paramref name="before"/> is the default.</summary>
+    /// <summary>True if the quotas allow this change of an inode. For a new inode, <paramref name="before"/> is the default.</summary>
     /// <param name="freed">An inode that the same mutation removes.</param>
     public bool Allows(MutationContext rows, in Inode before, in Inode after, in Inode freed = default)
     {
@@ -39,14 +40,14 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
         return true;
     }
 
-    /// <summary>Reserves the room for a write that ends at an offset.</summary>
+    /// <summary>Reserves the space for a write that ends at an offset.</summary>
     public Write Reserve(ulong number, in Inode inode, long end)
     {
         if (inode.QuotaDirectory is null) return default;
 
         lock (_gate)
         {
-            // Before the snapshot, which then has the bytes of the dropped reservations.
+            // Before the snapshot is opened, so that it includes the bytes of the dropped reservations.
             DropIfIdle(number);
             if (TryReserve(number, end, isExact: false)) return new Write(this, number);
 
@@ -120,7 +121,7 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
         _reserved -= reservation.Bytes;
     }
 
-    /// <summary>To be disposed when the write is durable, is buffered, or has failed.</summary>
+    /// <summary>Dispose it when the write is durable, is buffered, or has failed.</summary>
     public readonly struct Write(QuotaGuard? guard, ulong number) : IDisposable
     {
         public bool IsRefused { get; init; }
@@ -138,6 +139,6 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
     }
 
     /// <param name="End">The size that the file will have.</param>
-    /// <param name="Bytes">By how much that was more than its durable size.</param>
+    /// <param name="Bytes">By how much that exceeded its durable size.</param>
     private record struct Reservation(long End, long Bytes, int Writers);
 }

@@ -4,13 +4,13 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Quotas;
 
-/// <summary>The quotas of a volume, for those who set and show them. Thread-safe.</summary>
+/// <summary>Sets and reads the quotas of a volume. Thread-safe.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of all operations on quotas.")]
 internal sealed class QuotaTable(IVolumeStore store, QuotaGuard guard, TimeProvider clock)
 {
     public const int DirectoriesMax = 10_000;
 
-    /// <summary>True while files that were there before a quota are added to its usage.</summary>
+    /// <summary>True while existing files are being added to the usage of a new quota.</summary>
     public bool IsCounting
     {
         get
@@ -26,7 +26,7 @@ internal sealed class QuotaTable(IVolumeStore store, QuotaGuard guard, TimeProvi
         return AccountRows.Get(rows, id);
     }
 
-    /// <summary>All accounts with limits, and at most so many users and groups without.</summary>
+    /// <summary>All accounts with limits, and at most <paramref name="unlimitedMax"/> users and groups without.</summary>
     public List<(AccountId Id, Account Account)> List(int unlimitedMax = 0)
     {
         using var rows = store.OpenSnapshot();
@@ -46,7 +46,7 @@ internal sealed class QuotaTable(IVolumeStore store, QuotaGuard guard, TimeProvi
         }
     }
 
-    /// <summary>Makes the quotas of a directory the size of the drive.</summary>
+    /// <summary>Limits the reported size of the file system to the quotas of a directory.</summary>
     /// <param name="caller">If given, the quotas of this user and group limit the available space too.</param>
     public FileSystemStatistics Narrow(FileSystemStatistics space, InodeId inodeId, Caller? caller)
     {
@@ -91,7 +91,7 @@ internal sealed class QuotaTable(IVolumeStore store, QuotaGuard guard, TimeProvi
     public async ValueTask<FileStatus> RemoveWaitingAsync(string path) =>
         StoreStatus.Of(await store.ExecuteAsync(new WaitingQuotas.Removal(path)));
 
-    /// <summary>Counts until nothing is left. False if the volume takes no change, or is being closed.</summary>
+    /// <summary>Counts until nothing is left. False if the volume accepts no changes, or is being closed.</summary>
     public async Task<bool> CountAsync(CancellationToken stopping)
     {
         guard.DropIdle();

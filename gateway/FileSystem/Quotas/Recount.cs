@@ -45,10 +45,11 @@ internal static class Recount
         _ => InodePath.Of(rows, id.Number),
     };
 
-    // A tree that a restore builds or has replaced is in no directory.
+    // A tree that a restore is building or has replaced is in no directory.
     private static bool HasPath(IRowReader rows, ulong number) => InodePath.IsWhole(InodePath.Of(rows, number));
 
-    // A file that had names in two directories before their quotas counts for one of them. So any place is right for a file.
+    // A file that was linked into two directories before they had quotas is charged to one of them. So any quota directory is valid for a
+    // file.
     private static bool IsMissed(IRowReader rows, ulong number, in Inode inode)
     {
         if (!NameRows.TryGetOwn(rows, number, out var directory, out _) || !InodeRows.TryGet(rows, directory, out var parent)) return false;

@@ -3,19 +3,19 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Quotas;
 
-/// <summary>Sets or removes the limits of an account. The first limit of a volume begins to count all its files.</summary>
+/// <summary>Sets or removes the limits of an account. The first limit in a volume starts the count of all its files.</summary>
 internal sealed class SetQuotaMutation(AccountId id, QuotaLimits limits) : Mutation
 {
-    /// <summary>Ok, Stale, NotDirectory, or TooManyLinks if there would be too many quota directories, in all or in depth.</summary>
+    /// <summary>Ok, Stale, NotDirectory, or TooManyLinks if quota directories would be too many or nested too deeply.</summary>
     public FileStatus Status { get; private set; }
 
     /// <summary>
-    /// True if nothing was done, because a removed quota is still being counted out. A new one could close a circle of accounts with it,
-    /// unless nothing is in its directory or counts for it.
+    /// True if nothing was done, because the files of a removed quota are still being recounted. A new quota could form a cycle of accounts
+    /// with it, unless its directory is empty and nothing is charged to it.
     /// </summary>
     public bool AwaitsCount { get; private set; }
 
-    // A full volume is when people set quotas.
+    // Quotas must be settable on a full volume, where they are needed most.
     public override bool FreesSpace => true;
 
     public override void Execute(MutationContext context)

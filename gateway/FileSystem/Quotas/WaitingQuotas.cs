@@ -17,10 +17,12 @@ namespace Gateway.FileSystem.Quotas;
 /// </remarks>
 internal static class WaitingQuotas
 {
-    /// <summary>Applied below one directory that has moved. Each may add the rows of a few accounts to the mutation.</summary>
+    /// <summary>
+    /// The most quotas that are applied below one moved directory. Each may add the rows of a few accounts to the mutation.
+    /// </summary>
     private const int BelowMax = 100;
 
-    /// <summary>The row of an inode's account, for its tombstone. Empty if it is no directory with a quota.</summary>
+    /// <summary>The row of an inode's account, for its tombstone. Empty unless it is a quota directory.</summary>
     public static byte[] AccountOf(IRowReader rows, ulong number, in Inode inode)
     {
         if (inode.QuotaDirectory != number) return [];
@@ -30,14 +32,14 @@ internal static class WaitingQuotas
         return account;
     }
 
-    /// <summary>To be called when a directory with a quota is removed.</summary>
+    /// <summary>Call when a directory with a quota is removed.</summary>
     public static void Keep(MutationContext rows, byte[] account, string path)
     {
         if (InodePath.IsWhole(path) && List(rows).Count() < QuotaTable.DirectoriesMax)
             rows.Put(KeyOf(path), [.. account, .. Encoding.UTF8.GetBytes(path)]);
     }
 
-    /// <summary>To be called when a directory has got a name, after its inode and that of its parent were put.</summary>
+    /// <summary>Call when a directory has received a name, after its inode and that of its parent were written.</summary>
     public static void Apply(MutationContext rows, ulong number, ulong directory, ReadOnlySpan<byte> name)
     {
         if (!List(rows).Any()) return;
@@ -57,7 +59,7 @@ internal static class WaitingQuotas
     /// The same for a directory that a restore has given its name. Those below it get nothing yet, because the restore may still move or
     /// remove them: see <see cref="Handover"/>.
     /// </summary>
-    /// <param name="returns">It was removed. Unless a quota waits for the path, it gets the one that it had last.</param>
+    /// <param name="returns">The directory had been removed. Unless a quota waits for the path, it gets its last quota back.</param>
     public static void ApplyRestored(MutationContext rows, ulong number, ulong directory, ReadOnlySpan<byte> name, bool returns)
     {
         var path = List(rows).Any() ? InodePath.Join(InodePath.Of(rows, directory), name) : null;
@@ -99,7 +101,7 @@ internal static class WaitingQuotas
         return number;
     }
 
-    // A directory that brings a quota along keeps that one. A quota that would be nested too deeply goes on waiting.
+    // A directory that already has a quota keeps it. A quota that would be nested too deeply keeps waiting.
     private static void Apply(MutationContext rows, ulong number, string? path, QuotaLimits limits)
     {
         var id = AccountId.OfDirectory(number);

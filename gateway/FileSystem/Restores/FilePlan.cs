@@ -3,23 +3,23 @@ using static Gateway.FileSystem.Restores.RestoreStep;
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>
-/// The part of a <see cref="RestorePlan"/> for everything except directories. A file with the content of the past stays. Any other is
-/// replaced at once by a new one, so that no program sees a mix of both. Memory is needed only for files with several names.
+/// The part of a <see cref="RestorePlan"/> for everything except directories. A file that already has the restored content is kept. Any
+/// other is replaced atomically by a new one, so that no program sees a mix of both. Memory is needed only for files with several names.
 /// </summary>
 internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
 {
-    /// <summary>By their numbers in the past: the present inode, and how many of their names have not been met.</summary>
+    /// <summary>By historical inode number: the current inode, and how many of its names have not been visited.</summary>
     private readonly Dictionary<ulong, (RestoredInode Inode, long NamesLeft)> _linked = [];
 
-    /// <summary>Present files that have lost a name.</summary>
+    /// <summary>Current files that have lost a name.</summary>
     private readonly Dictionary<ulong, (long NamesLeft, bool IsReplaced)> _unlinked = [];
 
-    /// <summary>Present files that stand for a file of the past.</summary>
+    /// <summary>Current files that are kept as the restored version of a file.</summary>
     private readonly HashSet<ulong> _kept = [];
 
     private readonly IntactLinks _intact = new(scope);
 
-    /// <param name="present">What has the name now; no directory.</param>
+    /// <param name="present">The inode that has the name now; never a directory.</param>
     public IEnumerable<RestoreStep> Restore(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
     {
         if (_linked.TryGetValue(source, out var known))
@@ -42,7 +42,7 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
         yield return new Descend(Restore(place, source, past, present, kept));
     }
 
-    /// <summary>Makes an inode with its content and its streams. It gets its name when it is whole.</summary>
+    /// <summary>Creates an inode with its content and its streams. It gets its name when it is complete.</summary>
     public IEnumerable<RestoreStep> Copy(RestorePlace place, RestoredInode inode, ulong source, InodeVersion past, PresentInode? replaced)
     {
         yield return new Make(inode, past);
@@ -69,14 +69,14 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
         else if (present.Links > 1) _unlinked.Add(present.Number, (present.Links - 1, isReplaced));
     }
 
-    /// <summary>Files that were made again, and have or had a name outside the restored path.</summary>
+    /// <summary>Files that were recreated, and have or had a name outside the restored path.</summary>
     public long CountSplit() => scope.Job.IsCopy
         ? 0
         : _linked.Where(one => one.Value.Inode.IsNew && one.Value.NamesLeft > 0).Select(one => one.Key)
             .Union(_unlinked.Where(one => one.Value is { IsReplaced: true, NamesLeft: > 0 }).Select(one => one.Key).Except(_kept))
             .Count();
 
-    /// <param name="kept">The present file that has the content of the past; null if one must be made.</param>
+    /// <param name="kept">The current file that has the restored content; null if one must be created.</param>
     private IEnumerable<RestoreStep> Restore(RestorePlace place, ulong source, InodeVersion past, PresentInode? present, PresentInode? kept)
     {
         var inode = kept is null ? new RestoredInode { IsNew = true } : Keep(kept);
@@ -100,7 +100,7 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     private IEnumerable<RestoreStep> Content(RestoredInode inode, ulong source, InodeVersion past) =>
         past.Inode.IsFile ? HistoryContent.Read(scope.Past, source, past.Inode.Size).Select(part => new Fill(inode, part)) : [];
 
-    // Another file may be the result of an earlier restore. It must not tie together names that were apart.
+    // Another file may be the result of an earlier restore. Keeping it must not link names that were separate files.
     private bool CanStay(PresentInode present, ulong source, InodeVersion past)
     {
         var isAlone = present.Links == 1

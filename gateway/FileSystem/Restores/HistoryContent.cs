@@ -13,7 +13,7 @@ internal static class HistoryContent
         EqualityComparer<(Extent Extent, byte[]? Inline)>.Create((one, two) =>
             one.Extent with { Stamp = 0 } == two.Extent with { Stamp = 0 } && one.Inline.AsSpan().SequenceEqual(two.Inline));
 
-    /// <summary>The extents of a file, in parts that are small enough for a mutation.</summary>
+    /// <summary>The extents of a file, in parts that are small enough for one mutation.</summary>
     public static IEnumerable<List<(Extent Extent, byte[]? Inline)>> Read(IRowReader rows, ulong number, long size)
     {
         for (long? from = 0; from is not null;)
@@ -67,7 +67,7 @@ internal static class HistoryContent
         {
             var extent = Extent.Read((long)RowKeys.SecondNumber(cursor.Key), cursor.Value);
 
-            // What is beyond the end was being cut off.
+            // Extents beyond the size were being truncated.
             if (extent.Start >= size) break;
             if (found.Count == ExtentsMax || bytes > InlineBytesMax)
             {

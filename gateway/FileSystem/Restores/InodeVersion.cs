@@ -3,10 +3,10 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Restores;
 
-/// <summary>The attributes of an inode, with its extended attributes, its access list and its link target as rows.</summary>
+/// <summary>The attributes of an inode, with its extended attributes, its ACL and its link target as rows.</summary>
 internal sealed record InodeVersion(Inode Inode, IReadOnlyList<(byte Kind, byte[] Value)> Rows)
 {
-    /// <summary>The flags that say which rows there are.</summary>
+    /// <summary>The flags that show which kind of ACL row exists.</summary>
     public const InodeFlags ListFlags = InodeFlags.HasDescriptor | InodeFlags.HasPosixLists;
 
     private const int OwnerBits = 0x1C0;
@@ -39,14 +39,14 @@ internal sealed record InodeVersion(Inode Inode, IReadOnlyList<(byte Kind, byte[
         (Inode.Mode, Inode.Uid, Inode.Gid) == (other.Inode.Mode, other.Inode.Uid, other.Inode.Gid)
         && RowOf(RowKeys.DescriptorPrefix).SequenceEqual(other.RowOf(RowKeys.DescriptorPrefix));
 
-    /// <summary>The times of the last access and change do not count. The write time of a directory is compared by itself.</summary>
+    /// <summary>Ignores the access and change times. The write time of a directory is compared separately.</summary>
     public bool HasAttributesOf(InodeVersion other) =>
         HasPermissionsOf(other)
         && (Inode.Dos, Inode.BirthTime) == (other.Inode.Dos, other.Inode.BirthTime)
         && (Inode.IsDirectory || Inode.ModifyTime == other.Inode.ModifyTime)
         && RowOf(RowKeys.ExtendedAttributesPrefix).SequenceEqual(other.RowOf(RowKeys.ExtendedAttributesPrefix));
 
-    /// <summary>The same inode, closed to everybody except its owner.</summary>
+    /// <summary>The same inode, accessible only to its owner.</summary>
     public InodeVersion Closed() => new(
         Inode with { Mode = (ushort)(Inode.Mode & OwnerBits), Flags = Inode.Flags & ~ListFlags },
         [.. Rows.Where(row => row.Kind != RowKeys.DescriptorPrefix)]);

@@ -23,7 +23,7 @@ internal sealed class IntactLinks(RestoreScope scope)
         yield return new Descend(Search(scope.Job.Source, scope.Top.Number));
     }
 
-    /// <param name="directory">The present directory that stands for the source; null if it will be made.</param>
+    /// <param name="directory">The current directory that corresponds to the source; null if it will be created.</param>
     private IEnumerable<RestoreStep> Search(ulong source, ulong? directory)
     {
         foreach (var (name, link) in scope.ListHistory(source))

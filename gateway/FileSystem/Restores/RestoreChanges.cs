@@ -1,14 +1,14 @@
 namespace Gateway.FileSystem.Restores;
 
-/// <summary>How the past differs from the present. Files, links and directories count alike.</summary>
+/// <summary>The differences between the restored version and the current one. Files, links and directories count alike.</summary>
 internal sealed class RestoreChanges
 {
-    /// <summary>Of each kind.</summary>
+    /// <summary>The most paths that are listed for each kind of change.</summary>
     public const int PathsMax = 100;
 
     private readonly long[] _counts = new long[Enum.GetValues<RestoreChange>().Length];
 
-    /// <summary>All files and links of the past, changed or not. Directories do not count.</summary>
+    /// <summary>All files and links of the restored version, changed or not. Directories do not count.</summary>
     public long Files { get; set; }
 
     /// <summary>Files that no longer share their content with a hard link outside the restored path.</summary>
@@ -17,7 +17,7 @@ internal sealed class RestoreChanges
     /// <summary>The first changes of each kind.</summary>
     public List<(RestoreChange Kind, string Path)> Paths { get; } = [];
 
-    /// <summary>Files and directories that get an earlier owner, group, mode or access list. Each also counts as a change.</summary>
+    /// <summary>Files and directories that get an earlier owner, group, mode or ACL. Each also counts as a change.</summary>
     public long Permissions { get; private set; }
 
     /// <summary>The first of those.</summary>
@@ -30,7 +30,7 @@ internal sealed class RestoreChanges
         if (_counts[(int)kind]++ < PathsMax) Paths.Add((kind, place.Path));
     }
 
-    /// <param name="latest">What the inode of the past is now, or was last. Null if that is not known.</param>
+    /// <param name="latest">The current or last state of the historical inode. Null if that is not known.</param>
     public void ComparePermissions(RestorePlace place, InodeVersion past, InodeVersion? latest)
     {
         if (latest is null || latest.Inode.Type != past.Inode.Type || past.HasPermissionsOf(latest)) return;
@@ -40,7 +40,7 @@ internal sealed class RestoreChanges
 
 internal enum RestoreChange
 {
-    /// <summary>The name comes back.</summary>
+    /// <summary>The name is restored.</summary>
     Added,
 
     /// <summary>The name gets other content or attributes.</summary>
@@ -49,6 +49,6 @@ internal enum RestoreChange
     /// <summary>The name did not exist then.</summary>
     Removed,
 
-    /// <summary>A directory comes back to the name from another place, with what is in it.</summary>
+    /// <summary>A directory is moved back to the name, with its content.</summary>
     Moved,
 }

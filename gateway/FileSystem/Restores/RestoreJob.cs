@@ -12,21 +12,21 @@ namespace Gateway.FileSystem.Restores;
 /// "#restore"   0x01 | is a copy (1) | second (8) | moment (4) | run (4) | source (8) | directory (8) | undo (8) | first new (8) | path
 /// </code>
 /// </remarks>
-/// <param name="Moment">Shows the source. Only its number and its run count.</param>
+/// <param name="Moment">The moment of the source. Only its number and its run are used.</param>
 /// <param name="Second">The time of that moment, since 1970.</param>
-/// <param name="Source">The inode of the past.</param>
-/// <param name="Directory">The present directory that gets it; 0 if the whole volume is restored.</param>
-/// <param name="Path">The path that it gets, from the root.</param>
-/// <param name="IsCopy">Everything is made as new inodes, and nothing is replaced.</param>
+/// <param name="Source">The historical inode.</param>
+/// <param name="Directory">The current directory that receives it; 0 if the whole volume is restored.</param>
+/// <param name="Path">The target path, from the root.</param>
+/// <param name="IsCopy">Everything is created as new inodes, and nothing is replaced.</param>
 internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulong Directory, string Path, bool IsCopy)
 {
     private const byte Version = 1;
     private const int HeadBytes = 50;
 
-    /// <summary>The second in which the restore began. At this time the past shows what was there before.</summary>
+    /// <summary>The second in which the restore began. History shows the state before the restore at this time.</summary>
     public long Undo { get; init; }
 
-    /// <summary>Inodes with this number and higher ones were made after the restore began.</summary>
+    /// <summary>Inodes with this number and higher ones were created after the restore began.</summary>
     public ulong FirstNew { get; init; } = ulong.MaxValue;
 
     public byte[] Name => Encoding.UTF8.GetBytes(Path[(Path.LastIndexOf('/') + 1)..]);

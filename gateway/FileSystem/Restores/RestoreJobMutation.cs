@@ -3,11 +3,11 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Restores;
 
-/// <summary>Puts the row of a restore that begins, or deletes that of one that has ended.</summary>
+/// <summary>Writes the row of a restore that begins, or deletes that of one that has ended.</summary>
 /// <param name="job">Null at the end.</param>
 internal sealed class RestoreJobMutation(RestoreJob? job) : Mutation
 {
-    /// <summary>As it was put. Null if the path of a copy has been taken meanwhile.</summary>
+    /// <summary>The job as it was written. Null if the target path of a copy exists by now.</summary>
     public RestoreJob? Begun { get; private set; }
 
     public override bool FreesSpace => job is null;

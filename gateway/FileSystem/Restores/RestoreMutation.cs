@@ -9,7 +9,9 @@ using static Gateway.FileSystem.Restores.RestoreStep;
 
 namespace Gateway.FileSystem.Restores;
 
-/// <summary>Takes some steps of a restore. The status is Stale if content of the past has been freed; nothing is changed then.</summary>
+/// <summary>
+/// Executes a batch of steps of a restore. The status is Stale if historical content has been freed; nothing is changed then.
+/// </summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "A restore meets every rule of the file system.")]
 internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> steps, RestoredOpens opens)
     : TreeMutation(volume, Caller.Root, null)
@@ -44,7 +46,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
 
     private static bool IsUnnamed(in Inode inode) => (inode.Flags & InodeFlags.IsUnnamed) != 0;
 
-    /// <summary>False if the directory is gone, or if the inode is above it.</summary>
+    /// <summary>False if the directory no longer exists, or if the inode is its ancestor.</summary>
     private static bool CanTake(MutationContext context, ulong directory, ulong number, bool isDirectory) =>
         InodeRows.TryGet(context, directory, out var above) && !IsUnnamed(above)
         && !(isDirectory && Ancestors.Attached(context, directory).Any(one => one.Number == number));
@@ -107,7 +109,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
             Drop(context, directory, name, link, isReplaced: false, step.Parks);
     }
 
-    /// <summary>A directory in which a client has made something meanwhile is left to <see cref="DetachedTrees"/>.</summary>
+    /// <summary>A directory in which a client has created something meanwhile is left to <see cref="DetachedTrees"/>.</summary>
     private void Drop(MutationContext context, ulong directory, byte[] name, in NameLink link, bool isReplaced, bool parks)
     {
         var inode = TakeName(context, directory, name, link, isLast: !parks);

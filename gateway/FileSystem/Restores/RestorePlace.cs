@@ -8,7 +8,7 @@ internal sealed class RestorePlace
     private readonly RestorePlace? _above;
     private readonly string? _path;
 
-    /// <summary>The place of the restore itself.</summary>
+    /// <summary>The top of the restore.</summary>
     public RestorePlace(RestoreJob job) => (Directory, Name, _path) = (new RestoredInode(job.Directory), job.Name, job.Path);
 
     public RestorePlace(RestorePlace above, RestoredInode directory, byte[] name) => (_above, Directory, Name) = (above, directory, name);
@@ -19,7 +19,7 @@ internal sealed class RestorePlace
 
     public bool IsTop => _above is null;
 
-    /// <summary>From the root of the volume. It is put together only for the few places that are shown.</summary>
+    /// <summary>The path from the root of the volume. It is built only for the few names that are reported.</summary>
     public string Path
     {
         get

@@ -4,8 +4,8 @@ using static Gateway.FileSystem.Restores.RestoreStep;
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>
-/// Compares a tree of the past with the present one, and yields the steps that make them equal (ADR 31). Directories keep their inodes,
-/// because mounts, shares, quotas and their own past depend on those. A plan that is made again goes on where the last one ended.
+/// Compares a historical tree with the current one, and yields the steps that make them equal (ADR 31). Directories keep their inodes,
+/// because mounts, shares, quotas and their own history depend on those. A new plan continues where an interrupted one ended.
 /// </summary>
 internal sealed class RestorePlan
 {
@@ -18,7 +18,7 @@ internal sealed class RestorePlan
     /// <summary>Complete when all steps were enumerated.</summary>
     public RestoreChanges Changes { get; } = new();
 
-    /// <summary>Each step is planned when it is asked for, from the rows that are committed then.</summary>
+    /// <summary>Each step is planned on demand, from the rows that are committed then.</summary>
     public IEnumerable<RestoreStep> Steps(CancellationToken cancellation)
     {
         var (job, pending) = (_scope.Job, new Stack<IEnumerator<RestoreStep>>());
@@ -68,7 +68,7 @@ internal sealed class RestorePlan
             moves = _scope.IsMovable(source);
         }
 
-        // A directory that was made again under the name takes the place of one that is gone.
+        // A directory that was recreated under the name takes the place of a deleted one.
         if (stays || (!moves && present is { IsDirectory: true } && !_scope.IsWanted(present.Number)))
         {
             yield return new Descend(Update(place, source, past, present!));
@@ -131,7 +131,7 @@ internal sealed class RestorePlan
         if (place.IsTop) _scope.Top = directory;
         foreach (var (name, link) in directory.IsNew ? [] : _scope.ListPresent(directory.Number))
         {
-            // What clients make meanwhile stays, unless it has a name that is needed.
+            // Entries that clients create meanwhile are kept, unless the restore needs their names.
             if (link.Inode >= _scope.Job.FirstNew || InodeRows.TryGetLink(_scope.Past, source, name, out _)) continue;
             if (_scope.Find(link.Inode) is { } extra) yield return new Descend(Remove(new RestorePlace(place, directory, name), extra));
         }

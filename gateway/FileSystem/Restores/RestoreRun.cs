@@ -4,7 +4,7 @@ using Gateway.FileSystem.Tables;
 
 namespace Gateway.FileSystem.Restores;
 
-/// <summary>Goes through the plan of one restore.</summary>
+/// <summary>Executes the plan of one restore.</summary>
 internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob job)
 {
     private const int BytesPerMutation = 1 << 20;
@@ -17,7 +17,7 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
     public RestoreChanges Changes { get; private set; } = new();
 
     /// <summary>Changes nothing.</summary>
-    /// <param name="isByRoot">Otherwise the status is NotPermitted if the path of a served directory would change.</param>
+    /// <param name="isByRoot">If false, the status is NotPermitted when the path of a served directory would change.</param>
     public Task<FileStatus> PreviewAsync(bool isByRoot, CancellationToken cancellation) => ForEachStepAsync(
         step =>
         {

@@ -5,7 +5,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Restores;
 
-/// <summary>What the plan of a restore reads: the rows of the past, and the present ones as they are committed at each call.</summary>
+/// <summary>What the plan of a restore reads: the historical rows, and the current ones as they are committed at each call.</summary>
 internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJob job)
 {
     private const int EntriesPerRead = 500;
@@ -14,7 +14,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 
     public IRowReader Past => past;
 
-    /// <summary>The present directory that is restored. Its number is 0 until there is one.</summary>
+    /// <summary>The current directory that is restored. Its number is 0 until there is one.</summary>
     public RestoredInode Top { get; set; } = new();
 
     public InodeVersion ReadHistory(ulong number) =>
@@ -36,7 +36,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
         return InodeRows.TryGetLink(rows, directory, name, out var link) ? Find(rows, link.Inode) : null;
     }
 
-    /// <summary>An inode as it is now, or with its last permissions if it was deleted. Null for a copy, which succeeds nothing.</summary>
+    /// <summary>An inode as it is now, or with its last permissions if it was deleted. Null for a copy, which has no predecessor.</summary>
     public InodeVersion? FindLatest(ulong number)
     {
         if (job.IsCopy) return null;
@@ -60,12 +60,12 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
         return InodeRows.ListEntries(rows, directory, EntriesPerRead, cookie);
     });
 
-    /// <summary>True for a directory that was below the restored one then. It goes back to its place.</summary>
+    /// <summary>True for a directory that was below the restored one then. It is moved back.</summary>
     public bool IsWanted(ulong directory) =>
         !job.IsCopy && directory != job.Source && directory != Top.Number
         && Ancestors.Attached(past, directory).Any(one => one.Number == job.Source);
 
-    /// <summary>True for a present directory that can be taken from its place without changing anything outside the restored one.</summary>
+    /// <summary>True for a current directory that can be moved without changing anything outside the restored one.</summary>
     public bool IsMovable(ulong directory)
     {
         if (job.IsCopy || directory == Top.Number) return false;
@@ -74,7 +74,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
         return Ancestors.Attached(rows, directory).Any(one => one.Number == Top.Number || (one.Inode.Flags & InodeFlags.IsUnnamed) != 0);
     }
 
-    /// <summary>True for a deleted directory that can come back under its number.</summary>
+    /// <summary>True for a deleted directory that can be restored with its old number.</summary>
     public bool CanReturn(ulong directory)
     {
         using var rows = store.OpenSnapshot();

@@ -3,9 +3,10 @@ using Gateway.FileSystem.Tables;
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>
-/// One change of a restore. Clients go on meanwhile, so a step does nothing if its inode or its directory is gone by the time it runs.
+/// One change of a restore. Clients keep working meanwhile, so a step does nothing if its inode or its directory no longer exists when it
+/// runs.
 /// </summary>
-/// <param name="Bytes">What its mutation writes for it, at most.</param>
+/// <param name="Bytes">The most bytes that its mutation writes for it.</param>
 internal abstract record RestoreStep(int Bytes)
 {
     /// <summary>Enough for the rows of an inode, its name, its tombstone and its accounts.</summary>
@@ -14,38 +15,38 @@ internal abstract record RestoreStep(int Bytes)
     /// <summary>For each stream that is removed or counted again.</summary>
     protected const int StreamBytes = 600;
 
-    /// <summary>What it takes to remove an inode.</summary>
+    /// <summary>The bytes that the removal of an inode writes.</summary>
     protected static int BytesOf(PresentInode? inode) =>
         inode is null ? 0 : InodeBytes + inode.Version.RowBytes + inode.Streams * StreamBytes;
 
-    /// <summary>Makes an inode without a name and without content.</summary>
-    /// <param name="Inode">If it has a number, that of a deleted directory, which comes back.</param>
+    /// <summary>Creates an inode without a name and without content.</summary>
+    /// <param name="Inode">If it has a number, that of a deleted directory that is restored.</param>
     /// <param name="File">With <paramref name="StreamName"/>, the file whose stream it is.</param>
     public sealed record Make(RestoredInode Inode, InodeVersion Past, RestoredInode? File = null, byte[]? StreamName = null)
         : RestoreStep(InodeBytes + Past.RowBytes);
 
-    /// <summary>Gives a part of its content to an inode that was made.</summary>
+    /// <summary>Adds a part of the content to a new inode.</summary>
     public sealed record Fill(RestoredInode Inode, List<(Extent Extent, byte[]? Inline)> Extents)
         : RestoreStep(InodeBytes + Extents.Sum(one => 200 + (one.Inline?.Length ?? 0)));
 
-    /// <summary>Lets a name lead to an inode, in place of what has the name. A directory leaves its other place.</summary>
-    /// <param name="Streams">How many the inode has.</param>
+    /// <summary>Links an inode to a name, replacing an existing entry. A directory is moved from its other location.</summary>
+    /// <param name="Streams">The number of streams of the inode.</param>
     public sealed record Link(RestorePlace Place, RestoredInode Inode, int Streams, PresentInode? Replaced = null)
         : RestoreStep(InodeBytes + Streams * StreamBytes + BytesOf(Replaced))
     {
-        /// <summary>Of a directory without a name, which does not count them.</summary>
+        /// <summary>For an unnamed directory, whose link count does not include them.</summary>
         public uint Subdirectories { get; init; }
     }
 
-    /// <summary>Removes a name, if it still leads to the inode.</summary>
+    /// <summary>Removes a name, if it still refers to the inode.</summary>
     /// <param name="Parks">The inode is a directory that is kept without a name, because a later step needs it.</param>
     public sealed record Unlink(RestorePlace Place, PresentInode Present, bool Parks = false) : RestoreStep(BytesOf(Present))
     {
-        /// <summary>Of a directory with a quota: its path before the restore, which may have moved those above it since.</summary>
+        /// <summary>For a quota directory: its path before the restore, which may have moved its ancestors since.</summary>
         public string? FormerPath { get; init; }
     }
 
-    /// <summary>Gives an inode that stays the attributes of the past.</summary>
+    /// <summary>Restores the attributes of an inode that is kept.</summary>
     public sealed record Reset(RestoredInode Inode, InodeVersion Past, int Streams)
         : RestoreStep(InodeBytes + Past.RowBytes + Streams * StreamBytes);
 
@@ -58,13 +59,13 @@ internal abstract record RestoreStep(int Bytes)
     public sealed record Descend(IEnumerable<RestoreStep> Steps) : RestoreStep(0);
 }
 
-/// <summary>A present inode that a restore gives the state of an inode of the past.</summary>
-/// <param name="number">0 until the inode is made.</param>
+/// <summary>A current inode that receives the state of a historical one.</summary>
+/// <param name="number">0 until the inode is created.</param>
 internal sealed class RestoredInode(ulong number = 0)
 {
     public ulong Number { get; set; } = number;
 
-    /// <summary>It is made by this restore, so a directory has no entries yet.</summary>
+    /// <summary>It is created by this restore, so a directory has no entries yet.</summary>
     public bool IsNew { get; init; }
 }
 

@@ -3,8 +3,8 @@ using Gateway.FileSystem.Opens;
 namespace Gateway.FileSystem.Restores;
 
 /// <summary>
-/// Keeps the opens of a volume right during a restore. An open of a file that is replaced or removed is closed. Otherwise its writes would
-/// succeed, and go to a file that nobody can reach.
+/// Keeps the opens of a volume consistent during a restore. An open of a file that is replaced or removed is closed. Otherwise its writes
+/// would succeed, and go to an unreachable file.
 /// </summary>
 internal sealed class RestoredOpens(OpenTable table)
 {
@@ -12,13 +12,13 @@ internal sealed class RestoredOpens(OpenTable table)
     private readonly HashSet<InodeId> _changed = [];
     private readonly Dictionary<InodeId, (InodeId Directory, byte[] Name)> _moved = [];
 
-    /// <summary>Makes clients write what they have cached of an inode, and of the files below it.</summary>
+    /// <summary>Makes clients flush their cached writes of an inode, and of the files below it.</summary>
     public Task CollectWritesAsync(InodeId top, CancellationToken cancellation) => Task.WhenAll(table.All()
         .Where(open => open.File == top || table.Names.IsWithin(open.Directory, top))
         .Select(open => open.File).Distinct().ToList()
         .Select(file => table.YieldAsync(file, CachingUse.Read, cancellation).AsTask()));
 
-    /// <summary>Makes clients give up all their caches of inodes that will lose a name.</summary>
+    /// <summary>Breaks all caching of inodes that will lose a name.</summary>
     public async ValueTask YieldAsync(IEnumerable<PresentInode> inodes, CancellationToken cancellation) => await Task.WhenAll(inodes
         .Select(present => new InodeId(present.Number, present.Version.Inode.Generation)).Where(table.IsOpen)
         .Select(async inode =>
@@ -36,10 +36,10 @@ internal sealed class RestoredOpens(OpenTable table)
     /// <summary>In the sequencer. The entries of a directory have changed.</summary>
     public void NoteChanged(InodeId directory) => _changed.Add(directory);
 
-    /// <summary>In the sequencer. A directory has another place.</summary>
+    /// <summary>In the sequencer. A directory was moved.</summary>
     public void NoteMoved(InodeId inode, InodeId directory, byte[] name) => _moved[inode] = (directory, name);
 
-    /// <summary>To be called when a mutation is committed.</summary>
+    /// <summary>Call when a mutation is committed.</summary>
     public async Task FollowAsync()
     {
         foreach (var open in _unlinked.Count + _moved.Count == 0 ? [] : table.All().ToList())
@@ -55,7 +55,7 @@ internal sealed class RestoredOpens(OpenTable table)
             }
         }
 
-        // An open that ended before the commit could not remove its inode.
+        // An open that was closed before the commit could not remove its inode.
         foreach (var inode in _unlinked) await table.Tree.Mutations.EndUnnamedAsync(inode);
         foreach (var directory in _changed) table.BreakDirectory(directory, null);
         _unlinked.Clear();

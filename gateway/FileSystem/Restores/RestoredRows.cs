@@ -5,10 +5,10 @@ using static Gateway.FileSystem.Restores.RestoreStep;
 
 namespace Gateway.FileSystem.Restores;
 
-/// <summary>Writes the rows of restored inodes. Content is not copied: the extents refer to the slices of the past.</summary>
+/// <summary>Writes the rows of restored inodes. Content is not copied: the extents refer to the slices in history.</summary>
 internal static class RestoredRows
 {
-    /// <summary>False if content of the past has been freed meanwhile.</summary>
+    /// <summary>False if historical content has been freed meanwhile.</summary>
     public static bool HasContent(MutationContext rows, Fill fill) =>
         fill.Extents.TrueForAll(one => one.Inline is not null || SystemRows.TryFindLiveSlice(rows, one.Extent.Slice.Id, out _));
 
@@ -59,7 +59,7 @@ internal static class RestoredRows
         InodeRows.Put(rows, number, inode);
     }
 
-    /// <summary>The caller puts the inode.</summary>
+    /// <summary>The caller writes the inode.</summary>
     public static void Reset(MutationContext rows, ulong number, ref Inode inode, InodeVersion past)
     {
         var then = past.Inode;
@@ -75,7 +75,7 @@ internal static class RestoredRows
         }
     }
 
-    // A directory that comes back keeps its generation, so its handles are valid again, and gives out no cookie twice.
+    // A restored directory keeps its generation, so its handles are valid again, and never reuses a cookie.
     private static ulong TakeNumber(MutationContext rows, RestoredInode restored, ref Inode inode)
     {
         var counters = InodeRows.GetCounters(rows);

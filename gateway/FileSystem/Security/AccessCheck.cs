@@ -1,13 +1,13 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>Whether a token may have the rights it asks for: the access check of MS-DTYP 2.5.3.2.</summary>
+/// <summary>The access check of MS-DTYP 2.5.3.2: decides whether a token gets the rights that it requests.</summary>
 /// <remarks>
-/// The entries are asked in the order they stand in, canonical or not: the first that speaks of a right decides it. So a
-/// denial does not take away what an earlier entry granted. Uid 0 may do everything, as over NFS.
+/// The entries are evaluated in their stored order, canonical or not: the first that mentions a right decides it. So a deny entry does not
+/// revoke what an earlier entry granted. Uid 0 may do everything, as over NFS.
 /// </remarks>
 public static class AccessCheck
 {
-    /// <summary>Rights the owner has whatever the DACL says, unless it speaks of OWNER RIGHTS.</summary>
+    /// <summary>The owner's implicit rights. They apply unless the DACL has an entry for OWNER RIGHTS.</summary>
     private const AccessMask ImplicitOfOwner = AccessMask.ReadControl | AccessMask.WriteDacl;
 
     private const AccessMask Generic =
@@ -29,7 +29,7 @@ public static class AccessCheck
     public static AccessControlEntry MapGeneric(AccessControlEntry entry) =>
         (entry.Mask & Generic) == 0 ? entry : entry with { Mask = MapGeneric(entry.Mask) };
 
-    /// <summary>Everything the descriptor alone grants: what MAXIMUM_ALLOWED is given.</summary>
+    /// <summary>All rights that the descriptor alone grants: the result of MAXIMUM_ALLOWED.</summary>
     public static AccessMask Granted(SecurityDescriptor descriptor, SecurityToken token)
     {
         if (token.IsAdministrator) return AccessMask.FileAll | AccessMask.AccessSystemSecurity;
@@ -52,12 +52,12 @@ public static class AccessCheck
     }
 
     /// <summary>
-    /// Everything that is granted on an inode found in <paramref name="directory"/> (MS-FSA 2.1.5.1.2.1); null for the root of
-    /// a share, which is not found in any.
+    /// All rights on an inode that was found in <paramref name="directory"/> (MS-FSA 2.1.5.1.2.1). The directory is null for the root of a
+    /// share.
     /// </summary>
     /// <remarks>
-    /// Whoever found the inode may read its attributes. Whoever may remove children of the directory may delete it. In a
-    /// directory with permission bits only so may the inode's owner who can write to it: with the sticky bit others may not.
+    /// A user that found the inode may read its attributes. A user that may delete children of the directory may delete the inode. If the
+    /// directory has permission bits only, so may the inode's owner with write access to the directory; the sticky bit denies it to others.
     /// </remarks>
     public static AccessMask Granted(SecurityDescriptor descriptor, SecurityDescriptor? directory, SecurityToken token)
     {
@@ -71,8 +71,8 @@ public static class AccessCheck
     }
 
     /// <summary>
-    /// True when all of <paramref name="desired"/> is granted by the descriptor alone; <paramref name="granted"/> is then what
-    /// the open has. MAXIMUM_ALLOWED adds what is granted besides, and does not excuse another right that is not.
+    /// True when the descriptor alone grants all of <paramref name="desired"/>; <paramref name="granted"/> is then the access of the open.
+    /// MAXIMUM_ALLOWED adds all other granted rights, but a right that is requested explicitly must still be granted.
     /// </summary>
     public static bool Allows(SecurityDescriptor descriptor, SecurityToken token, AccessMask desired, out AccessMask granted) =>
         Allows(Granted(descriptor, token), desired, out granted);
@@ -82,7 +82,7 @@ public static class AccessCheck
         SecurityDescriptor descriptor, SecurityDescriptor? directory, SecurityToken token, AccessMask desired, out AccessMask granted) =>
         Allows(Granted(descriptor, directory, token), desired, out granted);
 
-    /// <summary>The same when what is granted is known already.</summary>
+    /// <summary>The same when the available rights are already known.</summary>
     public static bool Allows(AccessMask available, AccessMask desired, out AccessMask granted)
     {
         granted = MapGeneric(desired & ~AccessMask.MaximumAllowed);
@@ -92,14 +92,14 @@ public static class AccessCheck
             return false;
         }
 
-        // The right to the SACL has to be asked for by name: it comes from a privilege, not from the descriptor.
+        // Access to the SACL must be requested explicitly: it comes from a privilege, not from the descriptor.
         if ((desired & AccessMask.MaximumAllowed) != 0) granted |= available & AccessMask.FileAll;
         return true;
     }
 
     /// <summary>
-    /// True when the descriptor grants all that reading takes: content or entries, extended attributes, attributes and the
-    /// descriptor itself. That the directory grants the attributes (MS-FSA 2.1.5.1.2.1) does not count.
+    /// True when the descriptor grants full read access: content or entries, extended attributes, attributes and the descriptor itself. The
+    /// right to read attributes that comes from the directory (MS-FSA 2.1.5.1.2.1) does not count.
     /// </summary>
     public static bool AllowsReading(SecurityDescriptor descriptor, SecurityToken token)
     {
@@ -108,15 +108,15 @@ public static class AccessCheck
     }
 
     /// <summary>
-    /// True when the token may walk through the directory. The owner always may: no client of a Windows server is ever
-    /// refused there, and what the owner is refused he can grant himself.
+    /// True when the token may traverse the directory. The owner always may: a Windows server never refuses that, and owners can grant
+    /// themselves any right.
     /// </summary>
     public static bool AllowsTraversal(SecurityDescriptor directory, SecurityToken token) =>
         (Granted(directory, token) & AccessMask.Execute) != 0 || IsOwner(directory, token);
 
     /// <summary>
-    /// True when the token may make <paramref name="owner"/> the owner of what it has WRITE_OWNER on: itself or one of its
-    /// groups, unless it is an administrator (MS-DTYP 2.5.3.4.4; STATUS_INVALID_OWNER otherwise).
+    /// True when a token with WRITE_OWNER may assign <paramref name="owner"/>: itself or one of its groups, or any owner if it is an
+    /// administrator (MS-DTYP 2.5.3.4.4; STATUS_INVALID_OWNER otherwise).
     /// </summary>
     public static bool AllowsOwner(Sid owner, SecurityToken token) => token.IsAdministrator || token.Contains(owner);
 

@@ -4,11 +4,9 @@ namespace Gateway.FileSystem.Security;
 
 /// <summary>An ACE, MS-DTYP 2.4.4. Immutable.</summary>
 /// <remarks>
-/// <code>
-/// 0 AceType | 1 AceFlags | 2 AceSize | 4 Mask | (object types: 8 Flags | ObjectType? | InheritedObjectType?) | Sid | application data
-/// </code>
-/// An entry of a type that means nothing to a file system is kept as it came, so that what a client wrote is what it
-/// reads; only the plain and the object forms of allow and deny are ever asked.
+/// <code> 0 AceType | 1 AceFlags | 2 AceSize | 4 Mask | (object types: 8 Flags | ObjectType? | InheritedObjectType?) | Sid | application
+/// data </code> An entry of a type that is irrelevant to a file system is stored unchanged, so that a client reads back what it wrote. Only
+/// the plain and the object forms of allow and deny are evaluated.
 /// </remarks>
 public sealed record AccessControlEntry(AceType Type, AceFlags Flags, AccessMask Mask, Sid Sid)
 {
@@ -26,7 +24,7 @@ public sealed record AccessControlEntry(AceType Type, AceFlags Flags, AccessMask
 
     public Guid InheritedObjectType { get; init; }
 
-    /// <summary>What follows the SID: conditions and attributes that nobody here evaluates.</summary>
+    /// <summary>The data after the SID: conditions and attributes, which are not evaluated.</summary>
     public ReadOnlyMemory<byte> ApplicationData { get; init; }
 
     /// <summary>Grants <see cref="Mask"/>. A conditional grant is not counted: its condition cannot be evaluated.</summary>
@@ -36,7 +34,7 @@ public sealed record AccessControlEntry(AceType Type, AceFlags Flags, AccessMask
     public bool Denies => Type is AceType.AccessDenied or AceType.AccessDeniedObject
         or AceType.AccessDeniedCallback or AceType.AccessDeniedCallbackObject;
 
-    /// <summary>Says something about the object itself and not only about what inherits from it.</summary>
+    /// <summary>Applies to the object itself, and not only to its children.</summary>
     public bool IsEffective => (Flags & AceFlags.InheritOnly) == 0;
 
     public bool IsObjectType => Type is (>= AceType.AccessAllowedObject and <= AceType.SystemAlarmObject)
@@ -51,7 +49,7 @@ public sealed record AccessControlEntry(AceType Type, AceFlags Flags, AccessMask
             + ((ObjectFlags & ObjectTypePresent) != 0 ? GuidBytes : 0)
             + ((ObjectFlags & InheritedObjectTypePresent) != 0 ? GuidBytes : 0);
 
-    /// <summary>Reads the entry that <paramref name="input"/> starts with; it may be longer.</summary>
+    /// <summary>Parses the entry at the start of <paramref name="input"/>, which may be longer.</summary>
     public static bool TryParse(ReadOnlySpan<byte> input, out AccessControlEntry entry, out int bytes)
     {
         entry = new AccessControlEntry(AceType.AccessDenied, AceFlags.None, AccessMask.None, WellKnownSids.Nobody);

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.FileSystem.Security;
 
-/// <summary>An ACL, MS-DTYP 2.4.5: entries in the order in which they are asked. Immutable.</summary>
+/// <summary>An ACL, MS-DTYP 2.4.5: entries in the order of evaluation. Immutable.</summary>
 /// <remarks>
 /// <code>
 /// 0 AclRevision | 1 Sbz1 | 2 AclSize | 4 AceCount | 6 Sbz2 | 8 entries
@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Security;
 /// </remarks>
 public sealed class AccessControlList : IEquatable<AccessControlList>
 {
-    /// <summary>Bytes: the size has 16 bits.</summary>
+    /// <summary>The size field has 16 bits.</summary>
     public const int BytesMax = ushort.MaxValue;
 
     /// <summary>ACL_REVISION.</summary>
@@ -34,7 +34,7 @@ public sealed class AccessControlList : IEquatable<AccessControlList>
         Revision = entries.Any(entry => entry.IsObjectType) ? ObjectRevision : revision;
     }
 
-    /// <summary>Grants nothing to anybody. No list at all, in contrast, grants everything to everybody.</summary>
+    /// <summary>Grants nothing. A null DACL, in contrast, grants everything to everyone.</summary>
     public static AccessControlList Empty { get; } = new(PlainRevision, []);
 
     public byte Revision { get; }
@@ -43,10 +43,10 @@ public sealed class AccessControlList : IEquatable<AccessControlList>
 
     public int BinaryLength => HeaderBytes + _entries.Sum(entry => entry.BinaryLength);
 
-    /// <summary>Has no binary form.</summary>
+    /// <summary>Too long for the binary form.</summary>
     public bool IsTooLong => BinaryLength > BytesMax;
 
-    /// <summary>Reads the list that <paramref name="input"/> starts with; it may be longer.</summary>
+    /// <summary>Parses the ACL at the start of <paramref name="input"/>, which may be longer.</summary>
     public static bool TryParse(ReadOnlySpan<byte> input, out AccessControlList list)
     {
         list = Empty;
@@ -83,7 +83,7 @@ public sealed class AccessControlList : IEquatable<AccessControlList>
         return length;
     }
 
-    /// <summary>This list with every entry replaced.</summary>
+    /// <summary>A copy of this ACL with every entry replaced.</summary>
     public AccessControlList Select(Func<AccessControlEntry, AccessControlEntry> replace) =>
         new(Revision, Array.ConvertAll(_entries, entry => replace(entry)));
 

@@ -7,23 +7,23 @@ public enum AccessMask : uint
 {
     None = 0,
 
-    /// <summary>FILE_READ_DATA; of a directory FILE_LIST_DIRECTORY.</summary>
+    /// <summary>FILE_READ_DATA; on a directory FILE_LIST_DIRECTORY.</summary>
     ReadData = 0x1,
 
-    /// <summary>FILE_WRITE_DATA; of a directory FILE_ADD_FILE.</summary>
+    /// <summary>FILE_WRITE_DATA; on a directory FILE_ADD_FILE.</summary>
     WriteData = 0x2,
 
-    /// <summary>FILE_APPEND_DATA; of a directory FILE_ADD_SUBDIRECTORY.</summary>
+    /// <summary>FILE_APPEND_DATA; on a directory FILE_ADD_SUBDIRECTORY.</summary>
     AppendData = 0x4,
 
     ReadExtendedAttributes = 0x8,
 
     WriteExtendedAttributes = 0x10,
 
-    /// <summary>FILE_EXECUTE; of a directory FILE_TRAVERSE.</summary>
+    /// <summary>FILE_EXECUTE; on a directory FILE_TRAVERSE.</summary>
     Execute = 0x20,
 
-    /// <summary>FILE_DELETE_CHILD: remove an entry whatever the entry's own descriptor says.</summary>
+    /// <summary>FILE_DELETE_CHILD: remove an entry regardless of the entry's own descriptor.</summary>
     DeleteChild = 0x40,
 
     ReadAttributes = 0x80,

@@ -15,16 +15,16 @@ public enum AceFlags : byte
     /// <summary>Children inherit it, grandchildren do not.</summary>
     NoPropagateInherit = 0x04,
 
-    /// <summary>Not for this object, only for what inherits from it.</summary>
+    /// <summary>Applies only to the children, not to this object.</summary>
     InheritOnly = 0x08,
 
-    /// <summary>Came from the parent.</summary>
+    /// <summary>Inherited from the parent.</summary>
     Inherited = 0x10,
 
     SuccessfulAccess = 0x40,
 
     FailedAccess = 0x80,
 
-    /// <summary>Everything that concerns children.</summary>
+    /// <summary>All inheritance flags.</summary>
     Inheritance = ObjectInherit | ContainerInherit | NoPropagateInherit | InheritOnly,
 }

@@ -1,43 +1,45 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>What a DACL surely grants to everybody of a class of people, seen from one inode.</summary>
+/// <summary>The rights on one inode that a DACL is certain to grant to every member of a class of users.</summary>
 /// <remarks>
-/// Which groups a user is in is not known here. So an allowing entry counts for a class only when all of its members are meant, a
-/// denying one as soon as one of them could be.
+/// Group memberships are not known here. So an allow entry counts for a class only when it covers all members, and a deny entry as soon as
+/// it could cover one of them.
 /// </remarks>
 internal sealed class CertainRights(AccessControlList dacl, SidMap sids, uint uid, uint gid, Sid? owner)
 {
-    /// <summary>A descriptor may name an owner that is no user, a group of his: then OWNER RIGHTS are those of many.</summary>
+    /// <summary>The owner in a descriptor may be a group instead of a user. OWNER RIGHTS then applies to many users.</summary>
     private readonly bool _ownerIsUser = owner is not null && sids.TryUser(owner, out var ownerId) && ownerId == uid;
 
     public AccessMask OfOwner() => Of(
         sid => IsEverybody(sid) || IsAuthenticated(sid) || IsOwner(sid),
         sid => IsBroad(sid) || IsOwner(sid) || IsGroup(sid));
 
-    /// <summary>Members of the owning group but the owner.</summary>
+    /// <summary>Members of the owning group, except the owner.</summary>
     public AccessMask OfGroup() => Of(
         sid => IsEverybody(sid) || IsAuthenticated(sid) || IsGroup(sid, gid),
         sid => IsBroad(sid) || (IsLocal(sid) && !IsOwner(sid)));
 
-    /// <summary>Who is neither the owner nor a member of the owning group.</summary>
+    /// <summary>Users that are neither the owner nor members of the owning group.</summary>
     public AccessMask OfOthers() => Of(
         IsEverybody, sid => IsBroad(sid) || (IsLocal(sid) && !IsOwner(sid) && !IsGroup(sid, gid)));
 
-    /// <summary>Another user than the owner.</summary>
+    /// <summary>A user other than the owner.</summary>
     public AccessMask OfUser(uint id) => Of(
         sid => IsEverybody(sid) || IsAuthenticated(sid) || IsUser(sid, id),
         sid => IsBroad(sid) || IsUser(sid, id) || IsGroup(sid));
 
-    /// <summary>Members of a group whom no entry names themselves; they may be in other groups.</summary>
+    /// <summary>Members of a group that have no entry of their own; they may be in other groups.</summary>
     public AccessMask OfUnnamedMembers(uint id) => Of(
         sid => IsEverybody(sid) || IsAuthenticated(sid) || IsGroup(sid, id), sid => IsBroad(sid) || IsGroup(sid));
 
-    /// <summary>Whom no entry names, and none of his groups.</summary>
+    /// <summary>Users without an entry for themselves or for any of their groups.</summary>
     public AccessMask OfUnnamed() => Of(IsEverybody, IsBroad);
 
     private static bool IsEverybody(Sid sid) => sid.Equals(WellKnownSids.Everyone);
 
-    /// <summary>Groups that all who proved who they are belong to; whom NFS squashes has not, and is among the others.</summary>
+    /// <summary>
+    /// The groups of all authenticated users. A user that NFS squashes is not authenticated, and counts among the others.
+    /// </summary>
     private static bool IsAuthenticated(Sid sid) =>
         sid.Equals(WellKnownSids.AuthenticatedUsers) || sid.Equals(WellKnownSids.Users);
 

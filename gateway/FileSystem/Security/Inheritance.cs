@@ -2,22 +2,21 @@ namespace Gateway.FileSystem.Security;
 
 /// <summary>The descriptor of a new file or directory: CreateSecurityDescriptor, MS-DTYP 2.5.3.4.</summary>
 /// <remarks>
-/// Of the variants the document leaves open this is the one of a file system: no default DACL of the token is needed,
-/// since without anything given or inherited the new inode gets the permission bits of its directory (ADR 11), and those
-/// are its descriptor (<see cref="ModeMapping"/>). Children made earlier are not reached by a change of the parent; the
-/// client walks the tree.
+/// Of the variants that the specification allows, this is the one for a file system. The token needs no default DACL: if nothing is given
+/// or inherited, the new inode gets the permission bits of its directory (ADR 11), and its descriptor is derived from them
+/// (<see cref="ModeMapping"/>). A change of the parent does not propagate to existing children; the client walks the tree.
 /// </remarks>
 public static class Inheritance
 {
     /// <summary>
-    /// What a child of <paramref name="parent"/> is given; null when nothing was given or is inheritable for this kind of child, or the
-    /// directory has no descriptor: then its default list or its permission bits count.
+    /// The descriptor for a child of <paramref name="parent"/>. Null when none was given, and the directory has no descriptor or nothing
+    /// that this kind of child inherits: its default ACL or its permission bits then apply.
     /// </summary>
-    /// <param name="parent">Of the directory.</param>
-    /// <param name="given">What the creator asks for, if anything.</param>
-    /// <param name="creator">Who becomes the owner when nothing else is said.</param>
-    /// <param name="directory">The child is one.</param>
-    /// <param name="parentGroup">Of a directory with the set-group-id bit, which hands its group on.</param>
+    /// <param name="parent">The descriptor of the directory.</param>
+    /// <param name="given">The descriptor that the creator requests, if any.</param>
+    /// <param name="creator">Becomes the owner unless another one is given.</param>
+    /// <param name="directory">True if the child is a directory.</param>
+    /// <param name="parentGroup">The group of a directory with the set-group-id bit, which the child inherits.</param>
     public static SecurityDescriptor? ForChild(
         SecurityDescriptor parent, SecurityDescriptor? given, SecurityToken creator, bool directory, Sid? parentGroup = null)
     {
@@ -38,7 +37,7 @@ public static class Inheritance
         return child with { Owner = owner, Group = group };
     }
 
-    /// <summary>True when some entry of the DACL passes on to children of this kind.</summary>
+    /// <summary>True when children of this kind inherit at least one entry of the DACL.</summary>
     public static bool HasInheritable(SecurityDescriptor parent, bool directory)
     {
         if (parent.Dacl is not { } dacl) return false;
@@ -55,8 +54,8 @@ public static class Inheritance
     {
         if (parent.Dacl is not { } dacl || !HasInheritable(parent, directory)) return null;
 
-        // The mark goes with the parent's own: without it a client could not tell inherited entries from explicit ones
-        // and would put them into the wrong order.
+        // The flag follows the parent's: without it, a client could not distinguish inherited entries from explicit ones and would sort
+        // them wrongly.
         var mark = AutoInherited(parent) != 0 ? AceFlags.Inherited : AceFlags.None;
         var entries = new List<AccessControlEntry>();
         foreach (var entry in dacl.Entries)
@@ -64,8 +63,8 @@ public static class Inheritance
             if (PassesOn(entry.Flags, directory)) Inherit(entry, owner, group, directory, mark, entries);
         }
 
-        // What is replaced takes more room than what stood for it. A list that would not fit any more is not cut, which could
-        // lose a denial: the child is its owner's only.
+        // Substitution can make entries longer. An ACL that no longer fits is not truncated, which could drop a deny entry: only the owner
+        // gets access to the child.
         var list = new AccessControlList(entries);
         return list.IsTooLong ? OwnerOnly(owner) : list;
     }
@@ -86,7 +85,7 @@ public static class Inheritance
         var flags = Audited(entry.Flags) | (entry.Flags & (AceFlags.ObjectInherit | AceFlags.ContainerInherit)) | mark;
         if ((entry.Flags & AceFlags.ContainerInherit) == 0)
         {
-            // For files only: the directory hands it on and is not concerned itself.
+            // For files only: the directory passes the entry on, and is not affected by it.
             into.Add(entry with { Flags = flags | AceFlags.InheritOnly });
             return;
         }
@@ -97,7 +96,7 @@ public static class Inheritance
             return;
         }
 
-        // What is replaced for this directory has to reach the next one unreplaced: two entries.
+        // An entry that is substituted for this directory must reach the next one unchanged, which takes two entries.
         into.Add(effective);
         into.Add(entry with { Flags = flags | AceFlags.InheritOnly });
     }
@@ -111,7 +110,9 @@ public static class Inheritance
 
     private static SecurityControl AutoInherited(SecurityDescriptor parent) => parent.Control & SecurityControl.DaclAutoInherited;
 
-    /// <summary>Given without a DACL and nothing to inherit: full control for the owner, as the default DACL of a token says.</summary>
+    /// <summary>
+    /// A descriptor without a DACL, and nothing to inherit: the owner gets full control, as from the default DACL of a token.
+    /// </summary>
     private static SecurityDescriptor WithoutDacl(SecurityDescriptor child, Sid owner) => child with
     {
         Dacl = OwnerOnly(owner),

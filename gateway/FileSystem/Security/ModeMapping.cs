@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>Permission bits as a descriptor, and a descriptor as permission bits.</summary>
+/// <summary>Converts between permission bits and descriptors.</summary>
 public static class ModeMapping
 {
     private const uint Read = 4;
@@ -11,10 +11,10 @@ public static class ModeMapping
     private const uint PermissionBits = 0x1FF;
     private const uint ExecuteBits = 0x49;
 
-    /// <summary>What must be granted before a bit may be given: less would let somebody do over NFS what the DACL does not say.</summary>
+    /// <summary>The rights that the write bit requires. With less, NFS would allow something that the DACL does not.</summary>
     private const AccessMask WriteNeeds = AccessMask.WriteData | AccessMask.AppendData;
 
-    /// <summary>The descriptor that says what the permission bits say.</summary>
+    /// <summary>The descriptor that is equivalent to the permission bits.</summary>
     public static SecurityDescriptor FromMode(in InodeAttributes attributes, SidMap sids) =>
         FromMode(attributes.Uid, attributes.Gid, attributes.Mode, attributes.Type == InodeType.Directory, sids);
 
@@ -22,8 +22,8 @@ public static class ModeMapping
         PosixMapping.ToDescriptor(new PosixLists(PosixList.OfMode(mode), null), uid, gid, (mode & Sticky) != 0, directory, sids);
 
     /// <summary>
-    /// The permission bits nearest to the DACL that give nobody more than it does: 0777, and the sticky bit when others than
-    /// the owner may add to a directory but not remove from it. Set-user-id and set-group-id are not spoken of.
+    /// The permission bits closest to the DACL that grant no user more than it does: 0777, and the sticky bit when users other than the
+    /// owner may add to a directory but not remove from it. Set-user-id and set-group-id are never included.
     /// </summary>
     public static uint ToMode(SecurityDescriptor descriptor, SidMap sids, uint uid, uint gid, bool directory)
     {
@@ -40,7 +40,7 @@ public static class ModeMapping
     public static uint Inherited(uint directoryMode, bool directory) =>
         directoryMode & (directory ? PermissionBits | SetGid : PermissionBits & ~ExecuteBits);
 
-    /// <summary>The rwx bits that rights suffice for.</summary>
+    /// <summary>The rwx bits that these rights cover.</summary>
     internal static uint Bits(AccessMask granted) =>
         ((granted & AccessMask.ReadData) != 0 ? Read : 0)
         | ((granted & WriteNeeds) == WriteNeeds ? Write : 0)

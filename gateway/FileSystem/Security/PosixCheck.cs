@@ -1,12 +1,11 @@
 namespace Gateway.FileSystem.Security;
 
 /// <summary>
-/// Whether a POSIX list grants rights: the algorithm of acl(5), on the entries as they are stored, since every request below a
-/// directory with a list asks.
+/// The access check of acl(5). It works on the stored bytes, because it runs for every request below a directory with an ACL.
 /// </summary>
 internal static class PosixCheck
 {
-    /// <summary>True when all the wanted rwx bits are granted, of a group's by one entry.</summary>
+    /// <summary>True when all the wanted rwx bits are granted. Among group entries, a single entry must grant them all.</summary>
     public static bool Allows(ReadOnlySpan<byte> entries, uint owner, uint group, in Caller caller, uint wanted)
     {
         bool isNamed = false, isMember = false, grants = false;
@@ -24,7 +23,7 @@ internal static class PosixCheck
                     grants = hasAll;
                     break;
 
-                // Users come before groups in the list. The groups of a user who has an entry do not count.
+                // User entries precede group entries. The groups of a user that has an entry do not count.
                 case PosixTag.OwningGroup or PosixTag.Group when !isNamed
                     && caller.IsMember(entry.Tag == PosixTag.Group ? entry.Id : group):
                     isMember = true;

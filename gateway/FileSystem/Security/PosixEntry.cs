@@ -2,32 +2,32 @@ using System.Buffers.Binary;
 
 namespace Gateway.FileSystem.Security;
 
-/// <summary>Whom an entry of a POSIX list means. The numbers are those of the draft's implementations, and are stored.</summary>
+/// <summary>The tag of a POSIX ACL entry. The numbers are those of the draft's implementations, and are stored.</summary>
 public enum PosixTag : byte
 {
     Owner = 0x01,
 
-    /// <summary>A user by number.</summary>
+    /// <summary>A named user.</summary>
     User = 0x02,
 
     OwningGroup = 0x04,
 
-    /// <summary>A group by number.</summary>
+    /// <summary>A named group.</summary>
     Group = 0x08,
 
-    /// <summary>The most that users, groups and the owning group are granted, whatever their entries say.</summary>
+    /// <summary>The upper bound for named users, named groups and the owning group.</summary>
     Mask = 0x10,
 
     Others = 0x20,
 }
 
-/// <summary>An entry of a <see cref="PosixList"/>: read 4, write 2, execute 1; the number is 0 where the tag needs none.</summary>
+/// <summary>An entry of a <see cref="PosixList"/>: read 4, write 2, execute 1. The id is 0 where the tag needs none.</summary>
 public readonly record struct PosixEntry(PosixTag Tag, uint Permissions, uint Id = 0)
 {
-    /// <summary>Of an entry as it is stored.</summary>
+    /// <summary>The size of a stored entry.</summary>
     internal const int Bytes = 8;
 
-    /// <summary>Users and groups have a number, the others have not.</summary>
+    /// <summary>Only named users and groups have an id.</summary>
     public bool IsNamed => Tag is PosixTag.User or PosixTag.Group;
 
     internal static PosixEntry Read(ReadOnlySpan<byte> row) =>

@@ -1,14 +1,12 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>
-/// An access control list as POSIX 1003.1e draft 17 has it, and with it Linux: acl(5). Immutable and always valid.
-/// </summary>
+/// <summary>An ACL as in POSIX 1003.1e draft 17 and Linux: acl(5). Immutable and always valid.</summary>
 public sealed class PosixList : IEquatable<PosixList>
 {
-    /// <summary>What Linux takes of a file server.</summary>
+    /// <summary>The most that Linux accepts from a file server.</summary>
     public const int EntriesMax = 1024;
 
-    /// <summary>The permission bits a list speaks of.</summary>
+    /// <summary>The permission bits that an ACL determines.</summary>
     public const uint ModeBits = 0x1FF;
 
     private const uint All = 7;
@@ -18,13 +16,13 @@ public sealed class PosixList : IEquatable<PosixList>
 
     private PosixList(PosixEntry[] entries) => _entries = entries;
 
-    /// <summary>In the order of tags and numbers, which is that in which they are asked.</summary>
+    /// <summary>Sorted by tag and id, which is the order of evaluation.</summary>
     public ReadOnlySpan<PosixEntry> Entries => _entries;
 
-    /// <summary>Says no more than permission bits do.</summary>
+    /// <summary>Equivalent to a mode.</summary>
     public bool IsMinimal => _entries.Length == MinimalEntries;
 
-    /// <summary>The permission bits, 0777: with a mask it is what the group's bits show.</summary>
+    /// <summary>The permission bits, 0777. If there is a mask, the group bits show the mask.</summary>
     public uint Mode
     {
         get
@@ -34,7 +32,7 @@ public sealed class PosixList : IEquatable<PosixList>
         }
     }
 
-    /// <summary>What permission bits say.</summary>
+    /// <summary>The ACL that is equivalent to a mode.</summary>
     public static PosixList OfMode(uint mode) => new(
     [
         new PosixEntry(PosixTag.Owner, (mode >> 6) & All),
@@ -43,8 +41,8 @@ public sealed class PosixList : IEquatable<PosixList>
     ]);
 
     /// <summary>
-    /// Takes entries in any order. False when one is missing or there twice, when users or groups have no mask, when a
-    /// permission is none, and beyond <see cref="EntriesMax"/>.
+    /// Accepts entries in any order. False when an entry is missing or duplicated, when there are named users or groups without a mask,
+    /// when permissions are invalid, and beyond <see cref="EntriesMax"/>.
     /// </summary>
     public static bool TryMake(IEnumerable<PosixEntry> entries, out PosixList list)
     {
@@ -53,7 +51,7 @@ public sealed class PosixList : IEquatable<PosixList>
         return sorted.Length <= EntriesMax && list.IsValid();
     }
 
-    /// <summary>The list after chmod: with a mask it is that which the group's bits set.</summary>
+    /// <summary>The ACL after chmod. If there is a mask, the group bits set the mask.</summary>
     public PosixList WithMode(uint mode)
     {
         var ofGroup = Find(PosixTag.Mask) is null ? PosixTag.OwningGroup : PosixTag.Mask;
@@ -72,7 +70,7 @@ public sealed class PosixList : IEquatable<PosixList>
 
     public override int GetHashCode() => HashCode.Combine(_entries.Length, Mode);
 
-    /// <summary>As getfacl has it, in short: <c>u::rw-,u:1234:rwx,g::r--,m::rwx,o::---</c>.</summary>
+    /// <summary>The short text form of getfacl: <c>u::rw-,u:1234:rwx,g::r--,m::rwx,o::---</c>.</summary>
     public override string ToString() => string.Join(',', _entries.Select(entry =>
     {
         var tag = entry.Tag switch
@@ -112,15 +110,15 @@ public sealed class PosixList : IEquatable<PosixList>
     }
 }
 
-/// <summary>The lists of an inode.</summary>
-/// <param name="Access">Who may do what with it.</param>
-/// <param name="Default">Of a directory: what new inodes in it get; null when they get permission bits.</param>
+/// <summary>The POSIX ACLs of an inode.</summary>
+/// <param name="Access">The access ACL.</param>
+/// <param name="Default">The default ACL of a directory; null when new inodes get permission bits.</param>
 public sealed record PosixLists(PosixList Access, PosixList? Default)
 {
-    /// <summary>Permission bits say as much.</summary>
+    /// <summary>Equivalent to a mode.</summary>
     public bool AreMinimal => Access.IsMinimal && Default is null;
 
-    /// <summary>What a new inode gets from a directory's default list, once that has limited its permission bits.</summary>
+    /// <summary>The ACLs of a new inode: the directory's default ACL, with the mode that this ACL has already limited.</summary>
     public static PosixLists OfChild(PosixList inherited, uint mode, bool directory) =>
         new(inherited.WithMode(mode), directory ? inherited : null);
 }

@@ -1,11 +1,11 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>POSIX lists to set; one that is not set stays.</summary>
+/// <summary>POSIX ACLs to set. One that is not set stays unchanged.</summary>
 public readonly record struct PosixListChanges
 {
     public bool SetsAccess { get; init; }
 
-    /// <summary>Null leaves what the permission bits say.</summary>
+    /// <summary>Null removes the ACL and keeps the permission bits.</summary>
     public PosixList? Access { get; init; }
 
     public bool SetsDefault { get; init; }
@@ -14,5 +14,5 @@ public readonly record struct PosixListChanges
     public PosixList? Default { get; init; }
 }
 
-/// <summary><see cref="Lists"/> are there when the status is Ok.</summary>
+/// <summary><see cref="Lists"/> is set when the status is Ok.</summary>
 public readonly record struct PosixListsResult(FileStatus Status, PosixLists? Lists, InodeAttributes? Attributes);

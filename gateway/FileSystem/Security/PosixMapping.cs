@@ -1,46 +1,46 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>POSIX lists as a descriptor, and a descriptor as POSIX lists.</summary>
+/// <summary>Converts between POSIX ACLs and descriptors.</summary>
 /// <remarks>
-/// <para>POSIX decides by the first kind of entry that fits, a DACL by adding up; so who may do less than a wider kind is denied
-/// what the wider one grants. What groups grant adds up in POSIX too, so a group's denial of what another group grants stands behind
-/// all that groups are allowed. Denials of groups stand behind the entries of users, who may be members. For the lists that need it
-/// (mode 0707, say) the order is not the canonical one, since no canonical list says the same.</para>
-/// <para>Deleting is a matter of the directory: no entry made here grants DELETE.</para>
+/// <para>POSIX uses the first class of entries that matches, whereas a DACL accumulates rights. So a class with fewer rights than a wider
+/// one gets a deny entry for the difference. The rights of groups accumulate in POSIX too, so a group's deny entry for a right that another
+/// group has comes after the allow entries of all groups. Deny entries of groups come after the entries of users, who may be members. For
+/// some ACLs (mode 0707, for example) the order is not canonical, because no canonical DACL is equivalent.</para>
+/// <para>Deletion depends on the directory: no entry created here grants DELETE.</para>
 /// </remarks>
 internal static class PosixMapping
 {
     private const uint All = 7;
 
-    /// <summary>No user and no group has this number: stands for the owner of a child that is not there yet.</summary>
+    /// <summary>No user or group has this id. It stands for the owner of a future child.</summary>
     private const uint NoId = uint.MaxValue;
 
-    /// <summary>Anybody may see the attributes of an inode he can reach.</summary>
+    /// <summary>Any user that can reach an inode may read its attributes.</summary>
     private const AccessMask Always = AccessMask.ReadAttributes | AccessMask.ReadControl | AccessMask.Synchronize;
 
-    /// <summary>The owner may change times, attributes and permissions without any bit.</summary>
+    /// <summary>The owner may change times, attributes and permissions regardless of the mode.</summary>
     private const AccessMask OwnerAlways = Always | AccessMask.WriteAttributes | AccessMask.WriteDacl | AccessMask.WriteOwner;
 
-    /// <summary>What a bit grants and its absence denies, when a wider kind of entry has it.</summary>
+    /// <summary>The rights that a bit grants. A missing bit denies them if a wider class has it.</summary>
     private const AccessMask ReadRights = AccessMask.ReadData | AccessMask.ReadExtendedAttributes;
 
     private const AccessMask WriteRights = AccessMask.WriteData | AccessMask.AppendData | AccessMask.WriteExtendedAttributes;
 
     private const AceFlags ForChildren = AceFlags.ObjectInherit | AceFlags.ContainerInherit;
 
-    /// <summary>The descriptor that says what the lists say.</summary>
-    /// <param name="lists">Of the inode.</param>
+    /// <summary>The descriptor that is equivalent to the ACLs.</summary>
+    /// <param name="lists">The ACLs of the inode.</param>
     /// <param name="uid">Its owner.</param>
     /// <param name="gid">Its group.</param>
-    /// <param name="sticky">Only owners may remove from it.</param>
-    /// <param name="directory">Whether it is one.</param>
-    /// <param name="sids">Of the volume.</param>
+    /// <param name="sticky">True if only owners may remove entries.</param>
+    /// <param name="directory">True for a directory.</param>
+    /// <param name="sids">The SIDs of the volume.</param>
     public static SecurityDescriptor ToDescriptor(PosixLists lists, uint uid, uint gid, bool sticky, bool directory, SidMap sids)
     {
         var (owner, group) = (sids.OfUser(uid), sids.OfGroup(gid));
         var entries = new List<AccessControlEntry>(lists.Access.Entries.Length + 2);
 
-        // An entry that names the owner is never asked while he is it.
+        // A named entry for the owner has no effect while that user is the owner.
         Add(entries, lists.Access, new Names(sids, owner, group, uid), directory, directory && !sticky, AceFlags.None);
         if (lists.Default is { } inherited)
         {
@@ -59,15 +59,15 @@ internal static class PosixMapping
     }
 
     /// <summary>
-    /// The lists nearest to a DACL that give nobody more than it does, by which permission bits are said too coarsely. There is
-    /// a default list only when what children inherit speaks of their owner, their group and everybody: otherwise it would give or take
-    /// what nobody has decided.
+    /// The POSIX ACLs closest to a DACL that grant no user more than it does; permission bits are too coarse for that. There is a default
+    /// ACL only when the inheritable entries cover owner, group and everyone. Otherwise it would grant or deny rights that the DACL leaves
+    /// open.
     /// </summary>
-    /// <param name="descriptor">What was set.</param>
-    /// <param name="uid">The owner, in accordance with it.</param>
+    /// <param name="descriptor">The stored descriptor.</param>
+    /// <param name="uid">The owner, consistent with the descriptor.</param>
     /// <param name="gid">The group.</param>
     /// <param name="mode">The permission bits.</param>
-    /// <param name="sids">Of the volume.</param>
+    /// <param name="sids">The SIDs of the volume.</param>
     public static PosixLists ToLists(SecurityDescriptor descriptor, uint uid, uint gid, uint mode, SidMap sids)
     {
         if (descriptor.Dacl is not { } dacl) return new PosixLists(PosixList.OfMode(mode), null);
@@ -125,7 +125,7 @@ internal static class PosixMapping
 
     private static bool IsGroup(PosixEntry entry) => entry.Tag is PosixTag.OwningGroup or PosixTag.Group;
 
-    /// <summary>What the bits of somebody who is not the owner stand for: who may write may change attributes.</summary>
+    /// <summary>The rights that the bits give a user other than the owner. Write permission includes changing attributes.</summary>
     private static AccessMask OfWider(uint bits, bool deleting) =>
         Rights(bits, deleting) | ((bits & Permissions.Write) != 0 ? AccessMask.WriteAttributes : AccessMask.None);
 
@@ -138,7 +138,7 @@ internal static class PosixMapping
         return rights;
     }
 
-    /// <summary>Names everybody whom the DACL names; null when they are too many.</summary>
+    /// <summary>An ACL with an entry for every user and group in the DACL; null when there are too many.</summary>
     private static PosixList? ToList(AccessControlList dacl, uint uid, uint gid, Sid? owner, SidMap sids)
     {
         var users = new SortedSet<uint>();
@@ -169,7 +169,10 @@ internal static class PosixMapping
         return PosixList.TryMake(entries, out var list) ? list : null;
     }
 
-    /// <summary>What files and directories alike inherit, for ever, as it will say it to a child; null when that is not for all.</summary>
+    /// <summary>
+    /// The entries that both files and directories inherit at every depth, as they apply to a child. Null unless they cover owner, group
+    /// and everyone.
+    /// </summary>
     private static AccessControlList? OfChildren(AccessControlList dacl, SidMap sids)
     {
         bool owner = false, group = false, everybody = false;
@@ -189,7 +192,7 @@ internal static class PosixMapping
         return owner && group && everybody ? new AccessControlList(entries) : null;
     }
 
-    /// <summary>Whom the entries of a list mean.</summary>
+    /// <summary>The SIDs for the entries of an ACL.</summary>
     private sealed record Names(SidMap Sids, Sid Owner, Sid Group, uint OwnerId)
     {
         public Sid Of(PosixEntry entry) => entry.Tag switch
@@ -199,7 +202,7 @@ internal static class PosixMapping
             _ => Group,
         };
     }
-    /// <summary>Takes entries that all have the same flags.</summary>
+    /// <summary>Collects entries that all have the same flags.</summary>
     private readonly record struct Sink(List<AccessControlEntry> Entries, AceFlags Flags)
     {
         public void Allow(Sid sid, AccessMask rights) =>

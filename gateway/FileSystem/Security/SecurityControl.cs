@@ -14,10 +14,10 @@ public enum SecurityControl : ushort
     DaclTrusted = 0x0040,
     ServerSecurity = 0x0080,
 
-    /// <summary>DC, SE_DACL_AUTO_INHERIT_REQ: only asks; never stored.</summary>
+    /// <summary>DC, SE_DACL_AUTO_INHERIT_REQ: a request only; never stored.</summary>
     DaclInheritanceRequired = 0x0100,
 
-    /// <summary>SC, SE_SACL_AUTO_INHERIT_REQ: only asks; never stored.</summary>
+    /// <summary>SC, SE_SACL_AUTO_INHERIT_REQ: a request only; never stored.</summary>
     SaclInheritanceRequired = 0x0200,
 
     /// <summary>DI: the inherited entries of the DACL are marked as such.</summary>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.FileSystem.Security;
 
-/// <summary>A security descriptor, MS-DTYP 2.4.6: who owns an object and who may do what with it. Immutable.</summary>
+/// <summary>A security descriptor, MS-DTYP 2.4.6: the owner of an object and its ACLs. Immutable.</summary>
 /// <remarks>
 /// <code>
 /// 0 Revision=1 | 1 Sbz1 | 2 Control | 4 OffsetOwner | 8 OffsetGroup | 12 OffsetSacl | 16 OffsetDacl | the parts, in any order
@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Security;
 /// </remarks>
 public sealed record SecurityDescriptor
 {
-    /// <summary>Larger ones are refused: two lists of the largest size, two identifiers and the header.</summary>
+    /// <summary>Larger ones are refused: two ACLs of the largest size, two SIDs and the header.</summary>
     public const int BytesMax = HeaderBytes + (2 * Sid.BytesMax) + (2 * AccessControlList.BytesMax);
 
     private const int HeaderBytes = 20;
@@ -27,25 +27,25 @@ public sealed record SecurityDescriptor
 
     public Sid? Owner { get; init; }
 
-    /// <summary>The primary group: never asked by the access check, but it is what POSIX calls the group.</summary>
+    /// <summary>The primary group. The access check does not use it, but it is the POSIX group.</summary>
     public Sid? Group { get; init; }
 
-    /// <summary>Null grants everything to everybody, whether the part is absent or there and without a list.</summary>
+    /// <summary>Null grants everything to everyone, whether the DACL is absent or a null DACL.</summary>
     public AccessControlList? Dacl { get; init; }
 
-    /// <summary>What is audited: kept and given back, nothing is written to a log because of it.</summary>
+    /// <summary>Stored and returned, but not evaluated: it causes no audit records.</summary>
     public AccessControlList? Sacl { get; init; }
 
     public SecurityControl Control { get; init; } = SecurityControl.SelfRelative | SecurityControl.DaclPresent;
 
     /// <summary>
-    /// Made of permission bits or POSIX lists by <see cref="PosixMapping"/>: it is not stored, and children get bits or lists too.
+    /// Derived from permission bits or POSIX ACLs by <see cref="PosixMapping"/>. It is not stored, and children get bits or POSIX ACLs too.
     /// </summary>
     public bool IsFromMode { get; init; }
 
     /// <summary>
-    /// Whoever may read it may execute it. So with a file that has no descriptor: programs that came over NFS without the
-    /// execute bit start from a mapped drive nevertheless, and who can read a program can run a copy of it anyway.
+    /// Read access implies execute access. This holds for files without a stored descriptor: programs that were copied over NFS without the
+    /// execute bit still start from a mapped drive, and a user that can read a program can run a copy of it anyway.
     /// </summary>
     internal bool IsExecutableByReaders { get; init; }
 
@@ -77,7 +77,7 @@ public sealed record SecurityDescriptor
         return true;
     }
 
-    /// <summary>The self-relative form of the parts asked for; the control bits of the other parts are left out with them.</summary>
+    /// <summary>The self-relative form of the requested parts. The control bits of the other parts are omitted too.</summary>
     public byte[] ToBytes(SecurityInformation which = SecurityInformation.All)
     {
         var owner = (which & SecurityInformation.Owner) != 0 ? Owner : null;
@@ -88,17 +88,17 @@ public sealed record SecurityDescriptor
         if (!which.HasFlag(SecurityInformation.Dacl)) control &= ~DaclBits;
         if ((which & SaclParts) == 0) control &= ~SaclBits;
 
-        // Only one that was made of POSIX lists can be. It is not cut, which could lose a denial.
+        // Only a DACL derived from POSIX ACLs can be too long. It is not truncated, which could drop a deny entry.
         if (dacl is { IsTooLong: true }) dacl = Inheritance.OwnerOnly(Owner ?? WellKnownSids.Nobody);
         return Write(control, owner, group, sacl, dacl);
     }
 
     /// <summary>This descriptor after a client set the parts <paramref name="which"/> of <paramref name="given"/>.</summary>
     /// <remarks>
-    /// A part that is announced but not there changes nothing, but for the DACL: without one nothing is forbidden any more, as
-    /// Windows and Samba have it. Generic bits of entries become the rights they stand for.
-    /// SE_DACL_AUTO_INHERITED is kept only when the client also says SE_DACL_AUTO_INHERIT_REQ: that is how a client that
-    /// maintains inheritance tells itself from one that writes back what it once read (MS-DTYP 2.5.3.4.1).
+    /// A part that is selected but absent changes nothing, except for the DACL: without one, all access is allowed, as in Windows and
+    /// Samba. Generic rights in entries are mapped to specific ones. SE_DACL_AUTO_INHERITED is kept only when the client also sets
+    /// SE_DACL_AUTO_INHERIT_REQ. That distinguishes a client that maintains inheritance from one that writes back what it once read
+    /// (MS-DTYP 2.5.3.4.1).
     /// </remarks>
     public SecurityDescriptor With(SecurityDescriptor given, SecurityInformation which)
     {
@@ -127,8 +127,8 @@ public sealed record SecurityDescriptor
     }
 
     /// <summary>
-    /// With what lets <see cref="With"/> keep the mark that the list was inherited, which it otherwise takes for a request
-    /// only (MS-DTYP 2.5.3.4.2).
+    /// A copy with the request bits that make <see cref="With"/> keep the auto-inherited flags, which it would otherwise drop
+    /// (MS-DTYP 2.5.3.4.2).
     /// </summary>
     public SecurityDescriptor KeepingAutoInherited()
     {
@@ -138,7 +138,7 @@ public sealed record SecurityDescriptor
         return this with { Control = control };
     }
 
-    /// <summary>Puts the rights that generic bits stand for into the entries of a descriptor given at creation.</summary>
+    /// <summary>Maps the generic rights in a descriptor that was given at creation.</summary>
     internal SecurityDescriptor Canonical() =>
         new SecurityDescriptor { Control = SecurityControl.SelfRelative }.With(
             this, HasDacl ? SecurityInformation.All : SecurityInformation.All & ~SecurityInformation.Dacl);
@@ -197,7 +197,7 @@ public sealed record SecurityDescriptor
         return parsed;
     }
 
-    /// <summary>The input from the offset in the header on; empty when the offset is 0, which means that the part is not there.</summary>
+    /// <summary>The input from the offset that the header gives; empty when the offset is 0, which means that the part is absent.</summary>
     private static bool TryFind(ReadOnlySpan<byte> input, int field, out ReadOnlySpan<byte> part)
     {
         part = default;

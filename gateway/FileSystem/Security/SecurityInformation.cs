@@ -10,7 +10,7 @@ public enum SecurityInformation : uint
     Dacl = 0x00000004,
     Sacl = 0x00000008,
 
-    /// <summary>The mandatory label, an entry of the SACL that READ_CONTROL suffices for.</summary>
+    /// <summary>The mandatory label: an entry of the SACL for which READ_CONTROL is sufficient.</summary>
     Label = 0x00000010,
     Attribute = 0x00000020,
     Scope = 0x00000040,

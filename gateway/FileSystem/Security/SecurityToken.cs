@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>Who a session is to access checks (MS-DTYP 2.5.2). Made once per session; immutable.</summary>
+/// <summary>The identity of a session for access checks (MS-DTYP 2.5.2). Created once per session; immutable.</summary>
 public sealed class SecurityToken
 {
     private readonly HashSet<Sid> _all;
@@ -27,14 +27,14 @@ public sealed class SecurityToken
 
     public Caller Caller { get; }
 
-    /// <summary>How the volume's users and groups are named.</summary>
+    /// <summary>Maps the volume's users and groups to SIDs.</summary>
     public SidMap Sids { get; }
 
     public Sid User { get; }
 
     public Sid PrimaryGroup { get; }
 
-    /// <summary>The user's groups and those that everybody is in.</summary>
+    /// <summary>The user's groups, including the well-known ones.</summary>
     public IReadOnlyList<Sid> Groups { get; }
 
     public bool IsAnonymous { get; }
@@ -42,7 +42,7 @@ public sealed class SecurityToken
     /// <summary>User 0: may take ownership, read and write every security descriptor, and do everything else.</summary>
     public bool IsAdministrator => Caller.IsRoot && !IsAnonymous;
 
-    /// <summary>No security descriptor stops the user on the way to a file (SeChangeNotifyPrivilege of Windows).</summary>
+    /// <summary>Descriptors are not checked for the right to traverse directories (SeChangeNotifyPrivilege of Windows).</summary>
     public bool BypassesTraversal { get; private init; }
 
     /// <summary>The same user with <see cref="BypassesTraversal"/>.</summary>

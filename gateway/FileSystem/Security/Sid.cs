@@ -4,7 +4,7 @@ using System.Text;
 
 namespace Gateway.FileSystem.Security;
 
-/// <summary>A security identifier, MS-DTYP 2.4.2: who owns, may or may not. Immutable.</summary>
+/// <summary>A security identifier (SID), MS-DTYP 2.4.2. Immutable.</summary>
 /// <remarks>
 /// <code>
 /// 0 Revision=1 | 1 SubAuthorityCount | 2 IdentifierAuthority (6 bytes, big endian) | 8 SubAuthority[] (4 bytes each, little endian)

@@ -2,11 +2,11 @@ using System.Buffers.Binary;
 
 namespace Gateway.FileSystem.Security;
 
-/// <summary>SIDs of the users and groups of a volume: computed, so that there is no table to lose or to fill.</summary>
+/// <summary>The SIDs of the users and groups of a volume. They are computed, so there is no table to maintain.</summary>
 /// <remarks>
-/// A volume is its own account domain, S-1-5-21-a-b-c with a, b and c from the volume's identity. The relative identifier
-/// is 1000 + 2·uid for a user and 1001 + 2·gid for a group, the scheme Samba calls algorithmic. Ids too large for it are
-/// said as S-1-22-1-uid and S-1-22-2-gid; that form is read for every id.
+/// A volume is its own account domain, S-1-5-21-a-b-c with a, b and c from the volume's identity. The relative identifier is 1000 + 2·uid
+/// for a user and 1001 + 2·gid for a group, the scheme Samba calls algorithmic. Ids too large for it are written as S-1-22-1-uid and
+/// S-1-22-2-gid; that form is accepted for every id.
 /// </remarks>
 public sealed class SidMap
 {
@@ -22,7 +22,7 @@ public sealed class SidMap
         Span<byte> bytes = stackalloc byte[16];
         volumeId.TryWriteBytes(bytes);
 
-        // The fourth part of a version 4 identifier is as random as the others; folding it in keeps what is random of all.
+        // XOR folds the 128 bits of the identifier into 96, so that all its random bits contribute.
         Domain = new Sid(
             NtAuthority,
             DomainRevision,

@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>The SIDs of MS-DTYP 2.4.2.4 that a file server meets.</summary>
+/// <summary>The well-known SIDs of MS-DTYP 2.4.2.4 that a file server needs.</summary>
 public static class WellKnownSids
 {
     /// <summary>NULL: matches nobody.</summary>
@@ -8,13 +8,13 @@ public static class WellKnownSids
 
     public static Sid Everyone { get; } = new(1, 0);
 
-    /// <summary>Stands in an inheritable entry for the user who will create the child.</summary>
+    /// <summary>In an inheritable entry, a placeholder for the user that creates the child.</summary>
     public static Sid CreatorOwner { get; } = new(3, 0);
 
-    /// <summary>Stands in an inheritable entry for the primary group of the user who will create the child.</summary>
+    /// <summary>In an inheritable entry, a placeholder for the primary group of the user that creates the child.</summary>
     public static Sid CreatorGroup { get; } = new(3, 1);
 
-    /// <summary>OWNER RIGHTS: what the owner, whoever that is, may do; takes the owner's implicit rights away.</summary>
+    /// <summary>OWNER RIGHTS: the rights of the current owner. They replace the owner's implicit rights.</summary>
     public static Sid OwnerRights { get; } = new(3, 4);
 
     public static Sid Network { get; } = new(5, 2);
@@ -36,7 +36,7 @@ public static class WellKnownSids
 
     public static Sid Guests { get; } = new(5, 32, 546);
 
-    /// <summary>S-1-22-1: a UNIX user that no account stands for, the uid as relative identifier.</summary>
+    /// <summary>S-1-22-1: a UNIX user without an account, with the uid as relative identifier.</summary>
     public static Sid UnixUsers { get; } = new(22, 1);
 
     /// <summary>S-1-22-2: a UNIX group, the gid as relative identifier.</summary>

@@ -4,8 +4,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Services;
 
 /// <summary>
-/// The connections of clients to the owner of the volume, as rows. The next owner uses them to tell those clients that their
-/// connections are over. A connection is a name of a fixed length here; only the caller knows its meaning. Thread-safe.
+/// The connections of clients to the owner of the volume, as rows. The next owner uses them to notify those clients that their connections
+/// are gone. A connection is an opaque name of fixed length here. Thread-safe.
 /// </summary>
 public sealed class ConnectionList
 {
@@ -38,7 +38,7 @@ public sealed class ConnectionList
     }
 
     /// <summary>Adds and removes connections in one change.</summary>
-    /// <exception cref="ArgumentException">There are more than <see cref="ChangesMax"/>, or a name has another length.</exception>
+    /// <exception cref="ArgumentException">There are more than <see cref="ChangesMax"/>, or a name has the wrong length.</exception>
     public async ValueTask<FileStatus> ChangeAsync(
         IReadOnlyList<byte[]> added, IReadOnlyList<byte[]> removed, CancellationToken cancellation = default)
     {

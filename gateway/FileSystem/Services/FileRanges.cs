@@ -22,7 +22,7 @@ public sealed class FileRanges
         _attributes = attributes;
     }
 
-    /// <summary>Makes a range of a file read as zeros and frees its space. The size stays.</summary>
+    /// <summary>Makes a range of a file read as zeros and frees its space. The size does not change.</summary>
     public async ValueTask<FileStatus> ZeroAsync(
         InodeId inode, long start, long end, Caller caller, DataAccess access, CancellationToken cancellation = default)
     {
@@ -66,8 +66,8 @@ public sealed class FileRanges
     }
 
     /// <summary>
-    /// Gives a range of the target the content of a range of the source, without copying slices. The range must lie inside the
-    /// source. Both may be of one file if they do not overlap.
+    /// Clones a range of the source into the target, without copying slices. The range must lie inside the source. Both may be in one file
+    /// if they do not overlap.
     /// </summary>
     public async ValueTask<FileStatus> CloneAsync(
         InodeId source, long offset, InodeId target, long targetOffset, long length, Caller caller, DataAccess access,
@@ -91,8 +91,8 @@ public sealed class FileRanges
     }
 
     /// <summary>
-    /// Sets the space that a file has (MS-FSA 2.1.5.14.1). Less than its size cuts the file. More is not reserved, but the status is
-    /// NoSpace when there is not as much.
+    /// Sets the allocation size (MS-FSA 2.1.5.14.1). Less than the size truncates the file. More is not reserved, but the status is NoSpace
+    /// when that much is not free.
     /// </summary>
     public async ValueTask<FileStatus> PreallocateAsync(
         InodeId id, long bytes, Caller caller, DataAccess access, CancellationToken cancellation = default)

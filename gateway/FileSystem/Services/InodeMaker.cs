@@ -6,7 +6,7 @@ using Gateway.FileSystem.Tables;
 
 namespace Gateway.FileSystem.Services;
 
-/// <summary>Makes inodes of all types under new names, and replaces files whole. Thread-safe.</summary>
+/// <summary>Creates inodes of all types under new names, and overwrites whole files. Thread-safe.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of all ways to make a node.")]
 public sealed class InodeMaker
 {
@@ -23,10 +23,7 @@ public sealed class InodeMaker
 
     private VolumeContext Volume => _mutations.Volume;
 
-    /// <summary>
-    /// Makes a regular file, or takes an existing one if the mode allows that. Then the status is Ok, with the attributes of the
-    /// existing file.
-    /// </summary>
+    /// <summary>Creates a regular file. If the mode allows an existing one, the status is Ok, with the attributes of that file.</summary>
     public ValueTask<ChangeResult> CreateAsync(
         InodeId directory, ReadOnlySpan<byte> name, CreateMode mode, AttributeChanges changes, ulong verifier,
         Caller caller,
@@ -52,7 +49,7 @@ public sealed class InodeMaker
         CancellationToken cancellation = default) =>
         MakeAsync(directory, name, new InodeDraft(InodeType.Directory, changes), caller, reply, cancellation);
 
-    /// <summary>Makes a symbolic link. The target is not interpreted.</summary>
+    /// <summary>Creates a symbolic link. The target is not interpreted.</summary>
     public ValueTask<ChangeResult> MakeSymbolicLinkAsync(
         InodeId directory, ReadOnlySpan<byte> name, ReadOnlySpan<byte> target, AttributeChanges changes, Caller caller,
         RecordedReply? reply = null, CancellationToken cancellation = default)
@@ -64,7 +61,7 @@ public sealed class InodeMaker
         return MakeAsync(directory, name, draft, caller, reply, cancellation);
     }
 
-    /// <summary>Makes a device, FIFO or socket; BadType for any other inode. Only root may make devices.</summary>
+    /// <summary>Creates a device, FIFO or socket; BadType for any other type. Only root may create devices.</summary>
     public ValueTask<ChangeResult> MakeSpecialAsync(
         InodeId directory, ReadOnlySpan<byte> name, InodeType type, DeviceNumber device, AttributeChanges changes,
         Caller caller,
@@ -80,7 +77,8 @@ public sealed class InodeMaker
     }
 
     /// <summary>
-    /// Makes an inode with all that SMB clients give to it: descriptor, extended attributes, a stream. Exists when a name matches.
+    /// Creates an inode with everything that SMB clients can specify: descriptor, extended attributes, a stream. Exists when a name
+    /// matches.
     /// </summary>
     public ValueTask<ChangeResult> MakeAsync(NewInode made, Caller caller, CancellationToken cancellation = default)
     {

@@ -3,7 +3,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Services;
 
-/// <summary>An inode to be made with all that it has from the start, in one change.</summary>
+/// <summary>An inode to create with all its initial properties, in one change.</summary>
 public sealed record NewInode
 {
     public required InodeId Directory { get; init; }
@@ -12,10 +12,10 @@ public sealed record NewInode
 
     public required InodeType Type { get; init; }
 
-    /// <summary>Exists is answered when a name matches in this way.</summary>
+    /// <summary>How an existing name is matched. A match gives Exists.</summary>
     public NameMatch Match { get; init; }
 
-    /// <summary>Permission bits; null inherits them from the directory, without execution for files.</summary>
+    /// <summary>Permission bits; null inherits them from the directory, without the execute bits for files.</summary>
     public uint? Mode { get; init; }
 
     /// <summary>Null: the caller.</summary>
@@ -29,7 +29,7 @@ public sealed record NewInode
     /// <summary>Null: now.</summary>
     public Timestamp? BirthTime { get; init; }
 
-    /// <summary>Null: permission bits are all there is. Otherwise mode, owner and group come from it.</summary>
+    /// <summary>Null: only permission bits. Otherwise mode, owner and group are derived from it.</summary>
     public SecurityDescriptor? Descriptor { get; init; }
 
     public IReadOnlyList<ExtendedAttribute> ExtendedAttributes { get; init; } = [];
@@ -37,9 +37,9 @@ public sealed record NewInode
     /// <summary>Symbolic links only.</summary>
     public ReadOnlyMemory<byte> Target { get; init; }
 
-    /// <summary>Name of a stream that is made with it; empty for none. Files and directories only.</summary>
+    /// <summary>Name of a stream that is created with it; empty for none. Files and directories only.</summary>
     public ReadOnlyMemory<byte> Stream { get; init; }
 
-    /// <summary>Who has it from the first moment; null for nobody.</summary>
+    /// <summary>Claims the inode as it is created; null for no claim.</summary>
     internal InodeClaim? Claim { get; init; }
 }

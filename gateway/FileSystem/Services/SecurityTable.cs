@@ -7,8 +7,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Services;
 
 /// <summary>
-/// Who may do what with the inodes of a volume, as clients see and set it: rights, security descriptors and POSIX lists.
-/// Thread-safe.
+/// Reads and sets the permissions of the inodes of a volume: access rights, security descriptors and POSIX ACLs. Thread-safe.
 /// </summary>
 public sealed class SecurityTable
 {
@@ -42,9 +41,7 @@ public sealed class SecurityTable
         return _store.ConfirmAsync(result, new AccessResult(FileStatus.Unavailable, default, null), cancellation);
     }
 
-    /// <summary>
-    /// Ok when the inode appears in listings that leave out what their reader may not read; otherwise AccessDenied or Stale.
-    /// </summary>
+    /// <summary>Ok when access-based enumeration shows the inode to this user; otherwise AccessDenied or Stale.</summary>
     public ValueTask<FileStatus> CheckReadableAsync(
         InodeId id, SecurityToken token, CancellationToken cancellation = default)
     {
@@ -59,8 +56,7 @@ public sealed class SecurityTable
     }
 
     /// <summary>
-    /// The stored descriptor, or one that is made from the owner and the permission bits or POSIX lists. For a stream, that of its
-    /// file.
+    /// The stored descriptor, or one that is derived from the owner and the permission bits or POSIX ACLs. For a stream, that of its file.
     /// </summary>
     public ValueTask<DescriptorResult> ReadDescriptorAsync(InodeId id, CancellationToken cancellation = default)
     {
@@ -83,14 +79,14 @@ public sealed class SecurityTable
     }
 
     /// <summary>
-    /// Stores a whole descriptor, and sets owner, group and permission bits to match it. To set parts, read the present descriptor
-    /// and combine them.
+    /// Stores a whole descriptor, and sets owner, group and permission bits to match it. To set parts, read the current descriptor and
+    /// combine them.
     /// </summary>
     public ValueTask<ChangeResult> SetDescriptorAsync(
         InodeId inode, SecurityDescriptor descriptor, Caller caller, CancellationToken cancellation = default) =>
         _mutations.RunAsync(new SetDescriptorMutation(Volume, caller, inode, descriptor), cancellation);
 
-    /// <summary>The POSIX lists that were set, or the nearest ones to a descriptor or to permission bits.</summary>
+    /// <summary>The POSIX ACLs that were set, or the closest ones to the descriptor or the permission bits.</summary>
     public ValueTask<PosixListsResult> ReadPosixListsAsync(InodeId id, CancellationToken cancellation = default)
     {
         PosixListsResult result;
@@ -106,8 +102,8 @@ public sealed class SecurityTable
     }
 
     /// <summary>
-    /// Sets POSIX lists, and the permission bits to match them; they replace a descriptor. Only the owner and root may do it.
-    /// InvalidArgument for symbolic links, and for a default list of anything but a directory.
+    /// Sets POSIX ACLs, and the permission bits to match them; they replace a descriptor. Only the owner and root may do it.
+    /// InvalidArgument for symbolic links, and for a default ACL on anything but a directory.
     /// </summary>
     public ValueTask<ChangeResult> SetPosixListsAsync(
         InodeId inode, PosixListChanges changes, Caller caller, RecordedReply? reply = null,

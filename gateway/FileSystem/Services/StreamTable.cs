@@ -30,7 +30,7 @@ public sealed class StreamTable
         return _store.ConfirmAsync(result, new StreamResult(FileStatus.Unavailable, default, default), cancellation);
     }
 
-    /// <summary>Makes a stream. When the file has one of this name, the status is Exists, and the result describes that one.</summary>
+    /// <summary>Creates a stream. When the file has one of this name, the status is Exists, and the result describes that one.</summary>
     public ValueTask<StreamResult> MakeAsync(
         InodeId file, ReadOnlyMemory<byte> name, Caller caller, CancellationToken cancellation = default) =>
         MakeAsync(file, name, caller, null, cancellation);
@@ -47,7 +47,7 @@ public sealed class StreamTable
         return mutation.Stream with { Status = result.Status };
     }
 
-    /// <summary>Removes a stream with its content; NoEntry when the name does not lead to the expected one.</summary>
+    /// <summary>Removes a stream with its content; NoEntry when the name does not refer to the expected one.</summary>
     public ValueTask<ChangeResult> RemoveAsync(
         InodeId file, ReadOnlyMemory<byte> name, InodeId expected, Caller caller,
         CancellationToken cancellation = default) =>

@@ -57,7 +57,7 @@ public abstract class TreeServices : IFileTree
     /// <summary>Seals the file handles that clients get.</summary>
     public HandleSeal Handles { get; }
 
-    /// <summary>How security descriptors name the users and groups of the volume.</summary>
+    /// <summary>Maps the users and groups of the volume to SIDs.</summary>
     public SidMap Sids => Mutations.Volume.Access.Sids;
 
     /// <summary>Reads content.</summary>
@@ -81,7 +81,7 @@ public abstract class TreeServices : IFileTree
     /// <summary>Targets of symbolic links.</summary>
     public SymbolicLinks Links { get; }
 
-    /// <summary>Makes inodes.</summary>
+    /// <summary>Creates inodes.</summary>
     public InodeMaker Inodes { get; }
 
     /// <summary>Removes, renames and links inodes.</summary>
@@ -92,7 +92,7 @@ public abstract class TreeServices : IFileTree
     /// <summary>Named streams.</summary>
     public StreamTable Streams { get; }
 
-    /// <summary>Rights, security descriptors and POSIX lists.</summary>
+    /// <summary>Rights, security descriptors and POSIX ACLs.</summary>
     public SecurityTable Security { get; }
 
     public ByteRangeLocks Locks { get; }
@@ -110,10 +110,10 @@ public abstract class TreeServices : IFileTree
 
     internal QuotaTable Quotas { get; }
 
-    /// <summary>Makes the attributes of inodes.</summary>
+    /// <summary>Builds the attributes of inodes.</summary>
     internal InodeView View => Mutations.Volume.View;
 
-    /// <summary>True for a file system of the history, which is read-only.</summary>
+    /// <summary>True for a historical tree, which is read-only.</summary>
     internal bool IsHistorical => !Mutations.Volume.IsWritable;
 
     internal IVolumeStore Store { get; }
@@ -133,6 +133,6 @@ public abstract class TreeServices : IFileTree
     /// <inheritdoc cref="UnlistedLookup"/>
     internal abstract bool TryFindUnlisted(InodeId directory, ReadOnlySpan<byte> name, out InodeAttributes found);
 
-    /// <summary>Gets each mutation that the store refused. True if the client should look the name up again and retry.</summary>
+    /// <summary>Receives each mutation that the store refused. True if the client should look the name up again and retry.</summary>
     private protected abstract ValueTask<bool> TryRedirectAsync(TreeMutation refused);
 }

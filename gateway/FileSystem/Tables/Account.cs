@@ -10,14 +10,14 @@ internal readonly record struct Account(Allowance Bytes, Allowance Files, ulong 
 
     private const byte Version = 1;
 
-    // The usage has 128 bits, because the sizes of two sparse files can pass 64.
+    // The usage has 128 bits, because the sizes of two sparse files can overflow 64.
     private const int AllowanceBytes = 16 + 3 * 8;
 
     public bool IsLimited => Bytes.IsLimited || Files.IsLimited;
 
     public QuotaLimits Limits => new(Bytes.Soft, Bytes.Hard, Files.Soft, Files.Hard);
 
-    /// <summary>When the first soft limit begins to bind. Null while the usage is within both.</summary>
+    /// <summary>When the first grace period expires. Null while the usage is within both soft limits.</summary>
     public DateTimeOffset? GraceEnds => Files.GraceEnds < Bytes.GraceEnds ? Files.GraceEnds : Bytes.GraceEnds ?? Files.GraceEnds;
 
     public static Account Read(ReadOnlySpan<byte> row) => row.Length == RowBytes && row[0] == Version
@@ -50,5 +50,5 @@ internal readonly record struct Account(Allowance Bytes, Allowance Files, ulong 
     }
 }
 
-/// <summary>What an administrator sets. 0 is no limit.</summary>
+/// <summary>The limits that an administrator sets. 0 means no limit.</summary>
 internal readonly record struct QuotaLimits(long SoftBytes = 0, long HardBytes = 0, long SoftFiles = 0, long HardFiles = 0);

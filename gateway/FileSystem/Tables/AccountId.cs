@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>Whose usage a quota counts.</summary>
+/// <summary>Identifies the user, group or directory whose usage a quota counts.</summary>
 /// <param name="Number">A uid, a gid, or the inode of a directory.</param>
 internal readonly record struct AccountId(QuotaKind Kind, ulong Number)
 {

@@ -4,8 +4,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// Keeps each account equal to the sum of its counted inodes. The difference is added by the mutation that changes the inode, so no crash
-/// can come between them.
+/// Keeps each account equal to the sum of its counted inodes. The mutation that changes an inode also updates the accounts, so the two are
+/// atomic.
 /// </summary>
 internal static class AccountRows
 {
@@ -36,7 +36,7 @@ internal static class AccountRows
         }
     }
 
-    /// <summary>To be called before an inode is put.</summary>
+    /// <summary>Call before an inode is written.</summary>
     public static void Follow(MutationContext rows, ulong number, in Inode inode)
     {
         if (Payers.Of(inode) is not { } payers) return;
@@ -59,7 +59,7 @@ internal static class AccountRows
         if ((inode.Flags & InodeFlags.HasStreams) != 0) MoveStreams(rows, number, inode);
     }
 
-    /// <summary>To be called before a counted inode is deleted. The account of a directory ends with it.</summary>
+    /// <summary>Call before a counted inode is deleted. The account of a directory is deleted with it.</summary>
     public static void Release(MutationContext rows, ulong number)
     {
         if (!InodeRows.TryGet(rows, number, out var stored) || Payers.Of(stored) is not { } payers) return;

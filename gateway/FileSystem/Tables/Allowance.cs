@@ -2,20 +2,20 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>The usage and the limits of an account in one unit, bytes or files. A limit of 0 is none.</summary>
-/// <param name="OverSince">When the usage passed the soft limit, in nanoseconds since 1970. 0 while it is within.</param>
+/// <summary>The usage and the limits of an account in one unit, bytes or files. 0 means no limit.</summary>
+/// <param name="OverSince">When the usage exceeded the soft limit, in nanoseconds since 1970. 0 while it is within.</param>
 internal readonly record struct Allowance(Int128 Used, long Soft, long Hard, long OverSince)
 {
-    /// <summary>How long the usage may stay above the soft limit before that binds.</summary>
+    /// <summary>How long the usage may exceed the soft limit before that limit is enforced.</summary>
     public static readonly TimeSpan Grace = TimeSpan.FromDays(7);
 
     public bool IsLimited => Soft != 0 || Hard != 0;
 
-    /// <summary>When the soft limit begins to bind. Null while the usage is within it.</summary>
+    /// <summary>When the grace period expires. Null while the usage is within the soft limit.</summary>
     public DateTimeOffset? GraceEnds =>
         OverSince == 0 ? null : DateTimeOffset.UnixEpoch.AddTicks(OverSince / TimeSpan.NanosecondsPerTick) + Grace;
 
-    /// <summary>How much may be added at a time.</summary>
+    /// <summary>How much may still be added at the given time.</summary>
     public Int128 Room(long now)
     {
         if (OverSince != 0 && now - OverSince >= Grace.Ticks * TimeSpan.NanosecondsPerTick) return 0;

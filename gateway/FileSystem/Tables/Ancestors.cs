@@ -6,8 +6,8 @@ namespace Gateway.FileSystem.Tables;
 internal static class Ancestors
 {
     /// <summary>
-    /// From a directory without a name, the walk goes on where that one last was. The last places of deleted directories may form a
-    /// cycle. The walk ends then too, but may have repeated some of them.
+    /// From a deleted directory, the walk continues at its last parent. The last parents of deleted directories may form a cycle. The walk
+    /// ends then too, but may have repeated some of them.
     /// </summary>
     public static IEnumerable<(ulong Number, Inode Inode)> Of(IRowReader rows, ulong directory)
     {
@@ -22,7 +22,7 @@ internal static class Ancestors
         }
     }
 
-    /// <summary>Only those that contain it now: the first directory without a name is the last of the walk.</summary>
+    /// <summary>Only the directories that contain it now: the walk ends with the first deleted one.</summary>
     public static IEnumerable<(ulong Number, Inode Inode)> Attached(IRowReader rows, ulong directory)
     {
         foreach (var one in Of(rows, directory))

@@ -5,7 +5,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>The extended attributes of inodes: one row has all of an inode.</summary>
+/// <summary>The extended attributes of inodes, one row for each inode.</summary>
 /// <remarks>
 /// <code>
 /// 'A' | inode BE     0x01 | { flags (1) | name bytes (1) | value bytes LE (2) | name | value } ...
@@ -42,7 +42,7 @@ internal static class AttributeRows
         return found;
     }
 
-    /// <summary>Puts all attributes of an inode, and sets their size in the inode, which the caller puts.</summary>
+    /// <summary>Writes all attributes of an inode, and sets their size in the inode. The caller writes the inode.</summary>
     public static void Put(
         MutationContext rows, ulong number, ref Inode inode, IReadOnlyList<ExtendedAttribute> attributes)
     {
@@ -84,7 +84,7 @@ internal static class AttributeRows
         return (uint)bytes;
     }
 
-    /// <summary>Ok when these can be all extended attributes of an inode.</summary>
+    /// <summary>Ok when this is a valid complete set of extended attributes.</summary>
     public static FileStatus CheckAll(IReadOnlyList<ExtendedAttribute> attributes)
     {
         var status = Check(attributes);

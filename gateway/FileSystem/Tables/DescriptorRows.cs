@@ -3,7 +3,9 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>Security descriptors that mode and owner cannot say; <see cref="PosixListRows"/> has what may stand in their place.</summary>
+/// <summary>
+/// Security descriptors that mode and owner cannot express. The same row may hold POSIX ACLs instead (<see cref="PosixListRows"/>).
+/// </summary>
 /// <remarks>
 /// <code>
 /// 'Z' | inode BE     0x01 | self-relative descriptor, MS-DTYP 2.4.6
@@ -25,7 +27,7 @@ internal static class DescriptorRows
         return row[1..].ToArray();
     }
 
-    /// <summary>The caller puts the inode.</summary>
+    /// <summary>The caller writes the inode.</summary>
     public static void Put(MutationContext rows, ulong number, ref Inode inode, ReadOnlySpan<byte> descriptor)
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
@@ -36,7 +38,7 @@ internal static class DescriptorRows
         inode.Flags = (inode.Flags & ~InodeFlags.HasPosixLists) | InodeFlags.HasDescriptor;
     }
 
-    /// <summary>Deletes what there is, a descriptor or POSIX lists. The caller puts the inode.</summary>
+    /// <summary>Deletes the descriptor or the POSIX ACLs, if any. The caller writes the inode.</summary>
     public static void Delete(MutationContext rows, ulong number, ref Inode inode)
     {
         const InodeFlags Either = InodeFlags.HasDescriptor | InodeFlags.HasPosixLists;

@@ -31,7 +31,7 @@ internal readonly record struct Extent
     public bool IsInline { get; init; }
 
     /// <summary>
-    /// Inline only: version of the file's data when it was written, tells it from a rewrite of the same range.
+    /// Inline only: the file's data version when the extent was written. Distinguishes it from a rewrite of the same range.
     /// </summary>
     public ulong Stamp { get; init; }
 

@@ -8,23 +8,23 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// Changes the extents of a file inside a mutation and keeps the count of extents per slice, so that a slice is
-/// discarded exactly when its last extent goes.
+/// Changes the extents of a file inside a mutation and keeps the count of extents per slice, so that a slice is discarded exactly when its
+/// last extent is removed.
 /// </summary>
-/// <remarks>
-/// A slice with one extent, by far the most common, has no count row; a row <c>S</c> holds the count from two on.
-/// </remarks>
+/// <remarks>A slice with one extent, by far the most common case, has no count row. An <c>S</c> row holds counts of two and more.</remarks>
 internal static class ExtentRows
 {
-    /// <summary>Extents one mutation touches at most; more is done in several mutations.</summary>
+    /// <summary>The most extents that one mutation touches. Larger changes take several mutations.</summary>
     public const int ExtentsPerMutationMax = 2048;
 
-    /// <summary>A file with no more inline data keeps it in its rows for good; one with more has a J row.</summary>
+    /// <summary>Up to this much inline data stays in a file's rows permanently. A file with more has a J row.</summary>
     public const int InlineKeptBytes = 512;
 
     private const int InlineMarkBytes = 1 + 8;
 
-    /// <summary>Version 1 has a time in place of the moment. That does not say which snapshots are older: the clock may go back.</summary>
+    /// <summary>
+    /// Version 1 has a time instead of the moment. A time cannot show which snapshots are older, because the clock may go back.
+    /// </summary>
     private const byte InlineMarkVersion = 2;
 
     /// <summary>
@@ -86,7 +86,7 @@ internal static class ExtentRows
         PutInlineRow(rows, number, start + bytes.Length, inode.DataVersion, bytes);
     }
 
-    /// <summary>Counts extents that were put; <paramref name="first"/> when the slice had none before.</summary>
+    /// <summary>Counts new extents of a slice. <paramref name="first"/> is true when the slice had none before.</summary>
     public static void AddReferences(MutationContext rows, SliceRef slice, int extents, bool first)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
@@ -97,7 +97,7 @@ internal static class ExtentRows
         if (held + extents > 1) PutCount(rows, sharedKey, held + extents);
     }
 
-    /// <summary>Takes one extent of the slice away; the last one discards it.</summary>
+    /// <summary>Drops one reference to the slice; the last one discards it.</summary>
     public static void Release(MutationContext rows, SliceRef slice)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
@@ -120,7 +120,7 @@ internal static class ExtentRows
             : 0;
     }
 
-    /// <summary>Tells the history that an inline extent was this part of a slice, which has the same bytes.</summary>
+    /// <summary>Records in history that an inline extent equals this part of a slice, which has the same bytes.</summary>
     public static void KeepOldValue(MutationContext rows, ulong number, in Extent extent, SliceRef slice, int offset, long since)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
@@ -130,7 +130,7 @@ internal static class ExtentRows
         rows.KeepOldValue(RowKeys.Extent(key, number, extent.End), row, since);
     }
 
-    /// <summary>Removes an extent whole.</summary>
+    /// <summary>Removes a whole extent.</summary>
     public static void Remove(MutationContext rows, ulong number, ref Inode inode, in Extent extent)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];

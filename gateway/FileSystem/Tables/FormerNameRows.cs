@@ -17,7 +17,7 @@ internal static class FormerNameRows
     private const byte Version = 1;
     private const int RowBytes = 1 + 4 + 8;
 
-    /// <summary>To be called after the name was removed.</summary>
+    /// <summary>Call after the name was removed.</summary>
     public static void Put(MutationContext rows, ulong directory, ReadOnlySpan<byte> name, ulong number)
     {
         if (!rows.TryGet(HistoryRow.Key, out _)) return;
@@ -30,7 +30,7 @@ internal static class FormerNameRows
         rows.Put(RowKeys.FormerName(key, directory, name), row);
     }
 
-    /// <summary>Null if no inode has given up the name, as far as the past reaches back.</summary>
+    /// <summary>Null if no inode has lost this name within the retained history.</summary>
     public static (uint Gone, ulong Inode)? Find(IRowReader rows, ulong directory, ReadOnlySpan<byte> name)
     {
         Span<byte> key = stackalloc byte[RowKeys.NameBytesMax];

@@ -4,9 +4,9 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// The row of an inode: 96 bytes, with three words whose meaning depends on the type; 4 more when there are extended
-/// attributes; 20 more, those among them, when a time is beyond 64 bits or a change time was declared (<see cref="InodeTimes"/>).
-/// An inode that counts for quotas ends with 8 more.
+/// The row of an inode: 96 bytes, with three words whose meaning depends on the type. It has 4 more when there are extended attributes, or
+/// 20 more, including those 4, when a time exceeds 64 bits or a change time was declared (<see cref="InodeTimes"/>). An inode that counts
+/// for quotas ends with another 8.
 /// </summary>
 internal struct Inode
 {
@@ -38,9 +38,7 @@ internal struct Inode
     public Int128 ModifyTime;
     public Int128 BirthTime;
 
-    /// <summary>
-    /// What a client declared as the time of the last change; null when there was a change since, by which it is void.
-    /// </summary>
+    /// <summary>The change time that a client has set. Any later change resets it to null.</summary>
     public Int128? DeclaredChangeTime;
 
     /// <summary>Size of the extended attributes as OS/2 counts it; 0 when there are none.</summary>
@@ -49,7 +47,7 @@ internal struct Inode
     /// <summary>The nearest directory with a quota, which may be this inode; 0 for none. Null if the inode is not counted.</summary>
     public ulong? QuotaDirectory;
 
-    /// <summary>Of the clock, whatever clients declare.</summary>
+    /// <summary>From the clock, regardless of what clients declare.</summary>
     public long ChangeTime
     {
         readonly get => _changeTime;
@@ -60,7 +58,7 @@ internal struct Inode
         }
     }
 
-    /// <summary>Directories: where ".." leads.</summary>
+    /// <summary>Directories: the target of "..".</summary>
     public ulong Parent
     {
         readonly get => _word0;
@@ -74,21 +72,21 @@ internal struct Inode
         set => _word1 = value;
     }
 
-    /// <summary>Directories: cookie of the next entry; never goes back.</summary>
+    /// <summary>Directories: the cookie of the next entry; never decreases.</summary>
     public ulong NextCookie
     {
         readonly get => _word2;
         set => _word2 = value;
     }
 
-    /// <summary>Files made exclusively: the creator's verifier.</summary>
+    /// <summary>Files that were created exclusively: the creator's verifier.</summary>
     public ulong CreateVerifier
     {
         readonly get => _word0;
         set => _word0 = value;
     }
 
-    /// <summary>Named streams: the file they are of.</summary>
+    /// <summary>Named streams: the file that they belong to.</summary>
     public ulong StreamOf
     {
         readonly get => _word0;
@@ -121,7 +119,7 @@ internal struct Inode
 
     public readonly bool IsStream => (Flags & InodeFlags.IsStream) != 0;
 
-    /// <summary>The generation of an inode made at a moment of the volume's clock, in nanoseconds.</summary>
+    /// <summary>The generation of an inode that is created at this time of the volume's clock, in nanoseconds.</summary>
     public static uint GenerationAt(long clock) => unchecked((uint)(clock >> 10));
 
     public static Inode Read(ReadOnlySpan<byte> row)
@@ -163,7 +161,7 @@ internal struct Inode
         return inode;
     }
 
-    /// <summary>Writes the row and tells its length.</summary>
+    /// <summary>Writes the row and returns its length.</summary>
     public readonly int Write(Span<byte> row)
     {
         var length = WriteUncounted(row);
@@ -174,7 +172,7 @@ internal struct Inode
         return length + sizeof(ulong);
     }
 
-    /// <summary>Lets a stream count for the accounts of its file.</summary>
+    /// <summary>Charges a stream to the accounts of its file.</summary>
     public void CountWith(in Inode file)
     {
         if (file.QuotaDirectory is not null) (Uid, Gid, QuotaDirectory) = (file.Uid, file.Gid, file.QuotaDirectory);
@@ -212,11 +210,11 @@ internal struct Inode
 
     /// <summary>Stamps a change of attributes: the change time differs after each change.</summary>
     /// <param name="clock">The record clock.</param>
-    /// <param name="keepsDeclared">What clients were told as the change time stays what they are told.</param>
+    /// <param name="keepsDeclared">Keeps the change time that SMB clients see.</param>
     public void Touch(long clock, bool keepsDeclared = false) =>
         StampChange(RecordClock.Next(ChangeTime, clock), keepsDeclared);
 
-    /// <summary>Stamps a change with a time that was shown for it already.</summary>
+    /// <summary>Stamps a change with a time that was already reported for it.</summary>
     public void StampChange(long time, bool keepsDeclared)
     {
         var told = DeclaredChangeTime ?? ChangeTime;
@@ -259,7 +257,7 @@ internal struct Inode
         IsStream = IsStream,
     };
 
-    /// <summary>Of a named stream: what it has of its own, and the rest of its file.</summary>
+    /// <summary>For a named stream: its own id and sizes, and the other attributes of its file.</summary>
     public readonly InodeAttributes DescribeStream(ulong inode, in Inode file, ulong fileSystemId) =>
         file.Describe(inode, fileSystemId) with
         {
@@ -277,7 +275,7 @@ internal enum InodeFlags : byte
 {
     None = 0,
 
-    /// <summary>Made by an exclusive create; <see cref="Inode.CreateVerifier"/> counts.</summary>
+    /// <summary>Created by an exclusive create; <see cref="Inode.CreateVerifier"/> is valid.</summary>
     HasVerifier = 1,
 
     /// <summary>
@@ -286,7 +284,7 @@ internal enum InodeFlags : byte
     /// </summary>
     Cutting = 2,
 
-    /// <summary>Somebody locked or reserved it once: its removal looks for lock rows.</summary>
+    /// <summary>It has had a lock or a share reservation, so its removal looks for lock rows.</summary>
     WasLocked = 4,
 
     /// <summary>There are <c>E</c> rows.</summary>
@@ -295,12 +293,12 @@ internal enum InodeFlags : byte
     /// <summary>There is a <c>Z</c> row with a descriptor.</summary>
     HasDescriptor = 16,
 
-    /// <summary>A named stream: no name leads to it, <see cref="Inode.StreamOf"/> counts.</summary>
+    /// <summary>A named stream: it has no directory entry, and <see cref="Inode.StreamOf"/> is valid.</summary>
     IsStream = 32,
 
-    /// <summary>The last name was removed while somebody had it open; there is a <c>U</c> row.</summary>
+    /// <summary>The last name was removed while the inode was open; there is a <c>U</c> row.</summary>
     IsUnnamed = 64,
 
-    /// <summary>There is a <c>Z</c> row with POSIX lists, and therefore no descriptor.</summary>
+    /// <summary>There is a <c>Z</c> row with POSIX ACLs, and therefore no descriptor.</summary>
     HasPosixLists = 128,
 }

@@ -3,15 +3,15 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>Paths as people read them.</summary>
+/// <summary>Paths for display.</summary>
 internal static class InodePath
 {
-    /// <summary>Stands for the beginning of a path that is not known, or too long.</summary>
+    /// <summary>Replaces the beginning of a path that is unknown or too long.</summary>
     private const string Unknown = "?";
 
     private const int LettersMax = 4096;
 
-    /// <summary>From the root of the volume, by the youngest name of the inode. A stream has the path of its file.</summary>
+    /// <summary>The path from the root of the volume, by the newest name of the inode. A stream has the path of its file.</summary>
     public static string Of(IRowReader rows, ulong number)
     {
         if (InodeRows.TryGet(rows, number, out var inode) && inode.IsStream) number = inode.StreamOf;

@@ -11,7 +11,7 @@ internal static class InodeRows
     private const int LinkBytes = 18;
     private const int EntryHeadBytes = 10;
 
-    /// <summary>The longest row by which a name is listed.</summary>
+    /// <summary>The longest directory entry row.</summary>
     public const int EntryBytesMax = EntryHeadBytes + FileSystemLimits.NameBytesMax;
 
     public static bool TryGet(IRowReader rows, ulong number, out Inode inode)
@@ -51,13 +51,13 @@ internal static class InodeRows
         return true;
     }
 
-    /// <summary>Reads the row that finds a name.</summary>
+    /// <summary>Reads a name row.</summary>
     public static NameLink ReadLink(ReadOnlySpan<byte> row) => row.Length == LinkBytes && row[0] == Version
         ? new NameLink(
             BinaryPrimitives.ReadUInt64LittleEndian(row[2..]), BinaryPrimitives.ReadUInt64LittleEndian(row[10..]), (InodeType)row[1])
         : throw new InvalidDataException("A name row is malformed.");
 
-    /// <summary>Adds a name. The directory's counts change in <paramref name="parent"/>; the caller puts it.</summary>
+    /// <summary>Adds a name. The directory's counts change in <paramref name="parent"/>; the caller writes it.</summary>
     public static void Link(
         MutationContext rows, ulong directory, ref Inode parent, ReadOnlySpan<byte> name, ulong number, InodeType type)
     {
@@ -68,7 +68,7 @@ internal static class InodeRows
         NameRows.PutOwn(rows, directory, link);
     }
 
-    /// <summary>Gives the inode a name leads to another type.</summary>
+    /// <summary>Changes the inode type that is recorded with a name.</summary>
     public static void ChangeType(
         MutationContext rows, ulong directory, ReadOnlySpan<byte> name, in NameLink link, InodeType type)
     {
@@ -76,9 +76,7 @@ internal static class InodeRows
         NameRows.PutFolded(rows, directory, name, link with { Type = type });
     }
 
-    /// <summary>
-    /// Removes a name. The directory's counts change in <paramref name="parent"/>; the caller puts it.
-    /// </summary>
+    /// <summary>Removes a name. The directory's counts change in <paramref name="parent"/>; the caller writes it.</summary>
     public static void Unlink(
         MutationContext rows, ulong directory, ref Inode parent, ReadOnlySpan<byte> name, in NameLink link)
     {
@@ -98,7 +96,7 @@ internal static class InodeRows
         return (BinaryPrimitives.ReadUInt64LittleEndian(row[2..]), (InodeType)row[1]);
     }
 
-    /// <summary>The first entries of a directory, in the order in which they were made.</summary>
+    /// <summary>The first entries of a directory, in order of creation.</summary>
     public static List<(byte[] Name, NameLink Link)> ListEntries(IRowReader rows, ulong directory, int max, ulong firstCookie = 0)
     {
         var found = new List<(byte[] Name, NameLink Link)>();
@@ -115,7 +113,7 @@ internal static class InodeRows
         return found;
     }
 
-    /// <summary>Writes the row that finds a name, and returns its length.</summary>
+    /// <summary>Writes a name row, which lookups use, and returns its length.</summary>
     public static int WriteLink(in NameLink link, Span<byte> row)
     {
         row[0] = Version;
@@ -125,7 +123,7 @@ internal static class InodeRows
         return LinkBytes;
     }
 
-    /// <summary>Writes the row by which a name is listed, and returns its length.</summary>
+    /// <summary>Writes a directory entry row, which listings use, and returns its length.</summary>
     public static int WriteEntry(in NameLink link, ReadOnlySpan<byte> name, Span<byte> row)
     {
         row[0] = Version;
@@ -154,7 +152,7 @@ internal static class InodeRows
     }
 }
 
-/// <summary>What a name row says.</summary>
+/// <summary>The value of a name row.</summary>
 internal readonly record struct NameLink(ulong Inode, ulong Cookie, InodeType Type);
 
 /// <summary>Counters of the volume.</summary>

@@ -3,16 +3,16 @@ using System.Buffers.Binary;
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// What the rows of few inodes have at their end: times that 64 bits of nanoseconds do not hold (before 1677, after 2262),
-/// and a change time that a client declared.
+/// The optional tail of an inode row: times that do not fit into 64 bits of nanoseconds (before 1677, after 2262), and a change time that a
+/// client declared.
 /// </summary>
 /// <remarks>
 /// <code>
 /// high part of access, modify, birth and declared time (1 byte each, signed) | 1: declared, else 0 | 0 (3)
 /// | low part of the declared time (8)
 /// </code>
-/// A low part is unsigned then; those of the other times are where they are in every row. The high parts of all that a
-/// FILETIME can say (MS-DTYP 2.3.3) are within -1 and 49.
+/// The low parts are then unsigned, and those of the other times are in their usual fields. The high parts of all times that a
+/// FILETIME can hold (MS-DTYP 2.3.3) are between -1 and 49.
 /// </remarks>
 internal static class InodeTimes
 {

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>The lease of persistent opens as its row has it.</summary>
+/// <summary>The row of a lease of persistent opens.</summary>
 /// <remarks>
 /// <code>
 /// 0 version=1   1 lease version   2 state   3 flags   4 epoch (2)   6 zero (2)   8 parent key (16)
@@ -15,7 +15,7 @@ internal readonly record struct LeaseRecord(byte LeaseVersion, LeaseState State,
     private const byte Version = 1;
     private const byte ParentFlag = 1;
 
-    /// <summary>False for what is no record of this version.</summary>
+    /// <summary>False if the row is not a record of this version.</summary>
     public static bool TryRead(ReadOnlySpan<byte> row, out LeaseRecord record)
     {
         record = default;

@@ -4,16 +4,14 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>
-/// What finds a name otherwise than byte for byte: by its folded form, and from the inode it leads to.
-/// </summary>
+/// <summary>The indexes of names: by folded form, and by inode.</summary>
 /// <remarks>
 /// <code>
 /// 'F' | directory BE | folded name | 0x00 | cookie BE     0x01 | type (1) | inode LE
 /// 'B' | inode BE                                          0x01 | directory LE | cookie LE
 /// </code>
 /// A name that is its own folded form, as most are, has no <c>F</c> row: its <c>N</c> row finds it. The <c>B</c> row
-/// is of the youngest name; once that is removed and others are left, it leads nowhere.
+/// refers to the newest name. It dangles when that name is removed and older ones remain.
 /// </remarks>
 internal static class NameRows
 {
@@ -29,9 +27,7 @@ internal static class NameRows
         if (length > 0) rows.Put(key[..length], row);
     }
 
-    /// <summary>
-    /// Writes the row that finds a name by its folded form, and returns the length of the key; 0 if the name needs no such row.
-    /// </summary>
+    /// <summary>Writes the row for the folded form of a name, and returns the length of the key; 0 if the name needs no such row.</summary>
     public static int WriteFolded(ulong directory, ReadOnlySpan<byte> name, in NameLink link, Span<byte> key, Span<byte> row)
     {
         Span<byte> buffer = stackalloc byte[CaseFolding.FoldedBytesMax];
@@ -70,7 +66,7 @@ internal static class NameRows
         rows.Delete(RowKeys.One(key, RowKeys.OwnNamePrefix, number));
     }
 
-    /// <summary>Finds a name, and how it is written when that is not how it was given.</summary>
+    /// <summary>Finds a name, and returns its stored spelling.</summary>
     public static bool TryFind(
         IRowReader rows, ulong directory, ReadOnlyMemory<byte> name, NameMatch match, out NameLink link,
         out ReadOnlyMemory<byte> stored)
@@ -80,7 +76,7 @@ internal static class NameRows
         return match == NameMatch.IgnoreCase && TryFindFolded(rows, directory, name.Span, out link, out stored);
     }
 
-    /// <summary>The directory and the name by which an inode is known; false for a root or when it has none.</summary>
+    /// <summary>The directory and the newest name of an inode; false for a root, and when that name was removed.</summary>
     public static bool TryGetOwn(IRowReader rows, ulong number, out ulong directory, out byte[] name)
     {
         directory = 0;

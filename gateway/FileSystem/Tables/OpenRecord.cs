@@ -4,7 +4,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>A persistent open as its row has it.</summary>
+/// <summary>The row of a persistent open.</summary>
 /// <remarks>
 /// <code>
 ///   0 version=1   1 inode type   2 action   3 oplock (0xFF: lease)   4 share modes   5 flags
@@ -32,7 +32,7 @@ internal sealed record OpenRecord
 
     public required OpenAction Action { get; init; }
 
-    /// <summary><see cref="OplockLevel.Lease"/> when <see cref="LeaseKey"/> counts.</summary>
+    /// <summary><see cref="OplockLevel.Lease"/> when <see cref="LeaseKey"/> is valid.</summary>
     public required OplockLevel Oplock { get; init; }
 
     public required ShareModes Share { get; init; }
@@ -41,10 +41,10 @@ internal sealed record OpenRecord
 
     public required OpenOptions Options { get; init; }
 
-    /// <summary>The name it came by, or its stream, goes with its last open.</summary>
+    /// <summary>The name that was opened, or the stream, is removed with its last open.</summary>
     public required bool DeletePending { get; init; }
 
-    /// <summary>Whose open it is.</summary>
+    /// <summary>The user of the open.</summary>
     public required uint Uid { get; init; }
 
     public required uint Gid { get; init; }
@@ -68,7 +68,7 @@ internal sealed record OpenRecord
 
     public Guid LeaseKey { get; init; }
 
-    /// <summary>Null for what is no record of this version.</summary>
+    /// <summary>Null if the row is not a record of this version.</summary>
     /// <param name="id">From the row's key.</param>
     /// <param name="row">The value.</param>
     public static OpenRecord? Read(ulong id, ReadOnlySpan<byte> row)

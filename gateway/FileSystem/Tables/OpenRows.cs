@@ -16,7 +16,7 @@ namespace Gateway.FileSystem.Tables;
 /// </remarks>
 internal static class OpenRows
 {
-    /// <summary>Locks of one persistent open: as many rows may have to go in the mutation that closes it.</summary>
+    /// <summary>The limit on locks of one persistent open. The mutation that closes the open must delete all their rows.</summary>
     public const int LocksPerOpenMax = 1024;
 
     private const byte Version = 1;
@@ -56,8 +56,8 @@ internal static class OpenRows
         rows.Delete(RowKeys.Two(key, RowKeys.OpenLockPrefix, open, id));
     }
 
-    /// <param name="rows">Where to.</param>
-    /// <param name="open">Of the open.</param>
+    /// <param name="rows">The mutation.</param>
+    /// <param name="open">The id of the open.</param>
     /// <param name="numbers">One byte for each index.</param>
     public static void PutSequences(MutationContext rows, ulong open, ReadOnlySpan<byte> numbers)
     {
@@ -172,5 +172,5 @@ internal static class OpenRows
     }
 }
 
-/// <summary>A byte-range lock of a persistent open as its row has it.</summary>
+/// <summary>The row of a byte-range lock of a persistent open.</summary>
 internal readonly record struct LockRecord(ulong Id, ulong Offset, ulong Length, bool Exclusive);

@@ -2,7 +2,7 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>The accounts that an inode counts for: its owner, its group, and all quota directories above it.</summary>
+/// <summary>The accounts that an inode is charged to: its owner, its group, and all quota directories above it.</summary>
 /// <param name="Directory">The nearest quota directory; 0 for none.</param>
 internal readonly record struct Payers(uint Uid, uint Gid, ulong Directory)
 {

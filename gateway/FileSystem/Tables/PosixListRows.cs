@@ -5,10 +5,10 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>POSIX lists that permission bits cannot say. They stand where a descriptor would: an inode has one of the two.</summary>
+/// <summary>POSIX ACLs that permission bits cannot express. They use the row of the descriptor: an inode has one or the other.</summary>
 /// <remarks>
 /// <code>
-/// 'Z' | inode BE     0x02 | 0 | entries of the access list (2) | of the default list (2) | 0 (2) | entries:
+/// 'Z' | inode BE     0x02 | 0 | entries of the access ACL (2) | of the default ACL (2) | 0 (2) | entries:
 ///                    tag (1) | permissions (1) | 0 (2) | id (4)
 /// </code>
 /// </remarks>
@@ -25,7 +25,7 @@ internal static class PosixListRows
         return new PosixLists(Parse(access), inherited.IsEmpty ? null : Parse(inherited));
     }
 
-    /// <summary>True when the access list grants all the wanted rwx bits.</summary>
+    /// <summary>True when the access ACL grants all the wanted rwx bits.</summary>
     public static bool Allows(IRowReader rows, ulong number, in Inode inode, in Caller caller, uint wanted)
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
@@ -33,7 +33,7 @@ internal static class PosixListRows
         return PosixCheck.Allows(Split(row, out _), inode.Uid, inode.Gid, caller, wanted);
     }
 
-    /// <summary>Puts the lists, or nothing when the permission bits say the same. The caller puts the inode.</summary>
+    /// <summary>Writes the ACLs, or nothing if they are equivalent to the mode. The caller writes the inode.</summary>
     public static void Put(MutationContext rows, ulong number, ref Inode inode, PosixLists lists)
     {
         DescriptorRows.Delete(rows, number, ref inode);
@@ -53,7 +53,7 @@ internal static class PosixListRows
         inode.Flags |= InodeFlags.HasPosixLists;
     }
 
-    /// <summary>The stored entries of the access list, and those of the default list.</summary>
+    /// <summary>The stored entries of the access ACL, and those of the default ACL.</summary>
     private static ReadOnlySpan<byte> Split(ReadOnlySpan<byte> row, out ReadOnlySpan<byte> inherited)
     {
         if (row.Length < HeaderBytes || row[0] != Version)

@@ -38,9 +38,7 @@ internal static class RowKeys
     public const byte FormerNamePrefix = (byte)'n';
     public const byte WaitingQuotaPrefix = (byte)'w';
 
-    /// <summary>
-    /// The kinds of rows that a volume with a history keeps. Locks, opens, recorded replies and counters have no past.
-    /// </summary>
+    /// <summary>The kinds of rows whose history is kept. Locks, opens, recorded replies and counters have none.</summary>
     public static ReadOnlySpan<byte> KindsWithHistory =>
     [
         InodePrefix, NamePrefix, EntryPrefix, ExtentPrefix, TargetPrefix, FoldedPrefix, ExtendedAttributesPrefix, StreamPrefix,
@@ -51,7 +49,7 @@ internal static class RowKeys
     public const int TwoNumbersBytes = 1 + 8 + 8;
     public const int NameBytesMax = 1 + 8 + FileSystemLimits.NameBytesMax;
 
-    /// <summary>A folded name, a zero, which no name has in it, and a cookie.</summary>
+    /// <summary>A folded name, a zero byte (which no name contains), and a cookie.</summary>
     public const int FoldedBytesMax = 1 + 8 + CaseFolding.FoldedBytesMax + 1 + 8;
 
     public const int StreamBytesMax = 1 + 8 + CaseFolding.FoldedBytesMax;
@@ -102,7 +100,7 @@ internal static class RowKeys
     public static ReadOnlySpan<byte> Stream(Span<byte> buffer, ulong inode, ReadOnlySpan<byte> folded) =>
         Named(buffer, StreamPrefix, inode, folded);
 
-    /// <summary>All names of a directory with one folded form, the oldest first, begin with this.</summary>
+    /// <summary>The key prefix of all names in a directory with this folded form. They sort oldest first.</summary>
     public static ReadOnlySpan<byte> Folded(Span<byte> buffer, ulong directory, ReadOnlySpan<byte> folded)
     {
         Named(buffer, FoldedPrefix, directory, folded);

@@ -39,7 +39,7 @@ internal static class StreamRows
             RowKeys.Stream(key, file, CaseFolding.Fold(link.Name, buffer)), row[..(HeadBytes + link.Name.Length)]);
     }
 
-    /// <summary>Makes an empty stream and sets the flag of the file, which the caller puts.</summary>
+    /// <summary>Creates an empty stream and sets the flag in the file's inode, which the caller writes.</summary>
     public static Inode Make(MutationContext rows, ulong file, ref Inode inode, ulong number, byte[] name)
     {
         var clock = rows.ClockNanoseconds;
@@ -84,7 +84,7 @@ internal static class StreamRows
         return found;
     }
 
-    /// <summary>The content of a stream changed: that is a change of its file.</summary>
+    /// <summary>Updates the times of a file after the content of one of its streams has changed.</summary>
     public static void TouchFile(MutationContext rows, in Inode stream, bool keepsDeclared)
     {
         if (!InodeRows.TryGet(rows, stream.StreamOf, out var file)) throw new InvalidDataException("A stream has no file.");
@@ -99,5 +99,5 @@ internal static class StreamRows
     }
 }
 
-/// <summary>What a stream row says.</summary>
+/// <summary>The value of a stream row.</summary>
 internal readonly record struct StreamLink(ulong Inode, byte[] Name);

@@ -6,8 +6,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// The last permissions and the last directory of a deleted inode. They decide who may read its past. The history cannot tell them: it
-/// lacks the changes of the second of the deletion, and those between two old snapshots.
+/// The last permissions and the last directory of a deleted inode. They decide who may read its earlier versions. History cannot supply
+/// them: it lacks the changes within the second of the deletion, and those between two old snapshots.
 /// </summary>
 /// <remarks>
 /// <code>
@@ -49,7 +49,7 @@ internal readonly ref struct Tombstone
         return found;
     }
 
-    /// <summary>To be called when an inode has lost its last name. Does nothing in a volume without history.</summary>
+    /// <summary>Call when an inode has lost its last name. Does nothing in a volume without history.</summary>
     /// <returns>The bytes that were written.</returns>
     public static int Put(
         MutationContext rows, ulong number, in Inode inode, ulong directory, ReadOnlySpan<byte> replacedName, ReadOnlySpan<byte> account)

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>The row <c>V</c>: what makes the volume itself and lets its handles be known.</summary>
+/// <summary>The row <c>V</c>: the identity of the volume, and the key of its file handles.</summary>
 internal sealed record VolumeIdentity(Guid VolumeId, byte[] HandleKey, uint RootGeneration)
 {
     public const int Bytes = 1 + 16 + HandleSeal.KeyBytes + 4;

@@ -6,9 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.FileSystem.Trees;
 
 /// <summary>
-/// The work on a volume that no request waits for: it writes out buffered data and access times, frees what removed files left
-/// behind, moves small writes out of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old
-/// tombstones, and finishes an interrupted restore.
+/// The background work of a volume. It flushes buffered data and access times, frees what removed files left behind, moves small writes out
+/// of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old tombstones, and finishes an
+/// interrupted restore.
 /// </summary>
 internal sealed partial class BackgroundWork : IAsyncDisposable
 {
@@ -31,16 +31,16 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
             : RepeatAsync(period, [WriteOutAsync, ReclaimAsync, SettleAsync, SnapshotAsync, CountAsync, SweepAsync, ResumeAsync]);
     }
 
-    /// <summary>Null in the past.</summary>
+    /// <summary>Null in a historical tree.</summary>
     public ScheduledSnapshots? Snapshots { private get; init; }
 
-    /// <summary>Null in the past.</summary>
+    /// <summary>Null in a historical tree.</summary>
     public TombstoneSweep? Tombstones { private get; init; }
 
-    /// <summary>Null in the past.</summary>
+    /// <summary>Null in a historical tree.</summary>
     public TreeRestore? Restore { private get; init; }
 
-    /// <summary>One round of everything; completes when it is done.</summary>
+    /// <summary>Runs every task once.</summary>
     public async Task RunRoundAsync()
     {
         await WriteOutAsync();
@@ -81,7 +81,7 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
 
     private Task SettleAsync() => _content.Settler.RunRoundAsync(_stopping.Token);
 
-    /// <summary>One timer for all, because each time that it fires wakes threads of an idle gateway. No work waits for another.</summary>
+    /// <summary>One timer serves all tasks, because every tick wakes threads of an idle gateway. No task waits for another.</summary>
     private async Task RepeatAsync(TimeSpan period, Func<Task>[] works)
     {
         var running = Array.ConvertAll(works, _ => Task.CompletedTask);

@@ -7,13 +7,13 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Trees;
 
 /// <summary>
-/// The rows of <c>.snapshots/deleted</c>, the directory with what was deleted in another one, and of each deleted directory in it. Files
-/// lead into the file system of the moment before they were deleted. Nothing of it is stored.
+/// The rows of <c>.snapshots/deleted</c>, which lists the deleted entries of a directory, and of each deleted directory in it. Files lead
+/// into the file system of the moment before their deletion. The rows are generated, not stored.
 /// </summary>
 /// <param name="present">The store of the volume.</param>
-/// <param name="trees">Opens the file systems of the past.</param>
-/// <param name="directory">Where it was deleted.</param>
-/// <param name="gone">The moment in which that directory was deleted itself; 0 if it is there.</param>
+/// <param name="trees">Opens the historical trees.</param>
+/// <param name="directory">The directory whose deleted entries are listed.</param>
+/// <param name="gone">The moment in which that directory itself was deleted; 0 if it still exists.</param>
 internal sealed class DeletedFolder(IVolumeStore present, HistoryTrees trees, InodeId directory, uint gone) : HistoryFolder(present)
 {
     private readonly Lock _gate = new();
@@ -109,7 +109,7 @@ internal sealed class DeletedFolder(IVolumeStore present, HistoryTrees trees, In
         var names = DeletedRows.Read(past, directory.Number, gone, FirstEntry);
         var second = Moment.TryFindFirst(rows, moment => moment.Number >= names.LastGone, out var last) ? last.Second : 0;
 
-        // What was moved elsewhere may be deleted there, which is nothing that this directory notices.
+        // An entry that was moved elsewhere may be deleted there, without any change of this directory.
         return new Listing(names.HasMoved ? ReadState(rows, isBusy: true) : state, names, names.Inodes.Count == 0 ? 0 : second);
     }
 
@@ -160,7 +160,7 @@ internal sealed class DeletedFolder(IVolumeStore present, HistoryTrees trees, In
     {
         private IHistoryView? _past;
 
-        // Rows about an inode are those that it had last.
+        // The rows of an inode are its last ones.
         public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
         {
             value = default;
@@ -198,7 +198,7 @@ internal sealed class DeletedFolder(IVolumeStore present, HistoryTrees trees, In
             if (TryGetHistory(kind, inode.Inode, inode.Gone, out value)) return true;
             if (kind != RowKeys.InodePrefix) return false;
 
-            // The floor has passed it since it was listed. The client is to ask again.
+            // The floor has passed it since it was listed. The client must retry.
             folder.IsIncomplete = true;
             value = ToRow(default);
             return true;
@@ -211,8 +211,8 @@ internal sealed class DeletedFolder(IVolumeStore present, HistoryTrees trees, In
             return _past?.TryGet(RowKeys.One(kind, inode), gone - 1, out value) == true;
         }
 
-        // A deleted directory is as it was. Otherwise it is like the directory that is there, and read-only, and its times change only when
-        // its entries do: a Linux client would list it again for ever.
+        // A deleted directory has its last attributes. Otherwise they are those of the existing directory, made read-only, with times that
+        // change only when the entries do: a Linux client would otherwise list it again endlessly.
         private byte[] Describe(Inode inode)
         {
             inode = folder.ToRoot(inode);

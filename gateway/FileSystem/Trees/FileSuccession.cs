@@ -14,7 +14,7 @@ internal readonly struct FileSuccession(FileTree tree, Caller caller)
         var status = CheckRights(directory, old);
         if (status != FileStatus.Ok) return status;
 
-        // Clients keep handles that no program uses any more.
+        // Clients cache handles that no program uses any longer.
         await tree.Opens.YieldAsync(old, CachingUse.Unname, cancellation);
         return tree.Opens.MayBeReplaced(old) ? FileStatus.Ok : FileStatus.SharingViolation;
     }

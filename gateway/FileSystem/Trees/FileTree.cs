@@ -52,13 +52,13 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
     /// <summary>Opens with share modes, caching and deletion on close. NFS has none.</summary>
     public OpenTable Opens { get; }
 
-    /// <summary>The volume as it was earlier. Null in the past itself.</summary>
+    /// <summary>The history of the volume. Null in a historical tree.</summary>
     internal TreeHistory? History { get; }
 
-    /// <summary>Null for the present.</summary>
+    /// <summary>Null for the live tree.</summary>
     internal HistoryOrigin? Origin { get; }
 
-    /// <summary>True when nobody has opened the file system of the volume yet, according to its committed rows.</summary>
+    /// <summary>True when the file system of the volume has never been opened, according to its committed rows.</summary>
     public static bool IsNew(IVolumeStore store)
     {
         using var snapshot = store.OpenSnapshot();
@@ -86,20 +86,22 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
     /// <summary>The file system that a name has led into. Null if the inode is in the same one as the name.</summary>
     public static FileTree? Of(in InodeAttributes found) => (FileTree?)found.Into;
 
-    /// <summary>For the root of a mount or a share: a time as a file system of its own. Any other stays as it is.</summary>
+    /// <summary>
+    /// For the root of a mount or a share: a point in time as a separate file system. Any other tree is returned unchanged.
+    /// </summary>
     internal FileTree StandAlone() => Origin?.Time is { } time ? Origin.Trees.At(time with { StandsAlone = true }) : this;
 
-    /// <summary>Opens the handle of an inode as it was earlier. False when this volume did not make it.</summary>
+    /// <summary>Opens the handle of an inode in history. False when this volume did not issue it.</summary>
     public bool TryOpenHistory(ReadOnlySpan<byte> handle, out FileTree past, out InodeId inode)
     {
         (past, inode) = (this, default);
         return History?.TryOpen(handle, out past, out inode) == true;
     }
 
-    /// <summary>One round of the work that no request waits for; completes when it is done.</summary>
+    /// <summary>Runs one round of the background work.</summary>
     public Task RunBackgroundRoundAsync() => _background.RunRoundAsync();
 
-    /// <summary>Ends the background work. Unstable data that was not flushed is dropped.</summary>
+    /// <summary>Stops the background work. Unstable data that was not flushed is dropped.</summary>
     public async ValueTask DisposeAsync()
     {
         Opens.StopAwaiting();

@@ -5,12 +5,12 @@ using Gateway.FileSystem.History;
 namespace Gateway.FileSystem.Trees;
 
 /// <summary>
-/// Lets users' data have a directory <c>.snapshots</c> of its own, as Snapper makes it. Programs that copy such data find the name taken,
-/// so they write into it without making it. The real directory is made for them then, and hides the list of times.
+/// Lets user data contain a real directory <c>.snapshots</c>, as Snapper creates it. Programs that copy such data find that the name
+/// exists, and write into it without creating it. The real directory is then created for them, and hides the virtual one.
 /// </summary>
 internal static class FolderClaim
 {
-    /// <summary>True if a change that was sent to the list of snapshots was meant for a real directory, and that exists now.</summary>
+    /// <summary>True if a change that was sent to the virtual directory was meant for a real one, and that exists now.</summary>
     public static ValueTask<bool> TryAsync(SnapshotFolder folder, TreeMutation refused) => refused switch
     {
         MakeMutation make => TryByNameAsync(folder.Trees.Present, folder.Directory, make.Name, make.Caller),
@@ -19,8 +19,8 @@ internal static class FolderClaim
     };
 
     /// <summary>
-    /// For a client that makes a name in <c>.snapshots</c>. That may be a mistake, so it counts only where there is no past to hide. File
-    /// managers leave their own files in every directory that they show.
+    /// For a client that creates a name in <c>.snapshots</c>. That may be a mistake, so it counts only where no history would be hidden.
+    /// Files that file managers leave in every directory that they show do not count.
     /// </summary>
     public static async ValueTask<bool> TryByNameAsync(FileTree present, InodeId directory, ReadOnlyMemory<byte> name, Caller caller)
     {
@@ -31,7 +31,7 @@ internal static class FolderClaim
             && history.ListDeleted(directory, 1) is (FileStatus.Ok, []) && await TryAsync(present, directory, caller);
     }
 
-    /// <summary>For a client that sets the attributes of <c>.snapshots</c>. It needs the right to make a directory there.</summary>
+    /// <summary>For a client that sets the attributes of <c>.snapshots</c>. It needs the right to create a directory there.</summary>
     public static async ValueTask<bool> TryAsync(FileTree present, InodeId directory, Caller caller)
     {
         if (!present.View.TryDescribe(directory, out var above)) return false;

@@ -4,19 +4,19 @@ using Gateway.FileSystem.Tables;
 
 namespace Gateway.FileSystem.Trees;
 
-/// <summary>Where a file system of the past comes from, and how its inodes are told from those of other times.</summary>
+/// <summary>The origin of a historical tree, and how its inodes are distinguished from those of other times.</summary>
 /// <param name="Trees">The volume.</param>
-/// <param name="Seal">Makes the handles.</param>
-/// <param name="Key">Makes the numbers of its files.</param>
+/// <param name="Seal">Creates the handles.</param>
+/// <param name="Key">The key from which its file ids are derived.</param>
 internal sealed record HistoryOrigin(HistoryTrees Trees, HandleSeal Seal, ulong Key) : IHistoricalView
 {
-    /// <summary>Where the entries of a directory that is made up lead; null for a time.</summary>
+    /// <summary>The virtual directory; null for a point in time.</summary>
     public HistoryFolder? Folder { get; init; }
 
-    /// <summary>Null for a directory that is made up.</summary>
+    /// <summary>Null for a virtual directory.</summary>
     public PointInTime? Time { get; init; }
 
-    /// <summary>Null for that of the present.</summary>
+    /// <summary>Null for that of the live tree.</summary>
     public ulong? FileSystemId { get; init; }
 
     public InodeAttributes Describe(ulong number, in Inode inode, ulong fileSystemId) =>

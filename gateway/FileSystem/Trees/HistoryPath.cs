@@ -6,13 +6,13 @@ using Gateway.FileSystem.Security;
 namespace Gateway.FileSystem.Trees;
 
 /// <summary>
-/// A path with a name that may lead into the past: <c>.snapshots</c> with a time behind it, or a time as Windows writes it. Without the
-/// latter the path is that of the file as it was called then. For protocols that send whole paths.
+/// Resolves a path that may lead into history: through <c>.snapshots</c> and a time, or through a Windows @GMT token. Without the token,
+/// the path is the one that the file had at that time. For protocols that send whole paths.
 /// </summary>
-/// <param name="present">The file system as it is now.</param>
+/// <param name="present">The live tree.</param>
 /// <param name="root">The directory where the path begins.</param>
 /// <param name="names">The path.</param>
-/// <param name="token">Must be allowed to pass the directories on the way.</param>
+/// <param name="token">Must be allowed to traverse the directories on the way.</param>
 /// <param name="followsLinks">Symbolic links on the way are followed.</param>
 internal sealed class HistoryPath(
     FileTree present, InodeId root, IReadOnlyList<ReadOnlyMemory<byte>> names, SecurityToken token, bool followsLinks)
@@ -20,10 +20,10 @@ internal sealed class HistoryPath(
     private static readonly (FileStatus Status, HistoryPlace? Place) Present = (FileStatus.Ok, null);
     private static readonly (FileStatus Status, HistoryPlace? Place) Missing = (FileStatus.NoEntry, null);
 
-    /// <summary>The last name is made if it is missing, in a share that may be changed.</summary>
+    /// <summary>The last name is created if it is missing, and the share is writable.</summary>
     public bool MayCreate { get; init; }
 
-    /// <summary>False for nearly all paths: they need no further look.</summary>
+    /// <summary>False for nearly all paths, which then need no further check.</summary>
     public static bool IsMeant(IReadOnlyList<ReadOnlyMemory<byte>> names)
     {
         for (var index = 0; index < names.Count; index++)
@@ -35,11 +35,11 @@ internal sealed class HistoryPath(
     }
 
     /// <summary>
-    /// Finds where the path leads. Ok without a place when it stays in the present, which tells what is wrong with it. NoEntry when there
-    /// is no history, or none of the time, or when the last name was not deleted.
+    /// Finds where the path leads. Ok without a place when it stays in the live tree, where the normal open reports any error. NoEntry when
+    /// there is no history, or none for the time, or when the last name was not deleted.
     /// </summary>
-    /// <param name="makes">The last name is to be made. It may be any name then.</param>
-    /// <param name="cancellation">Ends the wait for a volume that is not available.</param>
+    /// <param name="makes">The last name is to be created. It may be any name then.</param>
+    /// <param name="cancellation">Cancels the wait for a volume that is not available.</param>
     public async ValueTask<(FileStatus Status, HistoryPlace? Place)> FindAsync(bool makes, CancellationToken cancellation)
     {
         for (var index = 0; index < names.Count; index++)
@@ -50,7 +50,7 @@ internal sealed class HistoryPath(
             var isFolder = FolderNames.IsSnapshots(name);
             if (isFolder && makes && index == names.Count - 1) return Present;
 
-            // A file of the name comes first.
+            // A real file of this name takes precedence.
             var (status, directory) = await WalkAsync(index, cancellation);
             if (status == FileStatus.Ok) continue;
             if (isFolder) return status == FileStatus.NoEntry ? await EnterAsync(directory, index, cancellation) : Present;
@@ -67,7 +67,7 @@ internal sealed class HistoryPath(
         _ => false,
     };
 
-    /// <summary>Goes to a name; when it is missing, to the directory that it is missing in.</summary>
+    /// <summary>Walks to a name; when it is missing, to its parent directory.</summary>
     private async ValueTask<(FileStatus Status, InodeId Directory)> WalkAsync(int index, CancellationToken cancellation)
     {
         var path = names.Take(index + 1).ToArray();
@@ -85,8 +85,8 @@ internal sealed class HistoryPath(
     }
 
     /// <summary>
-    /// Behind <c>.snapshots</c>, the path goes on in the same directory, whatever it was called. If it was called the same, the path begins
-    /// at the root, because symbolic links may lead anywhere below the place where it begins.
+    /// After <c>.snapshots</c>, the path continues in the same directory, whatever its name was then. If its path was the same, the walk
+    /// begins at the root, because symbolic links may lead anywhere below the start of the walk.
     /// </summary>
     private async ValueTask<(FileStatus Status, HistoryPlace? Place)> EnterAsync(
         InodeId directory, int folder, CancellationToken cancellation)
@@ -141,15 +141,15 @@ internal sealed class HistoryPath(
     }
 }
 
-/// <summary>Where a path goes on in a file system of the past.</summary>
+/// <summary>The continuation of a path in a historical tree.</summary>
 /// <param name="Tree">The file system.</param>
-/// <param name="Root">The directory where the rest of the path begins. It may not have been there.</param>
+/// <param name="Root">The directory where the rest of the path begins. It may not have existed then.</param>
 /// <param name="Path">The rest.</param>
 internal sealed record HistoryPlace(FileTree Tree, InodeId Root, IReadOnlyList<ReadOnlyMemory<byte>> Path)
 {
-    /// <summary>Where a time was taken out of the path: 1 when it was the last name; 0 when none was.</summary>
+    /// <summary>The position of a time that was removed from the path, from the end: 1 for the last name; 0 if there was none.</summary>
     public int TimeFromEnd { get; init; }
 
-    /// <summary>How many names of the path that was asked for are behind one that has so many behind it here.</summary>
+    /// <summary>Converts a count of remaining names in this path to the count in the requested path.</summary>
     public int CountLeft(int namesLeft) => TimeFromEnd > 0 && namesLeft >= TimeFromEnd - 1 ? namesLeft + 1 : namesLeft;
 }

@@ -7,16 +7,16 @@ using Gateway.Replication.Store.History;
 
 namespace Gateway.FileSystem.Trees;
 
-/// <summary>Opens and keeps the file systems of the past. Thread-safe.</summary>
-/// <param name="present">The file system as it is now.</param>
+/// <summary>Opens and caches the historical trees. Thread-safe.</summary>
+/// <param name="present">The live tree.</param>
 /// <param name="store">Its rows.</param>
-/// <param name="identity">Of the volume.</param>
-/// <param name="clock">Says which times have passed.</param>
+/// <param name="identity">The identity of the volume.</param>
+/// <param name="clock">Decides which times have passed.</param>
 /// <param name="open">Opens a file system over other rows.</param>
 internal sealed class HistoryTrees(
     FileTree present, IVolumeStore store, VolumeIdentity identity, TimeProvider clock, Func<ReadOnlyStore, HistoryOrigin, FileTree> open)
 {
-    /// <summary>Their lists may be long.</summary>
+    /// <summary>Few are cached, because their listings may be long.</summary>
     private const int DeletedMax = 8;
 
     private readonly HistoryNames _names = new();
@@ -34,10 +34,10 @@ internal sealed class HistoryTrees(
 
     private long Now => clock.GetUtcNow().ToUnixTimeSeconds();
 
-    /// <summary>The file system as it was at a time. Null if the history does not reach back to it, or the time has not come.</summary>
+    /// <summary>The file system as it was at a time. Null if the history does not reach back to it, or the time is in the future.</summary>
     public FileTree? At(long second) => Find(second) is { } time ? At(time) : null;
 
-    /// <summary>Null if the history does not reach back to the time, or the time has not come.</summary>
+    /// <summary>Null if the history does not reach back to the time, or the time is in the future.</summary>
     public PointInTime? Find(long second)
     {
         using var rows = store.OpenSnapshot();
@@ -64,8 +64,8 @@ internal sealed class HistoryTrees(
     });
 
     /// <summary>The file system whose only directory lists what was deleted in another one.</summary>
-    /// <param name="directory">The other one.</param>
-    /// <param name="gone">The moment in which it was deleted itself; 0 if it is there.</param>
+    /// <param name="directory">The directory whose deleted entries are listed.</param>
+    /// <param name="gone">The moment in which it was deleted itself; 0 if it still exists.</param>
     public FileTree DeletedIn(InodeId directory, uint gone) => _deleted.GetOrAdd((directory, gone), () =>
     {
         var tree = OpenDeleted(directory, gone, out var folder);
@@ -75,7 +75,7 @@ internal sealed class HistoryTrees(
     /// <summary>Like <see cref="DeletedIn"/>, for a directory that may never be listed.</summary>
     public FileTree OpenDeleted(InodeId directory, uint gone) => OpenDeleted(directory, gone, out _);
 
-    /// <summary>The access rules for a file system of the history.</summary>
+    /// <summary>The access rules for a historical tree.</summary>
     /// <param name="folder">Null for that of a point in time.</param>
     public InodeAccess AccessIn(HistoryFolder? folder) => new HistoryAccess(store, present.Mutations.Volume.Access, _names, folder);
 
@@ -93,7 +93,7 @@ internal sealed class HistoryTrees(
         return folder.IsIncomplete ? null : [.. times.Reverse().Take(countMax)];
     }
 
-    /// <summary>Tells the files of a time from those of others.</summary>
+    /// <summary>Distinguishes the files of one time from those of others.</summary>
     public ulong KeyOf(long second)
     {
         Span<byte> bytes = stackalloc byte[sizeof(long)];
@@ -101,7 +101,7 @@ internal sealed class HistoryTrees(
         return unchecked((ulong)_hash.Hash(bytes)) | 1;
     }
 
-    /// <summary>Tells the directory with what was deleted in another one from others of that kind.</summary>
+    /// <summary>Distinguishes the listing of a directory's deleted entries from other such listings.</summary>
     public ulong KeyOfDeleted(ulong directory, uint gone) => (KeyOf((long)directory) ^ KeyOf(PointInTime.OfDeleted(gone).Second)) | 1;
 
     private FileTree OpenDeleted(InodeId directory, uint gone, out DeletedFolder folder)
@@ -112,7 +112,7 @@ internal sealed class HistoryTrees(
         return open(folder, new HistoryOrigin(this, new FolderSeal(seal, directory), key) { Folder = folder });
     }
 
-    /// <summary>The handle of a directory that is made up names the directory that it is about.</summary>
+    /// <summary>The handle of a virtual directory identifies the real directory that it belongs to.</summary>
     private sealed class FolderSeal(HistorySeal seal, InodeId directory) : HandleSeal(seal.VolumeId, new byte[KeyBytes])
     {
         public override int Seal(InodeId inode, Span<byte> destination) => seal.Seal(directory, destination);

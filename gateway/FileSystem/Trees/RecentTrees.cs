@@ -1,7 +1,7 @@
 namespace Gateway.FileSystem.Trees;
 
-/// <summary>The file systems of the past that were used last. A client asks for the same one again and again. Thread-safe.</summary>
-/// <param name="countMax">So many are kept.</param>
+/// <summary>A cache of the most recently used historical trees, because a client requests the same one repeatedly. Thread-safe.</summary>
+/// <param name="countMax">The capacity.</param>
 internal sealed class RecentTrees<TKey>(int countMax = 64)
     where TKey : notnull
 {

@@ -7,7 +7,7 @@ namespace Gateway.FileSystem.Trees;
 /// <summary>Finds the source and the target of a restore.</summary>
 internal static class RestoreLookup
 {
-    /// <returns>The job is null unless the status is Ok. The inode is what has the target's path now.</returns>
+    /// <returns>The job is null unless the status is Ok. The inode is the one at the target path now.</returns>
     public static async Task<(RestoreResult Result, RestoreJob? Job, InodeId? Replaced)> FindAsync(
         HistoryTrees trees, RestoreOrder order, CancellationToken cancellation)
     {

@@ -2,15 +2,15 @@
 namespace Gateway.FileSystem.Trees;
 
 /// <summary>
-/// Finds a directory that is served by its path, with the rights of root. The path may lead into the past. Symbolic links are not
-/// followed, because whoever may write next to one could point it elsewhere.
+/// Finds a directory that is served by its path, with the rights of root. The path may lead into history. Symbolic links are not followed,
+/// because any user with write access to the directory of a link could redirect it.
 /// </summary>
 internal static class RootWalk
 {
-    /// <summary>True for the file system of a directory that is not stored, such as the list of snapshots.</summary>
+    /// <summary>True for the file system of a virtual directory, such as the list of snapshots.</summary>
     public static bool IsMadeUp(FileTree tree) => tree.Origin?.Folder is not null;
 
-    /// <returns>NoEntry when a name is missing, NotDirectory when it leads to something else.</returns>
+    /// <returns>NoEntry when a name is missing, NotDirectory when it is not a directory.</returns>
     public static async ValueTask<ServedRoot> FindAsync(FileTree present, IReadOnlyList<byte[]> names, CancellationToken cancellation)
     {
         var root = new ServedRoot(FileStatus.Ok, present, present.Root, present.Root);
@@ -28,7 +28,7 @@ internal static class RootWalk
     }
 }
 
-/// <summary>Where the path of a served directory leads. The rest counts only with the status Ok.</summary>
-/// <param name="Tree">The present file system, or one of the past.</param>
-/// <param name="Stored">The inode itself; for a directory that is made up, the stored directory that it is about.</param>
+/// <summary>The directory at a served path. The other fields are valid only with the status Ok.</summary>
+/// <param name="Tree">The live tree, or a historical one.</param>
+/// <param name="Stored">The inode itself; for a virtual directory, the real directory that it belongs to.</param>
 internal readonly record struct ServedRoot(FileStatus Status, FileTree Tree, InodeId Inode, InodeId Stored);

@@ -5,14 +5,14 @@ using Gateway.Replication.Store.History;
 namespace Gateway.FileSystem.Trees;
 
 /// <summary>Takes the snapshots that are due, one in each hour, day, week and month (UTC), and deletes the oldest ones.</summary>
-/// <remarks>For one caller at a time.</remarks>
+/// <remarks>Not thread-safe.</remarks>
 internal sealed class ScheduledSnapshots(TreeSnapshots snapshots, TimeProvider clock)
 {
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
     private long? _checked;
 
-    /// <summary>To be called often; looks once a minute.</summary>
+    /// <summary>Call often; it checks once a minute.</summary>
     public async Task RunAsync()
     {
         if (_checked is { } last && clock.GetElapsedTime(last) < Period) return;

@@ -8,20 +8,20 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Trees;
 
 /// <summary>
-/// The rows of <c>.snapshots</c>, the directory in which the times of another directory are listed. Each entry leads into the file system
-/// of its time. Nothing of it is stored.
+/// The rows of <c>.snapshots</c>, which lists the snapshots and earlier times of a directory. Each entry leads into the file system of its
+/// time. The rows are generated, not stored.
 /// </summary>
 /// <param name="present">The store of the volume.</param>
-/// <param name="trees">Opens the file systems of the past.</param>
-/// <param name="directory">Whose times are listed.</param>
-/// <param name="clock">Says which times have passed.</param>
+/// <param name="trees">Opens the historical trees.</param>
+/// <param name="directory">The directory whose times are listed.</param>
+/// <param name="clock">Decides which times have passed.</param>
 internal sealed class SnapshotFolder(IVolumeStore present, HistoryTrees trees, InodeId directory, TimeProvider clock)
     : HistoryFolder(present)
 {
-    /// <summary>The number of the directory with what was deleted. Added to a second, it is the number of that one.</summary>
+    /// <summary>The number of the entry <c>deleted</c>. The entry of a time has this number plus its second.</summary>
     private const ulong Deleted = FirstEntry;
 
-    /// <summary>Added to the number of a moment with a name, it is the number of its entry.</summary>
+    /// <summary>The entry of a snapshot has this number plus that of its moment.</summary>
     private const ulong FirstNamed = FirstEntry | Above;
 
     private const long Hour = 3600;
@@ -37,7 +37,7 @@ internal sealed class SnapshotFolder(IVolumeStore present, HistoryTrees trees, I
 
     public override IRowView OpenSnapshot() => new FolderRows(this, Present.OpenSnapshot());
 
-    /// <summary>The times that are listed, and those of names, oldest first.</summary>
+    /// <summary>The listed times and those of the snapshots, oldest first.</summary>
     public IReadOnlyList<long> ListTimes()
     {
         using var rows = Present.OpenSnapshot();
@@ -81,7 +81,7 @@ internal sealed class SnapshotFolder(IVolumeStore present, HistoryTrees trees, I
 
     private bool IsThereAt(ulong number) => FindAt(number) is not null;
 
-    /// <summary>What the directory was at the time of an entry.</summary>
+    /// <summary>The corresponding directory at the time of an entry.</summary>
     private ulong? FindAt(ulong number)
     {
         using var past = OpenHistory(number);
@@ -111,8 +111,7 @@ internal sealed class SnapshotFolder(IVolumeStore present, HistoryTrees trees, I
     }
 
     /// <summary>
-    /// The midnights of the window and the full hours of the last day, as far as something changed between them and the directory was
-    /// there.
+    /// The midnights of the window and the full hours of the last day, if something changed between them and the directory existed.
     /// </summary>
     private List<long> FindTimes(IRowView rows, long now)
     {
@@ -146,7 +145,7 @@ internal sealed class SnapshotFolder(IVolumeStore present, HistoryTrees trees, I
 
         private readonly Dictionary<ulong, IRowView> _past = [];
 
-        // Rows about an inode are those of the directory, now or at the time of the entry.
+        // The rows of an inode are those of the directory, now or at the time of the entry.
         public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
         {
             value = default;
@@ -211,7 +210,8 @@ internal sealed class SnapshotFolder(IVolumeStore present, HistoryTrees trees, I
             return TreeSnapshots.Find(present, name) is { } named ? NumberOf(named) : null;
         }
 
-        // Like the directory, and read-only. Its times change only when its entries do: a Linux client would list it again for ever.
+        // The attributes of the directory, made read-only. The times change only when the entries do: a Linux client would otherwise list
+        // it again endlessly.
         private byte[] Describe(Inode inode)
         {
             var listed = folder.List(present);

@@ -7,16 +7,16 @@ using Gateway.Replication.Store.History;
 
 namespace Gateway.FileSystem.Trees;
 
-/// <summary>A file system as it was at any second that its history reaches back to. Thread-safe.</summary>
+/// <summary>The history of a file system: its state at any second of the window. Thread-safe.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "The entrance to all parts of the past.")]
 internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimeProvider clock)
 {
-    /// <summary>How long the past is kept, unless somebody says so.</summary>
+    /// <summary>The default length of the window.</summary>
     public static readonly TimeSpan UsualWindow = TimeSpan.FromDays(7);
 
     public static readonly TimeSpan WindowMax = TimeSpan.FromDays(3650);
 
-    /// <summary>True if the volume keeps its past.</summary>
+    /// <summary>True if history is enabled for the volume.</summary>
     public bool IsKept
     {
         get
@@ -30,7 +30,7 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
 
     public TreeRestore Restore { get; } = new(trees, clock);
 
-    /// <summary>Begins to keep the past, or changes for how long it is kept; null ends it. NotEmpty if there are snapshots.</summary>
+    /// <summary>Enables history, or changes its window; null disables it. NotEmpty if there are snapshots.</summary>
     public async ValueTask<FileStatus> KeepAsync(TimeSpan? window)
     {
         var keep = new SetHistory(window is { } kept ? (uint)kept.TotalSeconds : null, new RowKinds(RowKeys.KindsWithHistory));
@@ -38,18 +38,18 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
         return status == FileStatus.Ok && keep.IsRefused ? FileStatus.NotEmpty : status;
     }
 
-    /// <summary>Begins to keep the past, unless somebody has switched that on or off before.</summary>
+    /// <summary>Enables history, unless it has been enabled or disabled before.</summary>
     public ValueTask<FileStatus> KeepFromNowAsync()
     {
         using var rows = store.OpenSnapshot();
 
-        // This row stays when the history is switched off.
+        // This row stays when history is disabled.
         return Moment.FindPresent(rows).Number == 0 ? KeepAsync(UsualWindow) : ValueTask.FromResult(FileStatus.Ok);
     }
 
     /// <summary>
-    /// Lets a history that an earlier version began keep all kinds of rows that this one needs. To be called before the volume is served.
-    /// If the volume takes no change now, <see cref="HistoryNames"/> fills in until the next time.
+    /// Adds the kinds of rows that this version needs to a history that an earlier version began. Call before the volume is served. If the
+    /// volume accepts no changes now, <see cref="HistoryNames"/> fills in until the next attempt.
     /// </summary>
     public async ValueTask UpgradeAsync()
     {
@@ -58,7 +58,9 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
         if (history?.Kinds.Has(RowKeys.OwnNamePrefix) == false) await KeepAsync(TimeSpan.FromSeconds(history.WindowSeconds));
     }
 
-    /// <summary>Finds what is in every directory though it is not listed there. A file with the same name comes first.</summary>
+    /// <summary>
+    /// Finds the virtual directory that every directory has, but does not list. A real file of the same name takes precedence.
+    /// </summary>
     public bool TryFind(InodeId directory, ReadOnlySpan<byte> name, out InodeAttributes found)
     {
         // One name at a time: a Linux client does not allow one directory under two.
@@ -70,7 +72,7 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
         return folder is not null;
     }
 
-    /// <summary>The directory in which the times of another one are listed. Null if the volume does not keep its past.</summary>
+    /// <summary>The virtual directory that lists the times of another one. Null if history is disabled.</summary>
     public InodeAttributes? FindFolder(InodeId directory)
     {
         if (!IsKept) return null;
@@ -80,8 +82,8 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
     }
 
     /// <summary>
-    /// The times at which there was another version, newest first: of a directory those that are listed in it. Null while old values are
-    /// still being loaded.
+    /// The times at which there was another version, newest first; for a directory, the listed times. Null while old values are still being
+    /// loaded.
     /// </summary>
     public IReadOnlyList<long>? ListVersions(InodeId inode, bool isDirectory, int countMax) =>
         trees.ListVersions(inode, isDirectory, countMax);
@@ -92,10 +94,10 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
     /// <summary>The file system whose only directory lists what was deleted in another one.</summary>
     public FileTree DeletedIn(InodeId directory) => trees.DeletedIn(directory, 0);
 
-    /// <summary>Goes on in a deleted directory that was found. Null if something else was.</summary>
+    /// <summary>Enters a deleted directory that a lookup has found. Null if it found something else.</summary>
     public (FileTree Tree, InodeId Directory)? EnterDeleted(in InodeAttributes found)
     {
-        // As a client does that comes back with the handle: so the directory is listed once for everything that is looked up in it.
+        // Go through the handle, as a client would, so that one cached listing serves all lookups in the directory.
         Span<byte> handle = stackalloc byte[HandleSeal.HandleBytesMax];
         var length = found.Into!.Handles.Seal(found.Inode, handle);
         return trees.Seal.TryOpen(handle[..length], out var inode, out var time) && time.IsOfDeleted
@@ -114,7 +116,7 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
         return Snapshots.Find(name.Span) is { } snapshot ? trees.At(PointInTime.Of(snapshot)) : null;
     }
 
-    /// <summary>What a present directory was in the file system of a time. Its own id if it was not there.</summary>
+    /// <summary>The directory that corresponds to a current one in a historical tree. Its own id if there was none.</summary>
     public InodeId FindIn(FileTree past, InodeId directory)
     {
         using var rows = store.OpenSnapshot();
@@ -122,7 +124,7 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
         return HistoryDirectory.Find(rows, then, directory.Number) is { } found ? past.Paths.IdOf(found) : directory;
     }
 
-    /// <summary>Opens the handle of an inode of the past. False when this volume did not make it.</summary>
+    /// <summary>Opens the handle of an inode in history. False when this volume did not issue it.</summary>
     public bool TryOpen(ReadOnlySpan<byte> handle, out FileTree tree, out InodeId inode)
     {
         tree = trees.Present;

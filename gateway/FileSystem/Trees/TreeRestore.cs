@@ -4,11 +4,11 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Trees;
 
-/// <summary>Makes files of the past present files again, one restore at a time (ADR 31). Thread-safe.</summary>
+/// <summary>Restores files from history, one restore at a time (ADR 31). Thread-safe.</summary>
 [SuppressMessage("Usage", "CA2213", Justification = "Neither has a timer or a wait handle, and requests may outlive the tree.")]
 internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsyncDisposable
 {
-    /// <summary>Held by a restore, and by whoever takes or deletes a snapshot.</summary>
+    /// <summary>Held during a restore, and while a snapshot is taken or deleted.</summary>
     private readonly SemaphoreSlim _turn = new(1);
 
     private readonly CancellationTokenSource _stopping = new();
@@ -23,7 +23,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
 
     /// <summary>
     /// With Unavailable and an undo time, the restore has begun, and this gateway or the next one finishes it. Any other failure with an
-    /// undo time has ended it half-way.
+    /// undo time has left it incomplete.
     /// </summary>
     /// <param name="cancellation">Has no effect once the restore has begun.</param>
     public async Task<RestoreResult> RunAsync(RestoreOrder order, CancellationToken cancellation)
@@ -33,16 +33,16 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         return await TakeTurnAsync(() => BeginAsync(order, cancellation), new RestoreResult(FileStatus.Unavailable), cancellation);
     }
 
-    /// <summary>The background's part: finishes a restore that was interrupted.</summary>
+    /// <summary>Finishes an interrupted restore. Called by the background work.</summary>
     public Task ResumeAsync() =>
         _turn.CurrentCount == 0 || FindJob() is null ? Task.CompletedTask : TakeTurnAsync(() => Task.FromResult(true), false, default);
 
-    /// <summary>How an interrupted restore has ended, once. Null if none has since the last call.</summary>
+    /// <summary>The result of a resumed restore, returned once. Null if none has finished since the last call.</summary>
     public RestoreResult? TakeResumed() => Interlocked.Exchange(ref _resumed, null);
 
     /// <summary>
-    /// Changes the snapshots while no restore runs. A snapshot must not show half a restore, nor go while it is restored. It is not taken
-    /// in the second of an undo time either, because that time would then mean the snapshot.
+    /// Changes the snapshots while no restore runs. A snapshot must not show half a restore, nor be deleted during a restore from it. It is
+    /// not taken in the second of an undo time either, because that time would then mean the snapshot.
     /// </summary>
     public Task<T> BetweenRestoresAsync<T>(Func<Task<T>> change, T unavailable) => TakeTurnAsync(
         async () =>
@@ -53,7 +53,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         unavailable,
         CancellationToken.None);
 
-    /// <summary>A running restore ends after its present mutation, and keeps its row.</summary>
+    /// <summary>A running restore stops after its current mutation, and keeps its row.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -110,7 +110,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         var (result, job, replaced) = await PreviewAsync(order, linked.Token);
         if (job is null) return result;
 
-        // The undo time is the next second. It shows all that clients have written, also into their caches.
+        // The undo time is the next second. It shows all that clients have written, including their cached writes.
         if (replaced is { } top) await new RestoredOpens(Tree.Opens).CollectWritesAsync(top, linked.Token);
         var flushed = await Tree.FlushAsync();
         if (flushed == FileStatus.Ok) flushed = StoreStatus.Of(await Store.ExecuteAsync(new MomentMutation(), linked.Token));
@@ -133,17 +133,17 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         }
         catch (OperationCanceledException)
         {
-            // The volume is being closed. Its next owner goes on.
+            // The volume is being closed. Its next owner continues.
         }
 
-        // A restore that cannot go on must not wait: it would undo the work of those who have written since.
+        // A restore that has failed must not be resumed later: it would undo what users have written since.
         if (status != FileStatus.Unavailable && await Store.ExecuteAsync(new RestoreJobMutation(null)) != StoreOutcome.Ok)
             status = FileStatus.Unavailable;
         if (status is not (FileStatus.Ok or FileStatus.Unavailable)) await Tree.Mutations.EndAllUnnamedAsync();
         return result with { Status = status, Undo = job.Undo, Changes = run.Changes };
     }
 
-    /// <summary>Waits for another second. Timers count whole milliseconds, so one may end before the second does.</summary>
+    /// <summary>Waits until the given second has passed. Timers count whole milliseconds, so one may fire too early.</summary>
     private async Task PassAsync(long second, CancellationToken cancellation)
     {
         for (var now = clock.GetUtcNow(); now.ToUnixTimeSeconds() == second; now = clock.GetUtcNow())

@@ -7,16 +7,16 @@ using Gateway.Replication.Store.History;
 
 namespace Gateway.FileSystem.Trees;
 
-/// <summary>Snapshots of a file system: moments with names, which are kept as long as the names. Thread-safe.</summary>
+/// <summary>The snapshots of a file system: named moments, which are kept until they are deleted. Thread-safe.</summary>
 internal sealed class TreeSnapshots(FileTree present, IVolumeStore store)
 {
     private TreeRestore Restore => present.History!.Restore;
 
-    /// <summary>Keeps what the files are now.</summary>
+    /// <summary>Takes a snapshot of the current state.</summary>
     public Task<(FileStatus Status, NamingOutcome Naming)> TakeAsync(string name, SnapshotKind kind) => Restore.BetweenRestoresAsync(
         async () =>
         {
-            // What clients have been told is written belongs to it.
+            // The snapshot must include all acknowledged writes.
             var status = await present.FlushAsync();
             if (status != FileStatus.Ok) return (status, default);
 
@@ -25,7 +25,7 @@ internal sealed class TreeSnapshots(FileTree present, IVolumeStore store)
         },
         (FileStatus.Unavailable, default(NamingOutcome)));
 
-    /// <summary>NoEntry if there is no snapshot of the name.</summary>
+    /// <summary>NoEntry if there is no snapshot of this name.</summary>
     public Task<FileStatus> DeleteAsync(string name) => Restore.BetweenRestoresAsync(
         async () =>
         {
@@ -35,7 +35,7 @@ internal sealed class TreeSnapshots(FileTree present, IVolumeStore store)
         },
         FileStatus.Unavailable);
 
-    /// <summary>The snapshot of a name, in any case. Null if there is none.</summary>
+    /// <summary>The snapshot of this name, ignoring case. Null if there is none.</summary>
     public Snapshot? Find(ReadOnlySpan<byte> name)
     {
         using var rows = store.OpenSnapshot();
@@ -56,7 +56,7 @@ internal sealed class TreeSnapshots(FileTree present, IVolumeStore store)
         return Snapshot.ReadAll(rows);
     }
 
-    /// <summary>What the snapshots take. Looks at every slice that only the past needs.</summary>
+    /// <summary>The space that the snapshots use. Examines every slice that only history needs.</summary>
     public HistoryBytes CountBytes()
     {
         using var rows = store.OpenSnapshot();

@@ -3,7 +3,7 @@ using Gateway.FileSystem.Tables;
 
 namespace Gateway.FileSystem.Trees;
 
-/// <summary>Finds out how much of a path somebody could learn by listing directories.</summary>
+/// <summary>Finds out how much of a path a user could learn by listing directories.</summary>
 internal static class VisibleNames
 {
     /// <summary>

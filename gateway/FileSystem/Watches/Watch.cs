@@ -3,16 +3,16 @@ using Gateway.FileSystem.Notices;
 namespace Gateway.FileSystem.Watches;
 
 /// <summary>
-/// The changes below one directory for one open of it: CHANGE_NOTIFY of MS-SMB2 3.3.5.19, MS-FSA 2.1.5.10. Starts with
-/// the first request and keeps what happens between requests, up to the size that one asked for.
+/// Collects the changes below a directory for one open of it: CHANGE_NOTIFY of MS-SMB2 3.3.5.19, MS-FSA 2.1.5.10. It starts with the first
+/// request, and buffers events between requests up to the size that this request gave.
 /// </summary>
-/// <remarks>Thread-safe. Requests are answered in their order, each with all that gathered.</remarks>
+/// <remarks>Thread-safe. Requests complete in order, each with all buffered events.</remarks>
 public sealed class Watch : IDisposable
 {
-    /// <summary>Requests that wait at the same time.</summary>
+    /// <summary>The limit on waiting requests.</summary>
     public const int RequestsMax = 512;
 
-    /// <summary>Events that are kept, whatever their size.</summary>
+    /// <summary>The limit on buffered events, regardless of their size.</summary>
     public const int EventsMax = 1024;
 
     private readonly Lock _sync = new();
@@ -39,8 +39,8 @@ public sealed class Watch : IDisposable
 
     public bool Subtree { get; }
 
-    /// <summary>What happened since the last request, or the next thing that happens.</summary>
-    /// <param name="bytesMax">What the answer may take as <see cref="WatchEvent.Bytes"/>; Overflow beyond.</param>
+    /// <summary>Returns the events since the last request, or waits for the next one.</summary>
+    /// <param name="bytesMax">The most that the result may hold, counted as <see cref="WatchEvent.Bytes"/>; Overflow beyond that.</param>
     /// <param name="pending">Called before it waits, under no lock.</param>
     public async ValueTask<WatchResult> NextAsync(
         int bytesMax, Action? pending = null, CancellationToken cancellation = default)
@@ -59,7 +59,7 @@ public sealed class Watch : IDisposable
         return await request.Answer.Task;
     }
 
-    /// <summary>Ends the watch; requests that wait get Closed.</summary>
+    /// <summary>Ends the watch. Waiting requests complete with Closed.</summary>
     public void Dispose()
     {
         _table.Remove(this);

@@ -2,16 +2,16 @@ using System.Text;
 
 namespace Gateway.FileSystem.Watches;
 
-/// <summary>One change below a watched directory, by the names from there.</summary>
+/// <summary>One change below a watched directory, with its path relative to that directory.</summary>
 public readonly record struct WatchEvent(WatchAction Action, IReadOnlyList<ReadOnlyMemory<byte>> Path)
 {
     private const int HeadBytes = 12;
     private const int Alignment = 4;
 
-    /// <summary>Empty unless the change is of a stream, which is named behind the file.</summary>
+    /// <summary>The name of the stream that changed, which follows the file name; otherwise empty.</summary>
     public ReadOnlyMemory<byte> Stream { get; init; }
 
-    /// <summary>Bytes of a FILE_NOTIFY_INFORMATION (MS-FSCC 2.7.1) that tells it, padded.</summary>
+    /// <summary>The padded size of its FILE_NOTIFY_INFORMATION (MS-FSCC 2.7.1).</summary>
     public int Bytes
     {
         get

@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Watches;
 
-/// <summary>What a request for changes gets.</summary>
+/// <summary>The result of a request for changes.</summary>
 public readonly record struct WatchResult(WatchOutcome Outcome, IReadOnlyList<WatchEvent> Events);
 
 public enum WatchOutcome
@@ -8,7 +8,7 @@ public enum WatchOutcome
     /// <summary>There are events.</summary>
     Changed,
 
-    /// <summary>More happened than is kept or fits: the client must list the directory (STATUS_NOTIFY_ENUM_DIR).</summary>
+    /// <summary>The events did not fit: the client must list the directory (STATUS_NOTIFY_ENUM_DIR).</summary>
     Overflow,
 
     /// <summary>The directory is deleted, or about to be (STATUS_DELETE_PENDING).</summary>
@@ -17,7 +17,7 @@ public enum WatchOutcome
     /// <summary>The watch ended (STATUS_NOTIFY_CLEANUP).</summary>
     Closed,
 
-    /// <summary>The request was given up.</summary>
+    /// <summary>The request was cancelled.</summary>
     Cancelled,
 
     /// <summary>Too many requests wait.</summary>

@@ -13,7 +13,7 @@ public sealed class WatchTable : TreeListener
     /// <summary>How many watches one volume may have.</summary>
     public const int WatchesMax = 1 << 16;
 
-    /// <summary>The most bytes that one watch gathers between two requests.</summary>
+    /// <summary>The most bytes that one watch buffers between two requests.</summary>
     public const int BytesMax = 1 << 20;
 
     private readonly PathWalker _paths;
@@ -30,7 +30,7 @@ public sealed class WatchTable : TreeListener
 
     /// <summary>Watches a directory. Null when there are too many watches.</summary>
     /// <param name="subtree">True to watch everything below the directory too. Names are then paths from it.</param>
-    /// <param name="bytesMax">The most that the watch gathers between two requests: the size of the client's buffer.</param>
+    /// <param name="bytesMax">The most that the watch buffers between two requests: the size of the client's buffer.</param>
     public Watch? Add(InodeId directory, ChangedParts filter, bool subtree, int bytesMax)
     {
         lock (_sync)
