@@ -125,7 +125,7 @@ internal sealed class CloneMutation(QuotaGuard quotas, InodeId source, long offs
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         if (!context.TryGet(RowKeys.Extent(key, source.Number, extent.End), out var row))
-            throw new InvalidDataException("An extent is gone.");
+            throw new InvalidDataException("An extent to clone is missing.");
 
         // The row is valid only until the next change.
         var copy = ArrayPool<byte>.Shared.Rent(bytes);

@@ -40,7 +40,7 @@ internal sealed class InodeRemoval(MutationContext context)
     {
         StreamRows.Delete(context, file, stream.Name);
         if (!InodeRows.TryGet(context, stream.Inode, out var inode))
-            throw new InvalidDataException("A stream's name leads nowhere.");
+            throw new InvalidDataException("A stream row refers to a missing inode.");
         Remove(stream.Inode, ref inode);
     }
 

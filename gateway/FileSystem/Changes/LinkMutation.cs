@@ -62,7 +62,8 @@ internal sealed class LinkMutation(
     {
         target = default;
         if (!Replaces) return FileStatus.Exists;
-        if (!InodeRows.TryGet(context, link.Inode, out target)) throw new InvalidDataException("A name leads nowhere.");
+        if (!InodeRows.TryGet(context, link.Inode, out target))
+            throw new InvalidDataException("A directory entry refers to a missing inode.");
 
         // The inode already has this name, perhaps in another spelling.
         return target.IsDirectory || link.Inode == id.Number ? FileStatus.Exists : FileStatus.Ok;

@@ -8,7 +8,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>Creates an inode of any type under a new name: CREATE, MKDIR, SYMLINK, MKNOD (RFC 1813 §3.3.8 to §3.3.11).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "A new node meets every rule of the file system.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "A create involves every rule of the file system.")]
 internal sealed class MakeMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId directory, byte[] name, InodeDraft draft)
     : TreeMutation(volume, caller, reply)
@@ -60,7 +60,7 @@ internal sealed class MakeMutation(
     {
         if (draft.Type != InodeType.File || Mode == CreateMode.Guarded) return Refuse(FileStatus.Exists, directory, parent);
         if (!InodeRows.TryGet(context, link.Inode, out var inode))
-            throw new InvalidDataException("A name leads nowhere.");
+            throw new InvalidDataException("A directory entry refers to a missing inode.");
         if (inode.IsDirectory && Mode == CreateMode.Unchecked)
             return Refuse(FileStatus.IsDirectory, directory, parent);
 

@@ -27,7 +27,7 @@ internal sealed class MakeStreamMutation(VolumeContext volume, Caller caller, In
         if (StreamRows.TryGet(context, file.Number, name, out var present))
         {
             if (!InodeRows.TryGet(context, present.Inode, out var existing))
-                throw new InvalidDataException("A stream's name leads nowhere.");
+                throw new InvalidDataException("A stream row refers to a missing inode.");
             Stream = new StreamResult(
                 FileStatus.Exists, existing.DescribeStream(present.Inode, inode, Volume.View.FileSystemId), present.Name);
             return FileStatus.Exists;

@@ -51,7 +51,8 @@ internal sealed class RemoveDetachedMutation(VolumeContext volume, InodeId direc
     /// <returns>The bytes of the tombstone.</returns>
     private int Drop(MutationContext context, InodeRemoval removal, ulong number)
     {
-        if (!InodeRows.TryGet(context, number, out var inode)) throw new InvalidDataException("A name leads nowhere.");
+        if (!InodeRows.TryGet(context, number, out var inode))
+            throw new InvalidDataException("A directory entry refers to a missing inode.");
         if (!inode.IsDirectory && --inode.Links > 0)
         {
             InodeRows.Put(context, number, inode);

@@ -33,7 +33,7 @@ internal sealed class RemoveMutation(
         if (!Allows(context, directory.Number, parent, Permissions.Write))
             return Refuse(FileStatus.AccessDenied, directory, parent);
         if (!InodeRows.TryGet(context, link.Inode, out var inode))
-            throw new InvalidDataException("A name leads nowhere.");
+            throw new InvalidDataException("A directory entry refers to a missing inode.");
         if (!Volume.Access.AllowsRemoval(context, directory.Number, parent, link.Inode, inode, Caller))
             return Refuse(FileStatus.NotPermitted, directory, parent);
         if (Volume.Roots.Forbids(context, directory, name, Caller)) return Refuse(FileStatus.NotPermitted, directory, parent);

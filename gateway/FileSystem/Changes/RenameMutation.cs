@@ -8,7 +8,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>RENAME with the rules of POSIX (RFC 1813 §3.3.14).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "A rename meets every rule of the file system.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "A rename involves every rule of the file system.")]
 internal sealed class RenameMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId from, byte[] fromName, InodeId to, byte[] toName)
     : TreeMutation(volume, caller, reply)
@@ -65,7 +65,8 @@ internal sealed class RenameMutation(
     private FileStatus CheckSource(MutationContext context)
     {
         if (!InodeRows.TryGetLink(context, from.Number, fromName, out _link)) return FileStatus.NoEntry;
-        if (!InodeRows.TryGet(context, _link.Inode, out _moved)) throw new InvalidDataException("A name leads nowhere.");
+        if (!InodeRows.TryGet(context, _link.Inode, out _moved))
+            throw new InvalidDataException("A directory entry refers to a missing inode.");
         if (Expected is { } expected && expected != new InodeId(_link.Inode, _moved.Generation))
             return FileStatus.NoEntry;
         return Volume.Access.AllowsRemoval(context, from.Number, _from, _link.Inode, _moved, Caller)
@@ -88,7 +89,7 @@ internal sealed class RenameMutation(
         }
 
         if (!InodeRows.TryGet(context, _targetLink.Inode, out _target))
-            throw new InvalidDataException("A name leads nowhere.");
+            throw new InvalidDataException("A directory entry refers to a missing inode.");
 
         if (!Volume.Access.AllowsRemoval(context, to.Number, _to, _targetLink.Inode, _target, Caller)) return FileStatus.NotPermitted;
         if (_moved.IsDirectory && !_target.IsDirectory) return FileStatus.NotDirectory;

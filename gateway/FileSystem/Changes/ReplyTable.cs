@@ -91,7 +91,7 @@ internal sealed class ReplyTable(SipHash hash)
         _encoder.ResetWrittenCount();
         reply.Encode(result, _encoder);
         if (_encoder.WrittenCount > RecordedReply.ReplyBytesMax)
-            throw new InvalidOperationException($"A recorded reply has {_encoder.WrittenCount} bytes.");
+            throw new InvalidOperationException($"A recorded reply of {_encoder.WrittenCount} bytes is too long.");
 
         var bytes = _encoder.WrittenSpan;
         var request = reply.Request;

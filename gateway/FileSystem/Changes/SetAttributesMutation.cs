@@ -8,7 +8,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>SETATTR (RFC 1813 §3.3.2), with the permission rules of POSIX.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Meets the rules of all attributes.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "Applies the rules of all attributes.")]
 internal sealed class SetAttributesMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId id, AttributeChanges changes, Timestamp? guard,
     DataAccess access)

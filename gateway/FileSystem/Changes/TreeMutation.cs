@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Changes;
 /// <summary>
 /// A change of names or attributes. With a <see cref="RecordedReply"/> it takes effect only once.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Has what all changes of names share.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "The base of all changes of names and attributes.")]
 internal abstract class TreeMutation(VolumeContext volume, Caller caller, RecordedReply? reply) : Mutation
 {
     private List<ulong>? _destroyed;

@@ -10,7 +10,7 @@ using Gateway.Replication.Wire;
 namespace Gateway.FileSystem.Data;
 
 /// <summary>Writes the content of files, and makes it durable. Thread-safe.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Where rights, buffers, slices and rows of a write meet.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "A write involves rights, buffers, slices and rows.")]
 public sealed class FileWriter
 {
     private readonly IVolumeStore _store;

@@ -284,7 +284,7 @@ internal sealed partial class WriteBack
     }
 
     [LoggerMessage(
-        EventId = 3001, Level = LogLevel.Error, Message = "Written data of inode {Inode} could not be made durable")]
+        EventId = 3001, Level = LogLevel.Error, Message = "Failed to flush the buffered writes of inode {Inode}")]
     private static partial void LogDrainFailed(ILogger logger, ulong inode, Exception exception);
 
     // The budget is returned before the flush becomes visible. Readers and slow nodes may need the bytes longer. They have limits of their

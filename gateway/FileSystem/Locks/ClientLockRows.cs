@@ -111,7 +111,7 @@ internal static class ClientLockRows
         if (value.IsEmpty) return 0;
         return value.Length >= ValueBytes && value[0] == Version
             ? BinaryPrimitives.ReadInt32LittleEndian(value[1..])
-            : throw new InvalidDataException("A row of a client's lock is malformed.");
+            : throw new InvalidDataException("A row of the lock index by client is malformed.");
     }
 
     private static ReadOnlySpan<byte> Prefix(Span<byte> buffer, ReadOnlySpan<byte> client)

@@ -24,9 +24,9 @@ public sealed class LockOwner : IEquatable<LockOwner>
     public LockOwner(ReadOnlySpan<byte> client, ReadOnlySpan<byte> owner)
     {
         if (client.Length is 0 or > ClientBytesMax)
-            throw new ArgumentException("The client has 1 to 128 bytes.", nameof(client));
+            throw new ArgumentException("The client must have 1 to 128 bytes.", nameof(client));
         if (owner.Length > OwnerBytesMax)
-            throw new ArgumentException("The owner has at most 1100 bytes.", nameof(owner));
+            throw new ArgumentException("The owner must have at most 1100 bytes.", nameof(owner));
 
         _client = client.ToArray();
         _owner = owner.ToArray();

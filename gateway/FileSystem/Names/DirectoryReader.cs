@@ -158,7 +158,7 @@ public sealed class DirectoryReader
 
     private static Inode ReadEntry(IRowView rows, ulong number) => InodeRows.TryGet(rows, number, out var inode)
         ? inode
-        : throw new InvalidDataException("A name leads nowhere.");
+        : throw new InvalidDataException("A directory entry refers to a missing inode.");
 }
 
 /// <summary>Finds a virtual name that has no directory entry, such as <c>.snapshots</c>.</summary>

@@ -175,7 +175,7 @@ internal sealed class LinkWalk
 
     private void Take(ulong number)
     {
-        if (!InodeRows.TryGet(_rows, number, out _inode)) throw new InvalidDataException("A name leads nowhere.");
+        if (!InodeRows.TryGet(_rows, number, out _inode)) throw new InvalidDataException("A directory entry refers to a missing inode.");
         _at = _paths.Volume.View.Describe(number, _inode);
     }
 

@@ -151,7 +151,7 @@ public sealed class PathWalker
             status = Find(rows, at.Inode.Number, names[i], match, out var number, out var stored);
             if (status == FileStatus.NoEntry && i < names.Count - 1) status = FileStatus.PathNotFound;
             if (status != FileStatus.Ok) return new WalkResult(status, at, directory, found, i);
-            if (!InodeRows.TryGet(rows, number, out inode)) throw new InvalidDataException("A name leads nowhere.");
+            if (!InodeRows.TryGet(rows, number, out inode)) throw new InvalidDataException("A directory entry refers to a missing inode.");
 
             at = Volume.View.Describe(number, inode);
             found.Add(stored);

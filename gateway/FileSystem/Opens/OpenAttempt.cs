@@ -9,7 +9,7 @@ namespace Gateway.FileSystem.Opens;
 /// results.
 /// </summary>
 [SuppressMessage(
-    "Maintainability", "CA1506", Justification = "An open asks about everything that a file has.")]
+    "Maintainability", "CA1506", Justification = "An open checks every property of a file.")]
 internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
 {
     /// <summary>If names change this many times during the attempt, the open is refused. Waits do not count.</summary>

@@ -57,7 +57,8 @@ internal sealed class CountMutation : Mutation
         foreach (var (_, link) in InodeRows.ListEntries(context, directory, _left + 1, cookie))
         {
             if (_left-- <= 0) return link.Cookie;
-            if (!InodeRows.TryGet(context, link.Inode, out var inode)) throw new InvalidDataException("A name leads nowhere.");
+            if (!InodeRows.TryGet(context, link.Inode, out var inode))
+                throw new InvalidDataException("A directory entry refers to a missing inode.");
             if (!QuotaDirectories.Adopt(context, directory, parent, link.Inode, ref inode)) continue;
 
             InodeRows.Put(context, link.Inode, inode);

@@ -23,7 +23,7 @@ internal static class Recount
             cancellation.ThrowIfCancellationRequested();
             var (number, inode) = (RowKeys.FirstNumber(cursor.Key), Inode.Read(cursor.Value));
             if (isComplete && problems.Count < ProblemsMax && IsMissed(rows, number, inode) && HasPath(rows, number))
-                problems.Add($"{InodePath.Of(rows, number)} is not counted with its directory");
+                problems.Add($"{InodePath.Of(rows, number)} is not charged to the quota of its directory");
             if (Payers.Of(inode) is not { } payers) continue;
 
             foreach (var (id, _) in payers.In(rows))

@@ -34,7 +34,7 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
     public static RestoreJob? Find(IRowReader rows)
     {
         if (!rows.TryGet(RowKeys.RestoreJob, out var row)) return null;
-        if (row.Length <= HeadBytes || row[0] != Version) throw new InvalidDataException("The row of a restore is malformed.");
+        if (row.Length <= HeadBytes || row[0] != Version) throw new InvalidDataException("The restore row is malformed.");
 
         var moment = new Moment(
             0, BinaryPrimitives.ReadUInt32LittleEndian(row[10..]), 0, BinaryPrimitives.ReadUInt32LittleEndian(row[14..]));

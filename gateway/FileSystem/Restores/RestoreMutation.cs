@@ -12,7 +12,7 @@ namespace Gateway.FileSystem.Restores;
 /// <summary>
 /// Executes a batch of steps of a restore. The status is Stale if historical content has been freed; nothing is changed then.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "A restore meets every rule of the file system.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "A restore involves every rule of the file system.")]
 internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> steps, RestoredOpens opens)
     : TreeMutation(volume, Caller.Root, null)
 {
@@ -52,7 +52,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         && !(isDirectory && Ancestors.Attached(context, directory).Any(one => one.Number == number));
 
     private static Inode Get(MutationContext context, ulong number) =>
-        InodeRows.TryGet(context, number, out var inode) ? inode : throw new InvalidDataException("A name leads nowhere.");
+        InodeRows.TryGet(context, number, out var inode) ? inode : throw new InvalidDataException("A directory entry refers to a missing inode.");
 
     private void Run(MutationContext context, Link step)
     {

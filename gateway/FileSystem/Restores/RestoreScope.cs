@@ -18,7 +18,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     public RestoredInode Top { get; set; } = new();
 
     public InodeVersion ReadHistory(ulong number) =>
-        InodeVersion.Read(past, number) ?? throw new InvalidDataException("A name leads nowhere.");
+        InodeVersion.Read(past, number) ?? throw new InvalidDataException("A directory entry refers to a missing inode.");
 
     public bool WasThere(ulong number) => InodeRows.TryGet(past, number, out _);
 

@@ -39,6 +39,6 @@ internal static class PosixCheck
             }
         }
 
-        throw new InvalidDataException("A stored access control list has no end.");
+        throw new InvalidDataException("A stored ACL has no entry for others.");
     }
 }

@@ -43,7 +43,7 @@ public sealed class ConnectionList
         IReadOnlyList<byte[]> added, IReadOnlyList<byte[]> removed, CancellationToken cancellation = default)
     {
         if (added.Count + removed.Count > ChangesMax || added.Concat(removed).Any(name => name.Length != NameBytes))
-            throw new ArgumentException("Too many connections for one change, or a name of another length.", nameof(added));
+            throw new ArgumentException("Too many connections for one change, or a name of the wrong length.", nameof(added));
 
         var outcome = await _store.ExecuteAsync(new ConnectionMutation(added, removed), cancellation);
         return StoreStatus.Of(outcome);

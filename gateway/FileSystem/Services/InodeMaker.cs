@@ -7,7 +7,7 @@ using Gateway.FileSystem.Tables;
 namespace Gateway.FileSystem.Services;
 
 /// <summary>Creates inodes of all types under new names, and overwrites whole files. Thread-safe.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of all ways to make a node.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of all ways to create an inode.")]
 public sealed class InodeMaker
 {
     private readonly MutationRunner _mutations;

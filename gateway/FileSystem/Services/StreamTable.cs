@@ -111,5 +111,5 @@ public sealed class StreamTable
     private InodeAttributes Describe(IRowReader rows, in StreamLink link) =>
         InodeRows.TryGet(rows, link.Inode, out var stream)
             ? Volume.View.DescribeStream(rows, link.Inode, stream)
-            : throw new InvalidDataException("A stream's name leads nowhere.");
+            : throw new InvalidDataException("A stream row refers to a missing inode.");
 }

@@ -104,7 +104,8 @@ internal static class AccountRows
     {
         foreach (var link in StreamRows.List(rows, number))
         {
-            if (!InodeRows.TryGet(rows, link.Inode, out var stream)) throw new InvalidDataException("A stream's name leads nowhere.");
+            if (!InodeRows.TryGet(rows, link.Inode, out var stream))
+                throw new InvalidDataException("A stream row refers to a missing inode.");
             stream.CountWith(file);
             InodeRows.Put(rows, link.Inode, stream);
         }

@@ -39,5 +39,5 @@ internal static class FormerNameRows
 
     public static (uint Gone, ulong Inode) Read(ReadOnlySpan<byte> row) => row.Length == RowBytes && row[0] == Version
         ? (BinaryPrimitives.ReadUInt32LittleEndian(row[1..]), BinaryPrimitives.ReadUInt64LittleEndian(row[5..]))
-        : throw new InvalidDataException("A row of a former name is malformed.");
+        : throw new InvalidDataException("A former-name row is malformed.");
 }

@@ -83,7 +83,7 @@ internal static class NameRows
         name = [];
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         if (!rows.TryGet(RowKeys.One(key, RowKeys.OwnNamePrefix, number), out var row)) return false;
-        if (row.Length != OwnBytes || row[0] != Version) throw new InvalidDataException("An own name row is malformed.");
+        if (row.Length != OwnBytes || row[0] != Version) throw new InvalidDataException("A row of the name index by inode is malformed.");
 
         directory = BinaryPrimitives.ReadUInt64LittleEndian(row[1..]);
         var cookie = BinaryPrimitives.ReadUInt64LittleEndian(row[9..]);
@@ -110,7 +110,7 @@ internal static class NameRows
         link = oldest;
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         if (!rows.TryGet(RowKeys.Two(key, RowKeys.EntryPrefix, directory, link.Cookie), out var entry))
-            throw new InvalidDataException("A folded name leads nowhere.");
+            throw new InvalidDataException("A folded name refers to a missing directory entry.");
         InodeRows.ReadEntry(entry, out var written);
         stored = written.ToArray();
         return true;

@@ -90,7 +90,7 @@ internal static class OpenRows
         if (!rows.TryGet(LeaseKey(buffer, client, key), out var row)) return null;
         return LeaseRecord.TryRead(row, out var record)
             ? record
-            : throw new InvalidDataException("The row of a lease is malformed.");
+            : throw new InvalidDataException("A lease row is malformed.");
     }
 
     /// <summary>All persistent opens of the volume.</summary>
@@ -104,7 +104,7 @@ internal static class OpenRows
             if (!RowKeys.HasPrefix(cursor.Key, RowKeys.OpenPrefix)) break;
             found.Add(
                 OpenRecord.Read(RowKeys.FirstNumber(cursor.Key), cursor.Value)
-                ?? throw new InvalidDataException("The row of an open is malformed."));
+                ?? throw new InvalidDataException("A persistent open row is malformed."));
         }
 
         return found;
@@ -125,7 +125,7 @@ internal static class OpenRows
             var id = RowKeys.SecondNumber(cursor.Key);
             var row = cursor.Value;
             if (row.IsEmpty || row[0] != Version || (id != 0 && row.Length != LockBytes))
-                throw new InvalidDataException("The row of an open's lock is malformed.");
+                throw new InvalidDataException("A lock row of a persistent open is malformed.");
             if (id == 0) sequences = row[1..].ToArray();
             else found.Add(ReadLock(id, row));
         }

@@ -57,12 +57,12 @@ internal static class PosixListRows
     private static ReadOnlySpan<byte> Split(ReadOnlySpan<byte> row, out ReadOnlySpan<byte> inherited)
     {
         if (row.Length < HeaderBytes || row[0] != Version)
-            throw new InvalidDataException("A row of access control lists is missing or malformed.");
+            throw new InvalidDataException("An ACL row is missing or malformed.");
 
         var entries = row[HeaderBytes..];
         var length = BinaryPrimitives.ReadUInt16LittleEndian(row[2..]) * PosixEntry.Bytes;
         if (entries.Length != length + (BinaryPrimitives.ReadUInt16LittleEndian(row[4..]) * PosixEntry.Bytes))
-            throw new InvalidDataException("A row of access control lists is cut off.");
+            throw new InvalidDataException("An ACL row has the wrong length.");
 
         inherited = entries[length..];
         return entries[..length];
@@ -74,7 +74,7 @@ internal static class PosixListRows
         for (var i = 0; i < entries.Length; i++) entries[i] = PosixEntry.Read(row[(i * PosixEntry.Bytes)..]);
         return PosixList.TryMake(entries, out var list)
             ? list
-            : throw new InvalidDataException("A stored access control list is malformed.");
+            : throw new InvalidDataException("A stored ACL is malformed.");
     }
 
     private static Span<byte> Write(ReadOnlySpan<PosixEntry> entries, Span<byte> target)

@@ -74,7 +74,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
     {
         var found = new FoundVolumeMutation(options.RootOwner);
         var outcome = await store.ExecuteAsync(found, cancellation);
-        if (outcome != StoreOutcome.Ok) throw new IOException($"The volume's rows cannot be read: {outcome}.");
+        if (outcome != StoreOutcome.Ok) throw new IOException($"Cannot read the metadata of the volume: {outcome}.");
 
         var tree = Create(store, found.Identity, origin: null, options, clock, logger, audit);
         await tree.History!.UpgradeAsync();
