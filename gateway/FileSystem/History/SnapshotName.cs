@@ -19,7 +19,7 @@ public static class SnapshotName
                 + "and not end with a space or dot";
         }
 
-        if (FolderNames.IsDeleted(name)) return $"'{name}' is reserved for deleted files; choose another snapshot name";
+        if (FolderNames.IsDeleted(name)) return $"'{name}' is reserved for deleted files; give the snapshot another name";
         return TimeName.TryParse(Encoding.UTF8.GetBytes(name), out _) ? "a snapshot name cannot be a date or time" : null;
     }
 }

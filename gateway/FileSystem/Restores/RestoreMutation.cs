@@ -52,7 +52,9 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         && !(isDirectory && Ancestors.Attached(context, directory).Any(one => one.Number == number));
 
     private static Inode Get(MutationContext context, ulong number) =>
-        InodeRows.TryGet(context, number, out var inode) ? inode : throw new InvalidDataException("A directory entry refers to a missing inode.");
+        InodeRows.TryGet(context, number, out var inode)
+            ? inode
+            : throw new InvalidDataException("A directory entry refers to a missing inode.");
 
     private void Run(MutationContext context, Link step)
     {
