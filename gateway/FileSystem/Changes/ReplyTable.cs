@@ -8,7 +8,7 @@ namespace Gateway.FileSystem.Changes;
 
 /// <summary>
 /// The recorded replies of a volume. The rows are authoritative. The index in memory only locates them, is checked against them at every
-/// use, and is rebuilt whenever the epoch changes. Refusals have no rows: see <see cref="RecentAnswers<TAnswer>"/>.
+/// use, and is rebuilt whenever the epoch changes. Refusals have no rows: see <see cref="RecentAnswers{TAnswer}"/>.
 /// </summary>
 /// <remarks>
 /// <code>
