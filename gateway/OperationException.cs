@@ -16,6 +16,10 @@ internal class OperationException(ErrorCode code, string message, string? hint =
     public static OperationException AlreadyExists(string kind, string name, string? hint = null) =>
         new(ErrorCode.AlreadyExists, $"{kind} '{name}' already exists", hint);
 
+    /// <param name="things">"volumes", "users" or the like.</param>
+    public static OperationException LimitExceeded(int max, string things) =>
+        new(ErrorCode.LimitExceeded, $"the limit of {max} {things} is reached");
+
     public static OperationException Invalid(string message) => new(ErrorCode.Invalid, message);
 
     public static OperationException Conflict(string message, string? hint = null) => new(ErrorCode.Conflict, message, hint);

@@ -57,7 +57,7 @@ internal sealed class AdminEndpoint : IAsyncDisposable
         application.Use(RefuseForeignHosts);
         if (others is not null) application.MapWhen(context => !IsOwn(context.Request.Path), branch => branch.Run(others));
         application.UseRouting();
-        application.Use(SayWhatIsWaitedForAsync);
+        application.Use(ReportUnavailableAsync);
         application.MapGet("/api/status", () => Results.Json(answers.Status(), StatusJson.Default.StatusReport));
         application.MapPost("/api/verify", (string? path, CancellationToken aborted) =>
             AnswerAsync(path, answers.VerifyAsync(path, aborted), VerifyJson.Default.VerifyReport));
@@ -118,13 +118,13 @@ internal sealed class AdminEndpoint : IAsyncDisposable
         return Task.CompletedTask;
     }
 
-    private static async Task SayWhatIsWaitedForAsync(HttpContext context, RequestDelegate next)
+    private static async Task ReportUnavailableAsync(HttpContext context, RequestDelegate next)
     {
         try
         {
             await next(context);
         }
-        catch (StartException error)
+        catch (Exception error) when (error is StartException or OperationException { Code: ErrorCode.Unavailable })
         {
             await Results.Text(error.Message, statusCode: StatusCodes.Status503ServiceUnavailable).ExecuteAsync(context);
         }

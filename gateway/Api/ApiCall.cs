@@ -6,6 +6,7 @@ using Gateway.Api.Transport;
 using Gateway.Cluster;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Settings;
 using Microsoft.AspNetCore.Http;
 
@@ -22,6 +23,8 @@ internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
     public ApiParts Api => api;
 
     public GatewayParts Gateway => api.Gateway;
+
+    public GatewayOperations Operations => api.Operations;
 
     public CancellationToken Aborted => http.RequestAborted;
 
@@ -40,6 +43,13 @@ internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
     public FileTree Tree => Gateway.Server.Find(this["volume"]) ?? throw (Gateway.Volumes.Find(this["volume"]) is null
         ? ApiException.Missing("volume", this["volume"])
         : new ApiException(503, $"no gateway serves the volume {this["volume"]} now", "nasgate status says what it waits for"));
+
+    /// <summary>The name of the volume in the path. Fails like <see cref="Tree"/> unless this gateway serves it.</summary>
+    public string RequireServedVolume()
+    {
+        _ = Tree;
+        return this["volume"];
+    }
 
     /// <summary>A part of the path or of the query; empty if it is missing.</summary>
     public string this[string name] => http.Request.RouteValues[name] as string ?? http.Request.Query[name].LastOrDefault() ?? "";

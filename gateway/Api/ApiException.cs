@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.Operations;
 
 namespace Gateway.Api;
 
@@ -10,28 +11,6 @@ internal sealed record Problem(int Status, string Title, string Detail, string? 
 /// <summary>Ends a request with a <see cref="Problem"/>.</summary>
 internal sealed class ApiException(int status, string detail, string? hint = null) : Exception(detail)
 {
-    private static readonly Dictionary<FileStatus, (int Status, string Text)> OfFiles = new()
-    {
-        [FileStatus.NoEntry] = (404, "does not exist"),
-        [FileStatus.PathNotFound] = (404, "does not exist"),
-        [FileStatus.Stale] = (404, "does not exist any more"),
-        [FileStatus.AccessDenied] = (403, "is closed to you by its permissions"),
-        [FileStatus.NotPermitted] = (403, "belongs to somebody else, or is on the path of a share or export"),
-        [FileStatus.Exists] = (409, "exists already"),
-        [FileStatus.NotEmpty] = (409, "is not empty"),
-        [FileStatus.NotDirectory] = (409, "is no directory, or is not in one"),
-        [FileStatus.IsDirectory] = (409, "is a directory"),
-        [FileStatus.StoppedOnSymbolicLink] = (409, "leads through a symbolic link"),
-        [FileStatus.CrossDevice] = (409, "is below another quota, so it can only be copied there"),
-        [FileStatus.SharingViolation] = (409, "is open in a program; nasgate opens shows who has it"),
-        [FileStatus.InputOutput] = (409, "is damaged on all nodes; see nasgate verify"),
-        [FileStatus.NameTooLong] = (400, "has a name of more than 255 bytes"),
-        [FileStatus.InvalidArgument] = (400, "cannot be used for this"),
-        [FileStatus.QuotaExceeded] = (507, "does not fit into the quota"),
-        [FileStatus.NoSpace] = (507, "does not fit on the nodes"),
-        [FileStatus.Unavailable] = (503, "cannot be reached now; try again"),
-    };
-
     public int Status => status;
 
     public string? Hint => hint;
@@ -52,20 +31,28 @@ internal sealed class ApiException(int status, string detail, string? hint = nul
 
     public static ApiException Invalid(string detail) => new(400, detail);
 
-    public static ApiException Missing(string what, string name) => new(404, $"there is no {what} '{name}'");
+    public static ApiException Missing(string kind, string name) => Of(OperationException.NotFound(kind, name));
 
-    /// <summary>Throws if there is a reason for a refusal.</summary>
-    public static void Require(string? problem)
-    {
-        if (problem is not null) throw new ApiException(409, problem);
-    }
+    /// <param name="status">Null for the usual status of the error's code.</param>
+    public static ApiException Of(OperationException error, int? status = null) =>
+        new(status ?? StatusOf(error.Code), error.Message, error.Hint) { Code = error.Code };
 
     /// <summary>Throws unless an operation on a path has succeeded.</summary>
     public static void Require(FileStatus outcome, string path)
     {
-        if (outcome == FileStatus.Ok) return;
-
-        var (code, text) = OfFiles.GetValueOrDefault(outcome, (409, $"was refused ({outcome})"));
-        throw new ApiException(code, $"{path} {text}");
+        if (outcome != FileStatus.Ok) throw Of(FileErrors.Of(outcome, path));
     }
+
+    private static int StatusOf(ErrorCode code) => code switch
+    {
+        ErrorCode.Invalid => 400,
+        ErrorCode.Unauthenticated => 401,
+        ErrorCode.PermissionDenied => 403,
+        ErrorCode.NotFound or ErrorCode.Unsupported => 404,
+        ErrorCode.TooManyRequests => 429,
+        ErrorCode.Internal => 500,
+        ErrorCode.Unavailable => 503,
+        ErrorCode.NoSpace => 507,
+        _ => 409,
+    };
 }

@@ -2,6 +2,7 @@ using System.Net;
 using Gateway.Admin;
 using Gateway.Api.Access;
 using Gateway.Api.Transport;
+using Gateway.Api.Unversioned;
 using Gateway.Hosting;
 using Gateway.Operations;
 using Gateway.Settings;
@@ -21,7 +22,7 @@ internal sealed class ApiParts : IAsyncDisposable
     {
         var gateway = operations.Gateway;
         (Operations, Certificates, _loggers) = (operations, certificates, loggers);
-        Unversioned = operations.Answers;
+        Unversioned = new UnversionedRoutes(operations, new AdminSeal(gateway.Secret), gateway.Time);
         Logons = new Logons(gateway);
         Peers = new Peers(gateway);
         Monitor = new GatewayMonitor(gateway, ListCertificates, loggers.CreateLogger<GatewayMonitor>());
@@ -56,7 +57,7 @@ internal sealed class ApiParts : IAsyncDisposable
     /// <summary>Where other gateways find it. Those of a cluster on loopback are on this machine.</summary>
     public string? SharedAddress => IPAddress.IsLoopback(Gateway.Options.Listen) ? LocalAddress : NetworkAddress;
 
-    public IEnumerable<CertificateReport> ListCertificates() => [.. Operations.Answers.ListCertificates(), .. Certificates.ListGiven()];
+    public IEnumerable<CertificateReport> ListCertificates() => [.. Operations.Status.ListCertificates(), .. Certificates.ListGiven()];
 
     /// <summary>Opens HTTPS if the gateway listens beyond loopback.</summary>
     /// <exception cref="StartException">The port that was asked for cannot be used.</exception>

@@ -76,7 +76,7 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
         }
 
         using var transfer = route.IsTransfer ? api.Limits.BeginTransfer(call) : null;
-        if (await api.Peers.TryForwardAsync(call, route.Place(call), route.HintAtSilence)) return;
+        if (await api.Peers.TryForwardAsync(call, route.Place(call), route.HintIfUnreachable)) return;
 
         var result = "failed";
         try

@@ -27,7 +27,11 @@ internal static partial class Problems
         {
             ApiException problem => problem,
             BadHttpRequestException bad => new ApiException(bad.StatusCode, bad.Message),
-            UserException or StartException => new ApiException(409, error.Message),
+
+            // Released behaviour: 409, whatever is wrong with a user or an id.
+            UserException refusal => ApiException.Of(refusal, 409),
+            OperationException refusal => ApiException.Of(refusal),
+            StartException => new ApiException(409, error.Message),
             ControlPlaneException or IOException => new ApiException(503, error.Message),
             ObjectDisposedException => new ApiException(503, "the volume has just left this gateway; try again"),
             _ => null,

@@ -1,3 +1,4 @@
+using Gateway.Replication.Control;
 using Gateway.Users;
 
 namespace Gateway.Api;
@@ -26,7 +27,7 @@ internal sealed record Route(string Form, Role Role, string Command, string Summ
     public Func<ApiCall, string?> Place { get; init; } = _ => null;
 
     /// <summary>What helps if that gateway does not answer.</summary>
-    public string HintAtSilence { get; init; } = "try again; if it has failed, another takes over";
+    public string HintIfUnreachable { get; init; } = "try again; if it has failed, another takes over";
 
     /// <summary>It moves the content of a file.</summary>
     public bool IsTransfer => Body == typeof(Stream) || Query.Contains("ticket");
@@ -39,6 +40,26 @@ internal sealed record Route(string Form, Role Role, string Command, string Summ
     public Route AtOwner() => this with { Place = call => call.Owner };
 
     public Route Unaudited() => this with { IsAudited = false };
+
+    /// <summary>
+    /// For routes that were released with the status 409 for every failed operation, where only the code tells errors apart. New routes
+    /// must not use this. Call it after the handler is set.
+    /// </summary>
+    public Route FailsWith409() => Does(async call =>
+    {
+        try
+        {
+            await Run(call);
+        }
+        catch (OperationException error) when (error.Code != ErrorCode.PermissionDenied)
+        {
+            throw ApiException.Of(error, 409);
+        }
+        catch (ControlPlaneException error)
+        {
+            throw new ApiException(409, error.Message) { Code = ErrorCode.Unavailable };
+        }
+    });
 
     public Route Does(Func<ApiCall, Task> run) => this with { Run = run };
 

@@ -25,7 +25,8 @@ internal static class Routes
     public static Route Find(HttpRequest request, string method)
     {
         // An empty name, or one of dots, leaves a slash at the end. It must not lead from a snapshot to its volume.
-        if (request.Path.Value is [.., '/']) throw new ApiException(404, "a name is missing at the end of the path");
+        if (request.Path.Value is [.., '/'])
+            throw new ApiException(404, "a name is missing at the end of the path") { Code = ErrorCode.Invalid };
 
         var isKnownPath = false;
         foreach (var (route, matcher) in All.Zip(Matchers))
@@ -35,7 +36,9 @@ internal static class Routes
             isKnownPath = true;
         }
 
-        throw new ApiException(
-            isKnownPath ? 405 : 404, $"there is no operation {method} {request.Path}", $"see {Route.Prefix}openapi.json");
+        throw new ApiException(isKnownPath ? 405 : 404, $"unknown operation {method} {request.Path}", $"see {Route.Prefix}openapi.json")
+        {
+            Code = ErrorCode.Unsupported,
+        };
     }
 }

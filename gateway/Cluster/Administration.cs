@@ -52,7 +52,7 @@ internal sealed class Administration : IAsyncDisposable
 
     /// <param name="change">Is called again if somebody else has changed the record meanwhile.</param>
     /// <exception cref="ControlPlaneException">It is unknown whether the record was changed.</exception>
-    /// <exception cref="StartException">A collection is full.</exception>
+    /// <exception cref="OperationException">A collection is full.</exception>
     public async Task ChangeAsync(Func<AdministrationRecord, AdministrationRecord> change, CancellationToken cancellation)
     {
         ControlValue? written = null;
@@ -62,7 +62,7 @@ internal sealed class Administration : IAsyncDisposable
             var next = change(Learn(value).WithoutExpired(_time.GetUtcNow()));
             int[] counts = [next.Groups.Count, next.Tokens.Count, next.EndedSessions.Count, next.Silences.Count];
             if (counts.Max() > AdministrationRecord.EntriesMax)
-                throw new StartException($"the limit of {AdministrationRecord.EntriesMax} entries has been reached");
+                throw OperationException.LimitExceeded(AdministrationRecord.EntriesMax, "entries");
 
             var json = ClusterJson.Write(next, ClusterJson.TypeWithDefaults<AdministrationRecord>());
             written = await _control.CompareAndSetAsync(AdministrationRecord.Key, value?.Version ?? 0, json, cancellation);

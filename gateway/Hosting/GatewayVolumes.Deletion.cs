@@ -16,19 +16,19 @@ internal sealed partial class GatewayVolumes
     /// Deletes a volume with all its files. First its record is deleted. Then each gateway deletes its rows, and each node its
     /// copy, when they learn of it. Completes when this gateway has closed the volume.
     /// </summary>
-    /// <returns>Why the volume cannot be deleted; null if it was.</returns>
+    /// <param name="force">Deletes it even if clients use it, or if this gateway does not own it.</param>
+    /// <exception cref="OperationException">The volume does not exist, is the only one, or may be in use.</exception>
     /// <exception cref="ControlPlaneException">It is unknown whether the volume was deleted.</exception>
-    public async Task<string?> TryDeleteAsync(string volume, bool force, CancellationToken cancellation)
+    public async Task DeleteAsync(string volume, bool force, CancellationToken cancellation)
     {
         var records = (await _control.ListAsync(VolumeRecords.Prefix, cancellation)).Values;
-        if (!records.ContainsKey(VolumeRecords.Prefix + volume)) return $"there is no volume '{volume}'";
-        if (records.Count == 1) return $"{volume} is the only volume, and a cluster has one at least: create another one first";
-        if (!force && WhyNotDelete(volume) is { } reason) return $"{reason}; --force deletes it all the same";
+        if (!records.ContainsKey(VolumeRecords.Prefix + volume)) throw OperationException.NotFound("volume", volume);
+        if (records.Count == 1) throw OperationException.Conflict($"{volume} is the only volume: create another one first");
+        if (!force && WhyNotDelete(volume) is { } reason) throw OperationException.Conflict($"{reason}; --force deletes it anyway");
         await VolumeRoots.ForgetOwnerAsync(_control, volume, cancellation);
-        if (await _deleted.DeleteAsync(volume, cancellation) is not { } id) return $"there is no volume '{volume}'";
+        if (await _deleted.DeleteAsync(volume, cancellation) is not { } id) throw OperationException.NotFound("volume", volume);
 
         while (IsOpen(id)) await Task.Delay(ClosedPause, _time, cancellation);
-        return null;
     }
 
     private string? WhyNotDelete(string volume)
@@ -37,8 +37,8 @@ internal sealed partial class GatewayVolumes
         if (lifecycle?.Owned is not null) return _server.UsersOf(volume) is { } users ? $"volume {volume} is in use, {users}" : null;
 
         return lifecycle?.Status.Owner is { } owner
-            ? $"gateway {owner} serves volume {volume} and knows who uses it: ask that one"
-            : $"no gateway serves volume {volume} now, and none knows who uses it";
+            ? $"gateway {owner} serves volume {volume}, and only that gateway knows whether it is in use"
+            : $"no gateway serves volume {volume} now, so it is unknown whether it is in use";
     }
 
     private bool IsOpen(Guid volume) => _lifecycles.Values.Any(lifecycle => lifecycle.VolumeId == volume);

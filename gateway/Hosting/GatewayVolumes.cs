@@ -95,6 +95,18 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
 
     public VolumeLifecycle? Find(string volume) => _lifecycles.GetValueOrDefault(volume);
 
+    /// <exception cref="OperationException">The volume does not exist, or this gateway has not opened it yet.</exception>
+    public async Task<VolumeLifecycle> RequireAsync(string volume, CancellationToken cancellation)
+    {
+        if (Find(volume) is { } lifecycle) return lifecycle;
+
+        // A volume may be newer than what this gateway has seen, or may be waiting for its nodes.
+        var exists = VolumeName.Problem(volume) is null && await new VolumeRecords(_control).ReadAsync(volume, cancellation) is not null;
+        throw exists
+            ? new OperationException(ErrorCode.Unavailable, $"volume {volume} is not open at this gateway yet; try again")
+            : OperationException.NotFound("volume", volume);
+    }
+
     public void Start()
     {
         _removal = new VolumeRemoval(_control, new CopyRemoval(_trust, _time), _resolver, IsOpen, _logger);
@@ -106,11 +118,11 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     /// <param name="owner">
     /// The uid that will own the root directory; null for the default of the gateway that first serves the volume.
     /// </param>
-    /// <returns>Why the volume cannot be created; null if it was.</returns>
+    /// <exception cref="OperationException">The name is invalid or taken, or there are too many volumes.</exception>
     /// <exception cref="ControlPlaneException">It is unknown whether the volume was created.</exception>
-    public async Task<string?> TryCreateAsync(string volume, uint? owner, CancellationToken cancellation)
+    public async Task CreateAsync(string volume, uint? owner, CancellationToken cancellation)
     {
-        if (VolumeName.Problem(volume) is { } wrong) return wrong;
+        if (VolumeName.Problem(volume) is { } wrong) throw OperationException.Invalid(wrong);
 
         var records = new VolumeRecords(_control);
         var known = await records.ReadAsync(volume, cancellation);
@@ -119,17 +131,16 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
             // This is the first volume. Its record exists, but the volume may still wait to be asked for.
             if (owner is { } other) await new VolumeRoots(_control, other).SetOwnerAsync(volume, other, cancellation);
             var asked = await records.CompareAndSetAsync(volume, known.Version, waiting with { IsAskedFor = true }, cancellation);
-            if (asked is not null) return null;
+            if (asked is not null) return;
         }
 
-        if (known is not null) return $"there is a volume '{volume}' already";
-        if (_lifecycles.Count >= NodeVolumes.VolumesMax) return $"there are {NodeVolumes.VolumesMax} volumes already";
+        if (known is not null) throw OperationException.AlreadyExists("volume", volume);
+        if (_lifecycles.Count >= NodeVolumes.VolumesMax) throw OperationException.LimitExceeded(NodeVolumes.VolumesMax, "volumes");
 
         var nodes = await FindNodesForNewAsync(volume, cancellation);
         if (owner is { } uid) await new VolumeRoots(_control, uid).SetOwnerAsync(volume, uid, cancellation);
-        return await MakeAsync(volume, nodes, isAskedFor: true, cancellation) is null
-            ? $"somebody else has just made a volume '{volume}'"
-            : null;
+        if (await MakeAsync(volume, nodes, isAskedFor: true, cancellation) is null)
+            throw OperationException.AlreadyExists("volume", volume);
     }
 
     /// <summary>Gives up all owned volumes at once, in good order, and stops.</summary>

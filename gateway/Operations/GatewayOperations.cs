@@ -4,13 +4,38 @@ using Gateway.Replication.Links;
 
 namespace Gateway.Operations;
 
-/// <summary>All administrative operations of a gateway.</summary>
+/// <summary>All administrative operations of a gateway. Any thread.</summary>
+/// <remarks>
+/// An operation returns its result or throws an <see cref="OperationException"/>. After a <c>ControlPlaneException</c>, it is unknown
+/// whether a change was applied. Callers check roles, hide paths and write the audit record.
+/// </remarks>
 internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, NodeRegistry nodes) : IDisposable
 {
     public GatewayParts Gateway => gateway;
 
-    public GatewayAnswers Answers { get; } =
-        new(gateway.Secret, trust, gateway.Volumes, gateway.Server, gateway.Users, nodes, gateway.Time);
+    public StatusOperations Status { get; } = new(trust, gateway);
 
-    public void Dispose() => Answers.Dispose();
+    public VerifyOperations Verify { get; } = new(gateway.Volumes, gateway.Server);
+
+    public HealOperations Heal { get; } = new(gateway.Volumes, gateway.Server);
+
+    public VolumeOperations Volumes { get; } = new(gateway.Volumes);
+
+    public NodeOperations Nodes { get; } = new(nodes, gateway.Volumes);
+
+    public HistoryOperations History { get; } = new(gateway);
+
+    public SnapshotOperations Snapshots { get; } = new(gateway);
+
+    public RestoreOperations Restores { get; } = new(gateway);
+
+    public QuotaOperations Quotas { get; } = new(gateway);
+
+    public UserOperations Users { get; } = new(gateway.Users);
+
+    public GroupOperations Groups { get; } = new(gateway.Users, gateway.Administration);
+
+    public TokenOperations Tokens { get; } = new(gateway.Administration, gateway.Time);
+
+    public void Dispose() => Status.Dispose();
 }

@@ -1,4 +1,59 @@
+using Gateway.Cluster;
+using Gateway.FileSystem;
+using Gateway.Users;
+
 namespace Gateway.Operations;
+
+/// <summary>Manages the names of gids.</summary>
+internal sealed class GroupOperations(UserDirectory users, Administration administration)
+{
+    /// <summary>The groups that have a name or a member.</summary>
+    public async Task<List<GroupReport>> ListAsync(CancellationToken cancellation)
+    {
+        var names = (await administration.ReadAsync(cancellation)).Groups.ToLookup(group => group.Value, group => group.Key);
+        var members = (await users.ListAsync(cancellation))
+            .SelectMany(user => user.Groups.Union([user.Gid]), (user, gid) => (gid, user.Name)).ToLookup(one => one.gid, one => one.Name);
+        var gids = names.Concat(members).Select(group => group.Key).Union([TeamGroup.Gid]).Order();
+        return [.. gids.Select(gid => new GroupReport(names[gid].FirstOrDefault(), gid, [.. members[gid]]))];
+    }
+
+    public async Task AddAsync(NewGroup group, CancellationToken cancellation)
+    {
+        if (UserName.MistakeIn(group.Name) is { } mistake)
+            throw OperationException.Invalid($"group names follow the rules for user names: {mistake}");
+        if (group.Name.All(char.IsAsciiDigit)) throw OperationException.Invalid("the name of a group must not be a number");
+
+        var members = RetiredIds.GidsOf(await users.ListAsync(cancellation)).ToList();
+        var named = (await administration.ReadAsync(cancellation)).Groups.Values;
+
+        // Read last: a gid that has meanwhile left the other two lists was retired before that.
+        var retired = (await users.ReadRetiredAsync(cancellation)).Gids.With(members.Concat(named));
+        await administration.ChangeAsync(known => Add(known, group, retired), cancellation);
+    }
+
+    public async Task RemoveAsync(string group, CancellationToken cancellation)
+    {
+        var groups = (await administration.ReadAsync(cancellation)).Groups;
+        var name = GroupName.Find(groups, group) ?? throw OperationException.NotFound("group", group);
+        if ((await ListAsync(cancellation)).Find(one => one.Gid == groups[name]) is { Members: [var member, ..] })
+            throw OperationException.Conflict($"{member} is still a member of {name}");
+
+        await users.RetireGidAsync(groups[name], cancellation);
+        await administration.ChangeAsync(known => known with { Groups = known.Groups.Remove(name) }, cancellation);
+    }
+
+    private static AdministrationRecord Add(AdministrationRecord known, NewGroup group, IdSet retired)
+    {
+        var gid = group.Gid ?? retired.With([], known.NextGid).FirstFree(known.Groups.Values);
+        UserDirectory.RequireId(gid, "gid");
+        if (known.Groups.Keys.FirstOrDefault(other => UserName.Comparer.Equals(other, group.Name)) is { } same)
+            throw OperationException.AlreadyExists("group", same);
+        if (known.Groups.FirstOrDefault(other => other.Value == gid).Key is { } holder)
+            throw OperationException.Conflict($"gid {gid} is already used by group '{holder}'");
+
+        return known with { Groups = known.Groups.Add(group.Name, gid), NextGid = group.Gid is null ? gid + 1 : known.NextGid };
+    }
+}
 
 internal sealed record GroupReport(string? Name, uint Gid, IReadOnlyList<string> Members);
 

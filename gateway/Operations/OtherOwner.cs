@@ -2,16 +2,18 @@ using Gateway.Replication.Owner;
 
 namespace Gateway.Operations;
 
-/// <summary>Refuses requests for volumes that other gateways own, and says which.</summary>
+/// <summary>The error for a volume that this gateway does not own. It names the owner.</summary>
+/// <remarks>The API forwards requests to the owner, so its callers get this only while the volume has none, or is moving.</remarks>
 internal static class OtherOwner
 {
     /// <summary>This gateway owns none of the volumes.</summary>
-    public static StartException Of(IEnumerable<VolumeStatus> volumes) => new($"this gateway owns no volume; ask {NameOf(volumes)}");
+    public static OperationException Of(IEnumerable<VolumeStatus> volumes) =>
+        new(ErrorCode.Unavailable, $"this gateway owns no volume; ask {NameOf(volumes)}");
 
-    public static StartException Of(string volume, VolumeStatus? status) =>
-        new($"volume {volume} is not owned by this gateway; ask {NameOf(status is null ? [] : [status])}");
+    public static OperationException Of(string volume, VolumeStatus? status) =>
+        new(ErrorCode.Unavailable, $"volume {volume} is not owned by this gateway; ask {NameOf(status is null ? [] : [status])}");
 
-    // While this gateway begins or ends to serve a volume, it is still announced as the one that does.
+    // While this gateway starts or stops serving a volume, it is still announced as the owner.
     private static string NameOf(IEnumerable<VolumeStatus> volumes)
     {
         var owners = volumes.Where(volume => volume.Owner != volume.Gateway).Select(volume => volume.Owner).OfType<string>()

@@ -14,8 +14,8 @@ namespace Gateway.Operations;
 internal sealed record OwnedPath(
     string Volume, OwnedVolume Owned, FileTree Tree, IReadOnlyList<byte[]> Names, CollectedInodes Inodes)
 {
-    /// <summary>Returns null if there is nothing at the path.</summary>
-    /// <exception cref="StartException">Another gateway owns the volume.</exception>
+    /// <summary>Returns null if the path does not exist.</summary>
+    /// <exception cref="OperationException">Another gateway owns the volume.</exception>
     public static async Task<OwnedPath?> FindAsync(
         GatewayVolumes volumes, FileServer server, string path, CancellationToken cancellation)
     {

@@ -2,11 +2,28 @@ using Gateway.FileSystem.Tables;
 
 namespace Gateway.Operations;
 
-/// <summary>What is to change of the limits. What is null stays, and 0 is no limit.</summary>
+/// <summary>A change of limits. Null keeps a limit, and 0 removes it.</summary>
 internal sealed record QuotaChange(long? SoftBytes = null, long? HardBytes = null, long? SoftFiles = null, long? HardFiles = null)
 {
-    public QuotaLimits ApplyTo(QuotaLimits old) =>
-        new(SoftBytes ?? old.SoftBytes, HardBytes ?? old.HardBytes, SoftFiles ?? old.SoftFiles, HardFiles ?? old.HardFiles);
+    /// <summary>Replaces all four limits.</summary>
+    public static QuotaChange To(QuotaLimits limits) => new(limits.SoftBytes, limits.HardBytes, limits.SoftFiles, limits.HardFiles);
+
+    /// <exception cref="OperationException">The resulting limits are invalid.</exception>
+    public QuotaLimits ApplyTo(QuotaLimits old)
+    {
+        var limits = new QuotaLimits(
+            SoftBytes ?? old.SoftBytes, HardBytes ?? old.HardBytes, SoftFiles ?? old.SoftFiles, HardFiles ?? old.HardFiles);
+        RequireValid(limits.SoftBytes, limits.HardBytes, "bytes");
+        RequireValid(limits.SoftFiles, limits.HardFiles, "files");
+        return limits;
+    }
+
+    private static void RequireValid(long soft, long hard, string unit)
+    {
+        if (soft < 0 || hard < 0) throw OperationException.Invalid("a limit must not be negative");
+        if (hard > 0 && soft > hard)
+            throw OperationException.Invalid($"the soft limit of {soft:N0} {unit} would be above the hard limit of {hard:N0}; set both");
+    }
 }
 
 internal sealed record QuotaChanged(QuotaLimits Limits, QuotaLimits Before);

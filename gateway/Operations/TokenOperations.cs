@@ -1,5 +1,38 @@
+using Gateway.Cluster;
 using Gateway.Users;
 
 namespace Gateway.Operations;
+
+/// <summary>Manages the records of API tokens. A token is valid only while its record exists.</summary>
+internal sealed class TokenOperations(Administration administration, TimeProvider time)
+{
+    private const int DaysMax = 3650;
+
+    public async Task<IEnumerable<KeyValuePair<string, TokenRecord>>> ListAsync(CancellationToken cancellation) =>
+        (await administration.ReadAsync(cancellation)).Tokens.OrderBy(token => token.Key, StringComparer.Ordinal);
+
+    /// <param name="id">Random. It distinguishes the token from earlier ones of the same name.</param>
+    public async Task<TokenRecord> AddAsync(NewToken wanted, string id, CancellationToken cancellation)
+    {
+        if (UserName.MistakeIn(wanted.Name) is { } mistake)
+            throw OperationException.Invalid($"token names follow the rules for user names: {mistake}");
+        if (wanted.Role <= Role.None || wanted.Days is < 1 or > DaysMax)
+            throw OperationException.Invalid($"a token needs a role, and a lifetime of 1 to {DaysMax} days");
+
+        var token = new TokenRecord(id, wanted.Role, time.GetUtcNow().AddDays(wanted.Days));
+        await administration.ChangeAsync(
+            known => known.Tokens.ContainsKey(wanted.Name)
+                ? throw OperationException.AlreadyExists("token", wanted.Name)
+                : known with { Tokens = known.Tokens.Add(wanted.Name, token) },
+            cancellation);
+        return token;
+    }
+
+    public Task RemoveAsync(string name, CancellationToken cancellation) => administration.ChangeAsync(
+        known => known.Tokens.ContainsKey(name)
+            ? known with { Tokens = known.Tokens.Remove(name) }
+            : throw OperationException.NotFound("token", name),
+        cancellation);
+}
 
 internal sealed record NewToken(string Name, Role Role, int Days = 90);

@@ -1,4 +1,5 @@
 using System.Text;
+using Gateway.FileSystem;
 
 namespace Gateway.Operations;
 
@@ -12,6 +13,12 @@ internal static class VolumePath
         var first = path.Split('/', StringSplitOptions.RemoveEmptyEntries).FirstOrDefault(name => name != ".");
         return first is not null && isVolume(first) ? first : null;
     }
+
+    /// <summary>Splits a path from the root of a volume into its names.</summary>
+    /// <exception cref="OperationException">One of them is . or ..</exception>
+    public static ReadOnlyMemory<byte>[] Split(string path) => path.Split('/').Any(name => name is "." or "..")
+        ? throw OperationException.Invalid("a path must not contain . or ..")
+        : [.. PathNames.Split(path)];
 
     /// <summary>Returns the names from the volume's root down to the path; empty for the root itself.</summary>
     public static IReadOnlyList<byte[]> Of(string path, string volume)

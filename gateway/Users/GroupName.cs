@@ -13,6 +13,7 @@ internal static class GroupName
         {
             [] => null,
             [var only] => only,
-            var several => throw new UserException($"'{name}' may be the group {string.Join(" or ", several)}: write one exactly"),
+            var several => throw new UserException(
+                ErrorCode.Invalid, $"'{name}' may be the group {string.Join(" or ", several)}: specify the exact name"),
         };
 }

@@ -102,13 +102,15 @@ internal sealed class UserDirectory
         await ChangeAsync(
             (users, retired) =>
             {
-                if (users.ContainsKey(added.Name)) throw new UserException($"there is a user '{added.Name}' already");
-                if (users.Count >= UserList.UsersMax) throw new UserException($"there are {UserList.UsersMax} users already");
+                if (users.ContainsKey(added.Name))
+                    throw new UserException(ErrorCode.AlreadyExists, $"user '{added.Name}' already exists");
+                if (users.Count >= UserList.UsersMax)
+                    throw new UserException(ErrorCode.LimitExceeded, $"the limit of {UserList.UsersMax} users is reached");
 
                 var uid = added.Uid ?? retired.Uids.FirstFree(users.Values.Select(user => user.Uid));
                 RequireId(uid, "uid");
                 var holder = users.Values.FirstOrDefault(user => user.Uid == uid);
-                if (holder is not null) throw new UserException($"uid {uid} is the user '{holder.Name}'");
+                if (holder is not null) throw new UserException(ErrorCode.Conflict, $"uid {uid} is already used by user '{holder.Name}'");
 
                 made = new UserRecord
                 {
@@ -176,21 +178,23 @@ internal sealed class UserDirectory
         }
     }
 
-    private static UserException NoSuchUser(string name) => new($"there is no user '{UserName.ForLog(name)}'");
+    private static UserException NoSuchUser(string name) => new(ErrorCode.NotFound, $"user '{UserName.ForLog(name)}' does not exist");
+
+    private static UserException Invalid(string message) => new(ErrorCode.Invalid, message);
 
     private static void RequireName(string name)
     {
-        if (UserName.MistakeIn(name) is { } mistake) throw new UserException(mistake);
+        if (UserName.MistakeIn(name) is { } mistake) throw Invalid(mistake);
     }
 
     public static void RequireId(uint id, string kind)
     {
-        if (id >= IdsEnd || id == AuthenticatedUser.Anonymous.Uid) throw new UserException($"{id} cannot be a {kind}");
+        if (id >= IdsEnd || id == AuthenticatedUser.Anonymous.Uid) throw Invalid($"{id} is not a valid {kind}");
     }
 
     private static void RequireGroups(IReadOnlyList<uint> groups)
     {
-        if (groups.Count > GroupsMax) throw new UserException($"a user has at most {GroupsMax} further groups");
+        if (groups.Count > GroupsMax) throw Invalid($"a user can have at most {GroupsMax} supplementary groups");
         foreach (var group in groups) RequireId(group, "gid");
     }
 
@@ -200,7 +204,7 @@ internal sealed class UserDirectory
     {
         if (user is { Role: Role.Administrator, ShortPassword: true })
         {
-            throw new UserException(
+            throw Invalid(
                 $"the password of {user.Name} is too short: an administrator needs {AdministratorPasswordLettersMin} characters or more");
         }
     }
@@ -209,7 +213,7 @@ internal sealed class UserDirectory
     {
         static bool Administers(UserRecord user) => user is { Role: Role.Administrator, Disabled: false };
         if (!after.Any(Administers) && before.FirstOrDefault(Administers) is { } last)
-            throw new UserException($"{last.Name} is the last administrator: give that role to another user first");
+            throw new UserException(ErrorCode.Conflict, $"{last.Name} is the last administrator: give that role to another user first");
     }
 
     private void RevokeGone(UserSnapshot before)
@@ -222,7 +226,7 @@ internal sealed class UserDirectory
 
     private byte[] SealPassword(string name, string password) =>
         password.Length is 0 or > PasswordLettersMax
-            ? throw new UserException($"a password has 1 to {PasswordLettersMax} letters")
+            ? throw Invalid($"a password must have 1 to {PasswordLettersMax} characters")
             : _secrets.SealPassword(name, password);
 
     private async ValueTask<(RetiredIds Ids, long Version)> ReadRetiredAsync(UserSnapshot users, CancellationToken cancellation)

@@ -1,4 +1,4 @@
 namespace Gateway.Users;
 
-/// <summary>An invalid change of the users, such as a second user of the same name. The message is for the administrator.</summary>
-internal sealed class UserException(string message) : Exception(message);
+/// <summary>A refused change of users or groups, such as a second user of the same name.</summary>
+internal sealed class UserException(ErrorCode code, string message) : OperationException(code, message);

@@ -100,7 +100,7 @@ public sealed class OwnedVolume : IAsyncDisposable
     /// <summary>Writes the wanted members to the control record. The change itself continues in the background.</summary>
     /// <returns>Null when the request is accepted, else the reason why not.</returns>
     /// <exception cref="ControlPlaneException">It is unknown whether the request was written.</exception>
-    public Task<string?> ChangeMembersAsync(MemberRequest request, CancellationToken cancellation) =>
+    public Task<MemberRefusal?> ChangeMembersAsync(MemberRequest request, CancellationToken cancellation) =>
         _change.RequestAsync(request, cancellation);
 
     /// <summary>

@@ -5,6 +5,7 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Trees;
+using Gateway.Operations;
 using Gateway.Settings;
 using Gateway.Users;
 
@@ -108,9 +109,18 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     private static UserRecord? UserOf(ApiCall call) =>
         call.Identity.Kind == IdentityKind.Person ? call.Gateway.Users.Known.Newest.Users.GetValueOrDefault(call.Identity.Name) : null;
 
-    private static ReadOnlyMemory<byte>[] Split(string path) => path.Split('/').Any(name => name is "." or "..")
-        ? throw ApiException.Invalid("a path must not have . or .. in it")
-        : [.. PathNames.Split(path)];
+    private static ReadOnlyMemory<byte>[] Split(string path)
+    {
+        try
+        {
+            return VolumePath.Split(path);
+        }
+        catch (OperationException error)
+        {
+            // 400, even on routes that fail with 409 otherwise.
+            throw ApiException.Of(error);
+        }
+    }
 }
 
 /// <param name="Present">What has the name now; null for nothing.</param>

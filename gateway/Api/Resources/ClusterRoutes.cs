@@ -19,7 +19,7 @@ internal static class ClusterRoutes
             .Answers(ProbeAsync),
         new Route("GET overview", Role.Viewer, "top", "Health, gateways, alerts, and each volume as its owner sees it")
             .Answers(SurveyAsync),
-        new Route("GET status", Role.Viewer, "status", "The status of this gateway").Shows(call => call.Api.Operations.Answers.Status()),
+        new Route("GET status", Role.Viewer, "status", "The status of this gateway").Shows(call => call.Operations.Status.Get()),
         new Route("GET gateways", Role.Viewer, "gateway list", "The gateways, with their certificates").Answers(ListAsync),
         new Route("GET load?after&day", Role.Viewer, "top", "Rates and waits: ten minutes by seconds, or a day by minutes")
             .Answers(SumLoadAsync),
@@ -61,7 +61,7 @@ internal static class ClusterRoutes
     private static async Task<Gathered<GatewayReport>> ListAsync(ApiCall call)
     {
         var api = call.Api;
-        var status = call.Api.Operations.Answers.Status() with { Certificates = [.. api.ListCertificates()] };
+        var status = call.Operations.Status.Get() with { Certificates = [.. api.ListCertificates()] };
         var alerts = await AlertMask.ListAlertsAsync(call);
         var own = new GatewayReport(call.Gateway.Options.Name, api.SharedAddress, api.Certificates.Fingerprint, status, alerts);
         return await api.Peers.GatherAsync(call, "gateways", [own]);

@@ -61,7 +61,7 @@ internal static class ExportChanges
         }
         catch (ExportException error)
         {
-            throw new ApiException(409, error.Message);
+            throw new ApiException(409, error.Message) { Code = ErrorCode.Invalid };
         }
     }
 

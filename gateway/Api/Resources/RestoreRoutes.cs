@@ -3,8 +3,6 @@ using System.Text;
 using Gateway.Api.Files;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Restores;
-using Gateway.Hosting;
-using Gateway.Operations;
 using Gateway.Settings;
 using Gateway.Users;
 
@@ -43,16 +41,11 @@ internal static class RestoreRoutes
             IsDryRun = isDryRun,
             IsByRoot = isAdministrator,
         };
-        var tree = call.Tree;
-        var volume = call.Gateway.Volumes.Find(call["volume"])?.Status ?? throw ApiException.Missing("volume", call["volume"]);
-        var (done, problem) = await FileRestores.RunAsync(order, tree, volume, call.Aborted);
-        if (done.Undo != 0)
-        {
-            var outcome = problem is null ? "ok" : "incomplete";
-            call.Gateway.Audit.Note(call.Identity.Origin, "restore", outcome, $"{restore.Path} at {restore.At}", call["volume"], done.Path);
-        }
+        return await call.Operations.Restores.RunAsync(call.RequireServedVolume(), order, Audit, call.Aborted);
 
-        return problem is null ? done : throw new ApiException(done.Status == FileStatus.NotPermitted ? 403 : 409, problem);
+        void Audit(RestoreResult done) => call.Gateway.Audit.Note(
+            call.Identity.Origin, "restore", done.Status == FileStatus.Ok ? "ok" : "incomplete", $"{restore.Path} at {restore.At}",
+            call["volume"], done.Path);
     }
 
     /// <summary>Null for the name of a snapshot, which may look like a time: <c>10m</c>, <c>today</c>.</summary>

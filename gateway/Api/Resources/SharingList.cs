@@ -24,10 +24,10 @@ internal sealed class SharingList<T>(string key, string noun)
 
     public async Task<IReadOnlyList<T>> ListAsync(ApiCall call) => List(call, await call.Gateway.Control.ReadAsync(key, call.Aborted));
 
-    /// <exception cref="ApiException">The name is taken.</exception>
+    /// <exception cref="OperationException">The name is taken.</exception>
     public Task<SharingEdit<T>> AddAsync(ApiCall call, string name, T entry) => EditAsync(call, name, before => before is null
         ? entry
-        : throw new ApiException(409, $"the {noun} '{name}' exists already", $"nasgate {noun} set changes it"));
+        : throw OperationException.AlreadyExists(noun, name, $"nasgate {noun} set changes it"));
 
     public Task ReplaceAsync(ApiCall call, string name, T entry) => EditAsync(call, name, _ => entry);
 
@@ -76,12 +76,20 @@ internal sealed class SharingList<T>(string key, string noun)
     private string Check(ApiCall call, List<T> list)
     {
         if (list.Count > AdministrationRecord.EntriesMax)
-            throw new ApiException(409, $"the limit is {AdministrationRecord.EntriesMax} {key}");
+            throw OperationException.LimitExceeded(AdministrationRecord.EntriesMax, key);
         if (WithDefaults(list, VolumesOf(call)).Count > list.Count)
             throw new ApiException(409, $"only default {key} would be left, and then every volume gets one", "restrict this one instead");
 
         var json = Write(list);
-        Read(new ControlValue(0, json));
+        try
+        {
+            Read(new ControlValue(0, json));
+        }
+        catch (StartException error)
+        {
+            throw new ApiException(409, error.Message) { Code = ErrorCode.Invalid };
+        }
+
         return json;
     }
 }

@@ -17,11 +17,11 @@ internal static class UpkeepRoutes
     [
         new Route(
             "POST volumes/{volume}/verify?path", Role.Operator, "verify", "Compare all copies. Without a path, recount the quotas too")
-            .AtOwner().Answers(VerifyAsync),
+            .AtOwner().Answers(VerifyAsync).FailsWith409(),
         new Route("POST volumes/{volume}/heal?path&now", Role.Operator, "heal", "What nodes lack. With now, copy it first")
-            .AtOwner().Answers(HealAsync),
+            .AtOwner().Answers(HealAsync).FailsWith409(),
         new Route("POST volumes/{volume}/drill", Role.Operator, "drill failover", "Fail over while a client writes, and measure its wait")
-            .AtOwner().Answers<Drill, DrillReport>(DrillAsync),
+            .AtOwner().Answers<Drill, DrillReport>(DrillAsync).FailsWith409(),
     ];
 
     // The report of a file has its size and a digest of its content.
@@ -36,8 +36,8 @@ internal static class UpkeepRoutes
     {
         var (volume, mask) = (VolumeRoutes.Find(call).Name, new PathMask(call));
         var report = (call["path"].Length == 0
-            ? await call.Api.Operations.Answers.VerifyVolumeAsync(volume, call.Aborted)
-            : await call.Api.Operations.Answers.VerifyAsync(await FindPathAsync(call), call.Aborted)) ?? throw NothingAt(call);
+            ? await call.Operations.Verify.RunForVolumeAsync(volume, call.Aborted)
+            : await call.Operations.Verify.RunAsync(await FindPathAsync(call), call.Aborted)) ?? throw NothingAt(call);
 
         // The recount of the quotas names paths, and belongs to no node.
         var differences = report.Differences.Select(one => !mask.ShowsAll && one.Node.Length == 0 && one.Problem.Contains('/')
@@ -50,8 +50,8 @@ internal static class UpkeepRoutes
     {
         var (volume, now, mask) = (VolumeRoutes.Find(call).Name, call.Read("now", false), new PathMask(call));
         var report = (call["path"].Length == 0
-            ? await call.Api.Operations.Answers.HealVolumeAsync(volume, now, call.Aborted)
-            : await call.Api.Operations.Answers.HealAsync(await FindPathAsync(call), now, call.Aborted)) ?? throw NothingAt(call);
+            ? await call.Operations.Heal.RunForVolumeAsync(volume, now, call.Aborted)
+            : await call.Operations.Heal.RunAsync(await FindPathAsync(call), now, call.Aborted)) ?? throw NothingAt(call);
         var top = $"/{volume}";
         var files = report.Files.Select(file => file with { Path = top + mask.Apply(volume, file.Path[top.Length..]) });
         return report with { Files = [.. files] };
@@ -62,13 +62,14 @@ internal static class UpkeepRoutes
     private static async Task<DrillReport> DrillAsync(ApiCall call, Drill drill)
     {
         var volume = VolumeRoutes.Find(call);
-        var request =
-            VolumeRoutes.Request(call, drill.To.Length == 0 ? VolumeAction.Abandon : VolumeAction.Move) with { Gateway = drill.To };
         var others = call.Gateway.Gateways.Others.Where(other => other.GoneSince is null).Select(other => other.Record.Address);
         var servers = await Task.WhenAll(others.Prepend(volume.Address ?? "").Select(ResolveAsync));
-        var result =
-            await FailoverDrill.RunAsync(servers, volume.Name, () => VolumeRoutes.AskAsync(call, request), call.Gateway.Time, call.Aborted);
+        var result = await FailoverDrill.RunAsync(servers, volume.Name, ChangeOwnerAsync, call.Gateway.Time, call.Aborted);
         return new DrillReport(Math.Round(result.LongestGap.TotalMilliseconds), result.Acknowledged, result.ContentIsRight);
+
+        Task ChangeOwnerAsync() => drill.To.Length == 0
+            ? call.Operations.Volumes.AbandonAsync(volume.Name, call.Aborted)
+            : call.Operations.Volumes.MoveAsync(volume.Name, drill.To, call.Aborted);
     }
 
     private static async Task<IPEndPoint> ResolveAsync(string address)

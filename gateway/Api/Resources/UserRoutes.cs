@@ -3,29 +3,28 @@ using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>People, with their passwords and roles.</summary>
+/// <summary>Users, with their passwords and roles.</summary>
 internal static class UserRoutes
 {
     public static IEnumerable<Route> All =>
     [
-        new Route("GET users", Role.Viewer, "user list", "The users")
-            .Answers(async call => (await call.Gateway.Users.ListAsync(call.Aborted)).Select(UserReport.Of).ToList()),
+        new Route("GET users", Role.Viewer, "user list", "List the users").Answers(call => call.Operations.Users.ListAsync(call.Aborted)),
         new Route("POST users", Role.Administrator, "user add", "Add a user").Answers<NewUser, UserReport>(AddAsync),
         new Route("PATCH users/{name}", Role.Administrator, "user set", "Change the password, role or groups of a user, or disable it")
             .Does<UserChange>(ChangeAsync),
-        new Route("DELETE users/{name}", Role.Administrator, "user remove", "Remove a user. The files stay")
-            .Does(call => call.Gateway.Users.RemoveAsync(call["name"], call.Aborted).AsTask()),
+        new Route("DELETE users/{name}", Role.Administrator, "user remove", "Remove a user. The user's files are kept")
+            .Does(call => call.Operations.Users.RemoveAsync(call["name"], call.Aborted)),
     ];
 
-    private static async Task<UserReport> AddAsync(ApiCall call, NewUser user)
+    private static Task<UserReport> AddAsync(ApiCall call, NewUser user)
     {
         call.Subject = $"{UserName.ForLog(user.Name)}, {ApiJson.NameOf(user.Role)}";
-        return UserReport.Of(await call.Gateway.Users.AddAsync(user, call.Aborted));
+        return call.Operations.Users.AddAsync(user, call.Aborted);
     }
 
     private static Task ChangeAsync(ApiCall call, UserChange change)
     {
         call.Subject = change.Role is { } role ? ApiJson.NameOf(role) : null;
-        return call.Gateway.Users.ChangeAsync(call["name"], change, call.Aborted).AsTask();
+        return call.Operations.Users.ChangeAsync(call["name"], change, call.Aborted);
     }
 }

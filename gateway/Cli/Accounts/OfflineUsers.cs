@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Gateway.Cli.Calls;
 using Gateway.Cluster;
+using Gateway.Operations;
 using Gateway.Replication.Control;
 using Gateway.Users;
 
@@ -15,7 +16,7 @@ internal static partial class OfflineUsers
     private const int CurrentDirectory = -100; // AT_FDCWD
 
     /// <exception cref="StartException">No gateway has run in the directory, or one is running but unreachable.</exception>
-    public static async Task UseAsync(GatewayPlace place, Func<UserDirectory, IControlPlane, ValueTask> use)
+    public static async Task UseAsync(GatewayPlace place, Func<UserOperations, IControlPlane, Task> use)
     {
         var (data, _, secret) = place;
         var directory = ClusterControl.DirectoryIn(data);
@@ -26,11 +27,7 @@ internal static partial class OfflineUsers
         {
             using var control = EmbeddedControlPlane.Open(directory);
             var users = new UserDirectory(control, new UserSecrets(secret), TimeProvider.System);
-            await use(users, control);
-        }
-        catch (UserException error)
-        {
-            throw new StartException(error.Message, error);
+            await use(new UserOperations(users), control);
         }
         catch (Exception error) when (error is ControlPlaneException or UnauthorizedAccessException)
         {

@@ -10,15 +10,14 @@ namespace Gateway.Cli.Accounts;
 /// <summary>Reads and changes users through the API, or in the local gateway's files if it is not running.</summary>
 internal sealed class UserCalls(Invocation run)
 {
-    public Task<List<UserReport>> ListAsync() => AskAsync(
-        () => run.AskAsync<List<UserReport>>($"GET users"),
-        async (users, _) => [.. (await users.ListAsync(run.Stop)).Select(UserReport.Of)]);
+    public Task<List<UserReport>> ListAsync() =>
+        AskAsync(() => run.AskAsync<List<UserReport>>($"GET users"), (users, _) => users.ListAsync(run.Stop));
 
     public async Task<UserReport> GetAsync(string name) => (await ListAsync()).Find(user => UserName.Comparer.Equals(user.Name, name))
         ?? throw OperationException.NotFound("user", UserName.ForLog(name));
 
-    public Task<UserReport> AddAsync(NewUser user) => AskAsync(
-        () => run.AskAsync<UserReport>($"POST users", user), async (users, _) => UserReport.Of(await users.AddAsync(user, run.Stop)));
+    public Task<UserReport> AddAsync(NewUser user) =>
+        AskAsync(() => run.AskAsync<UserReport>($"POST users", user), (users, _) => users.AddAsync(user, run.Stop));
 
     public Task ChangeAsync(string name, UserChange change) =>
         SendAsync(() => run.SendAsync($"PATCH users/{name}", change), (users, _) => users.ChangeAsync(name, change, run.Stop));
@@ -32,14 +31,14 @@ internal sealed class UserCalls(Invocation run)
             .ToDictionary(group => group.Name!, group => group.Gid),
         async (_, control) => Administration.Read(await control.ReadAsync(AdministrationRecord.Key, run.Stop)).Groups);
 
-    private async Task<T> AskAsync<T>(Func<Task<T>> online, Func<UserDirectory, IControlPlane, Task<T>> offline)
+    private async Task<T> AskAsync<T>(Func<Task<T>> online, Func<UserOperations, IControlPlane, Task<T>> offline)
     {
         T answer = default!;
         await SendAsync(async () => answer = await online(), async (users, control) => answer = await offline(users, control));
         return answer;
     }
 
-    private async Task SendAsync(Func<Task> online, Func<UserDirectory, IControlPlane, ValueTask> offline)
+    private async Task SendAsync(Func<Task> online, Func<UserOperations, IControlPlane, Task> offline)
     {
         try
         {

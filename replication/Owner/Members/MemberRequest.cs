@@ -22,22 +22,23 @@ public sealed record MemberRequest
 
     /// <summary>Returns the members after the requested change.</summary>
     /// <returns>Null and the reason when the change is not possible.</returns>
-    internal (VolumeMember[]? Members, string Problem) ApplyTo(VolumeRecord record)
+    internal (VolumeMember[]? Members, MemberRefusal? Refusal) ApplyTo(VolumeRecord record)
     {
         var members = record.Members.ToList();
         if (Leaves.Length != 0 && members.RemoveAll(member => member.NodeId == Leaves) == 0)
-            return (null, $"{Leaves} is not a member");
+            return (null, new($"{Leaves} is not a member", MemberRefusalKind.UnknownNode));
         if (Joins.Length != 0)
         {
-            if (record.Members.Any(member => member.NodeId == Joins)) return (null, $"{Joins} is already a member");
+            if (record.Members.Any(member => member.NodeId == Joins))
+                return (null, new($"{Joins} is already a member", MemberRefusalKind.AlreadyMember));
             members.Add(new VolumeMember(Joins, 0) { Witness = Witness });
         }
 
         if (members.Count is 0 or > QuorumRule.MembersMax)
-            return (null, $"a volume has 1 to {QuorumRule.MembersMax} members");
+            return (null, new($"a volume has 1 to {QuorumRule.MembersMax} members"));
         if (!QuorumRule.HasEnoughData(members.Count, members.Count(member => !member.Witness)))
-            return (null, "too many members would be witnesses to tolerate the loss of data nodes");
+            return (null, new("too many members would be witnesses to tolerate the loss of data nodes"));
 
-        return (members.ToArray(), "");
+        return (members.ToArray(), null);
     }
 }

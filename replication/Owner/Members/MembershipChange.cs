@@ -78,21 +78,25 @@ internal sealed class MembershipChange
     /// <summary>Writes a request to the control record. The loop carries it out.</summary>
     /// <returns>Null when the request is accepted, else the reason why not.</returns>
     /// <exception cref="ControlPlaneException">It is unknown whether the request was written.</exception>
-    public async Task<string?> RequestAsync(MemberRequest request, CancellationToken cancellation)
+    public async Task<MemberRefusal?> RequestAsync(MemberRequest request, CancellationToken cancellation)
     {
         if (request.Joins.Length != 0 && await _site.FindAddressAsync(request.Joins, cancellation) is null)
-            return $"the address of {request.Joins} is unknown: it has not registered yet, and no address was given";
+        {
+            return new(
+                $"the address of {request.Joins} is unknown: it has not registered yet, and no address was given",
+                MemberRefusalKind.UnknownNode);
+        }
 
-        var problem = "";
+        MemberRefusal? refusal = null;
         var known = await ControlRecord.ChangeMembersAsync(
             record =>
             {
-                (var next, problem) = Decide(record, request);
+                (var next, refusal) = Decide(record, request);
                 return next;
             },
             cancellation);
-        if (known is null) return "this gateway no longer owns the volume";
-        if (problem.Length != 0) return problem;
+        if (known is null) return new("this gateway no longer owns the volume", MemberRefusalKind.NotOwner);
+        if (refusal is not null) return refusal;
 
         if (request.BytesPerSecond is { } rate) _work.Heal.BytesPerSecond = rate;
         _wake.Writer.TryWrite(true);
@@ -121,23 +125,23 @@ internal sealed class MembershipChange
         }
     }
 
-    private (VolumeRecord? Next, string Problem) Decide(VolumeRecord record, MemberRequest request)
+    private (VolumeRecord? Next, MemberRefusal? Refusal) Decide(VolumeRecord record, MemberRequest request)
     {
         if (request.Cancels)
         {
-            return record.IsJoint ? (record.Unchanged(), "")
-                : record.WantedMembers is null ? (null, "the members are not being changed")
-                : (record with { WantedMembers = null }, "");
+            return record.IsJoint ? (record.Unchanged(), null)
+                : record.WantedMembers is null ? (null, new MemberRefusal("the members are not being changed"))
+                : (record with { WantedMembers = null }, null);
         }
 
-        if (record.IsJoint || record.WantedMembers is not null) return (null, "the members are already being changed");
+        if (record.IsJoint || record.WantedMembers is not null) return (null, new("the members are already being changed"));
 
-        var (members, problem) = request.ApplyTo(record);
-        if (members is null) return (null, problem);
+        var (members, refusal) = request.ApplyTo(record);
+        if (members is null) return (null, refusal);
 
         // The change waits for a joining node before that counts.
-        if (FindLostMajority(members, request.Joins) is not { } lost) return (record with { WantedMembers = members }, "");
-        return (null, $"{lost}. Bring the missing nodes back, or replace them first");
+        if (FindLostMajority(members, request.Joins) is not { } lost) return (record with { WantedMembers = members }, null);
+        return (null, new($"{lost}. Bring the missing nodes back, or replace them first"));
     }
 
     // Null if enough of the members can commit entries. Otherwise the volume would stop as soon as they count.

@@ -50,12 +50,12 @@ public sealed class GatewayVolumesTests
     [Test]
     public async Task A_volume_is_made_with_the_witness_that_the_settings_name()
     {
-        Assert.That(await _volumes.TryCreateAsync("more", null, default), Is.Null);
+        await _volumes.CreateAsync("more", null, default);
         var made = (await new VolumeRecords(_control.Control).ReadAsync("more", default))!.Record;
         Assert.That(
             made.Members.Select(member => (member.NodeId, member.Witness)),
             Is.EqualTo(new[] { ("n1", false), ("n2", false), ("w1", true) }));
-        Assert.That(await _volumes.TryCreateAsync("other", null, default), Is.Null);
+        await _volumes.CreateAsync("other", null, default);
         Assert.That(_log.CountOf("stays so"), Is.Zero);
     }
 
@@ -78,51 +78,51 @@ public sealed class GatewayVolumesTests
         var typo = await control.CompareAndSetAsync("volumes/more", 0, "[]", default);
         _volumes.Start();
         await Eventually.HoldsAsync(() => _log.CountOf("The record of volume more cannot be read") == 1);
-        Assert.That(await _volumes.TryCreateAsync("other", null, default), Is.Null);
+        await _volumes.CreateAsync("other", null, default);
         await Eventually.HoldsAsync(() => _volumes.Find("other") is not null);
         Assert.That(_volumes.Find("more"), Is.Null);
         Assert.That(await control.DeleteAsync("volumes/more", typo!.Version, default));
-        Assert.That(await _volumes.TryCreateAsync("more", null, default), Is.Null);
+        await _volumes.CreateAsync("more", null, default);
         await Eventually.HoldsAsync(() => _volumes.Find("more") is not null);
     }
 
     [Test]
     public async Task A_volume_that_was_deleted_is_closed_wherever_it_was_open_and_its_name_is_free()
     {
-        Assert.That(await _volumes.TryCreateAsync("files", null, default), Is.Null);
-        Assert.That(await _volumes.TryCreateAsync("more", null, default), Is.Null);
+        await _volumes.CreateAsync("files", null, default);
+        await _volumes.CreateAsync("more", null, default);
         _volumes.Start();
         await Eventually.HoldsAsync(() => _volumes.Find("more") is not null && _volumes.Find("files") is not null);
         var lifecycle = _volumes.Find("more")!;
-        Assert.That(await _volumes.TryDeleteAsync("more", force: false, default), Does.Contain("no gateway serves volume more"));
+        await Assert.ThatAsync(() => _volumes.DeleteAsync("more", force: false, default), Fails.With(ErrorCode.Conflict, "no gateway serves volume more"));
         Assert.That(_volumes.Find("more"), Is.SameAs(lifecycle));
 
         // Deletes the volume like another gateway.
         await Eventually.HoldsAsync(() => Directory.Exists(RowsOf(lifecycle)));
         Assert.That(await new DeletedVolumes(_control.Control).DeleteAsync("more", default), Is.EqualTo(lifecycle.VolumeId));
-        Assert.That(await _volumes.TryCreateAsync("more", null, default), Is.Null);
+        await _volumes.CreateAsync("more", null, default);
         await Eventually.HoldsAsync(() => _volumes.Find("more") is { } found && found != lifecycle);
         Assert.That(_volumes.Find("more")!.VolumeId, Is.Not.EqualTo(lifecycle.VolumeId));
         Assert.That(Directory.Exists(RowsOf(lifecycle)), Is.False);
 
-        Assert.That(await _volumes.TryDeleteAsync("more", force: true, default), Is.Null);
+        await _volumes.DeleteAsync("more", force: true, default);
         Assert.That(_volumes.Find("more"), Is.Null);
         Assert.That(_server.PathsOf("more"), Is.Empty);
-        Assert.That(await _volumes.TryDeleteAsync("more", force: true, default), Does.Contain("no volume 'more'"));
-        Assert.That(await _volumes.TryDeleteAsync("files", force: true, default), Does.Contain("the only volume"));
+        await Assert.ThatAsync(() => _volumes.DeleteAsync("more", force: true, default), Fails.With(ErrorCode.NotFound));
+        await Assert.ThatAsync(() => _volumes.DeleteAsync("files", force: true, default), Fails.With(ErrorCode.Conflict, "the only volume"));
         Assert.That(_volumes.Find("files"), Is.Not.Null);
     }
 
     [Test]
     public async Task A_record_that_is_missing_without_a_deletion_closes_nothing_and_is_not_made_anew()
     {
-        Assert.That(await _volumes.TryCreateAsync("files", null, default), Is.Null);
-        Assert.That(await _volumes.TryCreateAsync("more", null, default), Is.Null);
+        await _volumes.CreateAsync("files", null, default);
+        await _volumes.CreateAsync("more", null, default);
         _volumes.Start();
         await Eventually.HoldsAsync(() => _volumes.Find("more") is not null);
         var value = (await _control.Control.ReadAsync("volumes/more", default))!;
         Assert.That(await _control.Control.DeleteAsync("volumes/more", value.Version, default));
-        Assert.That(await _volumes.TryCreateAsync("other", null, default), Is.Null);
+        await _volumes.CreateAsync("other", null, default);
         await Eventually.HoldsAsync(() => _volumes.Find("other") is not null);
         Assert.That(_volumes.Find("more"), Is.Not.Null);
         Assert.That(await _control.Control.ReadAsync("volumes/more", default), Is.Null);
@@ -131,8 +131,8 @@ public sealed class GatewayVolumesTests
     [Test]
     public async Task What_was_deleted_while_a_gateway_was_down_is_removed_at_its_start()
     {
-        Assert.That(await _volumes.TryCreateAsync("files", null, default), Is.Null);
-        Assert.That(await _volumes.TryCreateAsync("more", null, default), Is.Null);
+        await _volumes.CreateAsync("files", null, default);
+        await _volumes.CreateAsync("more", null, default);
         var deleted = new DeletedVolumes(_control.Control);
         var id = (await deleted.DeleteAsync("more", default))!.Value;
         foreach (var node in Nodes) await deleted.NoteToldAsync(id, node.Node, default);

@@ -42,7 +42,7 @@ public sealed class WaitingVolumesTests
     public async Task A_volume_is_in_the_status_no_longer_than_somebody_waits_to_create_it()
     {
         using var request = new CancellationTokenSource();
-        var creating = _volumes.TryCreateAsync("more", null, request.Token);
+        var creating = _volumes.CreateAsync("more", null, request.Token);
         await Eventually.HoldsAsync(() => WaitsOf("more").Contains("nodes to register", StringComparison.Ordinal));
         await request.CancelAsync();
         await Assert.ThatAsync(() => creating, Throws.InstanceOf<OperationCanceledException>());
@@ -55,7 +55,7 @@ public sealed class WaitingVolumesTests
         _volumes.Start();
         await Eventually.HoldsAsync(() => WaitsOf("files").Length > 0);
         using var request = new CancellationTokenSource();
-        var creating = _volumes.TryCreateAsync("files", null, request.Token);
+        var creating = _volumes.CreateAsync("files", null, request.Token);
         Assert.That(_volumes.Statuses.Count(), Is.EqualTo(1));
         await request.CancelAsync();
         await Assert.ThatAsync(() => creating, Throws.InstanceOf<OperationCanceledException>());
@@ -88,7 +88,7 @@ public sealed class WaitingVolumesTests
         await RecordAsync("b", "n1");
         _volumes.Start();
         await Eventually.HoldsAsync(() => WaitsOf("a").Length > 0);
-        Assert.That(await _volumes.TryDeleteAsync("a", force: true, default), Is.Null);
+        await _volumes.DeleteAsync("a", force: true, default);
         await Eventually.HoldsAsync(() => _volumes.Statuses.All(status => status.Volume != "a"));
 
         await RecordAsync("a", "n1");

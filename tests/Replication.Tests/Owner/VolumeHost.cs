@@ -78,8 +78,8 @@ internal sealed class VolumeHost : IAsyncDisposable
     public Task<bool> CheckpointAsync() => Owned.CheckpointAsync();
 
     /// <inheritdoc cref="OwnedVolume.ChangeMembersAsync"/>
-    public Task<string?> ChangeMembersAsync(MemberRequest request, CancellationToken cancellation) =>
-        Owned.ChangeMembersAsync(request, cancellation);
+    public async Task<string?> ChangeMembersAsync(MemberRequest request, CancellationToken cancellation) =>
+        (await Owned.ChangeMembersAsync(request, cancellation))?.Message;
 
     /// <summary>Ends the background work, hands the volume over, and closes rows and links. Takes at most five seconds.</summary>
     public async Task StopAsync()

@@ -1,9 +1,11 @@
 using System.Text.Json;
 using Gateway.Admin;
+using Gateway.Api.Unversioned;
+using Gateway.Operations;
 using Gateway.Replication.Tests.Store;
 using Gateway.Tests.Users;
 
-namespace Gateway.Tests.Admin;
+namespace Gateway.Tests.Api.Unversioned;
 
 public sealed class SealedUserRequestsTests
 {
@@ -16,14 +18,14 @@ public sealed class SealedUserRequestsTests
     public void Open()
     {
         _control = new ControlDirectory();
-        _requests = new SealedUserRequests(_control.Users(), _seal, _time);
+        _requests = new SealedUserRequests(new UserOperations(_control.Users()), _seal, _time);
     }
 
     [TearDown]
     public void Close() => _control.Dispose();
 
     [Test]
-    public async Task Who_knows_the_secret_changes_users()
+    public async Task A_caller_with_the_secret_changes_users()
     {
         var added = await AskAsync(new UserRequest { Action = UserAction.Add, Name = "ann", Password = "p", Groups = [9] });
         Assert.That(added.Problem, Is.Null);

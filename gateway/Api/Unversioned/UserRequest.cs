@@ -1,9 +1,9 @@
 using System.Text.Json.Serialization;
-using Gateway.Users;
+using Gateway.Admin;
 
-namespace Gateway.Admin;
+namespace Gateway.Api.Unversioned;
 
-/// <summary>What <c>nasgate user</c> asks of a gateway.</summary>
+/// <summary>The request of <c>/api/users</c>. Its JSON is frozen.</summary>
 internal sealed record UserRequest : ITimedRequest
 {
     public required UserAction Action { get; init; }
@@ -39,15 +39,8 @@ internal enum UserAction
 /// <summary>The result: the users concerned, or one line for the administrator.</summary>
 internal sealed record UserAnswer(string? Problem, IReadOnlyList<UserReport> Users);
 
-/// <summary>A user as <c>nasgate user list --json</c> prints it. Scripts rely on the names.</summary>
-internal sealed record UserReport(string Name, uint Uid, uint Gid, IReadOnlyList<uint> Groups, bool Disabled, Role Role = Role.None)
-{
-    public static UserReport Of(UserRecord user) => new(user.Name, user.Uid, user.Gid, user.Groups, user.Disabled, user.Role);
-}
-
 [JsonSerializable(typeof(UserRequest))]
 [JsonSerializable(typeof(UserAnswer))]
-[JsonSerializable(typeof(IReadOnlyList<UserReport>))]
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,

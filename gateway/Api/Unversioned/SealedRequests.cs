@@ -1,9 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Gateway.Admin;
+using Gateway.Replication.Control;
 
-namespace Gateway.Admin;
+namespace Gateway.Api.Unversioned;
 
-/// <summary>A request that expires, so that nobody can record it and use it later.</summary>
+/// <summary>A request that expires, so that it cannot be replayed later.</summary>
 internal interface ITimedRequest
 {
     /// <summary>Seconds since 1970.</summary>
@@ -17,7 +19,7 @@ internal sealed class SealedRequests<TRequest, TAnswer>(
     AdminSeal seal, byte[] context, TimeProvider time, JsonTypeInfo<TRequest> requestType, JsonTypeInfo<TAnswer> answerType)
     where TRequest : class, ITimedRequest
 {
-    /// <summary>Longer than a request takes, and too short for anybody to find a use for a recorded one.</summary>
+    /// <summary>Longer than a request takes, and short enough that a recorded one is of little use.</summary>
     private static readonly TimeSpan Validity = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
@@ -26,7 +28,8 @@ internal sealed class SealedRequests<TRequest, TAnswer>(
     private readonly Dictionary<string, DateTimeOffset> _done = [];
 
     /// <summary>Returns the sealed answer, or null if the request must not be answered.</summary>
-    public async Task<byte[]?> AnswerAsync(byte[] message, Func<TRequest, Task<TAnswer>> answer)
+    /// <param name="refuse">Creates the answer from the message of a failed operation. These routes have no error codes.</param>
+    public async Task<byte[]?> AnswerAsync(byte[] message, Func<TRequest, Task<TAnswer>> run, Func<string, TAnswer> refuse)
     {
         if (!seal.TryOpen(message, context, out var text)) return null;
 
@@ -42,7 +45,17 @@ internal sealed class SealedRequests<TRequest, TAnswer>(
 
         if (request is null || !TryBegin(request, Convert.ToHexString(message.AsSpan(0, AdminSeal.NonceBytes)))) return null;
 
-        return seal.Seal(JsonSerializer.SerializeToUtf8Bytes(await answer(request), answerType), message);
+        TAnswer answer;
+        try
+        {
+            answer = await run(request);
+        }
+        catch (Exception error) when (error is OperationException or ControlPlaneException or StartException)
+        {
+            answer = refuse(error.Message);
+        }
+
+        return seal.Seal(JsonSerializer.SerializeToUtf8Bytes(answer, answerType), message);
     }
 
     private bool TryBegin(TRequest request, string nonce)

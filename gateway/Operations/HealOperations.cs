@@ -9,14 +9,14 @@ using Gateway.Replication.Slices;
 namespace Gateway.Operations;
 
 /// <summary>Reports the owed slices of nodes by file, and copies them at once if asked to.</summary>
-internal sealed class HealAnswers(GatewayVolumes volumes, FileServer server)
+internal sealed class HealOperations(GatewayVolumes volumes, FileServer server)
 {
     /// <param name="path">A file or directory; null for all volumes that this gateway owns.</param>
     /// <param name="now">First copies the owed slices at full speed, until no more can be copied.</param>
-    /// <param name="cancellation">The caller has gone. The remaining slices are copied at the usual rate.</param>
-    /// <returns>Null if there is nothing at the path.</returns>
-    /// <exception cref="StartException">Another gateway owns the volume.</exception>
-    public async Task<HealReport?> AnswerAsync(string? path, bool now, CancellationToken cancellation)
+    /// <param name="cancellation">Cancelled when the caller disconnects. The remaining slices are copied at the usual rate.</param>
+    /// <returns>Null if the path does not exist.</returns>
+    /// <exception cref="OperationException">Another gateway owns the volume.</exception>
+    public async Task<HealReport?> RunAsync(string? path, bool now, CancellationToken cancellation)
     {
         if (path is null)
         {
@@ -24,7 +24,7 @@ internal sealed class HealAnswers(GatewayVolumes volumes, FileServer server)
             foreach (var (name, lifecycle) in volumes.Lifecycles)
             {
                 if (lifecycle.Owned is { } each && server.Find(name) is { } tree)
-                    reports.Add(await AnswerAsync(name, each, tree, [], null, now, cancellation));
+                    reports.Add(await RunAsync(name, each, tree, [], null, now, cancellation));
             }
 
             return reports.Count > 0 ? HealReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
@@ -33,16 +33,16 @@ internal sealed class HealAnswers(GatewayVolumes volumes, FileServer server)
         if (await OwnedPath.FindAsync(volumes, server, path, cancellation) is not var (volume, owned, files, names, collected)) return null;
 
         var only = collected.Slices.Select(slice => slice.Id).ToHashSet();
-        return await AnswerAsync(volume, owned, files, names, only, now, cancellation);
+        return await RunAsync(volume, owned, files, names, only, now, cancellation);
     }
 
-    /// <exception cref="StartException">Another gateway owns the volume.</exception>
-    public Task<HealReport> AnswerForVolumeAsync(string volume, bool now, CancellationToken cancellation) =>
+    /// <exception cref="OperationException">Another gateway owns the volume.</exception>
+    public Task<HealReport> RunForVolumeAsync(string volume, bool now, CancellationToken cancellation) =>
         volumes.Find(volume)?.Owned is { } owned && server.Find(volume) is { } tree
-            ? AnswerAsync(volume, owned, tree, [], null, now, cancellation)
+            ? RunAsync(volume, owned, tree, [], null, now, cancellation)
             : throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
 
-    private static async Task<HealReport> AnswerAsync(
+    private static async Task<HealReport> RunAsync(
         string volume, OwnedVolume owned, FileTree tree, IReadOnlyList<byte[]> names, HashSet<SliceId>? only, bool now,
         CancellationToken cancellation)
     {

@@ -1,8 +1,9 @@
 using System.Text.Json.Serialization;
+using Gateway.Admin;
 
-namespace Gateway.Admin;
+namespace Gateway.Api.Unversioned;
 
-/// <summary>What <c>nasgate volume</c> and <c>nasgate drill</c> ask of a gateway.</summary>
+/// <summary>The request of <c>/api/volumes</c>. Its JSON is frozen, and old clients reject a response with an unknown field.</summary>
 internal sealed record VolumeRequest : ITimedRequest
 {
     /// <summary>The context that requests of this kind are sealed with.</summary>
@@ -23,7 +24,7 @@ internal sealed record VolumeRequest : ITimedRequest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Force { get; init; }
 
-    /// <summary>How long the past is to be kept; null not to keep it.</summary>
+    /// <summary>The retention of history; null to disable it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? HistorySeconds { get; init; }
 
@@ -39,18 +40,18 @@ internal sealed record VolumeRequest : ITimedRequest
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Snapshot { get; init; }
 
-    /// <summary>Which snapshots are taken by themselves; null to leave that as it is.</summary>
+    /// <summary>The new schedule of snapshots; null to keep the current one.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScheduleReport? Schedule { get; init; }
 
     public long IssuedAt { get; init; }
 }
 
-/// <summary>Files that are to be as they were.</summary>
+/// <summary>What to restore.</summary>
 /// <param name="Path">From the root of the volume.</param>
 /// <param name="At">The time, in seconds since 1970; null if it is that of <paramref name="Snapshot"/>.</param>
 /// <param name="Snapshot">The name of a snapshot.</param>
-/// <param name="To">Where they are put beside the present ones; null to replace what has the path now.</param>
+/// <param name="To">The path of a copy; null to restore in place.</param>
 internal sealed record RestoreRequest(string Path, long? At, string? Snapshot, string? To);
 
 internal enum VolumeAction
@@ -68,22 +69,22 @@ internal enum VolumeAction
     /// </summary>
     Abandon,
 
-    /// <summary>Keep the past of the volume for some time, or not at all. This gateway must be the owner.</summary>
+    /// <summary>Enable or disable history. This gateway must be the owner.</summary>
     KeepHistory,
 
-    /// <summary>Make files of the past present files again. This gateway must be the owner.</summary>
+    /// <summary>Restore earlier versions. This gateway must be the owner.</summary>
     Restore,
 
-    /// <summary>Keep what the files are now under a name. This gateway must be the owner.</summary>
+    /// <summary>Take a snapshot. This gateway must be the owner.</summary>
     TakeSnapshot,
 
     DeleteSnapshot,
     ListSnapshots,
 
-    /// <summary>Answer which snapshots are taken by themselves, or change it.</summary>
+    /// <summary>Return or change the schedule of snapshots.</summary>
     ScheduleSnapshots,
 
-    /// <summary>Answer what was deleted in a directory.</summary>
+    /// <summary>List the deleted files of a directory.</summary>
     ListDeleted,
 }
 
@@ -91,7 +92,7 @@ internal enum VolumeAction
 /// <param name="Problem">One line for the administrator; null for success.</param>
 internal sealed record VolumeAnswer(string? Problem)
 {
-    /// <summary>What a restore did; null of any other request.</summary>
+    /// <summary>What a restore did; null for any other request.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RestoreAnswer? Restored { get; init; }
 
@@ -106,25 +107,14 @@ internal sealed record VolumeAnswer(string? Problem)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ScheduleReport? Schedule { get; init; }
 
-    /// <summary>What was deleted, the last first; null if the request did not ask for that.</summary>
+    /// <summary>What was deleted, newest first; null if the request did not ask for that.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<DeletedReport>? Deleted { get; init; }
 }
 
-/// <summary>A file or directory that was deleted.</summary>
-/// <param name="At">When. Restored at this time, it is as it last was.</param>
-internal sealed record DeletedReport(string Name, bool IsDirectory, long Size, DateTimeOffset At);
-
-/// <summary>A snapshot.</summary>
-/// <param name="Bytes">What would be free without it, once the history does not reach back to it.</param>
-internal sealed record SnapshotReport(string Name, DateTimeOffset Made, long Bytes);
-
-/// <summary>How many snapshots of each kind are kept.</summary>
-internal sealed record ScheduleReport(ushort Hourly, ushort Daily, ushort Weekly, ushort Monthly);
-
 /// <summary>What a restore did.</summary>
 /// <param name="At">The time of what was restored, in seconds since 1970.</param>
-/// <param name="Undo">The time at which the past shows what was replaced, in seconds since 1970.</param>
+/// <param name="Undo">The point in time that has the replaced versions, in seconds since 1970.</param>
 internal sealed record RestoreAnswer(long Files, long At, long Undo);
 
 [JsonSerializable(typeof(VolumeRequest))]

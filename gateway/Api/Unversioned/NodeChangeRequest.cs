@@ -1,8 +1,8 @@
 using System.Text.Json.Serialization;
 
-namespace Gateway.Admin;
+namespace Gateway.Api.Unversioned;
 
-/// <summary>What <c>nasgate node add | replace | remove | cancel</c> asks of a gateway.</summary>
+/// <summary>The request of <c>/api/nodes</c>. Its JSON is frozen.</summary>
 internal sealed record NodeChangeRequest : ITimedRequest
 {
     /// <summary>The context that requests of this kind are sealed with.</summary>
@@ -25,7 +25,7 @@ internal sealed record NodeChangeRequest : ITimedRequest
     /// <summary>Cancels the change that is in progress.</summary>
     public bool Cancels { get; init; }
 
-    /// <summary>Heal may copy so many bytes per second; null to keep the present rate.</summary>
+    /// <summary>The rate limit of heal; null to keep the current one.</summary>
     public long? BytesPerSecond { get; init; }
 
     public long IssuedAt { get; init; }

@@ -1,0 +1,9 @@
+using Gateway.Users;
+
+namespace Gateway.Admin;
+
+/// <summary>A user as <c>nasgate user list --json</c> prints it. Scripts rely on the names.</summary>
+internal sealed record UserReport(string Name, uint Uid, uint Gid, IReadOnlyList<uint> Groups, bool Disabled, Role Role = Role.None)
+{
+    public static UserReport Of(UserRecord user) => new(user.Name, user.Uid, user.Gid, user.Groups, user.Disabled, user.Role);
+}

@@ -1,0 +1,50 @@
+using Gateway.Cluster;
+using Gateway.Hosting;
+using Gateway.Replication.Owner.Members;
+using Gateway.Sockets;
+
+namespace Gateway.Operations;
+
+/// <summary>Changes the members of the volumes that this gateway owns.</summary>
+/// <param name="registry">Stores the addresses of nodes.</param>
+internal sealed class NodeOperations(NodeRegistry registry, GatewayVolumes volumes)
+{
+    /// <summary>Starts or cancels a change. It continues in the background, and the status of the volume shows its progress.</summary>
+    public async Task ChangeAsync(string volume, MemberChange change, CancellationToken cancellation)
+    {
+        var lifecycle = await volumes.RequireAsync(volume, cancellation);
+        var owned = lifecycle.Owned ?? throw OtherOwner.Of(volume, lifecycle.Status);
+        if (await owned.ChangeMembersAsync(await PrepareAsync(change, cancellation), cancellation) is { } refusal)
+            throw new OperationException(CodeOf(refusal.Kind), refusal.Message);
+    }
+
+    /// <summary>Registers the address of the joining node, and looks up its role.</summary>
+    internal async Task<MemberRequest> PrepareAsync(MemberChange change, CancellationToken cancellation)
+    {
+        if (change.Address is not null)
+        {
+            if (!HostPort.TryParse(change.Address, out var address))
+                throw OperationException.Invalid($"'{change.Address}' is not a valid address");
+            await registry.RegisterAsync(change.Joins, address, witness: null, cancellation);
+        }
+
+        // A node that was started as a witness has no space for content.
+        var joins = change.Joins.Length > 0 ? await registry.FindAsync(change.Joins, cancellation) : null;
+        return new MemberRequest
+        {
+            Joins = change.Joins,
+            Witness = change.Witness || joins is { Witness: true },
+            Leaves = change.Leaves,
+            Cancels = change.Cancels,
+            BytesPerSecond = change.BytesPerSecond,
+        };
+    }
+
+    private static ErrorCode CodeOf(MemberRefusalKind kind) => kind switch
+    {
+        MemberRefusalKind.UnknownNode => ErrorCode.NotFound,
+        MemberRefusalKind.AlreadyMember => ErrorCode.AlreadyExists,
+        MemberRefusalKind.NotOwner => ErrorCode.Unavailable,
+        _ => ErrorCode.Conflict,
+    };
+}

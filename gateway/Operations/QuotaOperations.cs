@@ -1,0 +1,79 @@
+using System.Runtime.CompilerServices;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Quotas;
+using Gateway.FileSystem.Tables;
+using Gateway.Hosting;
+using Gateway.Users;
+
+namespace Gateway.Operations;
+
+/// <summary>Manages the quotas of volumes that this gateway serves.</summary>
+internal sealed class QuotaOperations(GatewayParts gateway)
+{
+    /// <summary>Changes to a volume's quotas are serialised, so that a partial change does not undo a concurrent one.</summary>
+    private readonly ConditionalWeakTable<QuotaTable, SemaphoreSlim> _turns = [];
+
+    /// <summary>The quotas, and the usage of all users and groups.</summary>
+    public async Task<QuotaList> ListAsync(string volume, CancellationToken cancellation)
+    {
+        var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
+        var isCounting = tree.Quotas.IsCounting;
+        var quotas = tree.Quotas.List(UserList.UsersMax).Select(one => new QuotaReport(
+            one.Id.Kind, gateway.NameOf(one.Id, tree), long.CreateSaturating(one.Account.Bytes.Used), (long)one.Account.Files.Used,
+            one.Account.Limits, one.Account.GraceEnds));
+        var waiting = tree.Quotas.ListWaiting()
+            .Select(one => new QuotaReport(QuotaKind.Directory, one.Path, 0, 0, one.Limits, null, IsMissing: true));
+
+        // A removed directory keeps its account while it is open.
+        return new QuotaList([.. quotas.Where(quota => InodePath.IsWhole(quota.Name)), .. waiting], isCounting);
+    }
+
+    public async Task<QuotaChanged> SetAsync(string volume, QuotaTarget target, QuotaChange change, CancellationToken cancellation)
+    {
+        var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
+        var account = await target.ResolveAsync(gateway, tree, cancellation);
+        var turn = _turns.GetValue(tree.Quotas, _ => new SemaphoreSlim(1));
+        await turn.WaitAsync(cancellation);
+        try
+        {
+            var before = tree.Quotas.Get(account).Limits;
+            var limits = change.ApplyTo(before);
+            RequireUpgradedGateways();
+            RequireSet(await tree.Quotas.SetAsync(account, limits), target);
+            return new QuotaChanged(limits, before);
+        }
+        finally
+        {
+            turn.Release();
+        }
+    }
+
+    /// <summary>Removes all limits. It is not an error if there are none.</summary>
+    public async Task RemoveAsync(string volume, QuotaTarget target, CancellationToken cancellation)
+    {
+        var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
+        var path = "/" + string.Join('/', target.Name.Split('/', StringSplitOptions.RemoveEmptyEntries));
+        if (target.Kind == QuotaKind.Directory && tree.Quotas.ListWaiting().Exists(one => one.Path == path))
+            FileErrors.Require(await tree.Quotas.RemoveWaitingAsync(path), path);
+        else await SetAsync(volume, target, QuotaChange.To(default), cancellation);
+    }
+
+    private static void RequireSet(FileStatus status, QuotaTarget target)
+    {
+        if (status == FileStatus.TooManyLinks)
+        {
+            throw new OperationException(
+                ErrorCode.LimitExceeded,
+                $"at most {QuotaTable.DirectoriesMax} directories can have a quota, nested at most {QuotaDirectories.DepthMax} deep");
+        }
+
+        FileErrors.Require(status, target.Name);
+    }
+
+    // The first quota changes the format of the rows.
+    private void RequireUpgradedGateways()
+    {
+        if (gateway.Gateways.Others.FirstOrDefault(other => other is { GoneSince: null, Record.KnowsQuotas: false }) is { } older)
+            throw OperationException.Conflict($"gateway {older.Name} runs a version without quotas", "upgrade it first");
+    }
+}

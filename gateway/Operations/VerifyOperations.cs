@@ -1,0 +1,58 @@
+using Gateway.Admin;
+using Gateway.Hosting;
+using Gateway.Replication.Owner.Upkeep;
+
+namespace Gateway.Operations;
+
+/// <summary>Compares the replicas of files and volumes.</summary>
+internal sealed class VerifyOperations(GatewayVolumes volumes, FileServer server)
+{
+    /// <param name="path">A file or directory; null for all volumes that this gateway owns.</param>
+    /// <returns>Null if the path does not exist.</returns>
+    /// <exception cref="OperationException">Another gateway owns the volume.</exception>
+    public async Task<VerifyReport?> RunAsync(string? path, CancellationToken cancellation)
+    {
+        if (path is not null) return await RunForPathAsync(path, cancellation);
+
+        var reports = new List<VerifyReport>();
+        foreach (var (volume, lifecycle) in volumes.Lifecycles)
+        {
+            if (lifecycle.Owned is not null) reports.Add(await RunForVolumeAsync(volume, cancellation));
+        }
+
+        return reports.Count > 0 ? VerifyReport.Sum(reports) : throw OtherOwner.Of(volumes.Statuses);
+    }
+
+    /// <exception cref="OperationException">Another gateway owns the volume.</exception>
+    public async Task<VerifyReport> RunForVolumeAsync(string volume, CancellationToken cancellation)
+    {
+        var owned = volumes.Find(volume)?.Owned ?? throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
+        var report = Report(await owned.VerifyAsync(null, cancellation));
+        var miscounts = (server.Find(volume)?.Quotas.Verify(cancellation) ?? [])
+            .ConvertAll(problem => new DifferenceReport("", $"quotas of {volume}", problem));
+        return report with { Clean = report.Clean && miscounts.Count == 0, Differences = [.. report.Differences, .. miscounts] };
+    }
+
+    private async Task<VerifyReport?> RunForPathAsync(string path, CancellationToken cancellation)
+    {
+        if (await OwnedPath.FindAsync(volumes, server, path, cancellation) is not var (_, owned, tree, _, collected)) return null;
+
+        var digest = collected.Content is { } content ? await tree.Slices.DigestAsync(content, cancellation) : null;
+        var result = await owned.VerifyAsync(collected.Slices, collected.Rows, cancellation);
+        return Report(result) with
+        {
+            FilesChecked = collected.Inodes.Count,
+            File = collected.Content is null ? null : FileReport.Of(collected.Content, digest, result, owned.Status.Nodes),
+        };
+    }
+
+    private static VerifyReport Report(VerifyResult result) => new()
+    {
+        Clean = result.Clean,
+        SlicesChecked = result.SlicesChecked,
+        SlicesSpilled = result.SlicesSpilled,
+        EntriesChecked = result.EntriesChecked,
+        BytesRead = result.BytesRead,
+        Differences = [.. result.Differences.Select(found => new DifferenceReport(found.Node, found.What, found.Problem))],
+    };
+}

@@ -1,0 +1,37 @@
+using Gateway.Hosting;
+using Gateway.Replication.Standby;
+
+namespace Gateway.Operations;
+
+/// <summary>Creates and deletes volumes, and moves them between gateways.</summary>
+internal sealed class VolumeOperations(GatewayVolumes volumes)
+{
+    /// <inheritdoc cref="GatewayVolumes.CreateAsync"/>
+    public Task AddAsync(string volume, uint? owner, CancellationToken cancellation) => volumes.CreateAsync(volume, owner, cancellation);
+
+    /// <inheritdoc cref="GatewayVolumes.DeleteAsync"/>
+    public Task RemoveAsync(string volume, bool force, CancellationToken cancellation) => volumes.DeleteAsync(volume, force, cancellation);
+
+    /// <summary>Hands the volume over to a standby, and waits until that gateway serves it.</summary>
+    public async Task MoveAsync(string volume, string gateway, CancellationToken cancellation)
+    {
+        var outcome = await (await volumes.RequireAsync(volume, cancellation)).MoveAsync(gateway, cancellation);
+        if (outcome == MoveOutcome.Moved) return;
+
+        throw outcome switch
+        {
+            MoveOutcome.NotThere => new OperationException(ErrorCode.NotFound, $"volume {volume} has no standby gateway '{gateway}'"),
+            MoveOutcome.NotReady => OperationException.Conflict($"gateway {gateway} has not caught up with volume {volume} yet"),
+            MoveOutcome.Overtaken => OperationException.Conflict("a later request to move the volume has replaced this one"),
+            _ => new OperationException(
+                ErrorCode.Unavailable, $"gateway {gateway} did not take over volume {volume} in time; the owner keeps serving it"),
+        };
+    }
+
+    /// <summary>Drops the volume as if this gateway had crashed: nothing is flushed, released or announced.</summary>
+    public async Task AbandonAsync(string volume, CancellationToken cancellation)
+    {
+        if (!(await volumes.RequireAsync(volume, cancellation)).TryAbandon())
+            throw OperationException.Conflict($"this gateway does not own the volume {volume}");
+    }
+}
