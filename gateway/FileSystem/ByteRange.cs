@@ -8,5 +8,5 @@ public readonly record struct ByteRange(long Start, long Length)
 
 /// <param name="Status">Ok, Stale, Unavailable, or InvalidArgument for an inode without content.</param>
 /// <param name="Ranges">Sorted, and never adjacent.</param>
-/// <param name="IsCut">There are more ranges than were requested.</param>
-public readonly record struct AllocatedRangesResult(FileStatus Status, IReadOnlyList<ByteRange> Ranges, bool IsCut);
+/// <param name="IsTruncated">There are more ranges than were requested.</param>
+public readonly record struct AllocatedRangesResult(FileStatus Status, IReadOnlyList<ByteRange> Ranges, bool IsTruncated);

@@ -33,7 +33,7 @@ public readonly struct Caller(uint uid, uint gid, ReadOnlyMemory<uint> groups = 
     internal bool KeepsDeclared => Through is { KeepsChangeTime: true };
 
     /// <summary>Bypasses all permission checks.</summary>
-    internal bool IsUnbound => IsRoot || IsTrusted;
+    internal bool BypassesChecks => IsRoot || IsTrusted;
 
     public static Caller Root => new(0, 0);
 

@@ -25,7 +25,7 @@ public sealed record FileTreeOptions
     public int SliceWritesMax { get; init; } = 8;
 
     /// <summary>A write waits this long for space in the write-back buffer before it fails as unavailable.</summary>
-    public TimeSpan WriteBackPatience { get; init; } = TimeSpan.FromSeconds(20);
+    public TimeSpan WriteBackTimeout { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Uncommitted writes are flushed after this time.</summary>
     public TimeSpan WriteBackIdle { get; init; } = TimeSpan.FromSeconds(5);

@@ -13,7 +13,7 @@ public sealed record OpenTableOptions
     public int PersistentOpensOfUserMax { get; init; } = 1 << 14;
 
     /// <summary>The time that a client has to acknowledge a break before its caching is revoked (MS-SMB2 3.3.2.1).</summary>
-    public TimeSpan BreakPatience { get; init; } = TimeSpan.FromSeconds(35);
+    public TimeSpan BreakTimeout { get; init; } = TimeSpan.FromSeconds(35);
 
     /// <summary>The delay until clients with opens see the time of an open's first write.</summary>
     public TimeSpan WriteTimeDelay { get; init; } = TimeSpan.FromSeconds(2);

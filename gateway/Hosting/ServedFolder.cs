@@ -19,7 +19,7 @@ internal sealed record ServedFolder(string Kind, string Name, string Volume, str
         var root = await RootWalk.FindAsync(tree, PathNames.Split(Directory), cancellation);
         return root.Status switch
         {
-            FileStatus.Ok => Kind == Share && RootWalk.IsMadeUp(root.Tree) ? "is not a single snapshot" : null,
+            FileStatus.Ok => Kind == Share && RootWalk.IsVirtual(root.Tree) ? "is not a single snapshot" : null,
             FileStatus.Unavailable => null,
             FileStatus.NotDirectory => "is a file or a symbolic link, or lies below one",
             _ => "does not exist",

@@ -51,7 +51,7 @@ internal sealed class HistoryCommands(Verbs verbs)
 
         var history = (await run.AskAsync<VolumeReport>($"GET volumes/{run.Volume}")).History;
         TimeSpan? before = history is null ? null : TimeSpan.FromSeconds(history.WindowSeconds);
-        var kept = run.Get(_keep) ?? before ?? TreeHistory.UsualWindow;
+        var kept = run.Get(_keep) ?? before ?? TreeHistory.DefaultWindow;
         var (window, text) = (new Window((long)kept.TotalSeconds), DurationText.Format(kept));
         await run.SendAsync($"PUT volumes/{run.Volume}/history", window);
         string[] removed = before > kept ? [$"removed: history between {text} and {DurationText.Format(before.Value)} ago"] : [];

@@ -16,12 +16,13 @@ internal class InodeAccess(SidMap sids)
     /// <summary>True when all of the wanted rwx bits are granted. Root may execute a file that has at least one execute bit.</summary>
     public virtual bool Allows(IRowReader rows, ulong number, in Inode inode, in Caller caller, uint wanted)
     {
-        if (!caller.IsUnbound && (inode.Flags & InodeFlags.HasPosixLists) != 0)
-            return PosixListRows.Allows(rows, number, inode, caller, wanted);
+        if (!caller.BypassesChecks && (inode.Flags & InodeFlags.HasPosixAcls) != 0)
+            return PosixAclRows.Allows(rows, number, inode, caller, wanted);
 
         // Permission bits never grant more than the descriptor. If they allow the access, the descriptor need not be read.
         if (AllowsByMode(inode, caller, wanted)) return true;
-        return !caller.IsUnbound && HasDescriptor(inode) && (ModeMapping.Bits(Granted(rows, number, inode, caller)) & wanted) == wanted;
+        return !caller.BypassesChecks && HasDescriptor(inode)
+            && (ModeMapping.Bits(Granted(rows, number, inode, caller)) & wanted) == wanted;
     }
 
     /// <summary>
@@ -116,7 +117,7 @@ internal class InodeAccess(SidMap sids)
         if (!HasDescriptor(inode))
         {
             var isSticky = (inode.Mode & Permissions.Sticky) != 0;
-            return PosixMapping.ToDescriptor(ListsOf(rows, number, inode), inode.Uid, inode.Gid, isSticky, inode.IsDirectory, sids);
+            return PosixMapping.ToDescriptor(AclsOf(rows, number, inode), inode.Uid, inode.Gid, isSticky, inode.IsDirectory, sids);
         }
 
         return SecurityDescriptor.TryParse(DescriptorRows.Get(rows, number), out var descriptor)
@@ -125,19 +126,19 @@ internal class InodeAccess(SidMap sids)
     }
 
     /// <summary>The stored POSIX ACLs of an inode, or ones derived from its descriptor or permission bits.</summary>
-    public PosixLists ListsOf(IRowReader rows, ulong number, in Inode inode)
+    public PosixAcls AclsOf(IRowReader rows, ulong number, in Inode inode)
     {
-        if ((inode.Flags & InodeFlags.HasPosixLists) != 0) return PosixListRows.Get(rows, number);
+        if ((inode.Flags & InodeFlags.HasPosixAcls) != 0) return PosixAclRows.Get(rows, number);
         return HasDescriptor(inode)
-            ? PosixMapping.ToLists(DescriptorOf(rows, number, inode), inode.Uid, inode.Gid, inode.Mode, sids)
-            : new PosixLists(PosixList.OfMode(inode.Mode), null);
+            ? PosixMapping.ToAcls(DescriptorOf(rows, number, inode), inode.Uid, inode.Gid, inode.Mode, sids)
+            : new PosixAcls(PosixAcl.OfMode(inode.Mode), null);
     }
 
     /// <summary>The default ACL for new inodes in a directory. Null when they get permission bits only.</summary>
-    public PosixList? DefaultOf(IRowReader rows, ulong number, in Inode directory) =>
-        (directory.Flags & (InodeFlags.HasPosixLists | InodeFlags.HasDescriptor)) == 0 ? null : ListsOf(rows, number, directory).Default;
+    public PosixAcl? DefaultOf(IRowReader rows, ulong number, in Inode directory) =>
+        (directory.Flags & (InodeFlags.HasPosixAcls | InodeFlags.HasDescriptor)) == 0 ? null : AclsOf(rows, number, directory).Default;
 
-    public static bool IsOwner(in Inode inode, in Caller caller) => caller.IsUnbound || caller.Uid == inode.Uid;
+    public static bool IsOwner(in Inode inode, in Caller caller) => caller.BypassesChecks || caller.Uid == inode.Uid;
 
     /// <summary>True when all the wanted rwx bits are granted. Root needs one execute bit to execute a file.</summary>
     private static bool AllowsByMode(in Inode inode, in Caller caller, uint wanted)

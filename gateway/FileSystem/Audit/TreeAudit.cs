@@ -37,10 +37,10 @@ internal sealed class TreeAudit(IVolumeStore store, AuditListener? listener, Tim
     /// <summary>Sequencer only. A directory was renamed.</summary>
     public void ForgetPaths() => _directories.Clear();
 
-    public void Tell(in AuditEvent audited) => listener?.OnAudit(audited);
+    public void Report(in AuditEvent audited) => listener?.OnAudit(audited);
 
     /// <summary>Reports a read or a write, unless the same one was reported recently.</summary>
-    public void TellUse(AuditAction kind, InodeId inode, in Caller caller, FileStatus status)
+    public void ReportUse(AuditAction kind, InodeId inode, in Caller caller, FileStatus status)
     {
         if (listener is null || (kind == AuditAction.Read && !listener.WantsReads) || !Counts(status)) return;
 
@@ -56,7 +56,7 @@ internal sealed class TreeAudit(IVolumeStore store, AuditListener? listener, Tim
     }
 
     /// <summary>Reports a denied open as the operation that it was intended for.</summary>
-    public void TellDenied(AuditAction kind, InodeId root, IReadOnlyList<ReadOnlyMemory<byte>> names, in Caller caller)
+    public void ReportDenied(AuditAction kind, InodeId root, IReadOnlyList<ReadOnlyMemory<byte>> names, in Caller caller)
     {
         if (listener is null || (kind == AuditAction.Read && !listener.WantsReads)) return;
 

@@ -36,7 +36,7 @@ internal sealed class WriteBudget(long bytesMax, TimeProvider clock)
     }
 
     /// <summary>True when the bytes were granted; false when they did not become free in time.</summary>
-    public async ValueTask<bool> TakeAsync(long bytes, TimeSpan patience, CancellationToken cancellation)
+    public async ValueTask<bool> TakeAsync(long bytes, TimeSpan timeout, CancellationToken cancellation)
     {
         var waiter = new Waiter(bytes);
         lock (_sync)
@@ -53,7 +53,7 @@ internal sealed class WriteBudget(long bytesMax, TimeProvider clock)
 
         try
         {
-            await waiter.Granted.Task.WaitAsync(patience, clock, cancellation);
+            await waiter.Granted.Task.WaitAsync(timeout, clock, cancellation);
             return true;
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)

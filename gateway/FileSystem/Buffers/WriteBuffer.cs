@@ -59,7 +59,7 @@ internal sealed class WriteBuffer(byte[] bytes, int capacity)
         return wanted <= MediumBytes && length <= MediumBytes / 4 ? MediumBytes : LargeBytes;
     }
 
-    public bool HasRoom(int length) => !IsSealed && Filled + length <= capacity && !Fragments.IsFull;
+    public bool HasSpace(int length) => !IsSealed && Filled + length <= capacity && !Fragments.IsFull;
 
     public void Append(long offset, in System.Buffers.ReadOnlySequence<byte> data)
     {

@@ -27,7 +27,7 @@ internal sealed class ConvertMutation(VolumeContext volume, Caller caller, Inode
         if (status == FileStatus.Ok)
         {
             Convert(context, ref inode);
-            TellChange(context, id, inode, ChangedParts.Attributes | ChangedParts.Size);
+            NotifyChange(context, id, inode, ChangedParts.Attributes | ChangedParts.Size);
         }
 
         return new ChangeResult

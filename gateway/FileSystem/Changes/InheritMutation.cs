@@ -21,13 +21,13 @@ internal sealed class InheritMutation(VolumeContext volume, Caller caller, Inode
         if (!Volume.Quotas.Allows(context, to, to with { Uid = from.Uid, Gid = from.Gid })) return FileStatus.QuotaExceeded;
 
         // New content must not run with the set-id privileges of the old content.
-        to.Mode = (ushort)(from.Mode & PosixList.ModeBits);
+        to.Mode = (ushort)(from.Mode & PosixAcl.ModeBits);
         (to.Uid, to.Gid, to.BirthTime, to.Dos) = (from.Uid, from.Gid, from.BirthTime, from.Dos | DosAttributes.Archive);
         DescriptorRows.Delete(context, successor.Number, ref to);
         if ((from.Flags & InodeFlags.HasDescriptor) != 0)
             DescriptorRows.Put(context, successor.Number, ref to, DescriptorRows.Get(context, old.Number));
-        if ((from.Flags & InodeFlags.HasPosixLists) != 0)
-            PosixListRows.Put(context, successor.Number, ref to, PosixListRows.Get(context, old.Number));
+        if ((from.Flags & InodeFlags.HasPosixAcls) != 0)
+            PosixAclRows.Put(context, successor.Number, ref to, PosixAclRows.Get(context, old.Number));
         AttributeRows.Put(context, successor.Number, ref to, AttributeRows.Get(context, old.Number));
         to.Touch(context.ClockNanoseconds);
         InodeRows.Put(context, successor.Number, to);

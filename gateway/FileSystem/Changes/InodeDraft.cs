@@ -12,7 +12,7 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
     private const ushort LinkMode = 0x1FF;
 
     /// <summary>The directory's default ACL; null when the directory has none, or the inode does not inherit it.</summary>
-    private PosixList? _inherited;
+    private PosixAcl? _inherited;
 
     public InodeType Type => type;
 
@@ -75,7 +75,7 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
         AttributeRows.Put(context, number, ref inode, ExtendedAttributes);
         if (Descriptor is not null) DescriptorRows.Put(context, number, ref inode, Descriptor);
         if (_inherited is not null)
-            PosixListRows.Put(context, number, ref inode, PosixLists.OfChild(_inherited, inode.Mode, type == InodeType.Directory));
+            PosixAclRows.Put(context, number, ref inode, PosixAcls.OfChild(_inherited, inode.Mode, type == InodeType.Directory));
         InodeRows.Put(context, number, inode);
         if (type != InodeType.SymbolicLink) return;
 
@@ -90,7 +90,7 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
         var mode = (ushort)((changes.Mode ?? ModeDefault(parent)) & Permissions.All);
 
         // Only bits that the default ACL grants too (acl(5), object creation).
-        if (_inherited is not null) mode = (ushort)(mode & (_inherited.Mode | (Permissions.All & ~PosixList.ModeBits)));
+        if (_inherited is not null) mode = (ushort)(mode & (_inherited.Mode | (Permissions.All & ~PosixAcl.ModeBits)));
         if (type == InodeType.Directory)
             return (ushort)(mode | (parent.Mode & Permissions.SetGid));
 
@@ -100,7 +100,7 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
     private uint ModeDefault(in Inode parent)
     {
         if (InheritsMode)
-            return ModeMapping.Inherited(_inherited is null ? parent.Mode : PosixList.ModeBits, type == InodeType.Directory);
+            return ModeMapping.Inherited(_inherited is null ? parent.Mode : PosixAcl.ModeBits, type == InodeType.Directory);
         return type == InodeType.Directory ? DirectoryModeDefault : FileModeDefault;
     }
 

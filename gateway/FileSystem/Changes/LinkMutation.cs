@@ -45,7 +45,7 @@ internal sealed class LinkMutation(
         var inodeBefore = inode.Before();
         if (meets) Unlink(context, ref parent, stored, met, target);
         InodeRows.Link(context, directory.Number, ref parent, name, id.Number, inode.Type);
-        if (IsTold) Tell(OfName(TreeChangeKind.Added, id, inode.Type, directory, name));
+        if (HasListeners) Notify(OfName(TreeChangeKind.Added, id, inode.Type, directory, name));
         inode.Links++;
         QuotaDirectories.Adopt(context, directory.Number, parent, id.Number, ref inode);
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
@@ -72,7 +72,7 @@ internal sealed class LinkMutation(
     private void Unlink(
         MutationContext context, ref Inode parent, ReadOnlyMemory<byte> stored, in NameLink link, Inode target)
     {
-        if (IsTold) Tell(OfRemoval(link, target, directory, stored));
+        if (HasListeners) Notify(OfRemoval(link, target, directory, stored));
         InodeRows.Unlink(context, directory.Number, ref parent, stored.Span, link);
         DropLink(context, link.Inode, ref target, directory.Number, name, isReplaced: true);
     }

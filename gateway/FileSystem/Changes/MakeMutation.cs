@@ -27,11 +27,11 @@ internal sealed class MakeMutation(
     public NameMatch Match { get; init; }
 
     /// <summary>An existing file whose size must be set by another mutation. If it is set, this mutation has changed nothing.</summary>
-    public InodeId? ToCut { get; private set; }
+    public InodeId? ToTruncate { get; private set; }
 
     protected override AuditSubject? Subject => Result.Inode.Before is null ? new(AuditAction.Create, directory, name) : null;
 
-    protected override bool Records => ToCut is null;
+    protected override bool Records => ToTruncate is null;
 
     protected override ValueTask YieldAsync(IOpenFiles opens, CancellationToken cancellation)
     {
@@ -69,7 +69,7 @@ internal sealed class MakeMutation(
             return Refuse(FileStatus.Exists, directory, parent);
 
         if (Mode == CreateMode.Unchecked && draft.Changes.Size is not null)
-            ToCut = new InodeId(link.Inode, inode.Generation);
+            ToTruncate = new InodeId(link.Inode, inode.Generation);
         return new ChangeResult
         {
             Status = FileStatus.Ok,
@@ -80,7 +80,7 @@ internal sealed class MakeMutation(
 
     private bool MayHave(in Inode parent)
     {
-        if (Caller.IsUnbound) return true;
+        if (Caller.BypassesChecks) return true;
 
         var inherited = (parent.Mode & Permissions.SetGid) != 0 && draft.Changes.Gid == parent.Gid;
         return (draft.Changes.Uid is null || draft.Changes.Uid == Caller.Uid)
@@ -110,7 +110,7 @@ internal sealed class MakeMutation(
         draft.Put(context, id.Number, ref inode);
         InodeRows.Link(context, directory.Number, ref parent, name, id.Number, draft.Type);
         if (draft.Type == InodeType.Directory) parent.Links++;
-        if (IsTold) TellMade(id);
+        if (HasListeners) NotifyCreated(id);
         var changed = PutChanged(context, directory, ref parent, before);
         if (draft.Type == InodeType.Directory) WaitingQuotas.Apply(context, id.Number, directory.Number, name);
         return new ChangeResult
@@ -121,11 +121,11 @@ internal sealed class MakeMutation(
         };
     }
 
-    private void TellMade(InodeId inode)
+    private void NotifyCreated(InodeId inode)
     {
         var added = OfName(TreeChangeKind.Added, inode, draft.Type, directory, name);
-        Tell(added);
+        Notify(added);
         if (draft.Stream.Length > 0)
-            Tell(added with { Kind = TreeChangeKind.StreamAdded, Parts = ChangedParts.StreamName, Stream = draft.Stream });
+            Notify(added with { Kind = TreeChangeKind.StreamAdded, Parts = ChangedParts.StreamName, Stream = draft.Stream });
     }
 }

@@ -53,10 +53,10 @@ internal sealed class MakeStreamMutation(VolumeContext volume, Caller caller, In
         inode.Touch(context.ClockNanoseconds);
         InodeRows.Put(context, file.Number, inode);
         Stream = new StreamResult(FileStatus.Ok, stream.DescribeStream(number, inode, Volume.View.FileSystemId), name);
-        if (IsTold && ChangeNames.DescribeStream(
-                context, file.Number, inode, TreeChangeKind.StreamAdded, name, ChangedParts.StreamName) is { } told)
+        if (HasListeners && ChangeNames.DescribeStream(
+                context, file.Number, inode, TreeChangeKind.StreamAdded, name, ChangedParts.StreamName) is { } change)
         {
-            Tell(told);
+            Notify(change);
         }
 
         return FileStatus.Ok;

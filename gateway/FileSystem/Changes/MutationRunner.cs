@@ -26,9 +26,10 @@ internal sealed class MutationRunner(
         }
         finally
         {
-            if (mutation.Place != 0) volume.Notices.Tell(mutation.Place, outcome == StoreOutcome.Ok ? mutation.Told : []);
+            if (mutation.SequenceNumber != 0)
+                volume.Notices.Publish(mutation.SequenceNumber, outcome == StoreOutcome.Ok ? mutation.Notifications : []);
             if (mutation.AuditEvent is { } audited)
-                volume.Audit.Tell(outcome == StoreOutcome.Ok ? audited : audited with { Status = StoreStatus.Of(outcome) });
+                volume.Audit.Report(outcome == StoreOutcome.Ok ? audited : audited with { Status = StoreStatus.Of(outcome) });
         }
 
         if (outcome != StoreOutcome.Ok)

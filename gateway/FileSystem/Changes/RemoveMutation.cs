@@ -42,7 +42,7 @@ internal sealed class RemoveMutation(
         if (status != FileStatus.Ok) return Refuse(status, directory, parent);
 
         var before = parent.Before();
-        if (IsTold) Tell(OfRemoval(link, inode, directory, name));
+        if (HasListeners) Notify(OfRemoval(link, inode, directory, name));
         InodeRows.Unlink(context, directory.Number, ref parent, name, link);
         if (inode.IsDirectory) parent.Links--;
         DropLink(context, link.Inode, ref inode, directory.Number, name, isReplaced: false);

@@ -39,11 +39,11 @@ internal sealed class RemoveStreamMutation(VolumeContext volume, Caller caller, 
         if (StreamRows.List(context, file.Number).Count == 0) inode.Flags &= ~InodeFlags.HasStreams;
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
         InodeRows.Put(context, file.Number, inode);
-        if (IsTold && ChangeNames.DescribeStream(
+        if (HasListeners && ChangeNames.DescribeStream(
                 context, file.Number, inode, TreeChangeKind.StreamRemoved, stream.Name, ChangedParts.StreamName)
-            is { } told)
+            is { } change)
         {
-            Tell(told);
+            Notify(change);
         }
     }
 }

@@ -150,7 +150,7 @@ internal sealed class RenameMutation(
         if (_sameDirectory) _to = _from;
 
         if (_hasTarget) Replace(context);
-        if (IsTold) TellRenamed();
+        if (HasListeners) NotifyRenamed();
 
         InodeRows.Link(context, to.Number, ref _to, toName, _link.Inode, _moved.Type);
         if (_moved.IsDirectory)
@@ -173,18 +173,18 @@ internal sealed class RenameMutation(
 
     private void Replace(MutationContext context)
     {
-        if (IsTold) Tell(OfRemoval(_targetLink, _target, to, _targetName));
+        if (HasListeners) Notify(OfRemoval(_targetLink, _target, to, _targetName));
         InodeRows.Unlink(context, to.Number, ref _to, _targetName.Span, _targetLink);
         if (_target.IsDirectory) _to.Links--;
         if (_targetLink.Inode == _link.Inode) _moved.Links--;
         else DropLink(context, _targetLink.Inode, ref _target, to.Number, toName, isReplaced: true);
     }
 
-    private void TellRenamed()
+    private void NotifyRenamed()
     {
         var inode = new InodeId(_link.Inode, _moved.Generation);
         var change = OfName(TreeChangeKind.Renamed, inode, _moved.Type, to, toName);
-        Tell(change with { FromDirectory = from, FromName = fromName });
+        Notify(change with { FromDirectory = from, FromName = fromName });
     }
 
     private ChangeResult Finish(FileStatus status, AttributesBefore fromBefore, AttributesBefore toBefore) => new()

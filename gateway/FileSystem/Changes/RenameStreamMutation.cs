@@ -45,11 +45,11 @@ internal sealed class RenameStreamMutation(
         Volume.Opens.RecordStreamMove(context, file, stream.Inode, toName);
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
         InodeRows.Put(context, file.Number, inode);
-        if (IsTold && ChangeNames.DescribeStream(
+        if (HasListeners && ChangeNames.DescribeStream(
                 context, file.Number, inode, TreeChangeKind.StreamRenamed, toName, ChangedParts.StreamName)
-            is { } told)
+            is { } change)
         {
-            Tell(told with { FromName = stream.Name });
+            Notify(change with { FromName = stream.Name });
         }
     }
 }

@@ -22,13 +22,13 @@ internal sealed class ReplaceMutation(VolumeContext volume, Caller caller, Repla
         if (status == FileStatus.Ok)
         {
             inode.TouchContent(context.ClockNanoseconds);
-            ContentCut.SetSize(context, Inode.Number, ref inode, 0);
+            Truncation.SetSize(context, Inode.Number, ref inode, 0);
             RemoveStreams(context, ref inode);
             AttributeRows.Put(
                 context, Inode.Number, ref inode, AttributeRows.Merge([], request.ExtendedAttributes));
             inode.Dos = request.Dos;
             InodeRows.Put(context, Inode.Number, inode);
-            TellChange(
+            NotifyChange(
                 context, Inode, inode, ChangedParts.Size | ChangedParts.LastWrite | ChangedParts.Attributes);
         }
 
@@ -61,11 +61,11 @@ internal sealed class ReplaceMutation(VolumeContext volume, Caller caller, Repla
             }
 
             DestroyStream(removal, Inode.Number, stream);
-            if (IsTold && ChangeNames.DescribeStream(
+            if (HasListeners && ChangeNames.DescribeStream(
                     context, Inode.Number, inode, TreeChangeKind.StreamRemoved, stream.Name, ChangedParts.StreamName)
-                is { } told)
+                is { } change)
             {
-                Tell(told);
+                Notify(change);
             }
         }
 

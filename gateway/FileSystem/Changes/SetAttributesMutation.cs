@@ -58,7 +58,7 @@ internal sealed class SetAttributesMutation(
         if (changes.DeclaredChangeTime is { } declared) inode.DeclaredChangeTime = declared.Nanoseconds;
         InodeRows.Put(context, id.Number, inode);
         if (inode.IsStream && changes.Size is not null) StreamRows.TouchFile(context, inode, KeepsDeclared);
-        TellChange(context, id, inode, Parts(rights != (inode.Uid, inode.Gid, inode.Mode)));
+        NotifyChange(context, id, inode, Parts(rights != (inode.Uid, inode.Gid, inode.Mode)));
         return Answer(FileStatus.Ok, before, inode);
     }
 
@@ -104,7 +104,7 @@ internal sealed class SetAttributesMutation(
 
     private bool MaySetOwner(in Inode inode)
     {
-        if (Caller.IsUnbound) return true;
+        if (Caller.BypassesChecks) return true;
         if (changes.Uid is { } uid && (Caller.Uid != inode.Uid || uid != inode.Uid)) return false;
         return changes.Gid is not { } gid || (Caller.Uid == inode.Uid && (gid == inode.Gid || Caller.IsMember(gid)));
     }
@@ -123,11 +123,11 @@ internal sealed class SetAttributesMutation(
         if (changes.Mode is { } mode)
         {
             inode.Mode = (ushort)(mode & Permissions.All);
-            if (!Caller.IsUnbound && !Caller.IsMember(inode.Gid)) inode.Mode &= unchecked((ushort)~Permissions.SetGid);
-            if ((inode.Flags & InodeFlags.HasPosixLists) != 0)
+            if (!Caller.BypassesChecks && !Caller.IsMember(inode.Gid)) inode.Mode &= unchecked((ushort)~Permissions.SetGid);
+            if ((inode.Flags & InodeFlags.HasPosixAcls) != 0)
             {
-                var lists = PosixListRows.Get(context, id.Number);
-                PosixListRows.Put(context, id.Number, ref inode, lists with { Access = lists.Access.WithMode(mode) });
+                var lists = PosixAclRows.Get(context, id.Number);
+                PosixAclRows.Put(context, id.Number, ref inode, lists with { Access = lists.Access.WithMode(mode) });
             }
         }
         else if (!inode.IsDirectory && (gives || (changes.Size is not null && !Caller.IsRoot)))
@@ -144,7 +144,7 @@ internal sealed class SetAttributesMutation(
 
     private void SetSize(MutationContext context, ref Inode inode, long size)
     {
-        ContentCut.SetSize(context, id.Number, ref inode, size);
+        Truncation.SetSize(context, id.Number, ref inode, size);
         inode.ModifyTime = inode.ChangeTime;
         inode.Dos |= DosAttributes.Archive;
     }

@@ -29,7 +29,7 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
             if (!IsWrittenBack(context, inode)) Set(context, ref inode);
             inode.Touch(context.ClockNanoseconds, KeepsDeclared);
             InodeRows.Put(context, id.Number, inode);
-            TellChange(context, id, inode, ChangedParts.Security);
+            NotifyChange(context, id, inode, ChangedParts.Security);
         }
 
         return new ChangeResult

@@ -21,7 +21,7 @@ internal sealed class SetExtendedAttributesMutation(
             AttributeRows.Put(context, id.Number, ref inode, merged);
             inode.Touch(context.ClockNanoseconds, KeepsDeclared);
             InodeRows.Put(context, id.Number, inode);
-            TellChange(context, id, inode, ChangedParts.ExtendedAttributes);
+            NotifyChange(context, id, inode, ChangedParts.ExtendedAttributes);
         }
 
         return new ChangeResult

@@ -14,7 +14,7 @@ namespace Gateway.FileSystem.Changes;
 internal abstract class TreeMutation(VolumeContext volume, Caller caller, RecordedReply? reply) : Mutation
 {
     private List<ulong>? _destroyed;
-    private List<TreeChange>? _told;
+    private List<TreeChange>? _notifications;
     private InodeRemoval? _removal;
 
     /// <summary>The outcome; set when the mutation has run.</summary>
@@ -34,10 +34,10 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     public InodeId? Unnamed { get; private set; }
 
     /// <summary>The sequence number of the change among the notifications; 0 when there is no listener.</summary>
-    public ulong Place { get; private set; }
+    public ulong SequenceNumber { get; private set; }
 
     /// <summary>The notifications to send once the change is durable.</summary>
-    public IReadOnlyList<TreeChange> Told => _told ?? (IReadOnlyList<TreeChange>)[];
+    public IReadOnlyList<TreeChange> Notifications => _notifications ?? (IReadOnlyList<TreeChange>)[];
 
     /// <summary>Deletes the rows of a persistent open in the same journal entry, even if the change is refused.</summary>
     public Action<MutationContext>? EraseOpen { get; init; }
@@ -85,7 +85,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
 
     private ChangeResult Change(MutationContext context)
     {
-        if (volume.Notices.IsWanted) Place = volume.Notices.TakePlace();
+        if (volume.Notices.IsWanted) SequenceNumber = volume.Notices.TakeSequenceNumber();
         EraseOpen?.Invoke(context);
         return Run(context);
     }
@@ -148,7 +148,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
             return;
         }
 
-        Bury(context, number, inode, directory, name, isReplaced);
+        SaveTombstone(context, number, inode, directory, name, isReplaced);
         var id = new InodeId(number, inode.Generation);
         if (volume.Opens.IsOpen(id))
         {
@@ -162,7 +162,8 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     }
 
     /// <summary>Saves the tombstone and the quota of an inode that has lost its last name.</summary>
-    protected void Bury(MutationContext context, ulong number, in Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced)
+    protected void SaveTombstone(
+        MutationContext context, ulong number, in Inode inode, ulong directory, ReadOnlySpan<byte> name, bool isReplaced)
     {
         var account = WaitingQuotas.AccountOf(context, number, inode);
         if (account.Length > 0) WaitingQuotas.Keep(context, account, PathOfRemoved(context, number, directory, name));
@@ -191,16 +192,16 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
     }
 
     /// <summary>Reports a change of an inode by its newest name.</summary>
-    protected void TellChange(MutationContext context, InodeId id, in Inode inode, ChangedParts parts)
+    protected void NotifyChange(MutationContext context, InodeId id, in Inode inode, ChangedParts parts)
     {
-        if (Place == 0 || parts == ChangedParts.None) return;
-        if (ChangeNames.Describe(context, id.Number, inode, parts) is { } change) Tell(change);
+        if (SequenceNumber == 0 || parts == ChangedParts.None) return;
+        if (ChangeNames.Describe(context, id.Number, inode, parts) is { } change) Notify(change);
     }
 
-    /// <summary>Adds a notification. Call only while <see cref="IsTold"/>.</summary>
-    protected void Tell(TreeChange change) => (_told ??= []).Add(change);
+    /// <summary>Adds a notification. Call only while <see cref="HasListeners"/>.</summary>
+    protected void Notify(TreeChange change) => (_notifications ??= []).Add(change);
 
-    protected bool IsTold => Place != 0;
+    protected bool HasListeners => SequenceNumber != 0;
 
     /// <summary>The notification of a changed name.</summary>
     protected static TreeChange OfName(

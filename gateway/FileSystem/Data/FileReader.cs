@@ -60,7 +60,7 @@ public sealed class FileReader
             for (var attempt = 1; ; attempt++)
             {
                 var (result, again) = await TryReadAsync(plan, inode, offset, destination, caller, access, cancellation);
-                if (!again) _volume.Audit.TellUse(AuditAction.Read, inode, caller, result.Status);
+                if (!again) _volume.Audit.ReportUse(AuditAction.Read, inode, caller, result.Status);
                 if (again && attempt < AttemptsMax) continue;
                 if (again) return result with { Status = FileStatus.InputOutput, Bytes = 0, EndOfFile = false };
 

@@ -81,9 +81,9 @@ public sealed class FileWriter
     }
 
     /// <summary>Notifies listeners of a write that clients see, though it may not be durable yet.</summary>
-    internal void TellWritten(InodeId id, in Caller caller)
+    internal void NotifyWritten(InodeId id, in Caller caller)
     {
-        _volume.Audit.TellUse(AuditAction.Write, id, caller, FileStatus.Ok);
+        _volume.Audit.ReportUse(AuditAction.Write, id, caller, FileStatus.Ok);
         if (!_volume.Notices.IsWanted) return;
 
         TreeChange? change = null;
@@ -93,7 +93,7 @@ public sealed class FileWriter
                 change = ChangeNames.Describe(rows, id.Number, inode, ChangedParts.Size | ChangedParts.LastWrite);
         }
 
-        if (change is not null) _volume.Notices.Tell(change);
+        if (change is not null) _volume.Notices.Publish(change);
     }
 
     private async ValueTask<WriteResult> WriteYieldedAsync(
@@ -115,7 +115,7 @@ public sealed class FileWriter
         var verifier = _store.WriteVerifier;
         var epoch = _store.Epoch;
         var status = Check(id, offset, bytes.Length, caller, access, out var inode, out var before);
-        if (status == FileStatus.AccessDenied) _volume.Audit.TellUse(AuditAction.Write, id, caller, status);
+        if (status == FileStatus.AccessDenied) _volume.Audit.ReportUse(AuditAction.Write, id, caller, status);
         if (status != FileStatus.Ok || bytes.IsEmpty)
             return new WriteResult(status, 0, WriteStability.FileSync, verifier, Around(id, before, inode));
 
@@ -170,8 +170,8 @@ public sealed class FileWriter
     private WriteResult Written(
         InodeId inode, in Caller caller, FileStatus status, long bytes, WriteStability stability, ulong verifier, InodeChange change)
     {
-        if (status == FileStatus.Ok) TellWritten(inode, caller);
-        else _volume.Audit.TellUse(AuditAction.Write, inode, caller, status);
+        if (status == FileStatus.Ok) NotifyWritten(inode, caller);
+        else _volume.Audit.ReportUse(AuditAction.Write, inode, caller, status);
         return new WriteResult(status, status == FileStatus.Ok ? (int)bytes : 0, stability, verifier, change);
     }
 

@@ -63,7 +63,7 @@ internal sealed partial class WriteBack
 
     public async ValueTask<FileStatus> FlushAllAsync()
     {
-        Relieve();
+        StartFlushingAll();
         var worst = FileStatus.Ok;
         foreach (var (number, _) in dirty.All)
         {

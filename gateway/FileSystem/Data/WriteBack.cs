@@ -103,10 +103,10 @@ internal sealed partial class WriteBack(
 
         var length = (int)data.Length;
         var open = file.Open;
-        if (open is null || !open.HasRoom(length))
+        if (open is null || !open.HasSpace(length))
         {
             open?.Seal();
-            if (spare is null || !spare.HasRoom(length)) return false;
+            if (spare is null || !spare.HasSpace(length)) return false;
             open = spare;
             spare = null;
             file.Buffers.Add(open);
@@ -149,8 +149,8 @@ internal sealed partial class WriteBack(
 
         if (!_budget.TryTake(capacity))
         {
-            Relieve();
-            if (!await _budget.TakeAsync(capacity, options.WriteBackPatience, cancellation))
+            StartFlushingAll();
+            if (!await _budget.TakeAsync(capacity, options.WriteBackTimeout, cancellation))
                 return (store.Space.AvailableBytes < capacity ? FileStatus.NoSpace : FileStatus.Unavailable, null);
         }
 
@@ -158,7 +158,7 @@ internal sealed partial class WriteBack(
     }
 
     /// <summary>Starts to flush all buffered data.</summary>
-    private void Relieve()
+    private void StartFlushingAll()
     {
         foreach (var (_, file) in dirty.All)
         {

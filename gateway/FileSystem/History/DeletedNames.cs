@@ -48,8 +48,8 @@ internal sealed class DeletedNames(IVolumeStore store)
         if (--directories < 0) return gone;
 
         var first = gone;
-        foreach (var inode in DeletedRows.Read(past, directory, gone, 0).Inodes)
-            first = Math.Min(first, inode.IsEmptied ? FindEmptied(past, inode.Inode, inode.Gone, ref directories) : inode.Gone);
+        foreach (var deleted in DeletedRows.Read(past, directory, gone, 0).Inodes)
+            first = Math.Min(first, deleted.IsEmptied ? FindEmptied(past, deleted.Inode, deleted.Gone, ref directories) : deleted.Gone);
         return first;
     }
 

@@ -22,7 +22,7 @@ internal sealed class HistoryAccess(IVolumeStore store, InodeAccess current, His
     {
         if (!base.Allows(rows, number, inode, caller, wanted)) return false;
         var who = caller;
-        return caller.IsUnbound || AllowsNow(
+        return caller.BypassesChecks || AllowsNow(
             rows, number, who.Uid, Passes(who),
             (IRowReader latest, ulong one, in Inode present) => current.Allows(latest, one, present, who, wanted));
     }
@@ -32,7 +32,7 @@ internal sealed class HistoryAccess(IVolumeStore store, InodeAccess current, His
     {
         if (!current.AllowsData(rows, number, inode, caller, wanted, access)) return false;
         var who = caller;
-        return access == DataAccess.CheckedAtOpen || caller.IsUnbound || AllowsNow(
+        return access == DataAccess.CheckedAtOpen || caller.BypassesChecks || AllowsNow(
             rows, number, who.Uid, Passes(who),
             (IRowReader latest, ulong one, in Inode present) => current.AllowsData(latest, one, present, who, wanted, access));
     }

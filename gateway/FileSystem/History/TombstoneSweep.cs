@@ -12,7 +12,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
     /// <summary>A sweep reads all these rows. The pause after it is at least this many times its duration.</summary>
     private const int PauseFactor = 20;
 
-    private static readonly TimeSpan UsualPause = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan DefaultPause = TimeSpan.FromMinutes(10);
 
     private (uint Floor, int Snapshots, uint Newest)? _swept;
     private long _endedAt = clock.GetTimestamp();
@@ -28,7 +28,7 @@ internal sealed class TombstoneSweep(IVolumeStore store, TimeProvider clock)
         using (var rows = store.OpenSnapshot())
         {
             var isKept = rows.TryGet(HistoryRow.Key, out var history);
-            if (isKept && pause < UsualPause && !store.Space.IsNearlyFull) return;
+            if (isKept && pause < DefaultPause && !store.Space.IsNearlyFull) return;
             (floor, snapshots) = (isKept ? HistoryRow.Read(history).Floor : uint.MaxValue, Snapshot.ReadAll(rows));
         }
 

@@ -117,11 +117,11 @@ public sealed class MonitorList
         public override void Execute(MutationContext context)
         {
             if (row is null) context.Delete(key);
-            else if (context.TryGet(key, out _) || HasRoom(context)) context.Put(key, row);
+            else if (context.TryGet(key, out _) || HasSpace(context)) context.Put(key, row);
             else Status = FileStatus.LockLimit;
         }
 
-        private static bool HasRoom(MutationContext context)
+        private static bool HasSpace(MutationContext context)
         {
             var count = 0;
             using var cursor = context.OpenCursor();

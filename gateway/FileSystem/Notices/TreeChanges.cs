@@ -15,8 +15,8 @@ public sealed class TreeChanges
     private readonly Queue<TreeChange> _due = [];
     private volatile TreeListener[] _listeners = [];
     private ulong _issued;
-    private ulong _told;
-    private bool _telling;
+    private ulong _published;
+    private bool _isPublishing;
 
     internal bool IsWanted
     {
@@ -41,45 +41,45 @@ public sealed class TreeChanges
         lock (_sync) _listeners = Array.FindAll(_listeners, other => other != listener);
     }
 
-    /// <summary>Takes the next sequence number. It must be passed to <see cref="Tell(ulong, IReadOnlyList{TreeChange})"/>.</summary>
-    internal ulong TakePlace()
+    /// <summary>Takes the next sequence number. It must be passed to <see cref="Publish(ulong, IReadOnlyList{TreeChange})"/>.</summary>
+    internal ulong TakeSequenceNumber()
     {
         lock (_sync) return ++_issued;
     }
 
     /// <summary>Publishes the changes of a sequence number; none if the mutation failed.</summary>
-    internal void Tell(ulong place, IReadOnlyList<TreeChange> changes)
+    internal void Publish(ulong sequenceNumber, IReadOnlyList<TreeChange> changes)
     {
         lock (_sync)
         {
-            _waiting.Add(place, changes);
-            while (_waiting.Remove(_told + 1, out var next))
+            _waiting.Add(sequenceNumber, changes);
+            while (_waiting.Remove(_published + 1, out var next))
             {
-                _told++;
+                _published++;
                 foreach (var change in next) _due.Enqueue(change);
             }
 
-            if (_telling) return;
-            _telling = true;
+            if (_isPublishing) return;
+            _isPublishing = true;
         }
 
-        TellAllDue();
+        PublishDue();
     }
 
     /// <summary>Publishes a change that is not ordered among the mutations.</summary>
-    internal void Tell(TreeChange change)
+    internal void Publish(TreeChange change)
     {
         lock (_sync)
         {
             _due.Enqueue(change);
-            if (_telling) return;
-            _telling = true;
+            if (_isPublishing) return;
+            _isPublishing = true;
         }
 
-        TellAllDue();
+        PublishDue();
     }
 
-    private void TellAllDue()
+    private void PublishDue()
     {
         for (; ; )
         {
@@ -88,7 +88,7 @@ public sealed class TreeChanges
             {
                 if (!_due.TryDequeue(out change))
                 {
-                    _telling = false;
+                    _isPublishing = false;
                     return;
                 }
             }

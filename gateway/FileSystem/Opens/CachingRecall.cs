@@ -8,7 +8,7 @@ namespace Gateway.FileSystem.Opens;
 /// <param name="From">What the client may cache until now.</param>
 /// <param name="To">The most that it may cache afterwards.</param>
 /// <param name="NeedsAcknowledgement">
-/// True if the caching lasts until the client acknowledges, closes its opens, or lets <see cref="OpenTableOptions.BreakPatience"/>
+/// True if the caching lasts until the client acknowledges, closes its opens, or lets <see cref="OpenTableOptions.BreakTimeout"/>
 /// expire. Otherwise it has ended already.
 /// </param>
 public readonly record struct CachingRecall(Open Open, LeaseState From, LeaseState To, bool NeedsAcknowledgement)

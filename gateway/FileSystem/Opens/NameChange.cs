@@ -98,7 +98,7 @@ internal sealed class NameChange(Open open, InodeId to, ReadOnlyMemory<byte> nam
 
         var needed = open.IsDirectory ? AccessMask.AppendData : AccessMask.WriteData;
         if (to != _from.Directory && (rights & needed) == 0) return FileStatus.AccessDenied;
-        if (Table.IsDoomed(to)) return FileStatus.DeletePending;
+        if (Table.IsDeletePending(to)) return FileStatus.DeletePending;
 
         var walk = await open.Tree.Paths.WalkAsync(to, [name], NameMatch.IgnoreCase, null, cancellation);
         if (walk.Status == FileStatus.NoEntry) return TakeFree();

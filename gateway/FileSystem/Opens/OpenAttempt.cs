@@ -107,17 +107,17 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
     /// <summary>Continues when the path leads to an inode.</summary>
     private async ValueTask<Step> MeetAsync(WalkResult walk, CancellationToken cancellation)
     {
-        var inode = walk.Attributes;
-        if (inode.Type == InodeType.SymbolicLink && !OpensLink)
-            return new OpenResult(FileStatus.StoppedOnSymbolicLink) { Attributes = inode };
+        var file = walk.Attributes;
+        if (file.Type == InodeType.SymbolicLink && !OpensLink)
+            return new OpenResult(FileStatus.StoppedOnSymbolicLink) { Attributes = file };
 
-        var status = RemovesServedRoot(inode) ? FileStatus.AccessDenied : Suits(inode);
+        var status = RemovesServedRoot(file) ? FileStatus.AccessDenied : Suits(file);
         if (status != FileStatus.Ok) return new OpenResult(status);
 
         var place = PlaceOf(walk);
         return WantsStream
             ? await MeetStreamAsync(walk, place, cancellation)
-            : await TakeAsync(inode, inode, place, cancellation);
+            : await TakeAsync(file, file, place, cancellation);
     }
 
     private async ValueTask<Step> MeetStreamAsync(WalkResult walk, Place place, CancellationToken cancellation)
@@ -135,26 +135,26 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
     }
 
     /// <summary>The removal would be refused at the close, which cannot report that.</summary>
-    private bool RemovesServedRoot(in InodeAttributes inode) =>
-        (request.Options & OpenOptions.DeleteOnClose) != 0 && !WantsStream && inode.Type == InodeType.Directory
-        && table.Tree.Names.Roots.Forbids(inode.Inode, request.Token.Caller);
+    private bool RemovesServedRoot(in InodeAttributes file) =>
+        (request.Options & OpenOptions.DeleteOnClose) != 0 && !WantsStream && file.Type == InodeType.Directory
+        && table.Tree.Names.Roots.Forbids(file.Inode, request.Token.Caller);
 
     /// <summary>Ok when the inode has the requested type, and the disposition allows an existing inode.</summary>
-    private FileStatus Suits(in InodeAttributes inode)
+    private FileStatus Suits(in InodeAttributes file)
     {
         if (!WantsStream)
         {
             if (request.Disposition == OpenDisposition.Create) return FileStatus.Exists;
-            var status = SuitsKind(inode.Type);
+            var status = SuitsKind(file.Type);
             if (status != FileStatus.Ok) return status;
         }
 
-        var readOnly = (inode.Dos & DosAttributes.ReadOnly) != 0;
+        var readOnly = (file.Dos & DosAttributes.ReadOnly) != 0;
         if (readOnly && (request.Options & OpenOptions.DeleteOnClose) != 0) return FileStatus.CannotDelete;
         if (!OpenRights.Overwrites(request.Disposition)) return FileStatus.Ok;
 
         // MS-FSA 2.1.5.1.2.1: a request overwrites hidden and system files only if it has the same attributes.
-        var kept = inode.Dos & (DosAttributes.Hidden | DosAttributes.System);
+        var kept = file.Dos & (DosAttributes.Hidden | DosAttributes.System);
         return readOnly || (!WantsStream && (kept & ~request.Attributes) != 0) ? FileStatus.AccessDenied : FileStatus.Ok;
     }
 
@@ -169,7 +169,7 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
     };
 
     /// <summary>MS-SMB2 3.3.5.9.3. Checked before anything changes, because the open would fail.</summary>
-    private bool HasRoom(long freed) => request.AllocationBytes - freed <= table.Store.Space.AvailableBytes;
+    private bool HasSpace(long freed) => request.AllocationBytes - freed <= table.Store.Space.AvailableBytes;
 
     private Place PlaceOf(WalkResult walk) =>
         walk.Names.Count == 0

@@ -68,7 +68,7 @@ public readonly struct OpenDeletion(Open open)
     {
         var marks = OnClose && !IsNonEmptyDirectory;
         var (removal, status) = Content.File.PersistentOpens == 0 ? (DetachLocked(marks), FileStatus.Ok) : await DetachDurablyAsync(marks);
-        if (marks && open.IsDirectory) open.Tree.Watches.Doom(open.File);
+        if (marks && open.IsDirectory) open.Tree.Watches.NoteDeleted(open.File);
 
         if (removal is { OfStream: true, OfName: false }) status = await RemoveStreamAsync(removal.IsKept);
         if (removal.OfName) status = await RemoveNameAsync();
@@ -165,7 +165,7 @@ public readonly struct OpenDeletion(Open open)
             if (outcome != StoreOutcome.Ok) return StoreStatus.Of(outcome);
         }
 
-        if (status == FileStatus.Ok && deletes && open.IsDirectory) open.Tree.Watches.Doom(open.File);
+        if (status == FileStatus.Ok && deletes && open.IsDirectory) open.Tree.Watches.NoteDeleted(open.File);
         return status;
     }
 

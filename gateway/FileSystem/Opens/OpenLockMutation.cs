@@ -24,7 +24,7 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
             return;
         }
 
-        if ((inode.Flags & InodeFlags.WasLocked) != 0 && StandsAgainst(context))
+        if ((inode.Flags & InodeFlags.WasLocked) != 0 && ConflictsWithRows(context))
         {
             Status = FileStatus.LockConflict;
             return;
@@ -43,7 +43,7 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
         lock (Content.Sync) return GrantAll();
     }
 
-    private bool StandsAgainst(MutationContext context)
+    private bool ConflictsWithRows(MutationContext context)
     {
         foreach (var stored in LockRows.ReadLocks(context, Content.Inode))
         {

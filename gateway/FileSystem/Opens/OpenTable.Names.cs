@@ -6,7 +6,7 @@ namespace Gateway.FileSystem.Opens;
 public sealed partial class OpenTable
 {
     /// <summary>True for a directory that is removed with its last open: nothing may be created in it.</summary>
-    internal bool IsDoomed(InodeId directory)
+    internal bool IsDeletePending(InodeId directory)
     {
         if (Find(directory) is not { } entry) return false;
         lock (entry.Sync) return entry.Names.Exists(name => name.DeletePending);

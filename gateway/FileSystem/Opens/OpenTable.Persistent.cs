@@ -72,7 +72,7 @@ public sealed partial class OpenTable
     }
 
     /// <summary>Stops waiting for disconnected clients, because the volume is being closed.</summary>
-    internal void StopAwaiting()
+    internal void StopWaiting()
     {
         foreach (var open in All())
         {

@@ -65,7 +65,7 @@ public sealed partial class OpenTable : IOpenFiles
         {
             var result = await new OpenAttempt(this, request).RunAsync(cancellation);
             if (result.Status == FileStatus.AccessDenied)
-                Tree.Mutations.Volume.Audit.TellDenied(request.Intent, request.Root, request.Path, request.Token.Caller);
+                Tree.Mutations.Volume.Audit.ReportDenied(request.Intent, request.Root, request.Path, request.Token.Caller);
             return result;
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
@@ -156,5 +156,5 @@ public sealed partial class OpenTable : IOpenFiles
         _leases.TryRemove(KeyValuePair.Create((lease.Client, lease.Key), lease));
     }
 
-    internal ITimer StartTimer(Action expired) => StartTimer(_options.BreakPatience, expired);
+    internal ITimer StartTimer(Action expired) => StartTimer(_options.BreakTimeout, expired);
 }

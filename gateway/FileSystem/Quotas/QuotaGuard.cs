@@ -31,10 +31,10 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
             if (!account.IsLimited) continue;
 
             var (had, gone) = (ShareOf(rows, id, before), ShareOf(rows, id, freed));
-            if (1 - had.Files - gone.Files > account.Files.Room(rows.ClockNanoseconds)) return false;
+            if (1 - had.Files - gone.Files > account.Files.Remaining(rows.ClockNanoseconds)) return false;
 
             var bytes = Payers.BytesOf(after) - had.Bytes - gone.Bytes;
-            if (bytes > 0 && !HasSpace(rows, id, account.Bytes.Room(rows.ClockNanoseconds) - bytes)) return false;
+            if (bytes > 0 && !HasSpace(rows, id, account.Bytes.Remaining(rows.ClockNanoseconds) - bytes)) return false;
         }
 
         return true;
@@ -90,7 +90,8 @@ internal sealed class QuotaGuard(IVolumeStore store, DirtyFiles dirty, TimeProvi
             var now = Timestamp.NanosecondsNow(clock);
             foreach (var (id, account) in payers.Value.In(rows))
             {
-                if (account.Bytes.IsLimited && more + (isExact ? ReservedIn(rows, id) : _reserved) > account.Bytes.Room(now)) return false;
+                if (account.Bytes.IsLimited && more + (isExact ? ReservedIn(rows, id) : _reserved) > account.Bytes.Remaining(now))
+                    return false;
             }
         }
 

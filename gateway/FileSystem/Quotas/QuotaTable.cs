@@ -70,7 +70,7 @@ internal sealed class QuotaTable(IVolumeStore store, QuotaGuard guard, TimeProvi
         return space;
 
         static long Total(long total, in Allowance allowance) => allowance.Hard == 0 ? total : Math.Min(total, allowance.Hard);
-        long Free(long free, in Allowance allowance) => (long)Int128.Min(free, allowance.Room(now));
+        long Free(long free, in Allowance allowance) => (long)Int128.Min(free, allowance.Remaining(now));
     }
 
     /// <inheritdoc cref="Recount.Run"/>

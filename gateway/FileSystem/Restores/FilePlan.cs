@@ -47,12 +47,12 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     {
         yield return new Make(inode, past);
         foreach (var step in Content(inode, source, past).Concat(CopyStreams(inode, source, past))) yield return step;
-        yield return new Link(place, inode, HistoryContent.StreamsOf(scope.Past, source, past.Inode).Count, replaced);
+        yield return new Link(place, inode, HistoryContent.StreamsOf(scope.Historical, source, past.Inode).Count, replaced);
     }
 
     public IEnumerable<RestoreStep> CopyStreams(RestoredInode file, ulong source, InodeVersion past)
     {
-        foreach (var link in HistoryContent.StreamsOf(scope.Past, source, past.Inode))
+        foreach (var link in HistoryContent.StreamsOf(scope.Historical, source, past.Inode))
         {
             var (inode, stream) = (new RestoredInode(), scope.ReadHistory(link.Inode));
             yield return new Make(inode, stream, file, link.Name);
@@ -98,7 +98,7 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     }
 
     private IEnumerable<RestoreStep> Content(RestoredInode inode, ulong source, InodeVersion past) =>
-        past.Inode.IsFile ? HistoryContent.Read(scope.Past, source, past.Inode.Size).Select(part => new Fill(inode, part)) : [];
+        past.Inode.IsFile ? HistoryContent.Read(scope.Historical, source, past.Inode.Size).Select(part => new Fill(inode, part)) : [];
 
     // Another file may be the result of an earlier restore. Keeping it must not link names that were separate files.
     private bool CanStay(PresentInode present, ulong source, InodeVersion past)
@@ -131,7 +131,7 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
     private Link Replace(RestorePlace place, RestoredInode inode, ulong source, InodeVersion past, PresentInode? present)
     {
         NoteReplaced(place, present);
-        return new Link(place, inode, HistoryContent.StreamsOf(scope.Past, source, past.Inode).Count, present);
+        return new Link(place, inode, HistoryContent.StreamsOf(scope.Historical, source, past.Inode).Count, present);
     }
 
     private void NoteReplaced(RestorePlace place, PresentInode? present)

@@ -7,7 +7,7 @@ namespace Gateway.FileSystem.Restores;
 internal sealed record InodeVersion(Inode Inode, IReadOnlyList<(byte Kind, byte[] Value)> Rows)
 {
     /// <summary>The flags that show which kind of ACL row exists.</summary>
-    public const InodeFlags ListFlags = InodeFlags.HasDescriptor | InodeFlags.HasPosixLists;
+    public const InodeFlags AclFlags = InodeFlags.HasDescriptor | InodeFlags.HasPosixAcls;
 
     private const int OwnerBits = 0x1C0;
 
@@ -22,7 +22,7 @@ internal sealed record InodeVersion(Inode Inode, IReadOnlyList<(byte Kind, byte[
 
         var found = new List<(byte Kind, byte[] Value)>();
         if (inode.ExtendedAttributeBytes != 0) Add(RowKeys.ExtendedAttributesPrefix);
-        if ((inode.Flags & ListFlags) != 0) Add(RowKeys.DescriptorPrefix);
+        if ((inode.Flags & AclFlags) != 0) Add(RowKeys.DescriptorPrefix);
         if (inode.Type == InodeType.SymbolicLink) Add(RowKeys.TargetPrefix);
         return new InodeVersion(inode, found);
 
@@ -48,6 +48,6 @@ internal sealed record InodeVersion(Inode Inode, IReadOnlyList<(byte Kind, byte[
 
     /// <summary>The same inode, accessible only to its owner.</summary>
     public InodeVersion Closed() => new(
-        Inode with { Mode = (ushort)(Inode.Mode & OwnerBits), Flags = Inode.Flags & ~ListFlags },
+        Inode with { Mode = (ushort)(Inode.Mode & OwnerBits), Flags = Inode.Flags & ~AclFlags },
         [.. Rows.Where(row => row.Kind != RowKeys.DescriptorPrefix)]);
 }

@@ -99,7 +99,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
 
         var (id, above) = (new InodeId(number, inode.Generation), new InodeId(directory, parent.Generation));
         PutChanged(context, above, ref parent, default);
-        if (IsTold) Tell(OfName(TreeChangeKind.Added, id, inode.Type, above, name));
+        if (HasListeners) Notify(OfName(TreeChangeKind.Added, id, inode.Type, above, name));
         opens.NoteChanged(above);
         if (inode.IsDirectory && !step.Inode.IsNew) opens.NoteMoved(id, above, name);
     }
@@ -125,7 +125,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         opens.NoteUnlinked(new InodeId(link.Inode, inode.Generation));
         if (inode.IsDirectory && inode.Entries > 0)
         {
-            Bury(context, link.Inode, inode, directory, name, isReplaced);
+            SaveTombstone(context, link.Inode, inode, directory, name, isReplaced);
             UnnamedInodes.Keep(context, link.Inode, ref inode);
         }
         else
@@ -138,7 +138,8 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
     {
         var (parent, inode) = (Get(context, directory), Get(context, link.Inode));
         var above = new InodeId(directory, parent.Generation);
-        if (IsTold && OfRemoval(link, inode, above, name) is var told) Tell(told with { IsLastName = told.IsLastName && isLast });
+        if (HasListeners && OfRemoval(link, inode, above, name) is var change)
+            Notify(change with { IsLastName = change.IsLastName && isLast });
         InodeRows.Unlink(context, directory, ref parent, name, link);
         if (inode.IsDirectory) Volume.Audit.ForgetPaths();
         if (inode.IsDirectory && !IsUnnamed(parent)) parent.Links--;
@@ -152,9 +153,9 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         var number = step.Inode.Number;
         if (!InodeRows.TryGet(context, number, out var inode)) return;
 
-        RestoredRows.Reset(context, number, ref inode, step.Past);
+        RestoredRows.Reset(context, number, ref inode, step.Historical);
         InodeRows.Put(context, number, inode);
-        TellChange(context, new InodeId(number, inode.Generation), inode, ChangedParts.Attributes | ChangedParts.Security);
+        NotifyChange(context, new InodeId(number, inode.Generation), inode, ChangedParts.Attributes | ChangedParts.Security);
         if (NameRows.TryGetOwn(context, number, out var above, out _))
             opens.NoteChanged(new InodeId(above, Get(context, above).Generation));
     }

@@ -123,7 +123,7 @@ internal sealed class RestorePlan
 
         yield return new Descend(Entries(place, inode, source));
         if (_steps != before || !hasAttributes || present.Version.Inode.ModifyTime != past.Inode.ModifyTime)
-            yield return new Reset(inode, past, HistoryContent.StreamsOf(_scope.Past, source, past.Inode).Count);
+            yield return new Reset(inode, past, HistoryContent.StreamsOf(_scope.Historical, source, past.Inode).Count);
     }
 
     private IEnumerable<RestoreStep> Entries(RestorePlace place, RestoredInode directory, ulong source)
@@ -132,7 +132,7 @@ internal sealed class RestorePlan
         foreach (var (name, link) in directory.IsNew ? [] : _scope.ListPresent(directory.Number))
         {
             // Entries that clients create meanwhile are kept, unless the restore needs their names.
-            if (link.Inode >= _scope.Job.FirstNew || InodeRows.TryGetLink(_scope.Past, source, name, out _)) continue;
+            if (link.Inode >= _scope.Job.FirstNew || InodeRows.TryGetLink(_scope.Historical, source, name, out _)) continue;
             if (_scope.Find(link.Inode) is { } extra) yield return new Descend(Remove(new RestorePlace(place, directory, name), extra));
         }
 

@@ -12,7 +12,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 
     public RestoreJob Job => job;
 
-    public IRowReader Past => past;
+    public IRowReader Historical => past;
 
     /// <summary>The current directory that is restored. Its number is 0 until there is one.</summary>
     public RestoredInode Top { get; set; } = new();
@@ -82,8 +82,8 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     }
 
     private static PresentInode? Find(IRowReader rows, ulong number) =>
-        InodeVersion.Read(rows, number) is { } inode
-            ? new PresentInode(number, inode, HistoryContent.StreamsOf(rows, number, inode.Inode).Count)
+        InodeVersion.Read(rows, number) is { } version
+            ? new PresentInode(number, version, HistoryContent.StreamsOf(rows, number, version.Inode).Count)
             : null;
 
     private static IEnumerable<(byte[] Name, NameLink Link)> List(Func<ulong, List<(byte[] Name, NameLink Link)>> readFrom)

@@ -22,8 +22,8 @@ internal abstract record RestoreStep(int Bytes)
     /// <summary>Creates an inode without a name and without content.</summary>
     /// <param name="Inode">If it has a number, that of a deleted directory that is restored.</param>
     /// <param name="File">With <paramref name="StreamName"/>, the file whose stream it is.</param>
-    public sealed record Make(RestoredInode Inode, InodeVersion Past, RestoredInode? File = null, byte[]? StreamName = null)
-        : RestoreStep(InodeBytes + Past.RowBytes);
+    public sealed record Make(RestoredInode Inode, InodeVersion Historical, RestoredInode? File = null, byte[]? StreamName = null)
+        : RestoreStep(InodeBytes + Historical.RowBytes);
 
     /// <summary>Adds a part of the content to a new inode.</summary>
     public sealed record Fill(RestoredInode Inode, List<(Extent Extent, byte[]? Inline)> Extents)
@@ -47,8 +47,8 @@ internal abstract record RestoreStep(int Bytes)
     }
 
     /// <summary>Restores the attributes of an inode that is kept.</summary>
-    public sealed record Reset(RestoredInode Inode, InodeVersion Past, int Streams)
-        : RestoreStep(InodeBytes + Past.RowBytes + Streams * StreamBytes);
+    public sealed record Reset(RestoredInode Inode, InodeVersion Historical, int Streams)
+        : RestoreStep(InodeBytes + Historical.RowBytes + Streams * StreamBytes);
 
     public sealed record RemoveStreams(RestoredInode Inode, int Streams) : RestoreStep(InodeBytes + Streams * StreamBytes);
 

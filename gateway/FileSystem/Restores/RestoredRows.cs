@@ -17,14 +17,14 @@ internal static class RestoredRows
         var file = default(Inode);
         if (make.File is not null && !InodeRows.TryGet(rows, make.File.Number, out file)) return;
 
-        var inode = make.Past.Inode;
+        var inode = make.Historical.Inode;
         (inode.ChangeTime, inode.QuotaDirectory, inode.Links) = (rows.ClockNanoseconds, null, 1);
-        inode.Flags &= InodeVersion.ListFlags | InodeFlags.IsStream;
+        inode.Flags &= InodeVersion.AclFlags | InodeFlags.IsStream;
         if (inode.IsDirectory) (inode.Entries, inode.NextCookie) = (0, FileSystemLimits.FirstEntryCookie);
         if (inode.IsFile) (inode.Used, inode.CreateVerifier, inode.InlineBytes) = (0, 0, 0);
 
         var number = TakeNumber(rows, make.Inode, ref inode);
-        foreach (var (kind, value) in make.Past.Rows) rows.Put(RowKeys.One(kind, number), value);
+        foreach (var (kind, value) in make.Historical.Rows) rows.Put(RowKeys.One(kind, number), value);
         if (make.File is null)
         {
             UnnamedInodes.Keep(rows, number, ref inode);
@@ -65,7 +65,7 @@ internal static class RestoredRows
         var then = past.Inode;
         (inode.Mode, inode.Uid, inode.Gid, inode.Dos) = (then.Mode, then.Uid, then.Gid, then.Dos);
         (inode.ModifyTime, inode.BirthTime, inode.ExtendedAttributeBytes) = (then.ModifyTime, then.BirthTime, then.ExtendedAttributeBytes);
-        inode.Flags = (inode.Flags & ~InodeVersion.ListFlags) | (then.Flags & InodeVersion.ListFlags);
+        inode.Flags = (inode.Flags & ~InodeVersion.AclFlags) | (then.Flags & InodeVersion.AclFlags);
         inode.Touch(rows.ClockNanoseconds);
         foreach (var kind in InodeVersion.Kinds)
         {

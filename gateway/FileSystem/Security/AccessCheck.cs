@@ -36,7 +36,7 @@ public static class AccessCheck
         if (descriptor.Dacl is not { } dacl) return AccessMask.FileAll;
 
         var isOwner = IsOwner(descriptor, token);
-        var granted = isOwner && !SpeaksOfOwnerRights(dacl) ? ImplicitOfOwner : AccessMask.None;
+        var granted = isOwner && !HasOwnerRightsEntry(dacl) ? ImplicitOfOwner : AccessMask.None;
         var denied = AccessMask.None;
         foreach (var entry in dacl.Entries)
         {
@@ -126,7 +126,7 @@ public static class AccessCheck
     private static bool Matches(Sid sid, SecurityToken token, bool isOwner) =>
         token.Contains(sid) || (isOwner && sid.Equals(WellKnownSids.OwnerRights));
 
-    private static bool SpeaksOfOwnerRights(AccessControlList dacl)
+    private static bool HasOwnerRightsEntry(AccessControlList dacl)
     {
         foreach (var entry in dacl.Entries)
         {

@@ -19,7 +19,7 @@ public static class ModeMapping
         FromMode(attributes.Uid, attributes.Gid, attributes.Mode, attributes.Type == InodeType.Directory, sids);
 
     public static SecurityDescriptor FromMode(uint uid, uint gid, uint mode, bool directory, SidMap sids) =>
-        PosixMapping.ToDescriptor(new PosixLists(PosixList.OfMode(mode), null), uid, gid, (mode & Sticky) != 0, directory, sids);
+        PosixMapping.ToDescriptor(new PosixAcls(PosixAcl.OfMode(mode), null), uid, gid, (mode & Sticky) != 0, directory, sids);
 
     /// <summary>
     /// The permission bits closest to the DACL that grant no user more than it does: 0777, and the sticky bit when users other than the

@@ -21,7 +21,7 @@ public enum PosixTag : byte
     Others = 0x20,
 }
 
-/// <summary>An entry of a <see cref="PosixList"/>: read 4, write 2, execute 1. The id is 0 where the tag needs none.</summary>
+/// <summary>An entry of a <see cref="PosixAcl"/>: read 4, write 2, execute 1. The id is 0 where the tag needs none.</summary>
 public readonly record struct PosixEntry(PosixTag Tag, uint Permissions, uint Id = 0)
 {
     /// <summary>The size of a stored entry.</summary>

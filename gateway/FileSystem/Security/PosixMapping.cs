@@ -35,7 +35,7 @@ internal static class PosixMapping
     /// <param name="sticky">True if only owners may remove entries.</param>
     /// <param name="directory">True for a directory.</param>
     /// <param name="sids">The SIDs of the volume.</param>
-    public static SecurityDescriptor ToDescriptor(PosixLists lists, uint uid, uint gid, bool sticky, bool directory, SidMap sids)
+    public static SecurityDescriptor ToDescriptor(PosixAcls lists, uint uid, uint gid, bool sticky, bool directory, SidMap sids)
     {
         var (owner, group) = (sids.OfUser(uid), sids.OfGroup(gid));
         var entries = new List<AccessControlEntry>(lists.Access.Entries.Length + 2);
@@ -68,17 +68,17 @@ internal static class PosixMapping
     /// <param name="gid">The group.</param>
     /// <param name="mode">The permission bits.</param>
     /// <param name="sids">The SIDs of the volume.</param>
-    public static PosixLists ToLists(SecurityDescriptor descriptor, uint uid, uint gid, uint mode, SidMap sids)
+    public static PosixAcls ToAcls(SecurityDescriptor descriptor, uint uid, uint gid, uint mode, SidMap sids)
     {
-        if (descriptor.Dacl is not { } dacl) return new PosixLists(PosixList.OfMode(mode), null);
+        if (descriptor.Dacl is not { } dacl) return new PosixAcls(PosixAcl.OfMode(mode), null);
 
-        var access = ToList(dacl, uid, gid, descriptor.Owner, sids) ?? PosixList.OfMode(mode);
+        var access = ToList(dacl, uid, gid, descriptor.Owner, sids) ?? PosixAcl.OfMode(mode);
         var children = OfChildren(dacl, sids);
-        return new PosixLists(access, children is null ? null : ToList(children, NoId, NoId, sids.OfUser(NoId), sids));
+        return new PosixAcls(access, children is null ? null : ToList(children, NoId, NoId, sids.OfUser(NoId), sids));
     }
 
     private static void Add(
-        List<AccessControlEntry> entries, PosixList list, Names names, bool directory, bool deletes, AceFlags flags)
+        List<AccessControlEntry> entries, PosixAcl list, Names names, bool directory, bool deletes, AceFlags flags)
     {
         uint mask = All, others = 0, ofGroups = 0;
         foreach (var entry in list.Entries)
@@ -139,7 +139,7 @@ internal static class PosixMapping
     }
 
     /// <summary>An ACL with an entry for every user and group in the DACL; null when there are too many.</summary>
-    private static PosixList? ToList(AccessControlList dacl, uint uid, uint gid, Sid? owner, SidMap sids)
+    private static PosixAcl? ToList(AccessControlList dacl, uint uid, uint gid, Sid? owner, SidMap sids)
     {
         var users = new SortedSet<uint>();
         var groups = new SortedSet<uint>();
@@ -150,7 +150,7 @@ internal static class PosixMapping
             else if (sids.TryGroup(entry.Sid, out var group) && group != gid) groups.Add(group);
         }
 
-        if (users.Count + groups.Count > PosixList.EntriesMax) return null;
+        if (users.Count + groups.Count > PosixAcl.EntriesMax) return null;
 
         var certain = new CertainRights(dacl, sids, uid, gid, owner);
         List<PosixEntry> wide =
@@ -166,7 +166,7 @@ internal static class PosixMapping
             .. wide,
             new PosixEntry(PosixTag.Others, ModeMapping.Bits(certain.OfUnnamed())),
         ];
-        return PosixList.TryMake(entries, out var list) ? list : null;
+        return PosixAcl.TryMake(entries, out var list) ? list : null;
     }
 
     /// <summary>

@@ -35,7 +35,7 @@ public sealed class FileRanges
 
         var zero = new ZeroMutation(inode, start, end) { KeepsDeclared = caller.KeepsDeclared };
         status = await _content.Changes.ZeroAsync(zero, cancellation);
-        if (status == FileStatus.Ok) _content.Writer.TellWritten(inode, caller);
+        if (status == FileStatus.Ok) _content.Writer.NotifyWritten(inode, caller);
         return status;
     }
 
@@ -86,7 +86,7 @@ public sealed class FileRanges
 
         var clone = new CloneMutation(_quotas, source, offset, target, targetOffset, length) { KeepsDeclared = caller.KeepsDeclared };
         status = await _content.Changes.CloneAsync(clone, cancellation);
-        if (status == FileStatus.Ok) _content.Writer.TellWritten(target, caller);
+        if (status == FileStatus.Ok) _content.Writer.NotifyWritten(target, caller);
         return status;
     }
 

@@ -40,7 +40,7 @@ public sealed class InodeMaker
             Verifier = verifier,
         };
         return mode == CreateMode.Unchecked && changes.Size is not null
-            ? CreateOrCutAsync(mutation, changes.Size, caller, reply, cancellation)
+            ? CreateOrTruncateAsync(mutation, changes.Size, caller, reply, cancellation)
             : _mutations.RunAsync(mutation, cancellation);
     }
 
@@ -153,11 +153,11 @@ public sealed class InodeMaker
             : ValueTask.FromResult(_mutations.Refuse(status, directory));
     }
 
-    private async ValueTask<ChangeResult> CreateOrCutAsync(
+    private async ValueTask<ChangeResult> CreateOrTruncateAsync(
         MakeMutation mutation, long? size, Caller caller, RecordedReply? reply, CancellationToken cancellation)
     {
         var result = await _mutations.RunAsync(mutation, cancellation);
-        if (result.Status != FileStatus.Ok || mutation.ToCut is not { } existing) return result;
+        if (result.Status != FileStatus.Ok || mutation.ToTruncate is not { } existing) return result;
 
         var cut = new AttributeChanges { Size = size };
         return await _attributes.SetAsync(

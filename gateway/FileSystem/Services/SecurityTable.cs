@@ -87,26 +87,26 @@ public sealed class SecurityTable
         _mutations.RunAsync(new SetDescriptorMutation(Volume, caller, inode, descriptor), cancellation);
 
     /// <summary>The POSIX ACLs that were set, or the closest ones to the descriptor or the permission bits.</summary>
-    public ValueTask<PosixListsResult> ReadPosixListsAsync(InodeId id, CancellationToken cancellation = default)
+    public ValueTask<PosixAclsResult> ReadPosixAclsAsync(InodeId id, CancellationToken cancellation = default)
     {
-        PosixListsResult result;
+        PosixAclsResult result;
         using (var rows = _store.OpenSnapshot())
         {
             result = InodeRows.TryGet(rows, id, out var inode)
-                ? new PosixListsResult(
-                    FileStatus.Ok, Access.ListsOf(rows, id.Number, inode), Volume.View.Describe(id.Number, inode))
-                : new PosixListsResult(FileStatus.Stale, null, null);
+                ? new PosixAclsResult(
+                    FileStatus.Ok, Access.AclsOf(rows, id.Number, inode), Volume.View.Describe(id.Number, inode))
+                : new PosixAclsResult(FileStatus.Stale, null, null);
         }
 
-        return _store.ConfirmAsync(result, new PosixListsResult(FileStatus.Unavailable, null, null), cancellation);
+        return _store.ConfirmAsync(result, new PosixAclsResult(FileStatus.Unavailable, null, null), cancellation);
     }
 
     /// <summary>
     /// Sets POSIX ACLs, and the permission bits to match them; they replace a descriptor. Only the owner and root may do it.
     /// InvalidArgument for symbolic links, and for a default ACL on anything but a directory.
     /// </summary>
-    public ValueTask<ChangeResult> SetPosixListsAsync(
-        InodeId inode, PosixListChanges changes, Caller caller, RecordedReply? reply = null,
+    public ValueTask<ChangeResult> SetPosixAclsAsync(
+        InodeId inode, PosixAclChanges changes, Caller caller, RecordedReply? reply = null,
         CancellationToken cancellation = default) =>
-        _mutations.RunAsync(new SetPosixListsMutation(Volume, caller, reply, inode, changes), cancellation);
+        _mutations.RunAsync(new SetPosixAclsMutation(Volume, caller, reply, inode, changes), cancellation);
 }

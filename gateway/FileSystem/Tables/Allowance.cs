@@ -16,7 +16,7 @@ internal readonly record struct Allowance(Int128 Used, long Soft, long Hard, lon
         OverSince == 0 ? null : DateTimeOffset.UnixEpoch.AddTicks(OverSince / TimeSpan.NanosecondsPerTick) + Grace;
 
     /// <summary>How much may still be added at the given time.</summary>
-    public Int128 Room(long now)
+    public Int128 Remaining(long now)
     {
         if (OverSince != 0 && now - OverSince >= Grace.Ticks * TimeSpan.NanosecondsPerTick) return 0;
         return Hard == 0 ? Int128.MaxValue : Int128.Max(0, Hard - Used);

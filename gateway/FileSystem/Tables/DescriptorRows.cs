@@ -4,7 +4,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Tables;
 
 /// <summary>
-/// Security descriptors that mode and owner cannot express. The same row may hold POSIX ACLs instead (<see cref="PosixListRows"/>).
+/// Security descriptors that mode and owner cannot express. The same row may hold POSIX ACLs instead (<see cref="PosixAclRows"/>).
 /// </summary>
 /// <remarks>
 /// <code>
@@ -35,13 +35,13 @@ internal static class DescriptorRows
         row[0] = Version;
         descriptor.CopyTo(row.AsSpan(1));
         rows.Put(RowKeys.One(key, RowKeys.DescriptorPrefix, number), row);
-        inode.Flags = (inode.Flags & ~InodeFlags.HasPosixLists) | InodeFlags.HasDescriptor;
+        inode.Flags = (inode.Flags & ~InodeFlags.HasPosixAcls) | InodeFlags.HasDescriptor;
     }
 
     /// <summary>Deletes the descriptor or the POSIX ACLs, if any. The caller writes the inode.</summary>
     public static void Delete(MutationContext rows, ulong number, ref Inode inode)
     {
-        const InodeFlags Either = InodeFlags.HasDescriptor | InodeFlags.HasPosixLists;
+        const InodeFlags Either = InodeFlags.HasDescriptor | InodeFlags.HasPosixAcls;
         if ((inode.Flags & Either) == 0) return;
 
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];

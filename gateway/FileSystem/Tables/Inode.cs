@@ -217,9 +217,9 @@ internal struct Inode
     /// <summary>Stamps a change with a time that was already reported for it.</summary>
     public void StampChange(long time, bool keepsDeclared)
     {
-        var told = DeclaredChangeTime ?? ChangeTime;
+        var reported = DeclaredChangeTime ?? ChangeTime;
         ChangeTime = time;
-        if (keepsDeclared) DeclaredChangeTime = told;
+        if (keepsDeclared) DeclaredChangeTime = reported;
     }
 
     /// <summary>Stamps a change of content.</summary>
@@ -300,5 +300,5 @@ internal enum InodeFlags : byte
     IsUnnamed = 64,
 
     /// <summary>There is a <c>Z</c> row with POSIX ACLs, and therefore no descriptor.</summary>
-    HasPosixLists = 128,
+    HasPosixAcls = 128,
 }

@@ -59,7 +59,7 @@ internal readonly ref struct Tombstone
         var moment = Moment.FindPresent(rows).Number;
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         scoped ReadOnlySpan<byte> descriptor = default;
-        if ((inode.Flags & (InodeFlags.HasDescriptor | InodeFlags.HasPosixLists)) != 0)
+        if ((inode.Flags & (InodeFlags.HasDescriptor | InodeFlags.HasPosixAcls)) != 0)
             rows.TryGet(RowKeys.One(key, RowKeys.DescriptorPrefix, number), out descriptor);
 
         var bytesMax = HeadBytes + replacedName.Length + Inode.BytesMax + account.Length + descriptor.Length;

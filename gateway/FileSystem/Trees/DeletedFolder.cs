@@ -76,18 +76,18 @@ internal sealed class DeletedFolder(IVolumeStore present, HistoryTrees trees, In
         if (number == InodeId.RootInode) return null;
         if (number == Above) return trees.FolderOf(directory).View.FileIdOf(InodeId.RootInode);
 
-        var inode = Listed.Names.Inodes[IndexOf(number)];
-        return inode.IsEmptied
-            ? FileIds.Of(InodeId.RootInode, trees.KeyOfDeleted(inode.Inode, inode.Gone))
-            : FileIds.Of(inode.Inode, trees.KeyOf(PointInTime.Before(inode.Gone, 0).Second));
+        var deleted = Listed.Names.Inodes[IndexOf(number)];
+        return deleted.IsEmptied
+            ? FileIds.Of(InodeId.RootInode, trees.KeyOfDeleted(deleted.Inode, deleted.Gone))
+            : FileIds.Of(deleted.Inode, trees.KeyOf(PointInTime.Before(deleted.Gone, 0).Second));
     }
 
     public override (PointInTime Time, ulong Inode)? SourceOf(ulong number)
     {
         if (number < FirstEntry) return gone == 0 ? null : (TimeBefore(gone), directory.Number);
 
-        var inode = Listed.Names.Inodes[IndexOf(number)];
-        return (TimeBefore(inode.Gone), inode.Inode);
+        var deleted = Listed.Names.Inodes[IndexOf(number)];
+        return (TimeBefore(deleted.Gone), deleted.Inode);
     }
 
     private static int IndexOf(ulong number) => (int)(number - FirstEntry);
@@ -194,8 +194,8 @@ internal sealed class DeletedFolder(IVolumeStore present, HistoryTrees trees, In
 
         private bool TryGetEntry(byte kind, ulong number, out ReadOnlySpan<byte> value)
         {
-            var inode = folder.Listed.Names.Inodes[IndexOf(number)];
-            if (TryGetHistory(kind, inode.Inode, inode.Gone, out value)) return true;
+            var deleted = folder.Listed.Names.Inodes[IndexOf(number)];
+            if (TryGetHistory(kind, deleted.Inode, deleted.Gone, out value)) return true;
             if (kind != RowKeys.InodePrefix) return false;
 
             // The floor has passed it since it was listed. The client must retry.

@@ -72,7 +72,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         IVolumeStore store, FileTreeOptions options, TimeProvider clock, ILogger logger, AuditListener? audit = null,
         CancellationToken cancellation = default)
     {
-        var found = new FoundVolumeMutation(options.RootOwner);
+        var found = new InitializeVolumeMutation(options.RootOwner);
         var outcome = await store.ExecuteAsync(found, cancellation);
         if (outcome != StoreOutcome.Ok) throw new IOException($"Cannot read the metadata of the volume: {outcome}.");
 
@@ -104,7 +104,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
     /// <summary>Stops the background work. Unstable data that was not flushed is dropped.</summary>
     public async ValueTask DisposeAsync()
     {
-        Opens.StopAwaiting();
+        Opens.StopWaiting();
         if (History is not null) await History.Restore.DisposeAsync();
         await _background.DisposeAsync();
     }

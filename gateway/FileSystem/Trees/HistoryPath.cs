@@ -28,7 +28,7 @@ internal sealed class HistoryPath(
     {
         for (var index = 0; index < names.Count; index++)
         {
-            if (IsDoor(names[index].Span)) return true;
+            if (MayEnterHistory(names[index].Span)) return true;
         }
 
         return false;
@@ -45,7 +45,7 @@ internal sealed class HistoryPath(
         for (var index = 0; index < names.Count; index++)
         {
             var name = names[index].Span;
-            if (!IsDoor(name)) continue;
+            if (!MayEnterHistory(name)) continue;
 
             var isFolder = FolderNames.IsSnapshots(name);
             if (isFolder && makes && index == names.Count - 1) return Present;
@@ -60,7 +60,7 @@ internal sealed class HistoryPath(
         return Present;
     }
 
-    private static bool IsDoor(ReadOnlySpan<byte> name) => name switch
+    private static bool MayEnterHistory(ReadOnlySpan<byte> name) => name switch
     {
         [(byte)'.', ..] => FolderNames.IsSnapshots(name),
         [(byte)'@', ..] => TimeName.TryParse(name, out _),

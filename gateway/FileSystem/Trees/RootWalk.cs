@@ -8,7 +8,7 @@ namespace Gateway.FileSystem.Trees;
 internal static class RootWalk
 {
     /// <summary>True for the file system of a virtual directory, such as the list of snapshots.</summary>
-    public static bool IsMadeUp(FileTree tree) => tree.Origin?.Folder is not null;
+    public static bool IsVirtual(FileTree tree) => tree.Origin?.Folder is not null;
 
     /// <returns>NoEntry when a name is missing, NotDirectory when it is not a directory.</returns>
     public static async ValueTask<ServedRoot> FindAsync(FileTree present, IReadOnlyList<byte[]> names, CancellationToken cancellation)
@@ -21,7 +21,7 @@ internal static class RootWalk
             if (found.Attributes.Type != InodeType.Directory) return root with { Status = FileStatus.NotDirectory };
 
             var (tree, inode) = (FileTree.Of(found.Attributes)?.StandAlone() ?? root.Tree, found.Attributes.Inode);
-            root = new ServedRoot(FileStatus.Ok, tree, inode, IsMadeUp(tree) ? root.Stored : inode);
+            root = new ServedRoot(FileStatus.Ok, tree, inode, IsVirtual(tree) ? root.Stored : inode);
         }
 
         return root;

@@ -12,7 +12,7 @@ namespace Gateway.FileSystem.Trees;
 internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimeProvider clock)
 {
     /// <summary>The default length of the window.</summary>
-    public static readonly TimeSpan UsualWindow = TimeSpan.FromDays(7);
+    public static readonly TimeSpan DefaultWindow = TimeSpan.FromDays(7);
 
     public static readonly TimeSpan WindowMax = TimeSpan.FromDays(3650);
 
@@ -44,7 +44,7 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
         using var rows = store.OpenSnapshot();
 
         // This row stays when history is disabled.
-        return Moment.FindPresent(rows).Number == 0 ? KeepAsync(UsualWindow) : ValueTask.FromResult(FileStatus.Ok);
+        return Moment.FindPresent(rows).Number == 0 ? KeepAsync(DefaultWindow) : ValueTask.FromResult(FileStatus.Ok);
     }
 
     /// <summary>

@@ -60,7 +60,7 @@ public sealed class WatchTable : TreeListener
     }
 
     /// <summary>Ends the watches of a directory that is removed, or will be with its last open.</summary>
-    internal void Doom(InodeId directory)
+    internal void NoteDeleted(InodeId directory)
     {
         if (Count == 0) return;
         foreach (var watch in Of(directory)) watch.End(WatchOutcome.DirectoryDeleted);
@@ -73,30 +73,30 @@ public sealed class WatchTable : TreeListener
         switch (change.Kind)
         {
             case TreeChangeKind.Added:
-                Tell(change, WatchAction.Added);
+                Notify(change, WatchAction.Added);
                 break;
             case TreeChangeKind.Removed:
-                Tell(change, WatchAction.Removed);
-                if (change.Type == InodeType.Directory) Doom(change.Inode);
+                Notify(change, WatchAction.Removed);
+                if (change.Type == InodeType.Directory) NoteDeleted(change.Inode);
                 break;
             case TreeChangeKind.Modified:
-                Tell(change, WatchAction.Modified);
+                Notify(change, WatchAction.Modified);
                 break;
             case TreeChangeKind.Renamed:
-                TellRenamed(change);
+                NotifyRenamed(change);
                 break;
             case TreeChangeKind.StreamAdded:
-                Tell(change, WatchAction.AddedStream);
+                Notify(change, WatchAction.AddedStream);
                 break;
             case TreeChangeKind.StreamRemoved:
-                Tell(change, WatchAction.RemovedStream);
+                Notify(change, WatchAction.RemovedStream);
                 break;
             case TreeChangeKind.StreamRenamed:
-                Tell(change.Directory, change.Name, change.FromName, WatchAction.RemovedStream, change.Parts);
-                Tell(change, WatchAction.AddedStream);
+                Notify(change.Directory, change.Name, change.FromName, WatchAction.RemovedStream, change.Parts);
+                Notify(change, WatchAction.AddedStream);
                 break;
             case TreeChangeKind.StreamModified:
-                Tell(change, WatchAction.ModifiedStream);
+                Notify(change, WatchAction.ModifiedStream);
                 break;
             default:
                 break;
@@ -107,30 +107,30 @@ public sealed class WatchTable : TreeListener
     /// A rename within a directory changes the name. A move to another one removes the name here and adds it there. Windows also
     /// reports a renamed file as modified, and clients wait for that.
     /// </summary>
-    private void TellRenamed(TreeChange change)
+    private void NotifyRenamed(TreeChange change)
     {
         var stays = change.FromDirectory == change.Directory;
         var (left, came) = stays
             ? (WatchAction.RenamedOldName, WatchAction.RenamedNewName)
             : (WatchAction.Removed, WatchAction.Added);
-        Tell(change.FromDirectory, change.FromName, default, left, change.Parts);
-        Tell(change, came);
+        Notify(change.FromDirectory, change.FromName, default, left, change.Parts);
+        Notify(change, came);
         if (change.Type != InodeType.Directory)
         {
             var again = ChangedParts.Attributes | ChangedParts.Creation;
-            Tell(change.Directory, change.Name, default, WatchAction.Modified, again);
+            Notify(change.Directory, change.Name, default, WatchAction.Modified, again);
         }
     }
 
-    private void Tell(TreeChange change, WatchAction action) =>
-        Tell(change.Directory, change.Name, change.Stream, action, change.Parts);
+    private void Notify(TreeChange change, WatchAction action) =>
+        Notify(change.Directory, change.Name, change.Stream, action, change.Parts);
 
-    private void Tell(
+    private void Notify(
         InodeId directory, ReadOnlyMemory<byte> name, ReadOnlyMemory<byte> stream, WatchAction action,
         ChangedParts parts)
     {
         var path = new List<ReadOnlyMemory<byte>> { name };
-        foreach (var watch in Of(directory)) Tell(watch, path, stream, action, parts);
+        foreach (var watch in Of(directory)) Notify(watch, path, stream, action, parts);
         if (Volatile.Read(ref _subtrees) == 0) return;
 
         foreach (var (above, below) in _paths.Ascend(directory))
@@ -138,12 +138,12 @@ public sealed class WatchTable : TreeListener
             path.Insert(0, below);
             foreach (var watch in Of(above))
             {
-                if (watch.Subtree) Tell(watch, path, stream, action, parts);
+                if (watch.Subtree) Notify(watch, path, stream, action, parts);
             }
         }
     }
 
-    private static void Tell(
+    private static void Notify(
         Watch watch, List<ReadOnlyMemory<byte>> path, ReadOnlyMemory<byte> stream, WatchAction action,
         ChangedParts parts)
     {

@@ -55,7 +55,7 @@ internal sealed class NfsAclProgram(ExportTable exports, Nfs3Changes changes, Ti
             return RpcAcceptStatus.Success;
         }
 
-        var found = await at.Tree.Security.ReadPosixListsAsync(inode, call.Aborted);
+        var found = await at.Tree.Security.ReadPosixAclsAsync(inode, call.Aborted);
         new GetAclRes
         {
             Status = found.Status.ToNfs3(),
@@ -72,7 +72,7 @@ internal sealed class NfsAclProgram(ExportTable exports, Nfs3Changes changes, Ti
         if (!SetAclArgs.TryParse(call.Arguments.Span, out var args)) return new(RpcAcceptStatus.GarbageArguments);
 
         var at = changes.Enter(call, args.Handle, out var inode, out var status);
-        var wanted = default(PosixListChanges);
+        var wanted = default(PosixAclChanges);
         if (status == Nfs3Status.Ok && !args.TryToChanges(out wanted)) status = Nfs3Status.Invalid;
         return status == Nfs3Status.Ok ? SetAsync(call, at, inode, wanted) : RefuseAsync(call, at, inode, status);
     }
@@ -84,12 +84,12 @@ internal sealed class NfsAclProgram(ExportTable exports, Nfs3Changes changes, Ti
         return RpcAcceptStatus.Success;
     }
 
-    private async ValueTask<RpcAcceptStatus> SetAsync(RpcContext call, Admission at, InodeId inode, PosixListChanges wanted)
+    private async ValueTask<RpcAcceptStatus> SetAsync(RpcContext call, Admission at, InodeId inode, PosixAclChanges wanted)
     {
         var reply = changes.TryNumber(call, out var key, out var ordinal)
             ? new SetAclReply(call, at, key, ordinal)
             : null;
-        var result = await at.Tree.Security.SetPosixListsAsync(inode, wanted, at.Caller, reply);
+        var result = await at.Tree.Security.SetPosixAclsAsync(inode, wanted, at.Caller, reply);
 
         // The change may still happen. So the client must send the same request again, as for every change of names and attributes.
         if (result.Status == FileStatus.Unavailable) call.Disconnect();

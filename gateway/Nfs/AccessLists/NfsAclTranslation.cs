@@ -14,7 +14,7 @@ internal static class NfsAclTranslation
     private const int MinimalEntries = 4;
     private const uint All = 7;
 
-    extension(in PosixListsResult found)
+    extension(in PosixAclsResult found)
     {
         public ReadOnlyMemory<NfsAclEntry> ToAccess() => ToEntries(found.Lists?.Access, found.Attributes, 0);
 
@@ -25,13 +25,13 @@ internal static class NfsAclTranslation
     extension(in SetAclArgs args)
     {
         /// <summary>False for invalid ACLs, and for more than <see cref="NfsAclProtocol.EntriesMax"/> entries.</summary>
-        public bool TryToChanges(out PosixListChanges changes)
+        public bool TryToChanges(out PosixAclChanges changes)
         {
             changes = default;
             if ((args.Mask & ~NfsAclMask.All) != 0) return false;
             if (!TryToList(args.Access, out var access) || !TryToList(args.Default, out var inherited)) return false;
 
-            changes = new PosixListChanges
+            changes = new PosixAclChanges
             {
                 SetsAccess = (args.Mask & NfsAclMask.Access) != 0,
                 Access = access,
@@ -42,7 +42,7 @@ internal static class NfsAclTranslation
         }
     }
 
-    private static NfsAclEntry[] ToEntries(PosixList? list, InodeAttributes? attributes, uint flag)
+    private static NfsAclEntry[] ToEntries(PosixAcl? list, InodeAttributes? attributes, uint flag)
     {
         if (list is null || attributes is not { } inode) return [];
 
@@ -64,7 +64,7 @@ internal static class NfsAclTranslation
     }
 
     /// <summary>An empty list is valid, and means no ACL.</summary>
-    private static bool TryToList(NfsAclEntry[] entries, out PosixList? list)
+    private static bool TryToList(NfsAclEntry[] entries, out PosixAcl? list)
     {
         list = null;
         if (entries.Length == 0) return true;
@@ -83,7 +83,7 @@ internal static class NfsAclTranslation
 
         if (converted.Count == MinimalEntries && converted.Find(entry => entry.Tag == PosixTag.OwningGroup) is { } group)
             converted.Remove(new PosixEntry(PosixTag.Mask, group.Permissions));
-        var isValid = PosixList.TryMake(converted, out var made);
+        var isValid = PosixAcl.TryMake(converted, out var made);
         list = made;
         return isValid;
     }

@@ -31,7 +31,7 @@ internal static class ExportWalk
         var first = 0;
         for (var index = 0; index < names.Count; index++)
         {
-            if (!RootWalk.IsMadeUp(tree) && !FolderNames.IsSnapshots(names[index])) continue;
+            if (!RootWalk.IsVirtual(tree) && !FolderNames.IsSnapshots(names[index])) continue;
 
             (status, var directory) = await WalkAsync(index);
             if (status != FileStatus.Ok) return (status, tree, default);
@@ -75,5 +75,5 @@ internal static class ExportWalk
 
     // A synthetic parent refers to the same directory as its child, which the client already has.
     private static bool Contains(in ServedRoot root, FileTree tree, InodeId parent) =>
-        RootWalk.IsMadeUp(tree) || ((tree.IsHistorical || !root.Tree.IsHistorical) && tree.Opens.Names.IsWithin(parent, root.Stored));
+        RootWalk.IsVirtual(tree) || ((tree.IsHistorical || !root.Tree.IsHistorical) && tree.Opens.Names.IsWithin(parent, root.Stored));
 }

@@ -54,7 +54,7 @@ internal static class IoctlRanges
             return Answer(call, [new ByteRange(asked.Offset, end - asked.Offset)], fitting, isCut: false);
 
         var found = await file.Data.AllocatedRangesAsync(asked.Offset, end, Math.Max(fitting, 1));
-        return found.Status == FileStatus.Ok ? Answer(call, found.Ranges, fitting, found.IsCut) : found.Status.ToNtStatus();
+        return found.Status == FileStatus.Ok ? Answer(call, found.Ranges, fitting, found.IsTruncated) : found.Status.ToNtStatus();
     }
 
     private static NtStatus Answer(IoctlCall call, IReadOnlyList<ByteRange> ranges, int fitting, bool isCut)

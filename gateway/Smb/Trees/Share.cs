@@ -76,6 +76,6 @@ internal sealed record Share
     public async ValueTask<ServedRoot> FindRootAsync(CancellationToken cancellation)
     {
         var root = await RootWalk.FindAsync(Files!, Directory, cancellation);
-        return root.Status == FileStatus.Ok && RootWalk.IsMadeUp(root.Tree) ? root with { Status = FileStatus.NoEntry } : root;
+        return root.Status == FileStatus.Ok && RootWalk.IsVirtual(root.Tree) ? root with { Status = FileStatus.NoEntry } : root;
     }
 }

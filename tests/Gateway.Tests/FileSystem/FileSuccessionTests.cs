@@ -20,17 +20,17 @@ public sealed class FileSuccessionTests : TreeFixture
     public async Task A_successor_gets_owner_list_attributes_and_streams_but_no_privileges()
     {
         PosixEntry[] entries = [new(PosixTag.Owner, 6), new(PosixTag.User, 6, Bob.Uid), new(PosixTag.OwningGroup, 0), new(PosixTag.Mask, 6), new(PosixTag.Others, 0)];
-        Assert.That(PosixList.TryMake(entries, out var list));
+        Assert.That(PosixAcl.TryMake(entries, out var list));
         await MakeStreamAsync(_old, "tags", Pattern(1, 50_000));
         await OkAsync(Tree.Attributes.SetExtendedAsync(_old, [new ExtendedAttribute(0, Bytes("KEY"), Bytes("value"))], Root));
         await OkAsync(Tree.Attributes.SetAsync(_old, Mode(0b100_110_000_000), null, Root));
-        await OkAsync(Tree.Security.SetPosixListsAsync(_old, new PosixListChanges { SetsAccess = true, Access = list }, Root));
+        await OkAsync(Tree.Security.SetPosixAclsAsync(_old, new PosixAclChanges { SetsAccess = true, Access = list }, Root));
 
         for (var attempt = 0; attempt < 2; attempt++) await OkAsync(new FileSuccession(Tree, Bob).InheritAsync(_old, _successor, default));
 
         var (old, successor) = (await AttributesAsync(_old), await AttributesAsync(_successor));
         Assert.That((successor.Uid, successor.Gid, successor.Mode, successor.BirthTime), Is.EqualTo((old.Uid, old.Gid, 0b110_110_000u, old.BirthTime)));
-        Assert.That((await Tree.Security.ReadPosixListsAsync(_successor)).Lists!.Access.Entries.ToArray(), Is.EqualTo(entries));
+        Assert.That((await Tree.Security.ReadPosixAclsAsync(_successor)).Lists!.Access.Entries.ToArray(), Is.EqualTo(entries));
         Assert.That(successor.ExtendedAttributeBytes, Is.Positive.And.EqualTo(old.ExtendedAttributeBytes));
         var stream = (await Tree.Streams.ListAsync(_successor)).Streams.Single();
         Assert.That(await ReadAsync(stream.Inode, 0, 60_000), Is.EqualTo(Pattern(1, 50_000)));

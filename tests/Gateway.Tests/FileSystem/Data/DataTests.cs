@@ -16,7 +16,7 @@ public sealed class DataTests : TreeFixture
         BackgroundPeriod = TimeSpan.Zero,
         WriteBackBytesMax = 16 << 20,
         WriteBackBytesPerFileMax = 8 << 20,
-        WriteBackPatience = TimeSpan.FromMilliseconds(200),
+        WriteBackTimeout = TimeSpan.FromMilliseconds(200),
     };
 
     [Test]

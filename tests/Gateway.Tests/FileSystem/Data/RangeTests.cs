@@ -45,8 +45,8 @@ public sealed class RangeTests : TreeFixture
 
         var found = await Tree.Ranges.ListAllocatedAsync(file, 0, long.MaxValue, 4);
         Assert.That(found.Ranges, Has.Count.EqualTo(4));
-        Assert.That(found.IsCut, Is.True);
-        Assert.That((await Tree.Ranges.ListAllocatedAsync(file, 0, long.MaxValue, 10)).IsCut, Is.False);
+        Assert.That(found.IsTruncated, Is.True);
+        Assert.That((await Tree.Ranges.ListAllocatedAsync(file, 0, long.MaxValue, 10)).IsTruncated, Is.False);
     }
 
     [Test]

@@ -29,7 +29,7 @@ internal sealed class PosixMappingTests
         for (var round = 0; round < 3000; round++)
         {
             var list = RandomList(random);
-            var descriptor = PosixMapping.ToDescriptor(new PosixLists(list, null), Uid, Gid, false, directory: true, Map);
+            var descriptor = PosixMapping.ToDescriptor(new PosixAcls(list, null), Uid, Gid, false, directory: true, Map);
             foreach (var caller in Population)
             {
                 var granted = AccessCheck.Granted(descriptor, TokenOf(caller));
@@ -48,10 +48,10 @@ internal sealed class PosixMappingTests
         var random = new Random(Seed);
         for (var round = 0; round < 3000; round++)
         {
-            var lists = new PosixLists(RandomList(random), random.Next(2) == 0 ? null : RandomList(random));
+            var lists = new PosixAcls(RandomList(random), random.Next(2) == 0 ? null : RandomList(random));
             var written = PosixMapping.ToDescriptor(lists, Uid, Gid, false, directory: true, Map)
                 .With(new SecurityDescriptor(), SecurityInformation.None);
-            var read = PosixMapping.ToLists(written, Uid, Gid, lists.Access.Mode, Map);
+            var read = PosixMapping.ToAcls(written, Uid, Gid, lists.Access.Mode, Map);
             foreach (var caller in Population)
                 Assert.That(Asked(read.Access, caller), Is.EqualTo(Asked(lists.Access, caller)), $"round {round}: {lists.Access} as {read.Access}");
             Assert.That(read.Default is null, Is.EqualTo(lists.Default is null));
@@ -80,7 +80,7 @@ internal sealed class PosixMappingTests
                 masks[random.Next(masks.Length)],
                 sids[random.Next(sids.Length)])).ToArray();
             var descriptor = With(entries) with { Owner = random.Next(8) == 0 ? WellKnownSids.Everyone : Owner };
-            var list = PosixMapping.ToLists(descriptor, Uid, Gid, ModeMapping.ToMode(descriptor, Map, Uid, Gid, true), Map).Access;
+            var list = PosixMapping.ToAcls(descriptor, Uid, Gid, ModeMapping.ToMode(descriptor, Map, Uid, Gid, true), Map).Access;
             foreach (var caller in Population)
             {
                 var more = Asked(list, caller) & ~ModeMapping.Bits(AccessCheck.Granted(descriptor, TokenOf(caller)));
@@ -97,7 +97,7 @@ internal sealed class PosixMappingTests
         Assert.That(Shown(Allow(Owner, AccessMask.FileAll), Allow(ben, Modify), Allow(team, AccessMask.FileRead)), Is.EqualTo("u::rwx,u:1001:rwx,g::---,g:200:r--,m::rwx,o::---"));
         Assert.That(Shown(Deny(ben, AccessMask.FileAll), Allow(Owner, AccessMask.FileAll), Allow(WellKnownSids.Everyone, AccessMask.FileRead)), Is.EqualTo("u::rwx,u:1001:---,g::r--,m::r--,o::r--"));
         Assert.That(Shown(Allow(WellKnownSids.AuthenticatedUsers, Modify)), Is.EqualTo("u::rwx,g::rwx,o::---"));
-        Assert.That(PosixMapping.ToLists(With() with { Dacl = null }, Uid, Gid, 0x1FF, Map).Access.ToString(), Is.EqualTo("u::rwx,g::rwx,o::rwx"));
+        Assert.That(PosixMapping.ToAcls(With() with { Dacl = null }, Uid, Gid, 0x1FF, Map).Access.ToString(), Is.EqualTo("u::rwx,g::rwx,o::rwx"));
     }
 
     [Test]
@@ -119,16 +119,16 @@ internal sealed class PosixMappingTests
     [Test]
     public void A_list_of_too_many_people_is_shown_by_the_bits()
     {
-        var entries = Enumerable.Range(5000, PosixList.EntriesMax).Select(uid => Allow(Map.OfUser((uint)uid), AccessMask.FileRead));
-        Assert.That(PosixMapping.ToLists(With([.. entries]), Uid, Gid, 0x1C0, Map).Access.ToString(), Is.EqualTo("u::rwx,g::---,o::---"));
+        var entries = Enumerable.Range(5000, PosixAcl.EntriesMax).Select(uid => Allow(Map.OfUser((uint)uid), AccessMask.FileRead));
+        Assert.That(PosixMapping.ToAcls(With([.. entries]), Uid, Gid, 0x1C0, Map).Access.ToString(), Is.EqualTo("u::rwx,g::---,o::---"));
     }
 
     [Test]
     public void A_list_that_is_too_long_for_a_descriptor_is_shown_as_the_owners()
     {
-        var named = Enumerable.Range(5000, PosixList.EntriesMax - 4).Select(uid => new PosixEntry(PosixTag.User, 0, (uint)uid));
-        Assert.That(PosixList.TryMake([.. PosixList.OfMode(0x1FF).Entries, new PosixEntry(PosixTag.Mask, 7), .. named], out var list));
-        var descriptor = PosixMapping.ToDescriptor(new PosixLists(list, null), Uid, Gid, false, directory: false, Map);
+        var named = Enumerable.Range(5000, PosixAcl.EntriesMax - 4).Select(uid => new PosixEntry(PosixTag.User, 0, (uint)uid));
+        Assert.That(PosixAcl.TryMake([.. PosixAcl.OfMode(0x1FF).Entries, new PosixEntry(PosixTag.Mask, 7), .. named], out var list));
+        var descriptor = PosixMapping.ToDescriptor(new PosixAcls(list, null), Uid, Gid, false, directory: false, Map);
         Assert.That(AccessCheck.Granted(descriptor, Token(5000)) & AccessMask.ReadData, Is.EqualTo(AccessMask.None), "it counts in full");
         Assert.That(SecurityDescriptor.TryParse(descriptor.ToBytes(), out var shown));
         Assert.That(AccessCheck.Granted(shown, Token(Uid)), Is.EqualTo(AccessMask.FileAll));
@@ -137,7 +137,7 @@ internal sealed class PosixMappingTests
 
     private static string Shown(params AccessControlEntry[] entries) => Lists(entries).Access.ToString();
 
-    private static PosixLists Lists(AccessControlEntry[] entries) => PosixMapping.ToLists(With(entries), Uid, Gid, 0, Map);
+    private static PosixAcls Lists(AccessControlEntry[] entries) => PosixMapping.ToAcls(With(entries), Uid, Gid, 0, Map);
 
     private static SecurityToken TokenOf(in Caller caller) => new(caller, Map, caller.Uid == Caller.Nobody);
 
@@ -145,7 +145,7 @@ internal sealed class PosixMappingTests
         .Select(set => Groups.Where((_, index) => (set & (1 << index)) != 0).ToArray());
 
     /// <summary>The algorithm of acl(5), as it is written there, for one right after the other.</summary>
-    private static uint Asked(PosixList list, in Caller caller)
+    private static uint Asked(PosixAcl list, in Caller caller)
     {
         var entries = list.Entries.ToArray();
         var mask = entries.Where(entry => entry.Tag == PosixTag.Mask).Select(entry => entry.Permissions).FirstOrDefault(7u);
@@ -163,13 +163,13 @@ internal sealed class PosixMappingTests
             : entries.Single(entry => entry.Tag == PosixTag.Others).Permissions;
     }
 
-    private static PosixList RandomList(Random random)
+    private static PosixAcl RandomList(Random random)
     {
-        var entries = new List<PosixEntry>(PosixList.OfMode((uint)random.Next(512)).Entries.ToArray());
+        var entries = new List<PosixEntry>(PosixAcl.OfMode((uint)random.Next(512)).Entries.ToArray());
         foreach (var uid in Users.Where(_ => random.Next(3) == 0)) entries.Add(new PosixEntry(PosixTag.User, (uint)random.Next(8), uid));
         foreach (var gid in Groups.Where(_ => random.Next(3) == 0)) entries.Add(new PosixEntry(PosixTag.Group, (uint)random.Next(8), gid));
         if (entries.Count > 3 || random.Next(4) == 0) entries.Add(new PosixEntry(PosixTag.Mask, (uint)random.Next(8)));
-        Assert.That(PosixList.TryMake(entries, out var list));
+        Assert.That(PosixAcl.TryMake(entries, out var list));
         return list;
     }
 }

@@ -2,17 +2,17 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.Tests.FileSystem.Security;
 
-/// <summary>POSIX lists as text, in the short form of <see cref="PosixList.ToString"/>.</summary>
+/// <summary>POSIX lists as text, in the short form of <see cref="PosixAcl.ToString"/>.</summary>
 internal static class PosixText
 {
-    public static PosixList Parse(string text)
+    public static PosixAcl Parse(string text)
     {
         Assert.That(TryParse(text, out var list), text);
         return list;
     }
 
-    public static bool TryParse(string text, out PosixList list) =>
-        PosixList.TryMake(text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(ParseEntry), out list);
+    public static bool TryParse(string text, out PosixAcl list) =>
+        PosixAcl.TryMake(text.Split(',', StringSplitOptions.RemoveEmptyEntries).Select(ParseEntry), out list);
 
     private static PosixEntry ParseEntry(string text)
     {

@@ -8,8 +8,8 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>Sets POSIX ACLs, and the permission bits to match them.</summary>
-internal sealed class SetPosixListsMutation(
-    VolumeContext volume, Caller caller, RecordedReply? reply, InodeId id, PosixListChanges changes)
+internal sealed class SetPosixAclsMutation(
+    VolumeContext volume, Caller caller, RecordedReply? reply, InodeId id, PosixAclChanges changes)
     : TreeMutation(volume, caller, reply)
 {
     protected override AuditSubject? Subject => new(AuditAction.Permit, id);
@@ -23,7 +23,7 @@ internal sealed class SetPosixListsMutation(
         if (status == FileStatus.Ok)
         {
             Set(context, ref inode);
-            TellChange(context, id, inode, ChangedParts.Attributes | ChangedParts.Security);
+            NotifyChange(context, id, inode, ChangedParts.Attributes | ChangedParts.Security);
         }
 
         return new ChangeResult
@@ -42,13 +42,13 @@ internal sealed class SetPosixListsMutation(
 
     private void Set(MutationContext context, ref Inode inode)
     {
-        var present = Volume.Access.ListsOf(context, id.Number, inode);
-        var lists = new PosixLists(
-            changes.SetsAccess ? changes.Access ?? PosixList.OfMode(inode.Mode) : present.Access,
+        var present = Volume.Access.AclsOf(context, id.Number, inode);
+        var lists = new PosixAcls(
+            changes.SetsAccess ? changes.Access ?? PosixAcl.OfMode(inode.Mode) : present.Access,
             changes.SetsDefault ? changes.Default : present.Default);
-        inode.Mode = (ushort)((inode.Mode & ~PosixList.ModeBits) | lists.Access.Mode);
-        if (!Caller.IsUnbound && !Caller.IsMember(inode.Gid)) inode.Mode &= unchecked((ushort)~Permissions.SetGid);
-        PosixListRows.Put(context, id.Number, ref inode, lists);
+        inode.Mode = (ushort)((inode.Mode & ~PosixAcl.ModeBits) | lists.Access.Mode);
+        if (!Caller.BypassesChecks && !Caller.IsMember(inode.Gid)) inode.Mode &= unchecked((ushort)~Permissions.SetGid);
+        PosixAclRows.Put(context, id.Number, ref inode, lists);
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
         InodeRows.Put(context, id.Number, inode);
     }

@@ -5,7 +5,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>Admits the open of a new inode, inside the mutation that creates it.</summary>
-internal sealed class Entrance(OpenTable table, OpenRequest request, Place place, InodeType type, AccessMask granted)
+internal sealed class CreationClaim(OpenTable table, OpenRequest request, Place place, InodeType type, AccessMask granted)
 {
     /// <summary>Null unless it was admitted. It must be revoked when the mutation does not end with Ok.</summary>
     public Open? Open { get; private set; }
@@ -14,7 +14,7 @@ internal sealed class Entrance(OpenTable table, OpenRequest request, Place place
     public FileStatus Enter(MutationContext rows, InodeId file, InodeId content)
     {
         // Nothing may be created in a directory whose deletion is pending.
-        if (table.IsDoomed(place.Directory)) return FileStatus.DeletePending;
+        if (table.IsDeletePending(place.Directory)) return FileStatus.DeletePending;
 
         var admission = new OpenAdmission(table, request, waited: false).EnterNew(file, type, content, place, granted);
         Open = admission.Open;

@@ -1,18 +1,18 @@
 namespace Gateway.FileSystem.Security;
 
 /// <summary>POSIX ACLs to set. One that is not set stays unchanged.</summary>
-public readonly record struct PosixListChanges
+public readonly record struct PosixAclChanges
 {
     public bool SetsAccess { get; init; }
 
     /// <summary>Null removes the ACL and keeps the permission bits.</summary>
-    public PosixList? Access { get; init; }
+    public PosixAcl? Access { get; init; }
 
     public bool SetsDefault { get; init; }
 
     /// <summary>Null: new inodes get permission bits.</summary>
-    public PosixList? Default { get; init; }
+    public PosixAcl? Default { get; init; }
 }
 
 /// <summary><see cref="Lists"/> is set when the status is Ok.</summary>
-public readonly record struct PosixListsResult(FileStatus Status, PosixLists? Lists, InodeAttributes? Attributes);
+public readonly record struct PosixAclsResult(FileStatus Status, PosixAcls? Lists, InodeAttributes? Attributes);

@@ -6,7 +6,7 @@ using Gateway.FileSystem.Tables;
 namespace Gateway.Tests.FileSystem.Security;
 
 /// <summary>Who may do what according to POSIX lists, how modes, owners and descriptors change them, and what children inherit.</summary>
-public sealed class PosixListsTests : TreeFixture
+public sealed class PosixAclsTests : TreeFixture
 {
     private const uint ReadWrite = 6;
 
@@ -89,14 +89,14 @@ public sealed class PosixListsTests : TreeFixture
     {
         var file = await CreateAsync(Tree.Root, "f", Alice);
         var list = PosixText.Parse("u::rw-,g::r--,o::---");
-        var access = new PosixListChanges { SetsAccess = true, Access = list };
-        var inherited = new PosixListChanges { SetsDefault = true, Default = list };
-        Assert.That((await Tree.Security.SetPosixListsAsync(file, access, Bob)).Status, Is.EqualTo(FileStatus.NotPermitted));
-        Assert.That((await Tree.Security.SetPosixListsAsync(file, inherited, Alice)).Status, Is.EqualTo(FileStatus.InvalidArgument));
-        Assert.That((await Tree.Security.SetPosixListsAsync(file, inherited with { Default = null }, Alice)).Status, Is.EqualTo(FileStatus.Ok));
-        await OkAsync(Tree.Security.SetPosixListsAsync(file, access, Root));
+        var access = new PosixAclChanges { SetsAccess = true, Access = list };
+        var inherited = new PosixAclChanges { SetsDefault = true, Default = list };
+        Assert.That((await Tree.Security.SetPosixAclsAsync(file, access, Bob)).Status, Is.EqualTo(FileStatus.NotPermitted));
+        Assert.That((await Tree.Security.SetPosixAclsAsync(file, inherited, Alice)).Status, Is.EqualTo(FileStatus.InvalidArgument));
+        Assert.That((await Tree.Security.SetPosixAclsAsync(file, inherited with { Default = null }, Alice)).Status, Is.EqualTo(FileStatus.Ok));
+        await OkAsync(Tree.Security.SetPosixAclsAsync(file, access, Root));
         var link = Made(await Tree.Inodes.MakeSymbolicLinkAsync(Tree.Root, Bytes("l"), Bytes("f"), default, Alice.Trusted()));
-        Assert.That((await Tree.Security.SetPosixListsAsync(link, access, Root)).Status, Is.EqualTo(FileStatus.InvalidArgument));
+        Assert.That((await Tree.Security.SetPosixAclsAsync(link, access, Root)).Status, Is.EqualTo(FileStatus.InvalidArgument));
     }
 
     [Test]
@@ -110,7 +110,7 @@ public sealed class PosixListsTests : TreeFixture
         Assert.That(await AccessAsync(file), Is.EqualTo("u::rw-,u:1001:rwx,g::r-x,m::rw-,o::---"));
 
         var below = await MakeDirectoryAsync(directory, "below", Alice, 0x1C0);
-        var lists = (await Tree.Security.ReadPosixListsAsync(below)).Lists!;
+        var lists = (await Tree.Security.ReadPosixAclsAsync(below)).Lists!;
         Assert.That((lists.Access.ToString(), lists.Default!.ToString()), Is.EqualTo(("u::rwx,u:1001:rwx,g::r-x,m::---,o::---", Inherited)));
 
         var link = Made(await Tree.Inodes.MakeSymbolicLinkAsync(directory, Bytes("l"), Bytes("f"), default, Alice));
@@ -208,12 +208,12 @@ public sealed class PosixListsTests : TreeFixture
     }
 
     private Task SetAsync(InodeId inode, string list) =>
-        OkAsync(Tree.Security.SetPosixListsAsync(inode, new PosixListChanges { SetsAccess = true, Access = PosixText.Parse(list) }, Root));
+        OkAsync(Tree.Security.SetPosixAclsAsync(inode, new PosixAclChanges { SetsAccess = true, Access = PosixText.Parse(list) }, Root));
 
     private Task SetDefaultAsync(InodeId inode, string list) =>
-        OkAsync(Tree.Security.SetPosixListsAsync(inode, new PosixListChanges { SetsDefault = true, Default = PosixText.Parse(list) }, Root));
+        OkAsync(Tree.Security.SetPosixAclsAsync(inode, new PosixAclChanges { SetsDefault = true, Default = PosixText.Parse(list) }, Root));
 
-    private async Task<string> AccessAsync(InodeId inode) => (await Tree.Security.ReadPosixListsAsync(inode)).Lists!.Access.ToString();
+    private async Task<string> AccessAsync(InodeId inode) => (await Tree.Security.ReadPosixAclsAsync(inode)).Lists!.Access.ToString();
 
     private async Task<uint> BitsAsync(InodeId inode, Caller caller)
     {

@@ -12,17 +12,17 @@ namespace Gateway.FileSystem.Tables;
 ///                    tag (1) | permissions (1) | 0 (2) | id (4)
 /// </code>
 /// </remarks>
-internal static class PosixListRows
+internal static class PosixAclRows
 {
     private const byte Version = 2;
     private const int HeaderBytes = 8;
 
-    public static PosixLists Get(IRowReader rows, ulong number)
+    public static PosixAcls Get(IRowReader rows, ulong number)
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         rows.TryGet(RowKeys.One(key, RowKeys.DescriptorPrefix, number), out var row);
         var access = Split(row, out var inherited);
-        return new PosixLists(Parse(access), inherited.IsEmpty ? null : Parse(inherited));
+        return new PosixAcls(Parse(access), inherited.IsEmpty ? null : Parse(inherited));
     }
 
     /// <summary>True when the access ACL grants all the wanted rwx bits.</summary>
@@ -34,7 +34,7 @@ internal static class PosixListRows
     }
 
     /// <summary>Writes the ACLs, or nothing if they are equivalent to the mode. The caller writes the inode.</summary>
-    public static void Put(MutationContext rows, ulong number, ref Inode inode, PosixLists lists)
+    public static void Put(MutationContext rows, ulong number, ref Inode inode, PosixAcls lists)
     {
         DescriptorRows.Delete(rows, number, ref inode);
         if (lists.AreMinimal) return;
@@ -50,7 +50,7 @@ internal static class PosixListRows
 
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         rows.Put(RowKeys.One(key, RowKeys.DescriptorPrefix, number), row);
-        inode.Flags |= InodeFlags.HasPosixLists;
+        inode.Flags |= InodeFlags.HasPosixAcls;
     }
 
     /// <summary>The stored entries of the access ACL, and those of the default ACL.</summary>
@@ -68,11 +68,11 @@ internal static class PosixListRows
         return entries[..length];
     }
 
-    private static PosixList Parse(ReadOnlySpan<byte> row)
+    private static PosixAcl Parse(ReadOnlySpan<byte> row)
     {
         var entries = new PosixEntry[row.Length / PosixEntry.Bytes];
         for (var i = 0; i < entries.Length; i++) entries[i] = PosixEntry.Read(row[(i * PosixEntry.Bytes)..]);
-        return PosixList.TryMake(entries, out var list)
+        return PosixAcl.TryMake(entries, out var list)
             ? list
             : throw new InvalidDataException("A stored ACL is malformed.");
     }

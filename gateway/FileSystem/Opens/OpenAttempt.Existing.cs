@@ -16,7 +16,7 @@ internal sealed partial class OpenAttempt
         AccessMask granted = default;
         if (status == FileStatus.Ok) status = OpenRights.Grant(request, maximal, out granted);
         var overwrites = OpenRights.Overwrites(request.Disposition);
-        if (status == FileStatus.Ok && overwrites && !HasRoom(content.Used)) status = FileStatus.NoSpace;
+        if (status == FileStatus.Ok && overwrites && !HasSpace(content.Used)) status = FileStatus.NoSpace;
         if (status != FileStatus.Ok) return new OpenResult(status);
 
         var entered = await EnterAsync(file, content.Inode, place, granted);

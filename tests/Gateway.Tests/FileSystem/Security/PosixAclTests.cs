@@ -3,7 +3,7 @@ using Gateway.FileSystem.Security;
 namespace Gateway.Tests.FileSystem.Security;
 
 /// <summary>What is a POSIX list, and what permission bits do to it.</summary>
-internal sealed class PosixListTests
+internal sealed class PosixAclTests
 {
     [TestCase("u::rw-,g::r--,o::---", "640")]
     [TestCase("u::rw-,u:1234:rwx,g::r--,m::rwx,o::---", "670")]
@@ -29,18 +29,18 @@ internal sealed class PosixListTests
     [Test]
     public void Odd_entries_are_refused()
     {
-        var minimal = PosixList.OfMode(0x1FF).Entries.ToArray();
-        Assert.That(PosixList.TryMake([.. minimal, new PosixEntry((PosixTag)3, 0)], out _), Is.False);
-        Assert.That(PosixList.TryMake([.. minimal, new PosixEntry(PosixTag.Mask, 8)], out _), Is.False);
+        var minimal = PosixAcl.OfMode(0x1FF).Entries.ToArray();
+        Assert.That(PosixAcl.TryMake([.. minimal, new PosixEntry((PosixTag)3, 0)], out _), Is.False);
+        Assert.That(PosixAcl.TryMake([.. minimal, new PosixEntry(PosixTag.Mask, 8)], out _), Is.False);
     }
 
-    [TestCase(PosixList.EntriesMax, true)]
-    [TestCase(PosixList.EntriesMax + 1, false)]
+    [TestCase(PosixAcl.EntriesMax, true)]
+    [TestCase(PosixAcl.EntriesMax + 1, false)]
     public void Lists_are_bounded(int count, bool accepted)
     {
         var named = Enumerable.Range(0, count - 4).Select(id => new PosixEntry(PosixTag.User, 4, (uint)id));
         Assert.That(
-            PosixList.TryMake([.. PosixList.OfMode(0).Entries, new PosixEntry(PosixTag.Mask, 7), .. named], out _), Is.EqualTo(accepted));
+            PosixAcl.TryMake([.. PosixAcl.OfMode(0).Entries, new PosixEntry(PosixTag.Mask, 7), .. named], out _), Is.EqualTo(accepted));
     }
 
     [TestCase("u::rw-,g::r--,o::---", 0x1FF, "u::rwx,g::rwx,o::rwx")]

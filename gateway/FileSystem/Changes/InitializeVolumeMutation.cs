@@ -6,7 +6,7 @@ namespace Gateway.FileSystem.Changes;
 
 /// <summary>Reads the volume's identity. In a new volume, creates it and the root directory.</summary>
 /// <param name="owner">The uid that owns a new root directory.</param>
-internal sealed class FoundVolumeMutation(uint owner) : Mutation
+internal sealed class InitializeVolumeMutation(uint owner) : Mutation
 {
     private readonly byte[] _secrets = RandomNumberGenerator.GetBytes(16 + HandleSeal.KeyBytes);
 

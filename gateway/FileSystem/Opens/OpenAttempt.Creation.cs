@@ -16,18 +16,18 @@ internal sealed partial class OpenAttempt
         if (read.Descriptor is not { } parent) return new OpenResult(read.Status);
 
         var status = MayMake(parent);
-        if (status == FileStatus.Ok && !MakesDirectory && !HasRoom(0)) status = FileStatus.NoSpace;
+        if (status == FileStatus.Ok && !MakesDirectory && !HasSpace(0)) status = FileStatus.NoSpace;
         if (status != FileStatus.Ok) return new OpenResult(status);
 
         Timestamp? birthTime = null;
         if (!MakesDirectory && table.Tunnel.TryTake(directory.Inode, name, out var former)) (name, birthTime) = former;
         var place = new Place(directory.Inode, name.ToArray());
-        var entrance = new Entrance(table, request, place, MakesDirectory ? InodeType.Directory : InodeType.File, GrantNew());
-        var draft = Describe(directory, parent, name) with { Stream = request.Stream, Claim = entrance.Enter, BirthTime = birthTime };
+        var claim = new CreationClaim(table, request, place, MakesDirectory ? InodeType.Directory : InodeType.File, GrantNew());
+        var draft = Describe(directory, parent, name) with { Stream = request.Stream, Claim = claim.Enter, BirthTime = birthTime };
         var made = await table.Tree.Inodes.MakeAsync(draft, request.Token.Caller.Trusted(), cancellation);
         return made.Status == FileStatus.Ok
-            ? await FinishAsync(entrance.Open!, made.Inode.After!.Value, cancellation)
-            : Undo(entrance, made.Status);
+            ? await FinishAsync(claim.Open!, made.Inode.After!.Value, cancellation)
+            : Undo(claim, made.Status);
     }
 
     /// <summary>Creates a stream of an existing file.</summary>
@@ -41,18 +41,18 @@ internal sealed partial class OpenAttempt
         if (status == FileStatus.Ok) status = OpenRights.Grant(request, maximal, out granted);
         if (status == FileStatus.Ok && (maximal & AccessMask.WriteData) == 0) status = FileStatus.AccessDenied;
         if (status == FileStatus.Ok && request.ReadOnlyShare) status = FileStatus.AccessDenied;
-        if (status == FileStatus.Ok && !HasRoom(0)) status = FileStatus.NoSpace;
+        if (status == FileStatus.Ok && !HasSpace(0)) status = FileStatus.NoSpace;
         if (status != FileStatus.Ok) return new OpenResult(status);
 
-        var entrance = new Entrance(table, request, place, walk.Attributes.Type, granted);
+        var claim = new CreationClaim(table, request, place, walk.Attributes.Type, granted);
         var made = await table.Tree.Streams.MakeAsync(
-            walk.Attributes.Inode, request.Stream, request.Token.Caller.Trusted(), entrance.Enter, cancellation);
-        if (made.Status != FileStatus.Ok) return Undo(entrance, made.Status);
+            walk.Attributes.Inode, request.Stream, request.Token.Caller.Trusted(), claim.Enter, cancellation);
+        if (made.Status != FileStatus.Ok) return Undo(claim, made.Status);
 
         // If the file has lost its name meanwhile, the stream is removed with it.
-        return IsThere(entrance.Open!, place)
-            ? await FinishAsync(entrance.Open!, walk.Attributes, cancellation)
-            : Undo(entrance, FileStatus.Stale);
+        return IsThere(claim.Open!, place)
+            ? await FinishAsync(claim.Open!, walk.Attributes, cancellation)
+            : Undo(claim, FileStatus.Stale);
     }
 
     private ValueTask<Step> FinishAsync(Open open, InodeAttributes file, CancellationToken cancellation)
@@ -63,9 +63,9 @@ internal sealed partial class OpenAttempt
     }
 
     /// <summary>Revokes the open when nothing was created, or the outcome is not known.</summary>
-    private static Step Undo(Entrance entrance, FileStatus status)
+    private static Step Undo(CreationClaim claim, FileStatus status)
     {
-        if (entrance.Open is { } open) open.Revoke();
+        if (claim.Open is { } open) open.Revoke();
         return status is FileStatus.Exists or FileStatus.Stale ? Step.Again : new OpenResult(status);
     }
 

@@ -4,7 +4,7 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>Sets the size of a file inside a mutation.</summary>
-internal static class ContentCut
+internal static class Truncation
 {
     /// <summary>
     /// Truncates or extends. Extents beyond the limit of one mutation are freed in the background, and the file must not grow until then.

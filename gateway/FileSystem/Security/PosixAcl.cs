@@ -1,7 +1,7 @@
 namespace Gateway.FileSystem.Security;
 
 /// <summary>An ACL as in POSIX 1003.1e draft 17 and Linux: acl(5). Immutable and always valid.</summary>
-public sealed class PosixList : IEquatable<PosixList>
+public sealed class PosixAcl : IEquatable<PosixAcl>
 {
     /// <summary>The most that Linux accepts from a file server.</summary>
     public const int EntriesMax = 1024;
@@ -14,7 +14,7 @@ public sealed class PosixList : IEquatable<PosixList>
 
     private readonly PosixEntry[] _entries;
 
-    private PosixList(PosixEntry[] entries) => _entries = entries;
+    private PosixAcl(PosixEntry[] entries) => _entries = entries;
 
     /// <summary>Sorted by tag and id, which is the order of evaluation.</summary>
     public ReadOnlySpan<PosixEntry> Entries => _entries;
@@ -33,7 +33,7 @@ public sealed class PosixList : IEquatable<PosixList>
     }
 
     /// <summary>The ACL that is equivalent to a mode.</summary>
-    public static PosixList OfMode(uint mode) => new(
+    public static PosixAcl OfMode(uint mode) => new(
     [
         new PosixEntry(PosixTag.Owner, (mode >> 6) & All),
         new PosixEntry(PosixTag.OwningGroup, (mode >> 3) & All),
@@ -44,18 +44,18 @@ public sealed class PosixList : IEquatable<PosixList>
     /// Accepts entries in any order. False when an entry is missing or duplicated, when there are named users or groups without a mask,
     /// when permissions are invalid, and beyond <see cref="EntriesMax"/>.
     /// </summary>
-    public static bool TryMake(IEnumerable<PosixEntry> entries, out PosixList list)
+    public static bool TryMake(IEnumerable<PosixEntry> entries, out PosixAcl list)
     {
         PosixEntry[] sorted = [.. entries.Take(EntriesMax + 1).OrderBy(entry => entry.Tag).ThenBy(entry => entry.Id)];
-        list = new PosixList(sorted);
+        list = new PosixAcl(sorted);
         return sorted.Length <= EntriesMax && list.IsValid();
     }
 
     /// <summary>The ACL after chmod. If there is a mask, the group bits set the mask.</summary>
-    public PosixList WithMode(uint mode)
+    public PosixAcl WithMode(uint mode)
     {
         var ofGroup = Find(PosixTag.Mask) is null ? PosixTag.OwningGroup : PosixTag.Mask;
-        return new PosixList(Array.ConvertAll(_entries, entry => entry.Tag switch
+        return new PosixAcl(Array.ConvertAll(_entries, entry => entry.Tag switch
         {
             PosixTag.Owner => entry with { Permissions = (mode >> 6) & All },
             PosixTag.Others => entry with { Permissions = mode & All },
@@ -64,9 +64,9 @@ public sealed class PosixList : IEquatable<PosixList>
         }));
     }
 
-    public bool Equals(PosixList? other) => other is not null && Entries.SequenceEqual(other.Entries);
+    public bool Equals(PosixAcl? other) => other is not null && Entries.SequenceEqual(other.Entries);
 
-    public override bool Equals(object? obj) => Equals(obj as PosixList);
+    public override bool Equals(object? obj) => Equals(obj as PosixAcl);
 
     public override int GetHashCode() => HashCode.Combine(_entries.Length, Mode);
 
@@ -113,12 +113,12 @@ public sealed class PosixList : IEquatable<PosixList>
 /// <summary>The POSIX ACLs of an inode.</summary>
 /// <param name="Access">The access ACL.</param>
 /// <param name="Default">The default ACL of a directory; null when new inodes get permission bits.</param>
-public sealed record PosixLists(PosixList Access, PosixList? Default)
+public sealed record PosixAcls(PosixAcl Access, PosixAcl? Default)
 {
     /// <summary>Equivalent to a mode.</summary>
     public bool AreMinimal => Access.IsMinimal && Default is null;
 
     /// <summary>The ACLs of a new inode: the directory's default ACL, with the mode that this ACL has already limited.</summary>
-    public static PosixLists OfChild(PosixList inherited, uint mode, bool directory) =>
+    public static PosixAcls OfChild(PosixAcl inherited, uint mode, bool directory) =>
         new(inherited.WithMode(mode), directory ? inherited : null);
 }
