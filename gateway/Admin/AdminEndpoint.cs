@@ -134,7 +134,7 @@ internal sealed class AdminEndpoint : IAsyncDisposable
         where TReport : class =>
         await answer is { } report
             ? Results.Json(report, type)
-            : Results.Text($"there is nothing at '{path}'", statusCode: StatusCodes.Status404NotFound);
+            : Results.Text($"'{path}' does not exist", statusCode: StatusCodes.Status404NotFound);
 
     private static async Task<IResult> AnswerSealedAsync(
         Func<byte[], CancellationToken, Task<byte[]?>> change, HttpRequest request, CancellationToken aborted)

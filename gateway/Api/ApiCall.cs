@@ -42,7 +42,7 @@ internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
     /// <summary>The files of the volume of the path.</summary>
     public FileTree Tree => Gateway.Server.Find(this["volume"]) ?? throw (Gateway.Volumes.Find(this["volume"]) is null
         ? ApiException.Missing("volume", this["volume"])
-        : new ApiException(503, $"no gateway serves the volume {this["volume"]} now", "nasgate status says what it waits for"));
+        : new ApiException(503, $"no gateway serves the volume {this["volume"]} now", "nasgate status shows what it is waiting for"));
 
     /// <summary>The name of the volume in the path. Fails like <see cref="Tree"/> unless this gateway serves it.</summary>
     public string RequireServedVolume()
@@ -58,17 +58,19 @@ internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
         where T : IParsable<T> =>
         this[name].Length == 0 ? otherwise
         : T.TryParse(this[name], CultureInfo.InvariantCulture, out var value) ? value
-        : throw ApiException.Invalid($"'{this[name]}' is no value for {name}");
+        : throw ApiException.Invalid($"'{this[name]}' is not a valid value for {name}");
 
     /// <summary>A time in RFC 3339, or as commands take it. One without a zone is in UTC.</summary>
     public DateTimeOffset ReadTime(string name, DateTimeOffset otherwise) =>
         this[name].Length == 0 ? otherwise
         : DateTimeOffset.TryParse(this[name], CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time
         : PointInTimeText.TryParseUtc(this[name], Gateway.Time, out var second) ? DateTimeOffset.FromUnixTimeSeconds(second)
-        : throw ApiException.Invalid($"'{this[name]}' is no time for {name}: write 2026-12-18T14:05:00Z, or 2h for two hours ago");
+        : throw ApiException.Invalid($"'{this[name]}' is not a valid time for {name}: use 2026-12-18T14:05:00Z, or 2h for two hours ago");
 
     public int ReadLimit(int usual, int max) =>
-        Read("limit", usual) is > 0 and var limit && limit <= max ? limit : throw ApiException.Invalid($"the limit is from 1 to {max}");
+        Read("limit", usual) is > 0 and var limit && limit <= max
+            ? limit
+            : throw ApiException.Invalid($"the limit must be from 1 to {max}");
 
     public async Task<T> ReadAsync<T>()
     {

@@ -46,7 +46,7 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
         var from = http.Connection.RemoteIpAddress!.ToPlainText();
         var identity = await api.Logons.IdentifyAsync(http.Request, from) ?? new Identity(IdentityKind.Nobody, "", Role.None, from);
         api.Limits.Count(identity, api.Gateway.Time);
-        if (identity.Role == Role.None && route.Role > Role.None) throw new ApiException(401, "you are not logged on", "run nasgate login");
+        if (identity.Role == Role.None && route.Role > Role.None) throw new ApiException(401, "you are not logged in", "run nasgate login");
         if (http.Request.Query.Keys.Except(route.Query).FirstOrDefault() is { } unknown)
             throw ApiException.Invalid($"this operation has no parameter '{unknown}'");
 
@@ -72,7 +72,7 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
         {
             Audit(call, "denied");
             throw new ApiException(
-                403, $"this needs the role {ApiJson.NameOf(route.Role)}", "an administrator can give it: nasgate user set");
+                403, $"this needs the role {ApiJson.NameOf(route.Role)}", "an administrator can grant it: nasgate user set");
         }
 
         using var transfer = route.IsTransfer ? api.Limits.BeginTransfer(call) : null;

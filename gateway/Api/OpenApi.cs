@@ -10,7 +10,7 @@ namespace Gateway.Api;
 internal sealed class OpenApi
 {
     private const string Introduction =
-        "Administers a Nasgate cluster and its files. Any gateway answers for all. Sizes are bytes, times follow RFC 3339, and errors "
+        "Administers a Nasgate cluster and its files. Any gateway accepts any request. Sizes are bytes, times follow RFC 3339, and errors "
         + "RFC 9457. Version 1 only grows: ignore fields that you do not know.";
 
     private readonly JsonObject _schemas = [];
@@ -93,8 +93,8 @@ internal sealed class OpenApi
             operation["requestBody"]!["required"] = true;
         }
 
-        var responses = route.Answer is null ? With("204", With("description", "Done")) : With("200", Content("The answer", route.Answer));
-        if (route is { IsTransfer: true, Answer: { } content }) responses["206"] = Content("What the header Range asks for", content);
+        var responses = route.Answer is null ? With("204", With("description", "Done")) : With("200", Content("The result", route.Answer));
+        if (route is { IsTransfer: true, Answer: { } content }) responses["206"] = Content("The requested range", content);
         responses["default"] = With("$ref", "#/components/responses/Problem");
         operation["responses"] = responses;
         return operation;

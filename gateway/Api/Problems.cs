@@ -37,7 +37,7 @@ internal static partial class Problems
             _ => null,
         };
         if (known is null) LogFailed(logger, http.Request.Method, http.Request.Path, error);
-        return known ?? new ApiException(500, "the gateway has failed to answer", "its log says why");
+        return known ?? new ApiException(500, "internal error", "see the gateway's log");
     }
 
     /// <summary>Logs a transfer that the gateway, the network or the client has broken off. A refusal is only told to the client.</summary>
@@ -47,12 +47,12 @@ internal static partial class Problems
         if (!isAborted && !call.Http.Response.HasStarted && error is ApiException { Status: < 500 }) return;
 
         var what = HttpMethods.IsPut(call.Http.Request.Method) ? "upload" : "download";
-        var cause = isAborted ? "the client has gone, or has moved nothing for a minute" : PlainText.Of(error.Message);
+        var cause = isAborted ? "the client disconnected, or transferred nothing for a minute" : PlainText.Of(error.Message);
         var path = PlainText.Of($"{call["volume"]}:{call["path"]}");
         LogBrokenTransfer(logger, isAborted ? LogLevel.Information : LogLevel.Warning, what, path, call.Identity.From, cause);
     }
 
-    [LoggerMessage(EventId = 231, Message = "The {What} of {Path} by {Client} has ended early: {Cause}")]
+    [LoggerMessage(EventId = 231, Message = "The {What} of {Path} by {Client} was interrupted: {Cause}")]
     private static partial void LogBrokenTransfer(ILogger logger, LogLevel level, string what, string path, string client, string cause);
 
     [LoggerMessage(230, LogLevel.Error, "{Method} {Path} failed.")]

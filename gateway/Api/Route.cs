@@ -27,7 +27,7 @@ internal sealed record Route(string Form, Role Role, string Command, string Summ
     public Func<ApiCall, string?> Place { get; init; } = _ => null;
 
     /// <summary>What helps if that gateway does not answer.</summary>
-    public string HintIfUnreachable { get; init; } = "try again; if it has failed, another takes over";
+    public string HintIfUnreachable { get; init; } = "try again; if it has failed, another gateway will take over";
 
     /// <summary>It moves the content of a file.</summary>
     public bool IsTransfer => Body == typeof(Stream) || Query.Contains("ticket");

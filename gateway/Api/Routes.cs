@@ -11,7 +11,7 @@ internal static class Routes
 {
     public static readonly Route[] All =
     [
-        new Route("GET openapi.json", Role.None, "", "This document") { Answer = typeof(Stream) }
+        new Route("GET openapi.json", Role.None, "", "Get this document") { Answer = typeof(Stream) }
             .Does(call => Results.Text(OpenApi.Document, "application/json").ExecuteAsync(call.Http)),
         .. SessionRoutes.All, .. TokenRoutes.All, .. ClusterRoutes.All, .. EventRoutes.All, .. UserRoutes.All,
         .. GroupRoutes.All, .. SharingRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,

@@ -34,7 +34,8 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         }
 
         var gone = gateway.Gateways.Others.Where(other => other.GoneSince is not null).Select(other => AlertRule.Unreachable.Raise(
-            other.Name, $"Gateway {other.Name} is gone", "Start it again. If it was removed on purpose, this alert expires after a day."));
+            other.Name, $"Gateway {other.Name} is offline",
+            "Start it again. If it was removed on purpose, this alert expires after a day."));
         var now = gateway.Time.GetUtcNow();
         return [.. volumes.SelectMany(volume => _status.Find(volume, now)), .. gone, .. _control, .. _missing, .. _slow];
     }

@@ -119,7 +119,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
     }
 
     private string Describe(VolumeReport volume) => volume.Change is { } change
-        ? $"{volume.Name} moves to the nodes {string.Join(", ", change.Members)}"
+        ? $"{volume.Name} is moving to the nodes {string.Join(", ", change.Members)}"
         : $"{Title} serves {volume.Name} from {string.Join(", ", volume.Nodes.Select(node => node.Id))}";
 
     // An owner that has lost its majority may be the only one who knows.

@@ -213,7 +213,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         {
             var given = _nodes.FirstOrDefault(node => node.Node == member.NodeId);
             if (given is not null && given.Witness != member.Witness)
-                Log.OtherRole(_logger, member.NodeId, volume, member.Witness ? "a witness" : "no witness");
+                Log.OtherRole(_logger, member.NodeId, volume, member.Witness ? "a witness" : "not a witness");
         }
 
         return _nodes;

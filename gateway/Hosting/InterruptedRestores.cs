@@ -15,8 +15,8 @@ internal static class InterruptedRestores
 
     public static string DescribeEnd(RestoreResult done) => $"the restore of {done.Path} " + done.Status switch
     {
-        FileStatus.Unavailable => "was interrupted. It goes on when the volume is served again; see nasgate event list",
-        FileStatus.NoSpace => "stopped half-way, because the nodes are full. Free some space and run it again",
-        _ => "stopped half-way, because that time is no longer kept",
+        FileStatus.Unavailable => "was interrupted. It resumes when the volume is served again; see nasgate event list",
+        FileStatus.NoSpace => "stopped partway, because the nodes are full. Free some space and run it again",
+        _ => "stopped partway, because that time is no longer kept",
     } + $". To undo it, restore at {Format(done.Undo)}";
 }

@@ -123,7 +123,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
     public async Task OpenAsync(string volume, FileTree tree, CancellationToken cancellation)
     {
         var status = await _locks.OpenAsync(tree);
-        if (status != FileStatus.Ok) throw new StartException($"the volume does not take the monitor's state: {status}");
+        if (status != FileStatus.Ok) throw new StartException($"cannot store the state of the NFS status monitor in the volume: {status}");
 
         await _groups.LearnAsync(cancellation);
         _exports.Open(volume, tree, _connections.NewestPeer);

@@ -43,7 +43,7 @@ internal sealed class VolumePlaces(GatewayOptions options, Func<string, VolumeSt
     {
         if (volume.Owner is not { } owner || owner == volume.Gateway || volume.EpochAge < SettledAfter) return false;
 
-        Log.MountedElsewhere(logger, client, volume.Volume, owner, Of(volume)?.ToString() ?? "an address that it does not say");
+        Log.MountedElsewhere(logger, client, volume.Volume, owner, Of(volume)?.ToString() ?? "an unknown address");
         return true;
     }
 

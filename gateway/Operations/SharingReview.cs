@@ -15,7 +15,7 @@ internal static class SharingReview
     /// <summary>Options of a share that lift a restriction by being there.</summary>
     private static readonly Dictionary<string, string> Lifting = new()
     {
-        ["bypasstraverse"] = "the check of the folders on the way",
+        ["bypasstraverse"] = "the traverse check of parent directories",
         ["macmodes"] = "the protection of inherited permissions from macOS",
         ["writeback"] = "the wait until a write is durable",
     };
@@ -57,7 +57,7 @@ internal static class SharingReview
         select $"SMB users reach the same files through the share {share.Name}, as far as file permissions allow";
 
     private static IEnumerable<string> Move((string Volume, string Directory) from, (string Volume, string Directory) to) =>
-        Holds(from, to) ? [] : [$"the limit to /{from.Directory} of the volume {from.Volume}"];
+        Holds(from, to) ? [] : [$"the restriction to /{from.Directory} of the volume {from.Volume}"];
 
     private static bool Holds((string Volume, string Directory) outer, (string Volume, string Directory) inner) =>
         outer.Volume == inner.Volume && ExportPath.IsPrefix(PathNames.Split(outer.Directory), PathNames.Split(inner.Directory));
@@ -81,7 +81,7 @@ internal static class SharingReview
             if (later.Find(rule => rule.Range.Covers(range))?.Client is not { } now) continue;
 
             var then = earlier.Find(rule => rule.Range.Covers(range))?.Client;
-            if (then is null) yield return $"the refusal of {(range.ToString() == "*" ? "all other clients" : range)}";
+            if (then is null) yield return $"the access restriction for {(range.ToString() == "*" ? "all other clients" : range)}";
             else if (Lost(then, now) is { Count: > 0 } lost) yield return $"{string.Join(',', lost)} for {range}";
         }
     }
@@ -100,12 +100,12 @@ internal static class SharingReview
     private static IEnumerable<string> Doubts(ExportOptions export)
     {
         var rules = RulesOf(export);
-        if (rules.Count == 0) yield return "it has no clients, so nobody may mount it";
+        if (rules.Count == 0) yield return "it has no clients, so it cannot be mounted";
         foreach (var (at, rule) in rules.Index())
         {
             if (rule.Range.IsImplausiblyWide) yield return $"{rule.Range} includes a large part of the Internet; check its prefix length";
             if (rules.Take(at).FirstOrDefault(earlier => earlier.Range.Covers(rule.Range)) is { } first)
-                yield return $"the rule for {rule.Range} never counts, because that for {first.Range} comes first";
+                yield return $"the rule for {rule.Range} never applies, because the one for {first.Range} comes first";
         }
     }
 

@@ -63,7 +63,7 @@ internal sealed class KnownUsers(IControlPlane control, TimeProvider time)
         {
             var known = _newest;
             if (known.Version > 0 && time.GetElapsedTime(Volatile.Read(ref _confirmedAt)) < KnownMax) return known;
-            throw error as ControlPlaneException ?? new ControlPlaneException("The list of users is not known.", error);
+            throw error as ControlPlaneException ?? new ControlPlaneException("The list of users is not available.", error);
         }
     }
 

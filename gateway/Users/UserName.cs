@@ -15,7 +15,7 @@ internal static class UserName
 
     /// <summary>The rule for names, for messages to the administrator.</summary>
     public const string Rule =
-        "1 to 64 characters, none of / \\ : * ? \" < > | or invisible, no . - @ or space in front, no . or space at the end";
+        "use 1 to 64 visible characters except / \\ : * ? \" < > |, not starting with . - @ or a space, not ending with . or a space";
 
     private static readonly SearchValues<char> Forbidden = SearchValues.Create("/\\:*?\"<>|");
 
@@ -35,8 +35,8 @@ internal static class UserName
 
         var withoutDomain = name[(name.LastIndexOf('\\') + 1)..];
         return withoutDomain != name && IsValid(withoutDomain)
-            ? $"leave out the domain, and say '{ForLog(withoutDomain)}': clients may log on with any domain"
-            : $"'{ForLog(name)}' is no user name: {Rule}";
+            ? $"omit the domain, and use '{ForLog(withoutDomain)}': clients may log on with any domain"
+            : $"'{ForLog(name)}' is not a valid user name: {Rule}";
     }
 
     /// <summary>Returns the form in which a name is stored.</summary>

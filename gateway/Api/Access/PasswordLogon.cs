@@ -18,7 +18,7 @@ internal sealed class PasswordLogon(GatewayParts gateway)
     public async Task<Identity> LogOnAsync(string name, string password, string from, CancellationToken cancellation)
     {
         var (address, shown) = (IPAddress.Parse(from), UserName.ForLog(UserName.ToStored(name)));
-        var wait = _throttle.Reserve(shown, address) ?? throw new ApiException(429, "too many log-ons have failed; wait a few seconds");
+        var wait = _throttle.Reserve(shown, address) ?? throw new ApiException(429, "too many failed logins; wait a few seconds");
         await Task.Delay(wait, gateway.Time, cancellation);
 
         var user = await gateway.Users.FindAsync(name, cancellation);
@@ -34,7 +34,7 @@ internal sealed class PasswordLogon(GatewayParts gateway)
         gateway.Audit.Note(identity.Origin, "logon", "denied");
         throw isRight
             ? new ApiException(
-                403, $"{identity.Name} has no role", $"an administrator can give one: nasgate user set {identity.Name} --role viewer")
-            : new ApiException(401, "the name or the password is wrong");
+                403, $"{identity.Name} has no role", $"an administrator can grant one: nasgate user set {identity.Name} --role viewer")
+            : new ApiException(401, "wrong user name or password");
     }
 }

@@ -33,6 +33,6 @@ internal sealed class RequestLimits
     {
         call.Http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = null;
         return _transfers.TryTake(call.Identity.Origin.User!)
-            ?? throw new ApiException(429, "too many uploads and downloads are under way");
+            ?? throw new ApiException(429, "too many uploads and downloads are in progress");
     }
 }

@@ -18,7 +18,7 @@ internal static class Download
         while (offset < end && !HttpMethods.IsHead(call.Http.Request.Method))
         {
             var count = (await ReadAsync(offset, (int)Math.Min(transfer.Buffer.Length, end - offset))).Bytes;
-            if (count == 0) throw new ApiException(409, $"{path} was cut meanwhile");
+            if (count == 0) throw new ApiException(409, $"{path} was truncated during the download");
 
             await transfer.SendAsync(count);
             offset += count;

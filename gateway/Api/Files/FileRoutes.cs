@@ -10,22 +10,22 @@ internal static class FileRoutes
     public static IEnumerable<Route> All =>
     [
         .. OfOwner.Select(route => route.AtOwner().Unaudited()),
-        new Route("POST volumes/{volume}/tickets?path&at", Role.Viewer, "", "A code for one download within a minute, without a token")
+        new Route("POST volumes/{volume}/tickets?path&at", Role.Viewer, "", "Create a code for one download, valid for a minute")
             .Unaudited().Shows(call => new Ticket(call.Api.Logons.Tickets.Make(call.Identity, Logons.PurposeOf("GET", call.Http.Request)))),
     ];
 
     private static IEnumerable<Route> OfOwner =>
     [
-        new Route("GET volumes/{volume}/files?path&at&after&limit", Role.Viewer, "file list", "A directory, now or at a time or snapshot")
+        new Route("GET volumes/{volume}/files?path&at&after&limit", Role.Viewer, "file list", "List a directory, or an earlier version")
             .Answers(Listings.ListAsync),
         new Route("DELETE volumes/{volume}/files?path&recursive", Role.Operator, "file remove", "Delete a file or a directory")
             .Does(call => Removal.RunAsync(FileVisit.Of(call), call["path"], call.Read("recursive", false))),
         new Route("POST volumes/{volume}/rename", Role.Operator, "file move", "Rename or move. Nothing is replaced")
             .Does<Rename>(RenameAsync),
-        new Route("POST volumes/{volume}/directories?path", Role.Operator, "file mkdir", "Make a directory").Does(MakeDirectoryAsync),
+        new Route("POST volumes/{volume}/directories?path", Role.Operator, "file mkdir", "Create a directory").Does(MakeDirectoryAsync),
         new Route("GET volumes/{volume}/content?path&at&ticket", Role.Viewer, "file get", "Download a file") { Answer = typeof(Stream) }
             .Does(Download.RunAsync),
-        new Route("PUT volumes/{volume}/content?path&replace", Role.Operator, "file put", "Upload a file. It appears whole, or not at all")
+        new Route("PUT volumes/{volume}/content?path&replace", Role.Operator, "file put", "Upload a file atomically")
         {
             Body = typeof(Stream),
         }.Does(Upload.RunAsync),

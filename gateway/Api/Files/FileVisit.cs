@@ -40,7 +40,11 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     /// <param name="at">A time or the name of a snapshot; empty for the present.</param>
     public FileVisit At(string at) => at.Length == 0
         ? this
-        : this with { Tree = Tree.History!.Find(Encoding.UTF8.GetBytes(at)) ?? throw new ApiException(404, $"nothing is kept of '{at}'") };
+        : this with
+        {
+            Tree = Tree.History!.Find(Encoding.UTF8.GetBytes(at))
+                ?? throw new ApiException(404, $"'{at}' is neither a snapshot nor a time within the history"),
+        };
 
     /// <summary>Symbolic links are not followed.</summary>
     public async ValueTask<WalkResult> WalkAsync(string path)
@@ -69,7 +73,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     /// <summary>Finds the directory of a path that need not exist.</summary>
     public async Task<FilePlace> LocateAsync(string path)
     {
-        if (Split(path) is not [.., var name]) throw ApiException.Invalid("the path must name something below the root directory");
+        if (Split(path) is not [.., var name]) throw ApiException.Invalid("the path must be below the root directory");
 
         var found = await WalkAsync(path);
         if (found.Status != FileStatus.NoEntry) ApiException.Require(found.Status, path);

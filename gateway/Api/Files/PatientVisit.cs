@@ -32,7 +32,7 @@ internal sealed class PatientVisit(ApiCall call, string at = "")
             if (time.GetElapsedTime(began) >= WaitMax)
             {
                 throw new ApiException(
-                    503, $"the volume {call["volume"]} has not answered for two minutes", "nasgate status says what it waits for");
+                    503, $"volume {call["volume"]} has been unavailable for two minutes", "nasgate status shows what it is waiting for");
             }
 
             await Task.Delay(Pause, time, cancellation);

@@ -20,8 +20,8 @@ internal static class AuditRoutes
 
     public static IEnumerable<Route> All =>
     [
-        new Route("GET audit" + Query, Role.Operator, "audit", "Who did what, the newest first").Answers(FindAsync),
-        new Route("GET audit.csv" + Query, Role.Operator, "audit", "The same for spreadsheets") { Answer = typeof(Stream) }.Does(
+        new Route("GET audit" + Query, Role.Operator, "audit", "Search the audit trail, newest first").Answers(FindAsync),
+        new Route("GET audit.csv" + Query, Role.Operator, "audit", "Search the audit trail, as CSV") { Answer = typeof(Stream) }.Does(
             async call => await Results.Text(AuditCsv.Format((await FindAsync(call)).Items), "text/csv; charset=utf-8")
                 .ExecuteAsync(call.Http)),
     ];
@@ -29,7 +29,7 @@ internal static class AuditRoutes
     private static async Task<Gathered<AuditRecord>> FindAsync(ApiCall call)
     {
         if (call["did"].Length > 0 && !AuditRecord.Verbs.Contains(call["did"]))
-            throw ApiException.Invalid($"did is one of {string.Join(", ", AuditRecord.Verbs)}");
+            throw ApiException.Invalid($"did must be one of {string.Join(", ", AuditRecord.Verbs)}");
 
         var query = new AuditQuery
         {

@@ -11,18 +11,18 @@ internal static class ClientRoutes
 
     public static IEnumerable<Route> All =>
     [
-        new Route("GET clients?limit", Role.Viewer, "clients", "The SMB sessions, and the hosts that use NFS")
+        new Route("GET clients?limit", Role.Viewer, "clients", "List the SMB sessions and NFS clients")
             .Answers(call => call.GatherAsync(SmbClients.List(call.Gateway).Concat(NfsClients.List(call.Gateway)).Take(LimitOf(call)))),
-        new Route("GET opens?find&limit", Role.Viewer, "opens", "The files that are open over SMB, by a part of a path, name or address")
+        new Route("GET opens?find&limit", Role.Viewer, "opens", "List the files that are open over SMB")
             .Answers(call => call.GatherAsync(ListOpens(call, new PathMask(call)).Take(LimitOf(call)))),
-        new Route("GET locks?find&limit", Role.Viewer, "locks", "The byte-range locks of both protocols, likewise")
+        new Route("GET locks?find&limit", Role.Viewer, "locks", "List the byte-range locks of both protocols")
             .Answers(call => call.GatherAsync(ListLocks(call, new PathMask(call)).Take(LimitOf(call)))),
-        new Route("DELETE clients/{id}", Role.Operator, "clients disconnect", "End an SMB session") { Place = GatewayOf }
+        new Route("DELETE clients/{id}", Role.Operator, "clients disconnect", "Disconnect an SMB session") { Place = GatewayOf }
             .Does(call => RequireAsync(SmbClients.TryDisconnectAsync(call.Gateway, call["id"]), "SMB session", call)),
         new Route("DELETE opens/{id}", Role.Operator, "opens close", "Close an open file, with its locks") { Place = GatewayOf }
             .Does(call => RequireAsync(SmbOpens.TryCloseAsync(call.Gateway, call["id"]), "open", call)),
         new Route("DELETE locks/{id}", Role.Operator, "locks release", "Release all locks of a holder") { Place = GatewayOf }
-            .Does(call => RequireAsync(TryReleaseAsync(call), "holder of locks", call)),
+            .Does(call => RequireAsync(TryReleaseAsync(call), "lock holder", call)),
     ];
 
     private static int LimitOf(ApiCall call) => call.ReadLimit(ItemsUsual, ItemsMax);

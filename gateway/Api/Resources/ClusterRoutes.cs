@@ -13,15 +13,15 @@ internal static class ClusterRoutes
 {
     public static IEnumerable<Route> All =>
     [
-        new Route("GET health", Role.None, "check", "The state of the cluster. The sentence and its reason need a log-on")
+        new Route("GET health", Role.None, "check", "Get the cluster's health. Summary and reason need a token")
             .Answers(JudgeAsync),
-        new Route("GET health/probe?strict", Role.None, "check", "The same for monitors: 503 while a volume is not served")
+        new Route("GET health/probe?strict", Role.None, "check", "Probe the health: 503 while a volume is not served")
             .Answers(ProbeAsync),
-        new Route("GET overview", Role.Viewer, "top", "Health, gateways, alerts, and each volume as its owner sees it")
+        new Route("GET overview", Role.Viewer, "top", "Get health, gateways, alerts, and each volume as its owner sees it")
             .Answers(SurveyAsync),
-        new Route("GET status", Role.Viewer, "status", "The status of this gateway").Shows(call => call.Operations.Status.Get()),
-        new Route("GET gateways", Role.Viewer, "gateway list", "The gateways, with their certificates").Answers(ListAsync),
-        new Route("GET load?after&day", Role.Viewer, "top", "Rates and waits: ten minutes by seconds, or a day by minutes")
+        new Route("GET status", Role.Viewer, "status", "Get the status of this gateway").Shows(call => call.Operations.Status.Get()),
+        new Route("GET gateways", Role.Viewer, "gateway list", "List the gateways, with their certificates").Answers(ListAsync),
+        new Route("GET load?after&day", Role.Viewer, "top", "Get rates and latency: ten minutes by second, or a day by minute")
             .Answers(SumLoadAsync),
     ];
 
@@ -54,7 +54,7 @@ internal static class ClusterRoutes
         if (health.State <= worstPassed) return health;
 
         throw call.Identity.Role == Role.None
-            ? new ApiException(503, $"the state is {ApiJson.NameOf(health.State)}", "nasgate check says why")
+            ? new ApiException(503, $"the state is {ApiJson.NameOf(health.State)}", "nasgate check shows the cause")
             : new ApiException(503, health.Summary, health.Reason);
     }
 

@@ -12,13 +12,13 @@ internal static class EventRoutes
 
     public static IEnumerable<Route> All =>
     [
-        new Route("GET events?limit", Role.Viewer, "event list", "What has happened, the newest first").Answers(ListAsync),
-        new Route("GET alerts", Role.Viewer, "alert list", "What is wrong now").Answers(async call =>
+        new Route("GET events?limit", Role.Viewer, "event list", "List the events, newest first").Answers(ListAsync),
+        new Route("GET alerts", Role.Viewer, "alert list", "List the active alerts").Answers(async call =>
             (await call.GatherAsync(await AlertMask.ListAlertsAsync(call)))
                 .Arrange(all => all.DistinctBy(one => one.Id).OrderBy(AlertRule.RankOf))),
-        new Route("POST alerts/silence", Role.Operator, "alert silence", "Send nothing about an alert for some hours. 0 ends that")
+        new Route("POST alerts/silence", Role.Operator, "alert silence", "Silence an alert for some hours. 0 cancels the silence")
             .Does<Silence>(SilenceAsync),
-        new Route("POST alerts/test", Role.Administrator, "alert test", "Send a test by mail and webhook").Does(TestAsync),
+        new Route("POST alerts/test", Role.Administrator, "alert test", "Send a test notification").Does(TestAsync),
     ];
 
     private static async Task<Gathered<GatewayEvent>> ListAsync(ApiCall call)
@@ -41,9 +41,9 @@ internal static class EventRoutes
     private static async Task TestAsync(ApiCall call)
     {
         if (await call.Gateway.Administration.ReadAsync(call.Aborted) is { Mail: null, Webhook: null })
-            throw new ApiException(409, "neither mail nor a webhook is set", "see nasgate setting --help");
+            throw new ApiException(409, "neither mail nor a webhook is configured", "see nasgate setting --help");
 
-        var test = new Alert("Test", "test", Severity.Notice, $"A test by {call.Identity.Name}", "Nothing is wrong.");
+        var test = new Alert("Test", "test", Severity.Notice, $"A test by {call.Identity.Name}", "No action is needed.");
         var message = new AlertMessage(test with { Since = call.Now, IsFiring = true }, call.Gateway.Options.Name);
         if (await call.Api.Monitor.Notifier.TryAsync(message) is { Count: > 0 } problems)
             throw new ApiException(502, string.Join("; ", problems));

@@ -26,5 +26,5 @@ internal sealed record MailChange(
     private static string KeptPassword(MailSettings known, MailSettings next, AdminSeal seal) =>
         next.User == known.User && next.Server.Equals(known.Server, StringComparison.OrdinalIgnoreCase)
             ? seal.OpenSetting(known.Password)
-            : throw new ApiException(400, "another server or user needs the password too", "give the user and the password again");
+            : throw new ApiException(400, "the password is required when the server or user changes", "specify the user and the password");
 }

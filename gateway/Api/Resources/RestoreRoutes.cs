@@ -15,9 +15,9 @@ internal static class RestoreRoutes
     // The preview is a route of its own. A gateway of an earlier version would ignore an option, and restore.
     public static IEnumerable<Route> All =>
     [
-        new Route("POST volumes/{volume}/restore", Role.Operator, "restore", "Make a path what it was, or put a copy of that elsewhere")
+        new Route("POST volumes/{volume}/restore", Role.Operator, "restore", "Restore a path to a point in time, in place or as a copy")
             .Unaudited().Answers<Restore, Restored>(RestoreAsync),
-        new Route("POST volumes/{volume}/restore/preview", Role.Operator, "restore", "What a restore would change. Changes nothing")
+        new Route("POST volumes/{volume}/restore/preview", Role.Operator, "restore", "Preview a restore without changing anything")
             .Unaudited().Answers<Restore, RestoreDifference>(async (call, restore) => Describe(call, await RunAsync(call, restore, true))),
     ];
 

@@ -10,11 +10,11 @@ internal static class SessionRoutes
 
     public static IEnumerable<Route> All =>
     [
-        new Route("POST session", Role.None, "login", "Log on with a name and a password, or with the code of a link")
+        new Route("POST session", Role.None, "login", "Log in with a name and a password, or with the code of a link")
             .Unaudited().Answers<Logon, Session>(LogOnAsync),
-        new Route("GET session", Role.Viewer, "login", "Who the caller is").Shows(call => ToSession(call.Identity, null)),
-        new Route("DELETE session", Role.Viewer, "logout", "Log off").Unaudited().Does(LogOffAsync),
-        new Route("POST links", Role.Administrator, "console", "Make a link that logs on as the caller, once").Shows(MakeLink),
+        new Route("GET session", Role.Viewer, "login", "Get the caller's name and role").Shows(call => ToSession(call.Identity, null)),
+        new Route("DELETE session", Role.Viewer, "logout", "Log out").Unaudited().Does(LogOffAsync),
+        new Route("POST links", Role.Administrator, "console", "Create a one-time link that logs in as the caller").Shows(MakeLink),
     ];
 
     private static Session ToSession(Identity identity, string? token) => new(identity.Name, identity.Role, identity.Expires, token);
@@ -25,7 +25,7 @@ internal static class SessionRoutes
         var identity = logon.Code.Length == 0
             ? await logons.Passwords.LogOnAsync(logon.Name, logon.Password, from, call.Aborted)
             : logons.Links.Take(logon.Code)
-                ?? throw new ApiException(401, "this link is used or too old", "nasgate console prints a new one");
+                ?? throw new ApiException(401, "this link was already used or has expired", "nasgate console prints a new one");
 
         // A link goes on with the session or token that has made it, so it cannot outlive that.
         if (identity.Id.Length == 0) identity = identity with { Id = TokenSeal.NewId(), Expires = call.Now + Life };

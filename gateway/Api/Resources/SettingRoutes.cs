@@ -15,19 +15,19 @@ internal static class SettingRoutes
 {
     public static IEnumerable<Route> All =>
     [
-        new Route("GET settings", Role.Administrator, "setting list", "The settings, without their secrets").Answers(ShowAsync),
-        new Route("PUT settings/mail", Role.Administrator, "setting mail", "Send alerts by mail").Does<MailSettings>(SetMailAsync),
-        new Route("PATCH settings/mail", Role.Administrator, "setting mail", "Change only what is given of the mail settings")
+        new Route("GET settings", Role.Administrator, "setting list", "Get the settings, without their secrets").Answers(ShowAsync),
+        new Route("PUT settings/mail", Role.Administrator, "setting set mail", "Send alerts by mail").Does<MailSettings>(SetMailAsync),
+        new Route("PATCH settings/mail", Role.Administrator, "setting set mail", "Change some of the mail settings")
             .Does<MailChange>(async (call, change) => await SetMailAsync(
                 call, change.ApplyTo((await call.Gateway.Administration.ReadAsync(call.Aborted)).Mail, SealOf(call)))),
-        new Route("PUT settings/webhook", Role.Administrator, "setting webhook", "Post alerts to a URL").Does<Webhook>(SetWebhookAsync),
-        new Route("PUT settings/syslog", Role.Administrator, "setting syslog", "Send the audit trail over TLS")
+        new Route("PUT settings/webhook", Role.Administrator, "setting set webhook", "Post alerts to a URL").Does<Webhook>(SetWebhookAsync),
+        new Route("PUT settings/syslog", Role.Administrator, "setting set syslog", "Send the audit trail over TLS")
             .Does<SyslogTarget>(SyslogSetting.ReplaceAsync),
-        new Route("PATCH settings/syslog", Role.Administrator, "setting syslog", "Change only what is given of the syslog setting")
+        new Route("PATCH settings/syslog", Role.Administrator, "setting set syslog", "Change some of the syslog settings")
             .Answers<SyslogChange, SyslogTarget>(SyslogSetting.ChangeAsync),
-        new Route("PUT settings/audit-reads", Role.Administrator, "setting audit-reads", "Record reads too")
+        new Route("PUT settings/audit-reads", Role.Administrator, "setting set audit-reads", "Enable or disable the audit of reads")
             .Does<Switch>((call, reads) => call.ChangeAsync(known => known with { AuditsReads = reads.On })),
-        new Route("PUT settings/network", Role.Administrator, "setting network", "Serve the network, or only the gateway's machine")
+        new Route("PUT settings/network", Role.Administrator, "setting set network", "Serve the network, or only the gateway's machine")
             .Does<Switch>(SetNetworkAsync),
         new Route("DELETE settings/{name}", Role.Administrator, "setting remove", "Turn mail, webhook or syslog off")
             .Does(call => call.ChangeAsync(known => call["name"] switch
@@ -55,7 +55,7 @@ internal static class SettingRoutes
 
     private static void RequireServer(string server)
     {
-        if (!HostPort.TryParse(server, portMissing: 1, out _)) throw ApiException.Invalid($"'{server}' is no host or host:port");
+        if (!HostPort.TryParse(server, portMissing: 1, out _)) throw ApiException.Invalid($"'{server}' is not a valid host or host:port");
     }
 
     private static Task SetMailAsync(ApiCall call, MailSettings mail)
@@ -63,7 +63,7 @@ internal static class SettingRoutes
         RequireServer(mail.Server);
         var addresses = mail.To.Split(',').Append(mail.From);
         if (addresses.FirstOrDefault(one => one.Any(char.IsControl) || !MailAddress.TryCreate(one, out _)) is { } wrong)
-            throw ApiException.Invalid($"'{wrong}' is no mail address");
+            throw ApiException.Invalid($"'{wrong}' is not a valid mail address");
         if (mail is { StartTls: false, User.Length: > 0 }) throw ApiException.Invalid("a password is only sent after STARTTLS");
 
         return call.ChangeAsync(known => known with { Mail = mail with { Password = SealOf(call).SealSetting(mail.Password) } });
@@ -72,14 +72,14 @@ internal static class SettingRoutes
     private static Task SetWebhookAsync(ApiCall call, Webhook webhook) =>
         Uri.TryCreate(webhook.Url, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
             ? call.ChangeAsync(known => known with { Webhook = SealOf(call).SealSetting(webhook.Url), WebhookFormat = webhook.Format })
-            : throw ApiException.Invalid("a webhook is a URL with http or https");
+            : throw ApiException.Invalid("a webhook must be an http or https URL");
 
     private static Task SetNetworkAsync(ApiCall call, Switch network)
     {
         if (!call.Gateway.Options.MayChooseNetwork)
-            throw new ApiException(409, "--listen decides this", "start the gateway with another value");
+            throw new ApiException(409, "this is set by --listen", "restart the gateway with another value");
         if (!network.On && call.Http.Connection.LocalPort != call.Gateway.Options.HttpPort)
-            throw new ApiException(409, "this would lock you out", "do it on the gateway's machine");
+            throw new ApiException(409, "this would lock you out", "run it on the gateway's machine");
         return call.Api.ServeNetworkAsync(network.On);
     }
 }

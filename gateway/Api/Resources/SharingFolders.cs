@@ -38,7 +38,7 @@ internal static class SharingFolders
         var warning = (await CheckAsync(call, folder)).Items switch
         {
             [] => $"{place} was not checked, because no gateway serves the volume now",
-            [{ Problem: { } problem }, ..] => $"{place} {problem}; clients are refused until an administrator has put that right",
+            [{ Problem: { } problem }, ..] => $"{place} {problem}; clients are refused until that is fixed",
             _ => null,
         };
         return warning is null ? change : change with { Warnings = [warning, .. change.Warnings] };

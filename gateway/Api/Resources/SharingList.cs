@@ -78,7 +78,7 @@ internal sealed class SharingList<T>(string key, string noun)
         if (list.Count > AdministrationRecord.EntriesMax)
             throw OperationException.LimitExceeded(AdministrationRecord.EntriesMax, key);
         if (WithDefaults(list, VolumesOf(call)).Count > list.Count)
-            throw new ApiException(409, $"only default {key} would be left, and then every volume gets one", "restrict this one instead");
+            throw new ApiException(409, $"only default {key} would be left, so every volume would get one", "restrict this one instead");
 
         var json = Write(list);
         try

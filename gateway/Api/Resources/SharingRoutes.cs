@@ -11,7 +11,7 @@ internal static class SharingRoutes
 {
     public static IEnumerable<Route> All =>
     [
-        new Route("GET shares", Role.Viewer, "share list", "The shares over SMB").Answers(ShareChanges.List.ListAsync),
+        new Route("GET shares", Role.Viewer, "share list", "List the SMB shares").Answers(ShareChanges.List.ListAsync),
         new Route("POST shares", Role.Administrator, "share add", "Add a share")
             .Answers<ShareOptions, SharingChange<ShareOptions>>(ShareChanges.AddAsync),
         new Route("PUT shares/{name}", Role.Administrator, "share set", "Add or replace a share. Absent fields get their defaults")
@@ -20,9 +20,9 @@ internal static class SharingRoutes
         {
             Body = typeof(ShareOptions),
         }.Answers(ShareChanges.PatchAsync),
-        new Route("DELETE shares/{name}", Role.Administrator, "share remove", "Remove a share. The files stay")
+        new Route("DELETE shares/{name}", Role.Administrator, "share remove", "Remove a share. Its files are kept")
             .Does(call => ShareChanges.List.RemoveAsync(call, call["name"])),
-        new Route("GET exports", Role.Viewer, "export list", "The exports over NFS").Answers(ExportChanges.List.ListAsync),
+        new Route("GET exports", Role.Viewer, "export list", "List the NFS exports").Answers(ExportChanges.List.ListAsync),
         new Route("POST exports", Role.Administrator, "export add", "Add an export")
             .Answers<ExportOptions, SharingChange<ExportOptions>>(ExportChanges.AddAsync),
         new Route("PUT exports?path", Role.Administrator, "export set", "Add or replace an export. Absent fields get their defaults")
@@ -31,13 +31,13 @@ internal static class SharingRoutes
         {
             Body = typeof(ExportOptions),
         }.Answers(ExportChanges.PatchAsync),
-        new Route("DELETE exports?path", Role.Administrator, "export remove", "Remove an export. The files stay")
+        new Route("DELETE exports?path", Role.Administrator, "export remove", "Remove an export. Its files are kept")
             .Does(call => ExportChanges.List.RemoveAsync(call, call["path"])),
-        new Route("GET folder-check?kind&volume&path", Role.Administrator, "share set", "Whether a directory can be a share or an export")
+        new Route("GET folder-check?kind&volume&path", Role.Administrator, "share set", "Check a directory for a share or export")
             .Answers(call => SharingFolders.CheckAsync(call, FolderOf(call))),
     ];
 
     private static ServedFolder FolderOf(ApiCall call) => call["kind"] is ServedFolder.Share or ServedFolder.Export
         ? new ServedFolder(call["kind"], "", SharingFolders.VolumeOf(call, call["volume"]), call["path"])
-        : throw ApiException.Invalid($"the kind is {ServedFolder.Share} or {ServedFolder.Export}");
+        : throw ApiException.Invalid($"the kind must be {ServedFolder.Share} or {ServedFolder.Export}");
 }

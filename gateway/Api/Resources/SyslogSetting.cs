@@ -32,8 +32,8 @@ internal static class SyslogSetting
 
     private static SyslogTarget Apply(ApiCall call, SyslogTarget? old, SyslogChange change)
     {
-        var server = change.Server ?? old?.Server ?? throw ApiException.Invalid("no syslog server is set yet: name one");
-        if (!HostPort.TryParse(server, portMissing: 1, out _)) throw ApiException.Invalid($"'{server}' is no host or host:port");
+        var server = change.Server ?? old?.Server ?? throw ApiException.Invalid("no syslog server is configured yet: specify one");
+        if (!HostPort.TryParse(server, portMissing: 1, out _)) throw ApiException.Invalid($"'{server}' is not a valid host or host:port");
 
         var target = (old ?? new SyslogTarget(server)) with { Server = server };
         if (change.Authority is { } authority) target = target with { Authority = CertificatesIn(authority, "authority") };
@@ -46,7 +46,7 @@ internal static class SyslogSetting
                 Certificate = CertificatesIn(certificate, "client certificate"),
                 Key = new AdminSeal(call.Gateway.Secret).SealSetting(CheckKey(certificate, key)),
             },
-            _ => throw ApiException.Invalid("a client certificate and its key go together"),
+            _ => throw ApiException.Invalid("a client certificate and its key must be given together"),
         };
     }
 
@@ -61,7 +61,7 @@ internal static class SyslogSetting
         }
         catch (CryptographicException)
         {
-            throw ApiException.Invalid($"the {what} is no certificate in PEM");
+            throw ApiException.Invalid($"the {what} is not a PEM certificate");
         }
     }
 
@@ -74,7 +74,7 @@ internal static class SyslogSetting
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw ApiException.Invalid("the key is not that of the client certificate, in PEM and without a password");
+            throw ApiException.Invalid("the key must match the client certificate, and be in PEM without a password");
         }
     }
 }

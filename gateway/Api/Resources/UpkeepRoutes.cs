@@ -18,7 +18,7 @@ internal static class UpkeepRoutes
         new Route(
             "POST volumes/{volume}/verify?path", Role.Operator, "verify", "Compare all copies. Without a path, recount the quotas too")
             .AtOwner().Answers(VerifyAsync).FailsWith409(),
-        new Route("POST volumes/{volume}/heal?path&now", Role.Operator, "heal", "What nodes lack. With now, copy it first")
+        new Route("POST volumes/{volume}/heal?path&now", Role.Operator, "heal", "List what nodes are missing. With now, copy it first")
             .AtOwner().Answers(HealAsync).FailsWith409(),
         new Route("POST volumes/{volume}/drill", Role.Operator, "drill failover", "Fail over while a client writes, and measure its wait")
             .AtOwner().Answers<Drill, DrillReport>(DrillAsync).FailsWith409(),
@@ -41,7 +41,7 @@ internal static class UpkeepRoutes
 
         // The recount of the quotas names paths, and belongs to no node.
         var differences = report.Differences.Select(one => !mask.ShowsAll && one.Node.Length == 0 && one.Problem.Contains('/')
-            ? one with { Problem = "a file or directory is counted wrongly; an administrator sees which" }
+            ? one with { Problem = "a file or directory is counted incorrectly; only administrators see its path" }
             : one);
         return report with { Differences = [.. differences] };
     }
@@ -57,7 +57,7 @@ internal static class UpkeepRoutes
         return report with { Files = [.. files] };
     }
 
-    private static ApiException NothingAt(ApiCall call) => new(404, $"there is nothing at '{call["path"]}'");
+    private static ApiException NothingAt(ApiCall call) => new(404, $"'{call["path"]}' does not exist");
 
     private static async Task<DrillReport> DrillAsync(ApiCall call, Drill drill)
     {

@@ -58,7 +58,7 @@ internal sealed class Peers(GatewayParts gateway) : IDisposable
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
         {
             var cause = error is HttpRequestException ? $": {error.Message}" : "";
-            throw new ApiException(503, $"gateway {other.Name} must answer this, and does not{cause}", hint);
+            throw new ApiException(503, $"this request needs gateway {other.Name}, which does not respond{cause}", hint);
         }
 
         void CancelIfGone(object? _)

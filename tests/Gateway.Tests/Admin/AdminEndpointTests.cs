@@ -77,7 +77,7 @@ public sealed class AdminEndpointTests
     {
         using var response = await _client.PostAsync(Url($"/api/{question}?path=/none"), null);
         Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.NotFound));
-        Assert.That(await response.Content.ReadAsStringAsync(), Is.EqualTo("there is nothing at '/none'"));
+        Assert.That(await response.Content.ReadAsStringAsync(), Is.EqualTo("'/none' does not exist"));
     }
 
     [Test]
@@ -105,7 +105,7 @@ public sealed class AdminEndpointTests
     {
         using var response = await _client.PostAsync(Url("/api/verify?path=/none"), null);
         Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.NotFound));
-        Assert.That(await response.Content.ReadAsStringAsync(), Is.EqualTo("there is nothing at '/none'"));
+        Assert.That(await response.Content.ReadAsStringAsync(), Is.EqualTo("'/none' does not exist"));
     }
 
     [TestCase("nas.example")]

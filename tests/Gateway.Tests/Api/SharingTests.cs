@@ -17,9 +17,9 @@ public sealed class SharingTests : ApiFixture
         Assert.That(said, Does.Not.Contain("removed").And.Contain("warning: the directory /hr of the volume files does not exist"));
 
         said = await RunAsync(0, "share", "set", "hr", "--options", "ro", "--directory", "/");
-        Assert.That(said, Does.Contain("comment: Personnel\nremoved: the limit to /hr of the volume files\nremoved: option encrypt\n"));
+        Assert.That(said, Does.Contain("comment: Personnel\nremoved: the restriction to /hr of the volume files\nremoved: option encrypt\n"));
         Assert.That(await RunAsync(0, "share", "set", "hr", "--options", ""), Does.Contain("options: none").And.Contain("removed: option ro"));
-        Assert.That(await RunAsync(1, "share", "add", "hr"), Does.Contain("exists already"));
+        Assert.That(await RunAsync(1, "share", "add", "hr"), Does.Contain("already exists"));
     }
 
     [Test]
@@ -36,7 +36,7 @@ public sealed class SharingTests : ApiFixture
         said = await RunAsync(0, "export", "set", "/media", "--no-clients", "--json");
         var answer = JsonNode.Parse(said[..(said.LastIndexOf('}') + 1)])!;
         Assert.That(((string?)answer["result"]!["directory"], answer["result"]!["clients"]!.AsArray().Count), Is.EqualTo(("media", 0)));
-        Assert.That((string?)answer["warnings"]![0], Does.Contain("nobody may mount"));
+        Assert.That((string?)answer["warnings"]![0], Does.Contain("cannot be mounted"));
     }
 
     [Test]

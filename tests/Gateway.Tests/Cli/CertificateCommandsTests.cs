@@ -66,7 +66,7 @@ public sealed class CertificateCommandsTests
         await RunAsync(2, [.. node, "--tls-ca", Path.Combine(Made, "ca.pem")]);
         Assert.That(_output.ToString(), Does.Contain("must be given together"));
         await RunAsync(2, [.. node, .. FilesOf("gateway-gw1")]);
-        Assert.That(_output.ToString(), Does.Contain("gateway/gw1, and this is"));
+        Assert.That(_output.ToString(), Does.Contain("gateway/gw1, but this process is"));
         Assert.That(Directory.Exists(Path.Combine(_directory, "n1", "volumes")), Is.False);
     }
 

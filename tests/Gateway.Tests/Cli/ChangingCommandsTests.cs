@@ -78,7 +78,7 @@ public sealed class ChangingCommandsTests : CommandFixture
 
         var other = $"localhost:{FreePort.Find()}";
         await RunAsync($"setting mail {other}", code: 1);
-        Assert.That(Errors, Does.Contain("needs the password too"));
+        Assert.That(Errors, Does.Contain("password is required"));
         Assert.That(
             await RunAsync($"setting mail {other} --from n@example.org --to a@example.org --no-tls"),
             Does.EndWith("removed: STARTTLS\nremoved: authentication as nas"));

@@ -66,7 +66,7 @@ public sealed class GatewayVolumesTests
         var record = VolumeRecord.Of(new Guid("0c7a6a26-91a3-4d3c-8e3b-6fd1b8f0a001"), members, "127.0.0.1:1", 2000);
         Assert.That(await new VolumeRecords(_control.Control).CompareAndSetAsync("files", 0, record, default), Is.Not.Null);
         _volumes.Start();
-        await Eventually.HoldsAsync(() => _log.CountOf("w1 of volume files is no witness") == 1);
+        await Eventually.HoldsAsync(() => _log.CountOf("w1 of volume files is not a witness") == 1);
         Assert.That(_log.CountOf("n2 of volume files is a witness"), Is.EqualTo(1));
         Assert.That(_log.CountOf("n1 of volume files"), Is.Zero);
     }

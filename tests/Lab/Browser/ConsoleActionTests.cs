@@ -55,7 +55,7 @@ public sealed class ConsoleActionTests : ConsoleFixture
         await using (var stranger = await Browser.OpenAsync(Address))
         {
             await ConsolePage.SubmitAsync(stranger.Main, "Username==1+<b>x</b>", "Password=guess");
-            await Expect(stranger.Main).ToContainTextAsync("is wrong");
+            await Expect(stranger.Main).ToContainTextAsync("wrong user name or password");
         }
 
         await Console.GoAsync("Audit");

@@ -60,7 +60,7 @@ public sealed class ConsoleClusterTests
             if NASGATE_LOGIN=copy nasgate clients; then exit 1; fi
             """);
 
-        foreach (var part in new[] { "/content exists already", "volume files: serving", "equal on all nodes", "SMB 3.1.1", "SMB +create +ok +files +/held", "not logged on" })
+        foreach (var part in new[] { "/content already exists", "volume files: serving", "equal on all nodes", "SMB 3.1.1", "SMB +create +ok +files +/held", "not logged in" })
             Assert.That(said, Does.Match(part));
     }
 
@@ -109,7 +109,7 @@ public sealed class ConsoleClusterTests
         await _cluster[owner].KillAsync();
 
         await Expect(page.Main).ToContainTextAsync($"Now connected to gateway gw{1 - owner}");
-        await Expect(page.Main).ToContainTextAsync($"Gateway gw{owner} is gone");
+        await Expect(page.Main).ToContainTextAsync($"Gateway gw{owner} is offline");
         await page.InspectAsync("Failover");
         await page.GoAsync("Files");
         await page.DoAsync(page.Main, "New folder", "Name=afterwards");

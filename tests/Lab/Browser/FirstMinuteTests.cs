@@ -35,7 +35,7 @@ public sealed class FirstMinuteTests
         await File.WriteAllTextAsync(Path.Combine(guest.Work, "line"), await page.Page.EvaluateAsync<string>("navigator.clipboard.readText()"));
         await using (var second = await browser.OpenAsync(link))
         {
-            await Expect(second.Main).ToContainTextAsync("this link is used");
+            await Expect(second.Main).ToContainTextAsync("this link was already used");
             await second.InspectAsync("Login");
         }
 

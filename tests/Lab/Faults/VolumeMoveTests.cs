@@ -63,7 +63,7 @@ public sealed class VolumeMoveTests
         Assert.That(ready, "the volume does not move");
         using (var share = _gateways.Network.Mount(2, LabGateways.PortOf(1 - owner), path: "/more"))
             Assert.That(share.Lookup(share.Root, "f").Status, Is.EqualTo(Nfs3Status.Ok));
-        Assert.That((await _gateways.Nasgate.RunAsync("volume", "move", "more", "--to", "nobody")).Output, Does.Contain("stands by"));
+        Assert.That((await _gateways.Nasgate.RunAsync("volume", "move", "more", "--to", "nobody")).Output, Does.Contain("has no standby gateway"));
     }
 
     // One gateway sleeps over it, the owner or the other one, and one node is down.
@@ -92,7 +92,7 @@ public sealed class VolumeMoveTests
         // Not before the refusal: a gateway that has taken over knows of no client.
         _gateways[1 - awake].Signal(Signals.Stop);
         var asked = await _gateways.Nasgate.RunAsync("snapshot", "list", "--volume", "more", "--http-port", LabGateways.HttpPortOf(awake));
-        Assert.That(asked.Output, Does.Not.Contain("has failed to answer"), "A silent owner is no fault of this gateway.");
+        Assert.That(asked.Output, Does.Not.Contain("internal error"), "A silent owner is no fault of this gateway.");
         var (code, output) = await DeleteAsync(awake, "--yes", "--force");
         Assert.That(code, Is.Zero, output);
         await CreateAsync(awake);

@@ -102,7 +102,7 @@ public sealed class TransferTests : ApiFixture
         await body.Writer.CompleteAsync(new IOException("the cable is pulled"));
 
         await Assert.ThatAsync(() => upload, Throws.Exception);
-        await UntilAsync(() => Task.FromResult(ReadLog().Contains("The upload of files:/broken/f by 127.0.0.1 has ended early")));
+        await UntilAsync(() => Task.FromResult(ReadLog().Contains("The upload of files:/broken/f by 127.0.0.1 was interrupted")));
         Assert.That(await SizesAsync("/broken"), Is.EqualTo([3]));
     }
 
