@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Admin;
 
 /// <summary>
-/// The HTTP port of a gateway, with the routes from before <c>/api/v1</c>, on which scripts rely. Loopback only.
+/// The HTTP port of a gateway, with the unversioned routes that scripts rely on. Loopback only.
 /// </summary>
 internal sealed class AdminEndpoint : IAsyncDisposable
 {
@@ -24,17 +24,17 @@ internal sealed class AdminEndpoint : IAsyncDisposable
 
     private AdminEndpoint(WebApplication application) => _application = application;
 
-    /// <summary>Answers what the requests ask.</summary>
+    /// <summary>The handlers of the routes.</summary>
     public interface IAnswers
     {
         StatusReport Status();
 
-        /// <returns>Null when there is nothing at the path.</returns>
+        /// <returns>Null if the path does not exist.</returns>
         Task<VerifyReport?> VerifyAsync(string? path, CancellationToken cancellation);
 
         /// <param name="path">Null for everything.</param>
         /// <param name="now">Copies the owed slices before it answers.</param>
-        /// <returns>Null when there is nothing at the path.</returns>
+        /// <returns>Null if the path does not exist.</returns>
         Task<HealReport?> HealAsync(string? path, bool now, CancellationToken cancellation);
 
         /// <param name="message">Sealed by <see cref="AdminSeal"/>.</param>
@@ -82,7 +82,7 @@ internal sealed class AdminEndpoint : IAsyncDisposable
         return new AdminEndpoint(application);
     }
 
-    /// <summary>An HTTP server with the bounds of the administration, not yet started.</summary>
+    /// <summary>An HTTP server with the limits of the API, not yet started.</summary>
     public static WebApplication Build(IPEndPoint address, Action<ListenOptions> listen, ILoggerFactory loggers)
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -97,7 +97,7 @@ internal sealed class AdminEndpoint : IAsyncDisposable
         return builder.Build();
     }
 
-    /// <summary>Calling it twice does no harm.</summary>
+    /// <summary>Idempotent.</summary>
     public async ValueTask DisposeAsync()
     {
         if (_isClosed) return;

@@ -6,7 +6,7 @@ namespace Gateway.Admin;
 
 /// <summary>
 /// Seals the administration's requests and answers. All local users can reach loopback, and any of them can listen on the port
-/// while no gateway does. Only somebody who can read the cluster's secret can make a valid request, read it or answer it.
+/// while no gateway does. Only a holder of the cluster's secret can create a valid request, read it or answer it.
 /// </summary>
 /// <remarks>A message is a nonce, the text encrypted by AES-256-GCM, and the tag. Any thread.</remarks>
 internal sealed class AdminSeal(ClusterSecret secret)
@@ -53,7 +53,7 @@ internal sealed class AdminSeal(ClusterSecret secret)
     /// <summary>Seals a secret setting, so that a copy of the control plane does not reveal it.</summary>
     public string SealSetting(string text) => Convert.ToBase64String(Seal(Encoding.UTF8.GetBytes(text), "setting"u8));
 
-    /// <exception cref="FormatException">This cluster has not sealed the text.</exception>
+    /// <exception cref="FormatException">The text was not sealed by this cluster.</exception>
     public string OpenSetting(string stored) => TryOpen(Convert.FromBase64String(stored), "setting"u8, out var text)
         ? Encoding.UTF8.GetString(text)
         : throw new FormatException("The setting was sealed with another secret.");

@@ -5,7 +5,7 @@ namespace Gateway.Admin;
 /// <summary>What <c>nasgate heal --json</c> prints: the slices that nodes lack.</summary>
 internal sealed record HealReport
 {
-    /// <summary>At most so many files are listed.</summary>
+    /// <summary>The maximum number of files listed.</summary>
     public const int FilesMax = 1000;
 
     /// <summary>Counts copies: a slice that two nodes lack counts twice.</summary>

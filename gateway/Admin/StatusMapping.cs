@@ -6,7 +6,7 @@ using Riok.Mapperly.Abstractions;
 namespace Gateway.Admin;
 
 /// <summary>
-/// Makes the reports that scripts read from the status of a volume. Members of the same name are mapped by the generated part. The build
+/// Builds the reports that scripts read from the status of a volume. Members of the same name are mapped by the generated part. The build
 /// fails when a report has a member that nothing is mapped to.
 /// </summary>
 [Mapper(RequiredMappingStrategy = RequiredMappingStrategy.Target)]

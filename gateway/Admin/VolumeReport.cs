@@ -35,7 +35,7 @@ internal sealed record VolumeReport
     /// <summary>Committed entries that a standby has not applied.</summary>
     public long BehindEntries { get; init; }
 
-    /// <summary>For how long a standby has been behind; 0 when it is level.</summary>
+    /// <summary>How long a standby has been behind; 0 when it is caught up.</summary>
     public long BehindMilliseconds { get; init; }
 
     /// <summary>How this gateway last became the owner; null when it never was.</summary>
@@ -78,7 +78,7 @@ internal sealed record VolumeReport
     /// <summary>The change of members that is in progress; null for none.</summary>
     public ChangeReport? Change { get; init; }
 
-    /// <summary>How much of the past is kept; missing if none is, or if another gateway serves the volume.</summary>
+    /// <summary>The volume's history; absent if it is off, or if another gateway serves the volume.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public HistoryReport? History { get; init; }
 
@@ -92,12 +92,12 @@ internal sealed record VolumeReport
 /// <param name="Seconds">By how much.</param>
 internal sealed record ClockStepReport(DateTimeOffset At, long Seconds);
 
-/// <summary>How much of a volume's past can be read.</summary>
+/// <summary>The extent and size of a volume's history.</summary>
 /// <param name="WindowSeconds">How long it is kept, in seconds in which the volume is served.</param>
-/// <param name="Since">The past before this time cannot be read.</param>
+/// <param name="Since">The earliest time that can be read.</param>
 /// <param name="Bytes">Size of the content that only the window needs.</param>
 /// <param name="IsShortened">Less is kept, because the nodes were nearly full.</param>
-/// <param name="Snapshots">How many there are.</param>
+/// <param name="Snapshots">The number of snapshots.</param>
 /// <param name="SnapshotBytes">Size of the content that only snapshots need.</param>
 internal sealed record HistoryReport(
     long WindowSeconds, DateTimeOffset Since, long Bytes, bool IsShortened, int Snapshots, long SnapshotBytes);
@@ -131,7 +131,7 @@ internal sealed record NodeReport
 
     public required string Address { get; init; }
 
-    /// <summary>"member", "witness" (votes, keeps no content) or "learner" (no member yet).</summary>
+    /// <summary>"member", "witness" (votes, keeps no content) or "learner" (not a member yet).</summary>
     public string Role { get; init; } = "member";
 
     /// <summary>

@@ -30,7 +30,7 @@ internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
 
     public DateTimeOffset Now => Gateway.Time.GetUtcNow();
 
-    /// <summary>For the audit record: what the request is about, if only its body says that.</summary>
+    /// <summary>For the audit record: the object of the request, if it is named only in the body.</summary>
     public string? Subject { get; set; }
 
     /// <summary>The path below the prefix, and the query, both escaped.</summary>
@@ -93,6 +93,6 @@ internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
     /// <inheritdoc cref="Administration.ChangeAsync"/>
     public Task ChangeAsync(Func<AdministrationRecord, AdministrationRecord> change) => Gateway.Administration.ChangeAsync(change, Aborted);
 
-    /// <summary>Joins the items of this gateway with those that the others have for the same request.</summary>
+    /// <summary>Merges this gateway's items with those that the other gateways return for the same request.</summary>
     public Task<Gathered<T>> GatherAsync<T>(IEnumerable<T> own) => api.Peers.GatherAsync(this, Target, own);
 }

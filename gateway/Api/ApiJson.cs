@@ -7,7 +7,7 @@ namespace Gateway.Api;
 /// <summary>The JSON of the API.</summary>
 internal static class ApiJson
 {
-    /// <summary>For answers. Fields of a later version are ignored.</summary>
+    /// <summary>For responses. Fields of a later version are ignored.</summary>
     public static JsonSerializerOptions Options { get; } = new()
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,

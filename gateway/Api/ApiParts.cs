@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Api;
 
-/// <summary>Puts the API of a gateway together.</summary>
+/// <summary>Composes the API of a gateway.</summary>
 internal sealed class ApiParts : IAsyncDisposable
 {
     private readonly SemaphoreSlim _moving = new(1);
@@ -51,7 +51,7 @@ internal sealed class ApiParts : IAsyncDisposable
     /// <summary>Where browsers on this machine find the console.</summary>
     public string LocalAddress => $"http://{IPAddress.Loopback}:{Gateway.Options.HttpPort}";
 
-    /// <summary>Where others find it; null without HTTPS.</summary>
+    /// <summary>Where other machines find it; null without HTTPS.</summary>
     public string? NetworkAddress { get; private set; }
 
     /// <summary>Where other gateways find it. Those of a cluster on loopback are on this machine.</summary>
@@ -60,7 +60,7 @@ internal sealed class ApiParts : IAsyncDisposable
     public IEnumerable<CertificateReport> ListCertificates() => [.. Operations.Status.ListCertificates(), .. Certificates.ListGiven()];
 
     /// <summary>Opens HTTPS if the gateway listens beyond loopback.</summary>
-    /// <exception cref="StartException">The port that was asked for cannot be used.</exception>
+    /// <exception cref="StartException">The configured port cannot be used.</exception>
     public async Task ListenAsync()
     {
         var options = Gateway.Options;
@@ -71,7 +71,7 @@ internal sealed class ApiParts : IAsyncDisposable
         NetworkAddress = $"https://{new HostPort(host, _https.Port)}";
     }
 
-    /// <summary>Opens all ports to the network, or closes them. The choice outlasts a restart.</summary>
+    /// <summary>Opens all ports to the network, or closes them. The choice survives a restart.</summary>
     /// <exception cref="StartException">A port cannot be used.</exception>
     public async Task ServeNetworkAsync(bool serves)
     {

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Api;
 
-/// <summary>Takes a request through its steps: operation, log-on, limits, role, the gateway that must answer, audit.</summary>
+/// <summary>Takes a request through its steps: routing, authentication, limits, role, forwarding, audit.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names each step of a request.")]
 internal sealed class ApiServer(ApiParts api, ILogger logger)
 {
@@ -29,7 +29,7 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
         }
     }
 
-    // A page goes on at another gateway when its own dies. Other sites gain nothing by this: they have no token, and there are no cookies.
+    // The console switches to another gateway when its own fails. Other sites gain nothing: they have no token, and there are no cookies.
     private static void AllowOtherOrigins(IHeaderDictionary headers, Route route)
     {
         (headers.AccessControlAllowOrigin, headers.AccessControlAllowMethods) = ("*", route.Method);

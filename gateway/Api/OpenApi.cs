@@ -22,7 +22,7 @@ internal sealed class OpenApi
 
     /// <summary>
     /// The method and the fixed parts of the path. A part before a parameter is singular: <c>deleteVolumeSnapshot</c>. Generated clients
-    /// name their functions so, which is why this must never change.
+    /// use it as a function name, so it must never change.
     /// </summary>
     private static string IdOf(Route route)
     {

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Api;
 
-/// <summary>Tells a caller why a request has failed (RFC 9457).</summary>
+/// <summary>Reports why a request failed (RFC 9457).</summary>
 internal static partial class Problems
 {
     public static Task WriteAsync(HttpContext http, ApiException error)
@@ -40,7 +40,7 @@ internal static partial class Problems
         return known ?? new ApiException(500, "internal error", "see the gateway's log");
     }
 
-    /// <summary>Logs a transfer that the gateway, the network or the client has broken off. A refusal is only told to the client.</summary>
+    /// <summary>Logs a transfer that the gateway, the network or the client interrupted. A refusal is only sent to the client.</summary>
     public static void NoteBrokenTransfer(ApiCall call, Exception error, ILogger logger)
     {
         var isAborted = call.Aborted.IsCancellationRequested;

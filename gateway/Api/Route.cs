@@ -3,10 +3,10 @@ using Gateway.Users;
 
 namespace Gateway.Api;
 
-/// <summary>One operation of the API. The server and the OpenAPI document are both made from these.</summary>
+/// <summary>One operation of the API. The server and the OpenAPI document are both built from these.</summary>
 /// <param name="Form">The method, the path below <c>/api/v1</c> and the names of the query: <c>GET users/{name}?a&amp;b</c>.</param>
-/// <param name="Role">The least role that may call it.</param>
-/// <param name="Command">The command that calls it; empty if only pages need it.</param>
+/// <param name="Role">The lowest role that may call it.</param>
+/// <param name="Command">The command that calls it; empty if only the console needs it.</param>
 internal sealed record Route(string Form, Role Role, string Command, string Summary)
 {
     public const string Prefix = "/api/v1/";
@@ -23,16 +23,16 @@ internal sealed record Route(string Form, Role Role, string Command, string Summ
     /// <inheritdoc cref="Body"/>
     public Type? Answer { get; init; }
 
-    /// <summary>Names the gateway that must answer. With null this one does.</summary>
+    /// <summary>Returns the gateway that must handle the request; null for this one.</summary>
     public Func<ApiCall, string?> Place { get; init; } = _ => null;
 
-    /// <summary>What helps if that gateway does not answer.</summary>
+    /// <summary>The hint for the error if that gateway does not respond.</summary>
     public string HintIfUnreachable { get; init; } = "try again; if it has failed, another gateway will take over";
 
-    /// <summary>It moves the content of a file.</summary>
+    /// <summary>True for uploads and downloads.</summary>
     public bool IsTransfer => Body == typeof(Stream) || Query.Contains("ticket");
 
-    /// <summary>False for what changes nothing, and for what makes its own audit record.</summary>
+    /// <summary>False for operations that change nothing, or that write their own audit record.</summary>
     public bool IsAudited { get; init; } = !Form.StartsWith("GET", StringComparison.Ordinal);
 
     public Func<ApiCall, Task> Run { get; private init; } = _ => throw new InvalidOperationException($"{Form} has no handler.");

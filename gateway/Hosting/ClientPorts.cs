@@ -14,7 +14,7 @@ namespace Gateway.Hosting;
 internal static class ClientPorts
 {
     /// <summary>
-    /// One of several gateways only logs the problem. It may stand by for a long time, and the present owner may use the ports on
+    /// One of several gateways only logs the problem. It may be a standby for a long time, and the current owner may use the ports on
     /// the same machine.
     /// </summary>
     /// <exception cref="StartException">The cluster has only this gateway, and a port is in use or not allowed.</exception>

@@ -38,7 +38,7 @@ internal sealed class FileServer(
 
     public AuditTrail? Audit { private get; init; }
 
-    /// <summary>With the present address, exports and shares.</summary>
+    /// <summary>With the current address, exports and shares.</summary>
     public GatewayOptions Options => _options;
 
     /// <summary>The protocols that clients use; null while no volume is served.</summary>

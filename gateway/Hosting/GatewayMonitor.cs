@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Hosting;
 
-/// <summary>Looks at the gateway once a second: samples its load, keeps alerts and events, and follows the syslog setting.</summary>
+/// <summary>Runs once a second: samples its load, keeps alerts and events, and follows the syslog setting.</summary>
 internal sealed class GatewayMonitor : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
@@ -69,7 +69,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
             }
             catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
             {
-                // The gateway ends, or has just closed a volume.
+                // The gateway is stopping, or has just closed a volume.
             }
             catch (Exception error)
             {
@@ -122,7 +122,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
         ? $"{volume.Name} is moving to the nodes {string.Join(", ", change.Members)}"
         : $"{Title} serves {volume.Name} from {string.Join(", ", volume.Nodes.Select(node => node.Id))}";
 
-    // An owner that has lost its majority may be the only one who knows.
+    // An owner that has lost its majority may be the only gateway that knows.
     private void Tell(Alert alert)
     {
         if (!AlertRule.Of(alert).IsSeenByAll || _gateway.Gateways.IsFirst || _owned.Contains(alert.Subject))

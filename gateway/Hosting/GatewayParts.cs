@@ -9,7 +9,7 @@ using Gateway.Users;
 
 namespace Gateway.Hosting;
 
-/// <summary>The parts of a running gateway, for those that watch and administer it.</summary>
+/// <summary>The parts of a running gateway, for monitoring and administration.</summary>
 internal sealed record GatewayParts(
     ClusterSecret Secret, IControlPlane Control, UserDirectory Users, FileServer Server, GatewayVolumes Volumes,
     Administration Administration, KnownGateways Gateways, AuditTrail Audit, TimeProvider Time)

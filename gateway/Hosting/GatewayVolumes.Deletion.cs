@@ -43,7 +43,7 @@ internal sealed partial class GatewayVolumes
 
     private bool IsOpen(Guid volume) => _lifecycles.Values.Any(lifecycle => lifecycle.VolumeId == volume);
 
-    // A missing record is no proof. The control plane lists the deleted volumes separately.
+    // A missing record does not prove a deletion. The control plane lists the deleted volumes separately.
     private async Task CloseDeletedAsync(ControlView records, CancellationToken cancellation)
     {
         var missing = _lifecycles.Where(pair => !VolumeRecords.IsThere(records, pair.Key, pair.Value.VolumeId!.Value)).ToList();

@@ -3,12 +3,12 @@ using Gateway.Settings;
 
 namespace Gateway.Hosting;
 
-/// <summary>Opens volumes. One that waits for its nodes holds up no other.</summary>
+/// <summary>Opens volumes. A volume that waits for its nodes does not delay the others.</summary>
 internal sealed partial class GatewayVolumes
 {
     private static readonly TimeSpan OpeningRetryDelay = TimeSpan.FromSeconds(1);
 
-    /// <summary>Held while seats are added or removed, but not during the wait for nodes.</summary>
+    /// <summary>Held while lifecycles are added or removed, but not during the wait for nodes.</summary>
     private readonly SemaphoreSlim _changing = new(1);
 
     /// <summary>The volumes that are being opened. Only the loop that follows the records uses this.</summary>
@@ -67,7 +67,7 @@ internal sealed partial class GatewayVolumes
         }
         catch (OperationCanceledException) when (opening.Stopping.IsCancellationRequested)
         {
-            // The volume was deleted, or the gateway ends.
+            // The volume was deleted, or the gateway is stopping.
         }
         finally
         {
@@ -106,7 +106,7 @@ internal sealed partial class GatewayVolumes
 
         public CancellationToken Stopping => _stopping.Token;
 
-        /// <summary>The volume has a seat, or had no record. Changes while <see cref="_changing"/> is held.</summary>
+        /// <summary>The volume has a lifecycle, or had no record. Changes while <see cref="_changing"/> is held.</summary>
         public bool IsDone { get; set; }
 
         public void Start(Task running) => _running = running;

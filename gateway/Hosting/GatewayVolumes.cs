@@ -15,7 +15,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Hosting;
 
 /// <summary>
-/// All volumes of the cluster at this gateway. Each gets a seat as soon as its record exists. The first gateway of a cluster
+/// All volumes of the cluster at this gateway. Each gets a lifecycle as soon as its record exists. The first gateway of a cluster
 /// creates the first volume.
 /// </summary>
 /// <remarks>Any thread. One loop follows the records. Each volume that waits for its nodes has a task of its own.</remarks>
@@ -37,7 +37,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     private readonly DeletedVolumes _deleted;
     private readonly ConcurrentDictionary<string, VolumeLifecycle> _lifecycles = new();
 
-    /// <summary>What volumes without a seat wait for. The key is an opening, or a request for a new volume.</summary>
+    /// <summary>What volumes without a lifecycle are waiting for. The key is an opening, or a request for a new volume.</summary>
     private readonly ConcurrentDictionary<object, (string Volume, string Reason)> _awaited = new();
 
     private readonly TaskCompletionSource<Exception?> _first = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -47,7 +47,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
 
     /// <param name="nodes">The nodes of every volume; empty if the control plane knows them.</param>
     /// <param name="server">Serves the volumes that this gateway owns.</param>
-    /// <param name="address">Leads clients to the volumes that this gateway owns.</param>
+    /// <param name="address">Directs clients to the volumes that this gateway owns.</param>
     /// <param name="trust">Checks the identity of the nodes.</param>
     /// <param name="time">The boot-time clock.</param>
     public GatewayVolumes(
@@ -74,7 +74,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     /// <summary>Completes after the first attempt to serve a volume here: with null if it succeeded, or else with the reason.</summary>
     public Task<Exception?> FirstStart => _first.Task;
 
-    /// <summary>The seats, ordered by the names of their volumes.</summary>
+    /// <summary>The lifecycles, ordered by the names of their volumes.</summary>
     public IEnumerable<(string Volume, VolumeLifecycle Lifecycle)> Lifecycles =>
         _lifecycles.OrderBy(lifecycle => lifecycle.Key, StringComparer.Ordinal).Select(lifecycle => (lifecycle.Key, lifecycle.Value));
 
@@ -143,7 +143,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
             throw OperationException.AlreadyExists("volume", volume);
     }
 
-    /// <summary>Gives up all owned volumes at once, in good order, and stops.</summary>
+    /// <summary>Releases all owned volumes cleanly and in parallel, and stops.</summary>
     public async Task StopAsync()
     {
         if (_watch is not null) await _watch.DisposeAsync();
@@ -219,7 +219,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         return _nodes;
     }
 
-    /// <summary>Creates the record of a volume. Returns null if somebody else was faster.</summary>
+    /// <summary>Creates the record of a volume. Returns null if it was created concurrently.</summary>
     private async Task<VolumeRecord?> MakeAsync(
         string volume, IReadOnlyList<NodeAddress> nodes, bool isAskedFor, CancellationToken cancellation)
     {

@@ -6,7 +6,7 @@ namespace Gateway.Hosting;
 /// <summary>Describes restores that did not finish in one run.</summary>
 internal static class InterruptedRestores
 {
-    /// <summary>For the events: how a restore has ended that had been interrupted.</summary>
+    /// <summary>The event text for the outcome of a resumed restore.</summary>
     public static string DescribeResumed(string volume, RestoreResult done) => done.Status == FileStatus.Ok
         ? $"The interrupted restore of {done.Path} in {volume} is complete. To undo it, restore at {Format(done.Undo)}"
         : $"In {volume}, {DescribeEnd(done)}";

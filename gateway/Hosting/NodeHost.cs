@@ -55,7 +55,7 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
     public IEnumerable<NodeCopy> Copies() =>
         _volumes?.Conditions().Select(copy => new NodeCopy(_options.Node, copy.Volume, copy.Condition)) ?? [];
 
-    /// <summary>Opens the node for the gateway in this process. Nobody else can connect to it.</summary>
+    /// <summary>Opens the node for the gateway in this process. No other process can connect to it.</summary>
     /// <exception cref="StartException">The directory cannot be used.</exception>
     public async Task StartAsync()
     {

@@ -63,7 +63,7 @@ internal sealed class NodePort : IAsyncDisposable
         return new NodePort(server, services, listening?.IPEndPoint ?? endPoint);
     }
 
-    /// <summary>Stops accepting connections, asks the present ones to end, and closes them at the deadline.</summary>
+    /// <summary>Stops accepting connections, asks the open ones to end, and closes them at the deadline.</summary>
     public Task StopAsync(CancellationToken deadline) => _server.StopAsync(deadline);
 
     public async ValueTask DisposeAsync()

@@ -41,7 +41,7 @@ internal static class OwnAddress
         return new HostPort(found?.ToString() ?? Dns.GetHostName(), options.NfsPort);
     }
 
-    // Prefers private addresses. By default only private networks are let in, so a client with a public address is refused, even on
+    // Prefers private addresses. By default only private networks are allowed, so a client with a public address is refused, even on
     // this machine.
     private static int RankOf(IPAddress address, bool leadsOn) =>
         (Private.Any(range => range.Contains(address)) ? 0 : 4)

@@ -27,6 +27,6 @@ internal sealed record ServedFolder(string Kind, string Name, string Volume, str
     }
 }
 
-/// <summary>A share or an export that nobody can use.</summary>
+/// <summary>A share or an export that is unusable.</summary>
 /// <param name="Problem">Completes a sentence that begins with the directory.</param>
 internal sealed record MissingFolder(ServedFolder Folder, string Problem);

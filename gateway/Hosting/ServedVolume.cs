@@ -6,7 +6,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.Hosting;
 
-/// <summary>Serves an owned volume: opens its files, and then leads clients to this gateway.</summary>
+/// <summary>Serves an owned volume: opens its files, and then directs clients to this gateway.</summary>
 /// <remarks>The volume's lifecycle makes one call at a time.</remarks>
 internal sealed class ServedVolume(string volume, FileServer server, IServiceAddress address) : IVolumeServer
 {

@@ -57,5 +57,5 @@ internal sealed class GroupOperations(UserDirectory users, Administration admini
 
 internal sealed record GroupReport(string? Name, uint Gid, IReadOnlyList<string> Members);
 
-/// <param name="Gid">Null for one that no group has had.</param>
+/// <param name="Gid">Null for a gid that was never used.</param>
 internal sealed record NewGroup(string Name, uint? Gid = null);

@@ -2,7 +2,7 @@ using Gateway.Admin;
 
 namespace Gateway.Operations;
 
-/// <summary>What is to change of the schedule of snapshots. What is null stays.</summary>
+/// <summary>A change of the snapshot schedule. Null keeps a count.</summary>
 internal sealed record ScheduleChange(ushort? Hourly = null, ushort? Daily = null, ushort? Weekly = null, ushort? Monthly = null)
 {
     public ScheduleReport ApplyTo(ScheduleReport kept) =>

@@ -4,15 +4,15 @@ using Gateway.Settings;
 
 namespace Gateway.Operations;
 
-/// <summary>What has become of a share or an export.</summary>
-/// <param name="Removed">Each restriction that it had before and has no more, for people.</param>
-/// <param name="Warnings">Why it may not do what was meant, for people.</param>
+/// <summary>The result of a change to a share or an export.</summary>
+/// <param name="Removed">A description of each restriction that the change removed.</param>
+/// <param name="Warnings">Reasons why it may not work as intended.</param>
 internal sealed record SharingChange<T>(T Result, IReadOnlyList<string> Removed, IReadOnlyList<string> Warnings);
 
-/// <summary>Says what a change of a share or an export means for access.</summary>
+/// <summary>Describes what a change of a share or an export means for access.</summary>
 internal static class SharingReview
 {
-    /// <summary>Options of a share that lift a restriction by being there.</summary>
+    /// <summary>Options of a share that lift a restriction when they are set.</summary>
     private static readonly Dictionary<string, string> Lifting = new()
     {
         ["bypasstraverse"] = "the traverse check of parent directories",
@@ -71,7 +71,7 @@ internal static class SharingReview
 
     /// <summary>
     /// What some address may do by the second export and not by the first. Two ranges are nested or disjoint, so it is enough to compare
-    /// the rules that count for each range of either export.
+    /// the rules that apply to each range of either export.
     /// </summary>
     private static IEnumerable<string> Gains(ExportOptions first, ExportOptions second)
     {
@@ -86,7 +86,7 @@ internal static class SharingReview
         }
     }
 
-    // all_squash includes root_squash. Other anonymous ids may have more rights, so they count wherever somebody gets them.
+    // all_squash includes root_squash. Other anonymous ids may have more rights, so a change counts wherever a client is mapped to them.
     private static List<string> Lost(ExportClientOptions then, ExportClientOptions now)
     {
         var kept = now.Squash == Squash.All ? ExportClientText.OptionsOf(now).Append("root_squash") : ExportClientText.OptionsOf(now);

@@ -3,7 +3,7 @@ using Gateway.FileSystem;
 
 namespace Gateway.Operations;
 
-/// <summary>Reads paths as people enter them in commands: <c>/files/a/b</c>, or <c>a/b</c> within the volume.</summary>
+/// <summary>Reads paths as they are entered in commands: <c>/files/a/b</c>, or <c>a/b</c> within the volume.</summary>
 internal static class VolumePath
 {
     /// <summary>Returns the volume that the path begins with, or null.</summary>

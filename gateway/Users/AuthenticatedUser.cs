@@ -6,7 +6,7 @@ namespace Gateway.Users;
 /// <summary>A user who has logged on.</summary>
 internal sealed record AuthenticatedUser
 {
-    /// <summary>A client that gave no name. Others decide what it may do.</summary>
+    /// <summary>An anonymous client. The protocol servers decide what it may do.</summary>
     public static readonly AuthenticatedUser Anonymous = new()
     {
         Name = "",
@@ -27,7 +27,7 @@ internal sealed record AuthenticatedUser
 
     public bool IsAnonymous { get; init; }
 
-    /// <summary>The stored secret at the time of the log-on. It shows whether the password has been changed since.</summary>
+    /// <summary>The stored secret at the time of the logon. It shows whether the password has been changed since.</summary>
     public ReadOnlyMemory<byte> Secret { get; init; }
 
     public static AuthenticatedUser Of(UserRecord user) =>

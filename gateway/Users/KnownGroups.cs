@@ -31,7 +31,7 @@ internal sealed class KnownGroups(KnownUsers users)
         }
         catch (ControlPlaneException)
         {
-            // Until the control plane answers, callers have only the groups that they send. Nobody waits longer.
+            // Until the control plane answers, callers have only the groups that they send. Later callers do not wait.
         }
     }
 }

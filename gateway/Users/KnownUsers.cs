@@ -29,7 +29,7 @@ internal sealed class KnownUsers(IControlPlane control, TimeProvider time)
     /// <summary>How long the last list may be used after the control plane has last confirmed it.</summary>
     public static readonly TimeSpan KnownMax = TimeSpan.FromHours(24);
 
-    /// <summary>How long a log-on waits for the newest list.</summary>
+    /// <summary>How long a logon waits for the newest list.</summary>
     private static readonly TimeSpan LookTimeout = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();

@@ -1,6 +1,6 @@
 namespace Gateway.Users;
 
-/// <summary>A user to add. Missing values are chosen: a uid that nobody has had, and the group of the team (ADR 11).</summary>
+/// <summary>A user to add. Missing values are chosen: a uid that was never used, and the group of the team (ADR 11).</summary>
 internal sealed record NewUser(string Name, string Password)
 {
     public uint? Uid { get; init; }

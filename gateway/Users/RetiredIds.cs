@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Gateway.Users;
 
 /// <summary>
-/// The uids and gids that are given again only if they are asked for by number, because files and access control lists may still name
+/// The uids and gids that are reused only if they are requested by number, because files and access control lists may still name
 /// them. They have a key of their own: a gateway of an earlier version would drop them when it writes the users.
 /// </summary>
 internal sealed record RetiredIds(IdSet Uids, IdSet Gids)
@@ -16,7 +16,7 @@ internal sealed record RetiredIds(IdSet Uids, IdSet Gids)
     /// <summary>Reads the value of the key.</summary>
     /// <param name="json">Null if the key is absent.</param>
     /// <param name="hasUsers">
-    /// Whether there is a list of users. A list without this key is from a version that forgot whom it removed. That version gave the
+    /// Whether there is a list of users. A list without this key is from a version that did not record removed users. That version gave the
     /// lowest free uid, so every uid that it chose is below the first uid plus the largest number of users.
     /// </param>
     /// <exception cref="JsonException">The text is something else.</exception>

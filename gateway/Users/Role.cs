@@ -1,7 +1,7 @@
 namespace Gateway.Users;
 
 /// <summary>
-/// What somebody may do in the console and the API. Each role includes those before it. The list of users stores the numbers.
+/// What a user may do in the console and the API. Each role includes those before it. The list of users stores the numbers.
 /// </summary>
 internal enum Role
 {

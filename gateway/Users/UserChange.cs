@@ -1,6 +1,6 @@
 namespace Gateway.Users;
 
-/// <summary>What is to change of a user. What is null stays.</summary>
+/// <summary>A change of a user. Null keeps a value.</summary>
 internal sealed record UserChange(
     string? Password = null, Role? Role = null, bool? Disabled = null, uint? Gid = null, IReadOnlyList<uint>? Groups = null)
 {

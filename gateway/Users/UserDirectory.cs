@@ -8,7 +8,7 @@ namespace Gateway.Users;
 /// <summary>The users of the cluster, in the control plane.</summary>
 /// <remarks>
 /// Any thread. Concurrent changes of several gateways are ordered by compare-and-set. This gateway learns of changes elsewhere by
-/// its watch, or when it next reads the users. If the control plane does not answer, log-ons use the last known list for up to a
+/// its watch, or when it next reads the users. If the control plane does not answer, logons use the last known list for up to a
 /// day. A longer time would still admit users who were removed elsewhere.
 /// </remarks>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of all operations on users.")]
@@ -37,7 +37,7 @@ internal sealed class UserDirectory
     }
 
     /// <summary>
-    /// Raised for a user who was removed or disabled, or who got another password or uid, so that earlier log-ons are no longer
+    /// Raised for a user who was removed or disabled, or who got another password or uid, so that earlier logons are no longer
     /// valid. Raised before the change is reported as complete. Handlers must not throw.
     /// </summary>
     public event Action<UserRecord>? Revoked;
@@ -69,7 +69,7 @@ internal sealed class UserDirectory
         return names.Select(users.GetValueOrDefault).FirstOrDefault(user => user is not null);
     }
 
-    /// <summary>Whether an earlier log-on would still succeed, according to the known list.</summary>
+    /// <summary>Whether an earlier logon would still succeed, according to the known list.</summary>
     public bool IsCurrent(AuthenticatedUser user) =>
         user.IsAnonymous
         || (_known.Newest.Users.TryGetValue(user.Name, out var now)
@@ -78,14 +78,14 @@ internal sealed class UserDirectory
     /// <summary>Opens a user's secret. Returns false if it was sealed with another cluster's secret.</summary>
     public bool TryOpenSecret(UserRecord user, Span<byte> ntHash) => _secrets.TryOpen(user.Name, user.Secret, ntHash);
 
-    /// <summary>False for no user, after the same steps.</summary>
+    /// <summary>False for a null user, after the same amount of work.</summary>
     public bool HasPassword(UserRecord? user, string password)
     {
         var decoy = MakeDecoy();
         return _secrets.IsPassword((user ?? decoy).Name, (user ?? decoy).Secret, password);
     }
 
-    /// <summary>Makes a user who does not exist, with an unknown password. Checking it takes as long as for a real user.</summary>
+    /// <summary>Creates a decoy user with an unknown password. Checking it takes as long as for a real user.</summary>
     public UserRecord MakeDecoy() =>
         new() { Name = "-", Uid = 0, Gid = 0, Disabled = true, Secret = _secrets.SealRandom("-") };
 
@@ -168,7 +168,7 @@ internal sealed class UserDirectory
     public async ValueTask<RetiredIds> ReadRetiredAsync(CancellationToken cancellation) =>
         (await ReadRetiredAsync(await _known.ReadAsync(cancellation), cancellation)).Ids;
 
-    /// <summary>To be called before a group loses its name.</summary>
+    /// <summary>Call this before a group is removed.</summary>
     public async ValueTask RetireGidAsync(uint gid, CancellationToken cancellation)
     {
         while (true)

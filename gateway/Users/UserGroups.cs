@@ -6,7 +6,7 @@ internal sealed class UserGroups
     private readonly Dictionary<string, UserRecord> _users;
     private readonly Dictionary<uint, uint[]> _byUid = [];
 
-    /// <param name="users">The users by name. Must not change any more.</param>
+    /// <param name="users">The users by name. Must not be modified afterwards.</param>
     public UserGroups(Dictionary<string, UserRecord> users)
     {
         _users = users;
@@ -24,7 +24,7 @@ internal sealed class UserGroups
 
     public static UserGroups None { get; } = new([]);
 
-    /// <summary>The primary group and the further ones; empty if no enabled user has the uid.</summary>
+    /// <summary>The primary and supplementary groups; empty if no enabled user has the uid.</summary>
     public ReadOnlySpan<uint> Of(uint uid) => _byUid.GetValueOrDefault(uid);
 
     public bool IsOf(Dictionary<string, UserRecord> users) => ReferenceEquals(users, _users);

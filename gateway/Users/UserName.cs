@@ -28,7 +28,7 @@ internal static class UserName
         && name[^1] is not ('.' or ' ')
         && IsVisible(name);
 
-    /// <summary>What to tell the administrator about a name that is not valid; null for a valid one.</summary>
+    /// <summary>The error message for an invalid name; null for a valid one.</summary>
     public static string? MistakeIn(string name)
     {
         if (IsValid(name)) return null;

@@ -13,7 +13,7 @@ internal sealed record UserRecord
 
     public required uint Gid { get; init; }
 
-    /// <summary>Further groups.</summary>
+    /// <summary>Supplementary groups.</summary>
     public IReadOnlyList<uint> Groups { get; init; } = [];
 
     public bool Disabled { get; init; }
@@ -46,11 +46,11 @@ internal sealed record UserList(IReadOnlyList<UserRecord> Users)
         if (users.Any(user => user is not { Name: not null, Secret: not null }))
             throw new JsonException("a user, or the name or secret of one, is null");
 
-        // A person who writes the list may leave out the groups.
+        // A list that was edited manually may omit the groups.
         return new UserList([.. users.Select(user => user.Groups is null ? user with { Groups = [] } : user)]);
     }
 
-    /// <summary>The names that more than one user has. No command makes such a list, but a person may write it.</summary>
+    /// <summary>The names that more than one user has. No command creates such a list, but a manual edit can.</summary>
     public IReadOnlyList<string> RepeatedNames() =>
         [.. Users.GroupBy(user => user.Name, UserName.Comparer).Where(same => same.Skip(1).Any()).Select(same => same.Key)];
 }

@@ -32,7 +32,7 @@ internal sealed class UserSecrets(ClusterSecret secret)
         return TryOpen(user, secret, hash) && CryptographicOperations.FixedTimeEquals(hash, NtHash.Of(password));
     }
 
-    /// <summary>Makes a secret that no password matches.</summary>
+    /// <summary>Creates a secret that no password matches.</summary>
     public byte[] SealRandom(string user) => Seal(user, RandomNumberGenerator.GetBytes(NtHash.Bytes));
 
     /// <param name="user">The secret is bound to this name, so it does not open in another user's record.</param>

@@ -1,6 +1,6 @@
 namespace Gateway.Api.Access;
 
-/// <summary>A number of slots, of which one holder gets only some. Any thread.</summary>
+/// <summary>A pool of slots with a limit per holder. Any thread.</summary>
 internal sealed class FairSlots(int total, int each)
 {
     private readonly List<string> _holders = [];

@@ -4,11 +4,11 @@ using Gateway.Users;
 
 namespace Gateway.Api.Access;
 
-/// <summary>Who calls the API. A token is this, signed.</summary>
+/// <summary>The caller of the API. A token is a signed identity.</summary>
 /// <param name="From">The address of the client.</param>
 internal sealed record Identity(IdentityKind Kind, string Name, Role Role, string From = "")
 {
-    /// <summary>Tells the tokens of one name apart, so that each can be revoked.</summary>
+    /// <summary>Distinguishes the tokens of one name, so that each can be revoked.</summary>
     public string Id { get; init; } = "";
 
     public DateTimeOffset Expires { get; init; }
@@ -28,12 +28,12 @@ internal enum IdentityKind
 {
     Nobody,
 
-    /// <summary>A user who has logged on with a password.</summary>
+    /// <summary>A user who has logged in with a password.</summary>
     Person,
 
     /// <summary>A named token.</summary>
     Script,
 
-    /// <summary>Somebody who can read the cluster's secret, or has a link from there.</summary>
+    /// <summary>A caller that has the cluster's secret, or a link created with it.</summary>
     Machine,
 }

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Gateway.Api.Access;
 
-/// <summary>Finds out who has sent a request. Any thread.</summary>
+/// <summary>Authenticates requests. Any thread.</summary>
 internal sealed class Logons(GatewayParts gateway)
 {
     private const string Scheme = "Bearer ";
@@ -13,7 +13,7 @@ internal sealed class Logons(GatewayParts gateway)
 
     public TokenSeal Tokens { get; } = new(gateway.Secret, gateway.Time);
 
-    /// <summary>For links that log on.</summary>
+    /// <summary>For login links.</summary>
     public OneTimeCodes Links { get; } = new(TimeSpan.FromHours(1), gateway.Time);
 
     /// <summary>For downloads, which a browser begins without a header.</summary>
@@ -32,10 +32,10 @@ internal sealed class Logons(GatewayParts gateway)
             : null;
         if (claimed is null or { IsForwarded: true }) return claimed;
 
-        // Whoever has the secret must get in even while the control plane is away.
+        // A caller with the secret must be admitted even while the control plane is unreachable.
         if (claimed is { Kind: IdentityKind.Machine, Id: "" }) return claimed with { From = from };
 
-        // The token may be newer than what this gateway has heard.
+        // The token may be newer than this gateway's copy of the records.
         if (!gateway.Administration.IsKnown || RoleOf(claimed) == Role.None)
         {
             await gateway.Administration.ReadAsync(request.HttpContext.RequestAborted);

@@ -6,7 +6,7 @@ using Gateway.Users;
 
 namespace Gateway.Api.Access;
 
-/// <summary>Lets people log on with their passwords. Any thread.</summary>
+/// <summary>Authenticates users by password. Any thread.</summary>
 internal sealed class PasswordLogon(GatewayParts gateway)
 {
     private readonly LogonThrottle _throttle = new(gateway.Time);
@@ -14,7 +14,7 @@ internal sealed class PasswordLogon(GatewayParts gateway)
     // The secret is sealed with a random nonce, so its hash says nothing about the password.
     public static string StampOf(UserRecord user) => Convert.ToHexString(SHA256.HashData(user.Secret), 0, 8);
 
-    /// <summary>Checks a password, at the pace that earlier failures leave.</summary>
+    /// <summary>Checks a password, after a delay that depends on earlier failures.</summary>
     public async Task<Identity> LogOnAsync(string name, string password, string from, CancellationToken cancellation)
     {
         var (address, shown) = (IPAddress.Parse(from), UserName.ForLog(UserName.ToStored(name)));

@@ -2,7 +2,7 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace Gateway.Api.Access;
 
-/// <summary>Keeps one caller from using up the API. Any thread.</summary>
+/// <summary>Rate limits, so that one caller cannot exhaust the API. Any thread.</summary>
 /// <remarks>ASP.NET's partitioned limiter has a timer that would wake an idle gateway ten times a second.</remarks>
 internal sealed class RequestLimits
 {

@@ -9,7 +9,7 @@ namespace Gateway.Api.Access;
 /// <summary>Signs identities with a key from the cluster's secret. So every gateway accepts the tokens of all others.</summary>
 internal sealed class TokenSeal(ClusterSecret secret, TimeProvider time)
 {
-    /// <summary>The life of a token that is made for one request. It allows for clocks that differ.</summary>
+    /// <summary>The lifetime of a token for a single request. It allows for clock skew.</summary>
     public static readonly TimeSpan Brief = TimeSpan.FromMinutes(5);
 
     private const string Prefix = "nasgate_";
@@ -26,7 +26,7 @@ internal sealed class TokenSeal(ClusterSecret secret, TimeProvider time)
 
     public string SealBriefly(Identity identity) => Seal(identity with { Expires = time.GetUtcNow() + Brief });
 
-    /// <summary>Null if the token is not of this cluster, or has expired.</summary>
+    /// <summary>Null if the token belongs to another cluster, or has expired.</summary>
     public Identity? Open(string token)
     {
         if (token.Split('.', 2) is not [var text, var signature]) return null;

@@ -8,7 +8,7 @@ internal sealed class DirectoryPage(int max) : DirectoryVisitor
 {
     public List<(byte[] Name, InodeAttributes Attributes)> Entries { get; } = [];
 
-    /// <summary>The cookie to go on with; null at the end.</summary>
+    /// <summary>The cookie of the next page; null at the end.</summary>
     public ulong? Next { get; private set; }
 
     public override bool WantsAttributes => true;
@@ -27,7 +27,7 @@ internal sealed class DirectoryPage(int max) : DirectoryVisitor
     {
         if (Entries.Count == max) return false;
 
-        // Who may read a directory but not enter it gets no attributes.
+        // A caller that may read a directory but not enter it gets no attributes.
         Entries.Add((entry.Name.ToArray(), entry.Attributes ?? default(InodeAttributes) with { Type = entry.Type }));
         Next = entry.Cookie;
         return true;

@@ -4,7 +4,7 @@ using Gateway.Users;
 
 namespace Gateway.Api.Files;
 
-/// <summary>The files of a volume. The file system makes the audit records, as for the other protocols.</summary>
+/// <summary>The files of a volume. The file system writes the audit records, as for the other protocols.</summary>
 internal static class FileRoutes
 {
     public static IEnumerable<Route> All =>

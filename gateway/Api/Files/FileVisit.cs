@@ -12,12 +12,12 @@ using Gateway.Users;
 namespace Gateway.Api.Files;
 
 /// <summary>
-/// A volume as one caller sees it. Administrators act as root. Everybody else has only the permissions of their own user.
+/// A volume as one caller sees it. Administrators act as root. Other callers have only the permissions of their own user.
 /// </summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of two vocabularies.")]
 internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken Aborted)
 {
-    /// <summary>Who owns what is made. If null, root leaves it to the owner of the directory.</summary>
+    /// <summary>The owner of files that an administrator creates. If null, the owner of the directory.</summary>
     private uint? Maker { get; init; }
 
     public static FileVisit Of(ApiCall call) => new(call.Tree, CallerOf(call), call.Aborted) { Maker = UserOf(call)?.Uid };
@@ -30,7 +30,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
         return caller with { Origin = call.Identity.Origin };
     }
 
-    /// <summary>The parameter <c>at</c> as a name in the past. That of a snapshot wins over a time such as <c>2h</c>.</summary>
+    /// <summary>The parameter <c>at</c> as a name in the history. A snapshot takes precedence over a time such as <c>2h</c>.</summary>
     public static string ReadAt(ApiCall call) =>
         call["at"] is [_, ..] at && call.Tree.History!.Find(Encoding.UTF8.GetBytes(at)) is null
         && PointInTimeText.TryParseUtc(at, call.Gateway.Time, out var second)
@@ -127,10 +127,10 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     }
 }
 
-/// <param name="Present">What has the name now; null for nothing.</param>
+/// <param name="Present">The file that has the name; null if there is none.</param>
 internal sealed record FilePlace(InodeAttributes Directory, ReadOnlyMemory<byte> Name, InodeAttributes? Present)
 {
-    /// <exception cref="ApiException">Nothing has the name.</exception>
+    /// <exception cref="ApiException">The name does not exist.</exception>
     public InodeAttributes RequirePresent(string path)
     {
         if (Present is null) ApiException.Require(FileStatus.NoEntry, path);

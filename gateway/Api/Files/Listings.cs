@@ -3,7 +3,7 @@ using Gateway.FileSystem;
 
 namespace Gateway.Api.Files;
 
-/// <summary>Lists directories. One of the past is compared with the present.</summary>
+/// <summary>Lists directories. An earlier version is compared with the current one.</summary>
 internal static class Listings
 {
     private const int EntriesMax = 1000;
@@ -57,10 +57,10 @@ internal static class Listings
 /// <param name="Next">The value of <c>after</c> for the next page; null at the end.</param>
 internal sealed record Listing(IReadOnlyList<FileEntry> Items, ulong? Next);
 
-/// <param name="Fate">Only in the past.</param>
+/// <param name="Fate">Only in the listing of an earlier version.</param>
 internal sealed record FileEntry(string Name, InodeType Type, long Bytes, string Owner, DateTimeOffset Modified, Fate? Fate);
 
-/// <summary>What has become of a name since a time, judged by type, size and time of the last write.</summary>
+/// <summary>How an entry has changed since a point in time, judged by type, size and time of the last write.</summary>
 internal enum Fate
 {
     Same,

@@ -12,7 +12,7 @@ internal sealed class PathMask(ApiCall call)
 {
     private const string Hidden = "…";
 
-    /// <summary>The owner of a volume is asked about so many directories for one request. Names in further ones are hidden.</summary>
+    /// <summary>The most directories that one request checks with a volume's owner. Names in further ones are hidden.</summary>
     private const int QuestionsMax = 256;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
@@ -22,7 +22,7 @@ internal sealed class PathMask(ApiCall call)
 
     public bool ShowsAll => call.Identity.Role == Role.Administrator;
 
-    /// <summary>For a volume that is served here. Of another, all names are hidden.</summary>
+    /// <summary>For a volume that is served here. In any other, all names are hidden.</summary>
     public string Apply(string volume, string path)
     {
         if (ShowsAll) return path;

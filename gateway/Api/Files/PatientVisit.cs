@@ -3,8 +3,8 @@ using Gateway.FileSystem;
 namespace Gateway.Api.Files;
 
 /// <summary>
-/// Repeats the steps of a transfer while the volume is unavailable. The store says so after ten seconds without a majority, which a busy
-/// disk can cause, and when the gateway takes the volume anew. NFS and SMB clients then repeat one request; an HTTP client would have to
+/// Repeats the steps of a transfer while the volume is unavailable. That is reported after ten seconds without a majority, which a busy
+/// disk can cause, and when the gateway reopens the volume. NFS and SMB clients then repeat one request; an HTTP client would have to
 /// begin again.
 /// </summary>
 /// <param name="at">A time or the name of a snapshot; empty for the present.</param>
@@ -19,7 +19,7 @@ internal sealed class PatientVisit(ApiCall call, string at = "")
 
     private bool HasMoved => call.Owner is { } owner && owner != call.Gateway.Options.Name;
 
-    /// <param name="step">Must be harmless to repeat: after Unavailable it may have taken effect. Steps may run at the same time.</param>
+    /// <param name="step">Must be idempotent: after Unavailable it may have taken effect. Steps may run at the same time.</param>
     /// <exception cref="ApiException">The volume has not come back in time, or another gateway serves it now.</exception>
     public async Task<FileStatus> RunAsync(Func<FileVisit, ValueTask<FileStatus>> step, CancellationToken cancellation)
     {

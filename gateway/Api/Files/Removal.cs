@@ -5,7 +5,7 @@ namespace Gateway.Api.Files;
 /// <summary>Deletes a file or a tree. It stops at the first refusal.</summary>
 internal static class Removal
 {
-    /// <summary>So many files are removed at once, to share the flushes of the journal.</summary>
+    /// <summary>The number of files removed concurrently, so that they share flushes of the journal.</summary>
     private const int Together = 64;
 
     public static async Task RunAsync(FileVisit visit, string path, bool isRecursive)

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Http;
 namespace Gateway.Api.Files;
 
 /// <summary>
-/// Content on its way to or from a client. A client that stops is cut off. Kestrel alone would not do that soon: it judges by the mean
+/// An upload or download. A client that stalls is disconnected. Kestrel alone would take long, as it uses the mean
 /// rate since the beginning.
 /// </summary>
 internal sealed class Transfer(HttpContext http) : IDisposable
@@ -18,7 +18,7 @@ internal sealed class Transfer(HttpContext http) : IDisposable
     /// <summary>What <see cref="SendAsync"/> sends.</summary>
     public Memory<byte> Buffer => _buffer ??= ArrayPool<byte>.Shared.Rent(BufferBytes);
 
-    /// <summary>Fills the destination, and returns how many bytes came: fewer only at the end of the request.</summary>
+    /// <summary>Fills the destination, and returns the number of bytes received: fewer only at the end of the request.</summary>
     public async ValueTask<int> ReceiveAsync(Memory<byte> destination)
     {
         var filled = 0;

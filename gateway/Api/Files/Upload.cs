@@ -6,7 +6,7 @@ using Gateway.FileSystem.Trees;
 namespace Gateway.Api.Files;
 
 /// <summary>
-/// Receives a file under another name, makes it durable, and only then gives it its name. It inherits all but the content from a file that
+/// Receives a file under a temporary name, makes it durable, and only then renames it. It inherits all but the content from a file that
 /// it replaces.
 /// </summary>
 internal sealed class Upload(ApiCall call, PatientVisit visit, FilePlace place)
@@ -38,7 +38,7 @@ internal sealed class Upload(ApiCall call, PatientVisit visit, FilePlace place)
             call.Gateway.Audit.Note(call.Identity.Origin, "write", "denied", null, call["volume"], "/" + call["path"].Trim('/'));
         ApiException.Require(status, call["path"]);
 
-        // Not cancelled, so that no file is made that nobody removes.
+        // Not cancellable, so that no temporary file is left behind.
         ApiException.Require(await visit.RunAsync(MakeAsync, CancellationToken.None), call["path"]);
         try
         {
@@ -47,7 +47,7 @@ internal sealed class Upload(ApiCall call, PatientVisit visit, FilePlace place)
         }
         catch
         {
-            // This fails only if the volume is lost. The partial file stays then, and people can see and delete it.
+            // This fails only if the volume is lost. The partial file stays then, and users can see and delete it.
             await ((Task)visit.RunAsync(RemoveAsync, CancellationToken.None)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
@@ -60,7 +60,7 @@ internal sealed class Upload(ApiCall call, PatientVisit visit, FilePlace place)
 
     private async ValueTask<FileStatus> MakeAsync(FileVisit now)
     {
-        // A successor counts for the quotas of the old owner from its first byte, and is closed to others until it is whole.
+        // A replacement counts against the old owner's quotas from its first byte, and is private until it is complete.
         var draft = now.Draft(_partial, InodeType.File);
         var made = place.Present is { } old
             ? await now.Tree.Inodes.MakeAsync(draft with { Mode = OwnerOnly, Uid = old.Uid, Gid = old.Gid }, Keeper)
@@ -68,7 +68,7 @@ internal sealed class Upload(ApiCall call, PatientVisit visit, FilePlace place)
         if (made.Status == FileStatus.Ok) _file = made.Inode.After!.Value.Inode;
         if (made.Status != FileStatus.Exists) return made.Status;
 
-        // An earlier attempt has made it.
+        // An earlier attempt has created it.
         var found = await now.Tree.Directories.LookupAsync(Directory, _partial.Name.Span, Keeper);
         _file = found.Attributes.Inode;
         return found.Status;

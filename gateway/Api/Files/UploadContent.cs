@@ -11,7 +11,7 @@ internal static class UploadContent
 {
     private const int PieceBytes = 1 << 20;
 
-    /// <summary>So many pieces are written at once, to share the flushes of the nodes.</summary>
+    /// <summary>The number of pieces written concurrently, so that they share flushes on the nodes.</summary>
     private const int PiecesMax = 6;
 
     public static async Task ReceiveAsync(ApiCall call, PatientVisit visit, InodeId file)
@@ -34,7 +34,7 @@ internal static class UploadContent
         }
         finally
         {
-            // Only after a failure are some left. That one is reported, and the file is removed when nothing writes to it.
+            // Writes remain only after a failure. That failure is reported, and the file is removed once they have ended.
             await Task.WhenAll(writes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

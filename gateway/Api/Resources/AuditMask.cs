@@ -20,7 +20,7 @@ internal static partial class AuditMask
                 Path = record.Path is null ? null : await mask.ApplyAsync(volume, record.Path),
                 To = record.To is null ? null : await mask.ApplyAsync(volume, record.To),
 
-                // That of a restore begins with the path in the past.
+                // The detail of a restore begins with its source path.
                 Detail = record.Detail is null ? null : await mask.ApplyAsync(volume, record.Detail),
             };
         }

@@ -15,7 +15,7 @@ internal static class AuditRoutes
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    /// <summary>A search keeps a processor busy, and clients need the others.</summary>
+    /// <summary>One search at a time: each keeps a processor busy, and clients need the others.</summary>
     private static readonly SemaphoreSlim Turn = new(1);
 
     public static IEnumerable<Route> All =>
@@ -52,7 +52,7 @@ internal static class AuditRoutes
 
         for (var i = 0; i < records.Count; i++) records[i] = await AuditMask.ApplyAsync(mask, records[i]);
 
-        // A record that matches only by a hidden name would give that name away.
+        // A record that matches only by a hidden name would reveal that name.
         return records.FindAll(query.Matches);
     }
 

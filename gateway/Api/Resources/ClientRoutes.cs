@@ -3,7 +3,7 @@ using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>Who is connected, and what they have open and locked.</summary>
+/// <summary>Connected clients, their open files and their locks.</summary>
 internal static class ClientRoutes
 {
     private const int ItemsUsual = 1000;
@@ -39,7 +39,7 @@ internal static class ClientRoutes
     private static bool IsWanted(ApiCall call, params string[] texts) =>
         texts.Any(text => text.Contains(call["find"], StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>An id is the name of a gateway, a colon, and what that gateway knows it by.</summary>
+    /// <summary>An id is the name of a gateway, a colon, and that gateway's own id for the object.</summary>
     private static string GatewayOf(ApiCall call) => call["id"].Split(':')[0];
 
     private static async Task<bool> TryReleaseAsync(ApiCall call) =>
@@ -52,11 +52,11 @@ internal static class ClientRoutes
 }
 
 /// <param name="Protection">"encrypted", "signed", or empty.</param>
-/// <param name="Requests">Of its connections, since they began.</param>
+/// <param name="Requests">The number of requests on its current connections.</param>
 internal sealed record ClientReport(
     string Id, string Protocol, string User, string From, string Protection, DateTimeOffset Since, int Opens, long Requests);
 
-/// <param name="IsAway">The client has lost its connection, and may come back for the open.</param>
+/// <param name="IsAway">The client has lost its connection, and may reclaim the open.</param>
 internal sealed record OpenReport(string Id, string User, string From, string Volume, string Path, bool Writes, bool IsAway);
 
 /// <param name="Holder">The id of an SMB open or of an NFS host.</param>

@@ -7,7 +7,7 @@ using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>How the cluster stands.</summary>
+/// <summary>The health, status and load of the cluster.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class ClusterRoutes
 {

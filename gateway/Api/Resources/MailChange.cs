@@ -3,7 +3,7 @@ using Gateway.Cluster;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>What is to change of the mail settings. What is null stays. An empty user ends the log-on.</summary>
+/// <summary>A change of the mail settings. Null keeps a value, and an empty user disables authentication.</summary>
 internal sealed record MailChange(
     string? Server = null, string? From = null, string? To = null, string? User = null, string? Password = null, bool? StartTls = null)
 {

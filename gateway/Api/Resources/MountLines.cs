@@ -6,7 +6,7 @@ using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>What people type to mount a volume.</summary>
+/// <summary>The commands that mount a volume.</summary>
 internal static class MountLines
 {
     public static List<MountLine> Of(ApiCall call)
@@ -36,7 +36,7 @@ internal static class MountLines
     private static string UserOf(ApiCall call) =>
         UserName.IsValid(call["user"]) ? call["user"] : call.Identity.Kind == IdentityKind.Person ? call.Identity.Name : FirstUser.Name;
 
-    // A single gateway on all addresses can only guess which one a visitor reaches. The visitor knows.
+    // A single gateway on all addresses can only guess which one a client can reach, so the caller's value wins.
     private static string? HostOfVisitor(ApiCall call)
     {
         var (options, host) = (call.Gateway.Options, call["host"].Trim('[', ']'));

@@ -7,7 +7,7 @@ using Gateway.Sockets;
 namespace Gateway.Api.Resources;
 
 /// <summary>
-/// The hosts that use NFS at this gateway, and their locks. A host that has died keeps its locks until they are released.
+/// The hosts that use NFS at this gateway, and their locks. A host that has crashed keeps its locks until they are released.
 /// </summary>
 internal static class NfsClients
 {

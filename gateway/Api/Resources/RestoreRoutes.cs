@@ -71,7 +71,7 @@ internal static class RestoreRoutes
 internal sealed record Restore(string Path, string At, string? To = null);
 
 /// <param name="Files">All files and links that the path has now, changed or not.</param>
-/// <param name="Undo">A restore at this time brings back what was replaced.</param>
+/// <param name="Undo">A restore at this time undoes this one.</param>
 /// <param name="Difference">Gateways of earlier versions do not send it.</param>
 internal sealed record Restored(long Files, DateTimeOffset At, DateTimeOffset Undo, RestoreDifference? Difference = null);
 
@@ -80,7 +80,7 @@ internal sealed record Restored(long Files, DateTimeOffset At, DateTimeOffset Un
 /// <param name="SplitFiles">Files that no longer share their content with a hard link outside the path.</param>
 /// <param name="Paths">The first hundred of each kind.</param>
 /// <param name="Moved">Directories that move back. What is in them does not count.</param>
-/// <param name="Permissions">Files and directories that get an earlier owner, group, mode or access list.</param>
+/// <param name="Permissions">Files and directories that get an earlier owner, group, mode or ACL.</param>
 /// <param name="PermissionPaths">The first hundred of those.</param>
 internal sealed record RestoreDifference(
     DateTimeOffset At, bool Replaces, long Added, long Changed, long Removed, long SplitFiles, IReadOnlyList<RestoredPath> Paths,

@@ -3,7 +3,7 @@ using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>Logging on and off.</summary>
+/// <summary>Login and logout.</summary>
 internal static class SessionRoutes
 {
     private static readonly TimeSpan Life = TimeSpan.FromHours(12);
@@ -27,7 +27,7 @@ internal static class SessionRoutes
             : logons.Links.Take(logon.Code)
                 ?? throw new ApiException(401, "this link was already used or has expired", "nasgate console prints a new one");
 
-        // A link goes on with the session or token that has made it, so it cannot outlive that.
+        // A link continues the session or token that created it, so it cannot outlive it.
         if (identity.Id.Length == 0) identity = identity with { Id = TokenSeal.NewId(), Expires = call.Now + Life };
         call.Gateway.Audit.Note((identity with { From = from }).Origin, "logon", "ok");
         return ToSession(identity, logons.Tokens.Seal(identity));
@@ -50,7 +50,7 @@ internal sealed record Logon(string Name = "", string Password = "", string Code
     public override string ToString() => Name;
 }
 
-/// <param name="Token">Only in the answer to a log-on.</param>
+/// <param name="Token">Only in the response to a login.</param>
 internal sealed record Session(string Name, Role Role, DateTimeOffset Expires, string? Token);
 
 /// <param name="Urls">On the gateway's machine, and from the network. Only one of them can be used.</param>

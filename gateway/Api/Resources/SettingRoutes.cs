@@ -10,7 +10,7 @@ using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>Settings that change while the gateways run. Secrets go in, and never come out.</summary>
+/// <summary>Settings that change while the gateways run. Secrets are accepted but never returned.</summary>
 internal static class SettingRoutes
 {
     public static IEnumerable<Route> All =>

@@ -31,12 +31,12 @@ internal sealed class SharingList<T>(string key, string noun)
 
     public Task ReplaceAsync(ApiCall call, string name, T entry) => EditAsync(call, name, _ => entry);
 
-    /// <param name="change">Called again if somebody else changes the list meanwhile.</param>
+    /// <param name="change">Called again if the list is changed concurrently.</param>
     /// <exception cref="ApiException">There is no such entry.</exception>
     public Task<SharingEdit<T>> ChangeAsync(ApiCall call, string name, Func<T, T> change) =>
         EditAsync(call, name, before => change(before ?? throw ApiException.Missing(noun, name)));
 
-    /// <exception cref="ApiException">There is no such entry, or no other.</exception>
+    /// <exception cref="ApiException">The entry does not exist, or is the last one.</exception>
     public Task RemoveAsync(ApiCall call, string name) => WriteAsync(call, list =>
     {
         if (list.RemoveAll(entry => IsNamed(entry, name)) == 0) throw ApiException.Missing(noun, name);

@@ -9,7 +9,7 @@ using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>Work that checks a volume. The answers come when it is done.</summary>
+/// <summary>Verify, heal and drills. The response is sent when the work is complete.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class UpkeepRoutes
 {
@@ -87,7 +87,7 @@ internal static class UpkeepRoutes
     }
 }
 
-/// <param name="To">The gateway that gets the volume in good order. If empty, the owner loses it as by a crash.</param>
+/// <param name="To">The target of a planned move. If empty, the owner drops the volume as in a crash.</param>
 internal sealed record Drill(string To = "");
 
 internal sealed record DrillReport(double LongestGapMilliseconds, ulong Acknowledged, bool ContentIsRight);

@@ -5,7 +5,7 @@ using Gateway.Replication.Links;
 
 namespace Gateway.Api.Transport;
 
-/// <summary>The TLS key that all gateways derive from the cluster's secret. Whoever has the secret knows whom to trust.</summary>
+/// <summary>The TLS key that all gateways derive from the cluster's secret. A client that has the secret can verify it.</summary>
 internal static class ClusterKey
 {
     /// <summary>A client that asks for this name gets the cluster's key, even if the gateway was given another certificate.</summary>

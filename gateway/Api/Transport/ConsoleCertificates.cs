@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Api.Transport;
 
-/// <summary>The certificates that the API shows. A given one is read again when its file changes. Any thread.</summary>
+/// <summary>The certificates that the API presents. A configured one is reloaded when its file changes. Any thread.</summary>
 internal sealed partial class ConsoleCertificates
 {
     private readonly Lock _gate = new();
@@ -34,7 +34,7 @@ internal sealed partial class ConsoleCertificates
 
     public SslStreamCertificateContext Choose(string serverName) => (serverName == ClusterKey.ServerName ? null : FindGiven()) ?? FindOwn();
 
-    /// <summary>The self-made certificate is not listed: it renews itself.</summary>
+    /// <summary>The self-signed certificate is not listed: it renews itself.</summary>
     public IEnumerable<CertificateReport> ListGiven() => FindGiven()?.TargetCertificate is { } given
         ? [CertificateReport.Of("console", _options.Name, given.NotBefore, given.NotAfter, _time.GetUtcNow())]
         : [];

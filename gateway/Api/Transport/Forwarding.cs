@@ -3,12 +3,12 @@ using Microsoft.AspNetCore.Http;
 
 namespace Gateway.Api.Transport;
 
-/// <summary>Passes the body of a request to another gateway, and its answer back. Neither is kept in memory.</summary>
+/// <summary>Streams a request to another gateway, and its response back, without buffering either.</summary>
 internal static class Forwarding
 {
     private static readonly string[] RequestHeaders = ["Range", "If-Range"];
 
-    /// <summary>Beside those of the content.</summary>
+    /// <summary>In addition to the content headers.</summary>
     private static readonly string[] ResponseHeaders = ["Accept-Ranges", "ETag", "Retry-After"];
 
     public static async Task RunAsync(HttpClient client, HttpRequestMessage request, HttpContext http, CancellationToken cancellation)

@@ -9,16 +9,16 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Api.Transport;
 
-/// <summary>The port of the console and the API on the network. The routes that need no log-on on loopback do not exist here.</summary>
+/// <summary>The port of the console and the API on the network. The unversioned routes are not served here.</summary>
 internal sealed class HttpsEndpoint(WebApplication application) : IAsyncDisposable
 {
     public int Port => new Uri(application.Urls.First()).Port;
 
-    /// <exception cref="StartException">The port that was asked for cannot be used.</exception>
+    /// <exception cref="StartException">The configured port cannot be used.</exception>
     public static async Task<HttpsEndpoint> ListenAsync(
         GatewayOptions options, ConsoleCertificates certificates, RequestDelegate answer, ILoggerFactory loggers)
     {
-        // Without --https-port, another program on the usual port must not keep the files from being served.
+        // Without --https-port, another program on the usual port must not prevent the gateway from starting.
         for (var port = options.Https.Port ?? HttpsOptions.UsualPort; ; port = 0)
         {
             var address = new IPEndPoint(options.Listen, port);

@@ -10,7 +10,7 @@ internal sealed record Gathered<T>(IReadOnlyList<T> Items, IReadOnlyList<string>
     public Gathered<T> Arrange(Func<IEnumerable<T>, IEnumerable<T>> arrange) => this with { Items = [.. arrange(Items)] };
 }
 
-/// <summary>Asks the other gateways in the name of a caller. Nobody is redirected, because that breaks proxies. Any thread.</summary>
+/// <summary>Calls the other gateways on behalf of a caller. Redirects are not used, because they break proxies. Any thread.</summary>
 internal sealed class Peers(GatewayParts gateway) : IDisposable
 {
     private static readonly TimeSpan UsualPatience = TimeSpan.FromSeconds(2);
@@ -34,7 +34,7 @@ internal sealed class Peers(GatewayParts gateway) : IDisposable
         where T : class =>
         name is not null && gateway.Gateways.Find(name) is { } other ? await _client.TryAskAsync<T>(call, other, target, patience) : null;
 
-    /// <summary>Lets another gateway answer. False if the name is null or of this gateway, or if that one has no API.</summary>
+    /// <summary>Forwards the request. False if the name is null or this gateway's own, or if the other gateway has no API.</summary>
     public async Task<bool> TryForwardAsync(ApiCall call, string? name, string hint)
     {
         if (name is null || call.Identity.IsForwarded || gateway.Gateways.Find(name) is not { Record.Console: not null } other)
@@ -46,7 +46,7 @@ internal sealed class Peers(GatewayParts gateway) : IDisposable
 
     public void Dispose() => _client.Dispose();
 
-    /// <summary>An answer may take hours. So this waits as long as the other gateway is known to live.</summary>
+    /// <summary>A response may take hours, so this waits as long as the other gateway is known to be running.</summary>
     private async Task ForwardAsync(ApiCall call, KnownGateway other, string hint)
     {
         using var gone = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted);

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace Gateway.Api.Transport;
 
-/// <summary>How the two ports of the API take their connections.</summary>
+/// <summary>How the two ports of the API accept connections.</summary>
 internal static class TlsListening
 {
     private const byte TlsHandshake = 22;
@@ -53,7 +53,7 @@ internal static class TlsListening
         });
     }
 
-    /// <summary>Null if the client goes away or stays silent.</summary>
+    /// <summary>Null if the client disconnects or sends nothing.</summary>
     private static async Task<byte?> PeekAsync(ConnectionContext connection)
     {
         using var limit = new CancellationTokenSource(FirstByteMax);
