@@ -35,7 +35,7 @@ public sealed partial class DocumentationTests
     public void ArchitectureNamesTypesThatExist()
     {
         var text = File.ReadAllText(Path.Combine(SourceTree.Root, "docs/internals/architecture.md"));
-        var paths = text[text.IndexOf("## Four paths", StringComparison.Ordinal)..text.IndexOf("## Folders", StringComparison.Ordinal)];
+        var paths = text[text.IndexOf("## Paths", StringComparison.Ordinal)..text.IndexOf("## Folders", StringComparison.Ordinal)];
         var files = SourceTree.CSharp.Select(file => Path.GetFileNameWithoutExtension(file.Name)).ToHashSet();
         var named = TypeName.Matches(paths).Select(match => match.Groups[1].Value).Distinct().ToList();
 
