@@ -86,7 +86,7 @@ public sealed class Open
 
     public bool IsClosed => Volatile.Read(ref _closed) != 0;
 
-    public OpenData Data => new(this);
+    public OpenIo Data => new(this);
 
     public OpenMetadata Attributes => new(this);
 

@@ -6,7 +6,7 @@ using Gateway.Replication.Wire;
 namespace Gateway.FileSystem.Opens;
 
 /// <summary>Reads and writes the content through an open, subject to byte-range locks and to what other clients cache.</summary>
-public readonly struct OpenData(Open open)
+public readonly struct OpenIo(Open open)
 {
     private TreeServices Tree => open.Tree;
 
