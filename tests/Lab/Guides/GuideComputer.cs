@@ -10,6 +10,9 @@ internal sealed class GuideComputer(string work)
 
     private int _scripts;
 
+    /// <summary>Where the host sees a server's <c>/var/lib/nasgate</c>.</summary>
+    public string DataDirectory => Path.Combine(work, "disk/nasgate");
+
     /// <summary>Runs a script that must succeed in every line, and returns its output.</summary>
     public async Task<string> RunAsync(string script)
     {
@@ -55,7 +58,7 @@ internal sealed class GuideComputer(string work)
         var (mark, output) = (Path.Combine(work, "mark." + number), Path.Combine(work, "out." + number));
         File.Move(await SaveAsync(script), Path.Combine(work, "go." + number));
         if (!await Poll.UntilAsync(() => File.Exists(mark), CommandMax))
-            Assert.Fail($"No end of: {script}\n{(File.Exists(output) ? await File.ReadAllTextAsync(output) : "")}\n{Logs()}");
+            Assert.Fail($"Timed out: {script}\n{(File.Exists(output) ? await File.ReadAllTextAsync(output) : "")}\n{Logs()}");
 
         return (int.Parse(await File.ReadAllTextAsync(mark), CultureInfo.InvariantCulture), await File.ReadAllTextAsync(output));
     }

@@ -48,7 +48,7 @@ internal sealed class GuideSite : IDisposable
         return new GuideComputer(guest.Work);
     }
 
-    /// <summary>The server disappears without a word to its peers.</summary>
+    /// <summary>The server disappears without closing its connections.</summary>
     public void PowerOff(int host)
     {
         Ip(_switch, "link", "set", PortOf(host), "down");

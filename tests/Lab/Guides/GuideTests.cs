@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Gateway.Released;
 
 namespace Gateway.Lab.Guides;
 
@@ -6,6 +7,7 @@ namespace Gateway.Lab.Guides;
 [TestFixture]
 public sealed class GuideTests
 {
+    private const string Password = "THE-PASSWORD";
     private const string AsClerk = "setpriv --reuid 1500 --regid 1500 --clear-groups";
 
     private static readonly int[] Machines = [1, 2, 3];
@@ -56,6 +58,64 @@ public sealed class GuideTests
         Assert.That(await client.RunAsync(page["autofs-start"]), Is.EqualTo("shared\n"));
         Assert.That(await ServerSeesLockAsync(server, client, "/mnt/nasgate/files"), Is.True);
         Assert.That(page.Unused, Is.Empty);
+    }
+
+    [Test]
+    public async Task SmbClients()
+    {
+        var page = new GuidePage("use/smb-clients.md");
+        var (server, client) = await StartAsync();
+        await server.RunAsync(WithPasswords("nasgate user passwd nas\n") + page["continuous-share"]);
+        await client.RunAsync($"modprobe cifs; export PASSWD={Password}\n{page["mount"]}echo hello > /mnt/files/hello.txt; umount /mnt/files");
+        Assert.That(await client.RunAsync($"export PASSWD={Password}\n{page["smbclient"]}"), Does.Match("vm +Disk").And.Contain("hello.txt"));
+
+        await client.WriteAsync("/etc/nasgate.credentials", page["credentials"]);
+        await client.WriteAsync("/etc/fstab", page["fstab"]);
+        Assert.That(await client.RunAsync("mount /mnt/files; cat /mnt/files/hello.txt; umount /mnt/files"), Is.EqualTo("hello\n"));
+
+        await client.RunAsync($"export PASSWD={Password}\n{page["continuous-mount"]}echo disk > /mnt/vm/image; grep persistenthandles /proc/mounts");
+        Assert.That(await server.RunAsync("nasgate file get /vm/image"), Is.EqualTo("disk\n"));
+        Assert.That(page.Unused, Is.Empty);
+    }
+
+    [Test]
+    public async Task UsersAndPermissions()
+    {
+        var (users, permissions) = (new GuidePage("use/users.md"), new GuidePage("use/permissions.md"));
+        var (server, client) = await StartMountedAsync();
+        await server.RunAsync(WithPasswords(users["add"]) + users["role"] + permissions["group"]);
+        Assert.That(await server.RunAsync("nasgate user show ann --json"), Does.Contain("viewer").IgnoreCase);
+        await client.RunAsync(permissions["folder"] + "echo note > /mnt/files/note; chown 1005 /mnt/files/note\n" + users["change-owner"]);
+        Assert.That(await client.RunAsync("stat -c %u /mnt/files/note"), Is.EqualTo("1001\n"));
+        await server.RunAsync(permissions["share"]);
+
+        await client.RunAsync("echo salaries > pay\n" + OverSmb("bob", "put pay"));
+        Assert.That(await client.RunAsync(OverSmb("ann", "get pay copy") + "> /dev/null 2>&1; cat copy"), Is.EqualTo("salaries\n"));
+        Assert.That(await client.FailAsync(OverSmb("carol", "get pay")), Does.Contain("NT_STATUS_ACCESS_DENIED"));
+
+        await server.RunAsync(users["disable"]);
+        Assert.That(await client.FailAsync(OverSmb("bob", "ls")), Does.Contain("NT_STATUS_ACCOUNT_DISABLED"));
+        await server.RunAsync(WithPasswords(users["pass-on"]));
+        Assert.That(await server.RunAsync("nasgate user show dana --json"), Does.Contain("1005"));
+        Assert.That(await client.FailAsync(OverSmb("bob", "ls")), Does.Contain("NT_STATUS_LOGON_FAILURE"));
+        Assert.That(users.Unused.Concat(permissions.Unused), Is.Empty);
+    }
+
+    [Test]
+    public async Task UpgradeOfTheLastRelease()
+    {
+        var server = await _site.AddServerAsync(1);
+        ReleasedDirectory.Extract("f38f6cf", server.DataDirectory);
+        await server.WriteAsync("/etc/nasgate/nasgate.json", """{ "listen": "0.0.0.0" }""");
+        await server.RunAsync("systemctl enable --now nasgate");
+        var client = await _site.AddClientAsync(9);
+        await server.AwaitLineAsync("nasgate", "nasgate: ready");
+        await server.RepeatAsync(new GuidePage("operate/upgrade.md")["check"]);
+
+        await client.RunAsync(new GuidePage("use/nfs-clients.md")["mount-without-locks"]);
+        Assert.That(await client.RunAsync("cd /mnt/files/docs; cat plan .snapshots/before/plan"), Is.EqualTo("third\nfirst\n"));
+        await server.RunAsync("systemctl restart nasgate");
+        Assert.That(await client.RunAsync("cd /mnt/files/docs; echo fourth >> plan; cat plan"), Is.EqualTo("third\nfourth\n"));
     }
 
     [Test]
@@ -116,15 +176,15 @@ public sealed class GuideTests
         var page = new GuidePage("use/quotas.md");
         var (server, client) = await StartMountedAsync();
         await server.RunAsync("echo 'a password' | nasgate user add clerk --uid 1500 --password-stdin");
-        await client.RunAsync("mkdir -m 777 /mnt/files/projects");
+        await client.RunAsync("mkdir -m 777 /mnt/files/projects /mnt/files/home");
         await server.RunAsync(page["set"]);
 
-        await client.RepeatAsync(page["df"].TrimEnd() + " | grep -w 500G");
-        Assert.That(await client.FailAsync("truncate -s 501G /mnt/files/projects/large"), Does.Contain("Disk quota exceeded"));
-        Assert.That(await client.FailAsync($"{AsClerk} truncate -s 51G /mnt/files/projects/own"), Does.Contain("Disk quota exceeded"));
+        await client.RepeatAsync(page["df"].TrimEnd() + " | grep -E '^[^ ]+ +1.0G '");
+        Assert.That(await client.FailAsync("truncate -s 2G /mnt/files/projects/large"), Does.Contain("Disk quota exceeded"));
+        Assert.That(await client.FailAsync($"{AsClerk} truncate -s 51G /mnt/files/home/own"), Does.Contain("Disk quota exceeded"));
 
         await server.RunAsync(page["change"]);
-        await client.RunAsync("truncate -s 501G /mnt/files/projects/large");
+        await client.RunAsync("truncate -s 2G /mnt/files/projects/large");
         Assert.That(page.Unused, Is.Empty);
     }
 
@@ -181,11 +241,51 @@ public sealed class GuideTests
         await client.RunAsync(page["mount"]);
         await client.FailAsync("timeout 1 bash -c ': < /dev/tcp/10.0.0.1/2379'");
 
-        var addresses = await Task.WhenAll(servers.Select(server => server.RunAsync("ip address")));
-        _site.PowerOff(Machines.Single(host => addresses[host - 1].Contains("10.0.0.50/", StringComparison.Ordinal)));
+        await RestartOneAtATimeAsync(servers, client);
+
+        _site.PowerOff(Machines[servers.IndexOf(await OwnerAsync(servers))]);
         Assert.That(await client.RunAsync(page["after-failure"]), Is.EqualTo("hello\nstill here\n"));
         Assert.That(page.Unused.Concat(ports.Unused), Is.Empty);
     }
+
+    /// <summary>The upgrade of a running cluster, without another version.</summary>
+    private static async Task RestartOneAtATimeAsync(List<GuideComputer> servers, GuideComputer client)
+    {
+        var page = new GuidePage("operate/upgrade.md");
+        var owner = await OwnerAsync(servers);
+        foreach (var server in servers.OrderBy(server => server == owner))
+        {
+            await server.RunAsync(page["restart"]);
+            await client.RunAsync("echo restarted >> /mnt/files/progress");
+            await server.AwaitLineAsync("nasgate-gateway", "nasgate: ready");
+            await server.RepeatAsync("""[ $(nasgate node list --json | grep -o '"state": *"up"' | wc -l) = 3 ]""" + "\n" + page["check"]);
+        }
+
+        Assert.That(await client.RunAsync("dd if=/mnt/files/progress iflag=direct status=none | wc -l"), Is.EqualTo("3\n"));
+        Assert.That(page.Unused, Is.Empty);
+    }
+
+    /// <summary>The server that has the service address.</summary>
+    private static async Task<GuideComputer> OwnerAsync(List<GuideComputer> servers)
+    {
+        List<GuideComputer> owners = [];
+        var isSettled = await Poll.UntilAsync(
+            async () =>
+            {
+                var addresses = await Task.WhenAll(servers.Select(server => server.RunAsync("ip address")));
+                owners = [.. servers.Where((_, index) => addresses[index].Contains("10.0.0.50/", StringComparison.Ordinal))];
+                return owners.Count == 1;
+            },
+            TimeSpan.FromMinutes(1));
+        Assert.That(isSettled, Is.True, $"{owners.Count} servers have the service address");
+        return owners[0];
+    }
+
+    /// <summary>Supplies the passwords that a reader types at the prompt.</summary>
+    private static string WithPasswords(string script) => $"PASSWORD={Password}\n"
+        + Regex.Replace(script, @"^nasgate user (add|passwd) \S+", $"$0 --password-stdin <<< {Password}", RegexOptions.Multiline);
+
+    private static string OverSmb(string user, string command) => $"smbclient //10.0.0.1/hr -U {user}%{Password} -c '{command}' ";
 
     /// <summary>Changes the first machine's names and address, except in the lines that list all machines.</summary>
     private static string Adapt(string settings, int host) => string.Join('\n', settings.Split('\n').Select(line =>
@@ -210,7 +310,7 @@ public sealed class GuideTests
         var client = await _site.AddClientAsync(9);
         await starting;
         await server.RunAsync(page["network"]);
-        await client.RepeatAsync("rpcinfo -t 10.0.0.1 nfs 3; rpcinfo -t 10.0.0.1 nlockmgr 4");
+        await client.RepeatAsync("rpcinfo -t 10.0.0.1 nfs 3; rpcinfo -t 10.0.0.1 nlockmgr 4; : < /dev/tcp/10.0.0.1/445");
         return (server, client);
     }
 

@@ -29,9 +29,11 @@ else
   ln -s "$LAB_PROGRAM" /usr/local/sbin/nasgate
 fi
 
+# Reading from a silent pipe pauses without starting a process, which is slow in a guest.
+mkfifo /run/silent
 touch "$LAB_WORK/mark.ready"
 for ((next = 1; ; next++)); do
-  until [ -e "$LAB_WORK/go.$next" ]; do sleep 0.02; done
+  until [ -e "$LAB_WORK/go.$next" ]; do read -rt 0.02 <> /run/silent || true; done
   code=0
   bash -e -o pipefail "$LAB_WORK/go.$next" > "$LAB_WORK/out.$next" 2>&1 < /dev/null || code=$?
   echo $code > "$LAB_WORK/code"

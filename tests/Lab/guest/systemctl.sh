@@ -1,20 +1,35 @@
 #!/bin/bash
 # Stands in for systemd in the guides: starts the command of a unit, as root and with its environment file.
 set -eu
-unit=${*: -1}
+
+# The process holds the unit's lock until it exits.
+start() {
+  : > "$LAB_WORK/$1.log"
+  exec 8> "/run/$1.lock"
+  flock 8
+  $(sed -n 's|^ExecStart=/usr/bin/||p' "$LAB_REPOSITORY/packaging/deb/$1.service") >> "$LAB_WORK/$1.log" 2>&1 &
+  echo $! > "/run/$1.pid"
+  exec 8>&-
+}
+
 case "$*" in
   daemon-reload) ;;
   'restart autofs')
     modprobe autofs4
-    automount
+    # The kernel recognizes the daemon by its process group, and children of the first process have none.
+    setsid --wait automount
     ;;
   'enable --now --no-block etcd')
     set -a
     . /etc/default/etcd
     etcd > "$LAB_WORK/etcd.log" 2>&1 &
     ;;
-  'enable --now nasgate-'*)
-    $(sed -n 's|^ExecStart=/usr/bin/||p' "$LAB_REPOSITORY/packaging/deb/$unit.service") > "$LAB_WORK/$unit.log" 2>&1 &
+  'enable --now nasgate'*) start "$3" ;;
+  'restart nasgate'*)
+    for unit in "${@:2}"; do
+      kill "$(< "/run/$unit.pid")"
+      start "$unit"
+    done
     ;;
   *)
     echo "the lab cannot run: systemctl $*" >&2
