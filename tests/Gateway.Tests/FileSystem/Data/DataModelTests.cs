@@ -3,7 +3,8 @@ using Gateway.FileSystem;
 namespace Gateway.Tests.FileSystem.Data;
 
 /// <summary>
-/// Compares random writes, cuts, commits, settling and crashes with plain byte arrays. The files either count as quiet at once, or never.
+/// Compares random writes, truncations, commits, settling and crashes with plain byte arrays. The files either count as idle at once, or
+/// never.
 /// </summary>
 [TestFixture(false)]
 [TestFixture(true)]

@@ -159,7 +159,7 @@ public sealed class DataTests : TreeFixture
         await Tree.Attributes.SetAsync(file, new() { Size = 1_000_000 }, null, Root);
         Assert.That((await AttributesAsync(file)).Size, Is.EqualTo(1_000_000));
 
-        // The file grows before the cut part is freed. None of that part may come back.
+        // The file grows before the truncated part is freed. None of that part may reappear.
         await WriteAsync(file, 3_000_000, [1]);
         var read = await ReadAsync(file, 0, 4_000_000);
         Assert.That(read, Has.Length.EqualTo(3_000_001));
@@ -283,7 +283,7 @@ public sealed class DataTests : TreeFixture
         await CheckAsync(file, 0, Pattern(1, 50_000));
     }
 
-    // Else they would hold each other in buffers, and become slices instead of rows.
+    // Otherwise they would hold each other in buffers, and become slices instead of rows.
     [Test]
     public async Task SynchronousWritesAreBufferedOnlyBesideUnstableOnes()
     {

@@ -13,7 +13,7 @@ public sealed class SettlerTests : TreeFixture
 
     private int _written;
 
-    // No file counts as quiet here.
+    // No file counts as idle here.
     protected override FileTreeOptions Options { get; } = new()
     {
         BackgroundPeriod = TimeSpan.Zero,

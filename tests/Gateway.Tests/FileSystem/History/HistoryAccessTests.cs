@@ -8,7 +8,7 @@ using Gateway.Replication.Store.History;
 
 namespace Gateway.Tests.FileSystem.History;
 
-/// <summary>Nobody reads in the past what they may not read now, by the file and by its name.</summary>
+/// <summary>A user cannot read an earlier version without current access to both the file and its name.</summary>
 [TestFixture]
 public sealed class HistoryAccessTests : HistoryFixture
 {

@@ -4,7 +4,7 @@ using Gateway.FileSystem.Trees;
 
 namespace Gateway.Tests.FileSystem.History;
 
-/// <summary>The past is where people look for it, and data may use its name.</summary>
+/// <summary>History is found where users look for it, and user data may have the same name.</summary>
 [TestFixture]
 public sealed class HistoryByNameTests : HistoryFixture
 {

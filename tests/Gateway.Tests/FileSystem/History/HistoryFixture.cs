@@ -7,7 +7,7 @@ using Gateway.Replication.Tests.Store;
 
 namespace Gateway.Tests.FileSystem.History;
 
-/// <summary>A file tree with a history, whose clock moves by hand.</summary>
+/// <summary>A file tree with a history, whose clock is advanced by the test.</summary>
 public abstract class HistoryFixture : TreeFixture
 {
     private protected ManualTime Time { get; } = new();
@@ -54,7 +54,7 @@ public abstract class HistoryFixture : TreeFixture
     private protected Task<RestoreResult> RestoreAsync(RestoreOrder order, TimeSpan? step = null) =>
         TickUntilAsync(Tree.History!.Restore.RunAsync(order, CancellationToken.None), step);
 
-    /// <summary>For what waits for the next second.</summary>
+    /// <summary>For operations that wait for the next second.</summary>
     protected async Task<T> TickUntilAsync<T>(Task<T> waiting, TimeSpan? step = null)
     {
         while (!waiting.IsCompleted)

@@ -4,7 +4,7 @@ using Gateway.FileSystem.Trees;
 
 namespace Gateway.Tests.FileSystem.History;
 
-/// <summary>Paths that lead into the past at one of their names.</summary>
+/// <summary>Paths that lead into history at one of their names.</summary>
 [TestFixture]
 public sealed class HistoryPathTests : HistoryFixture
 {
@@ -18,7 +18,7 @@ public sealed class HistoryPathTests : HistoryFixture
     [TestCase("a/" + Token, true)]
     public void Few_paths_are_looked_at(string path, bool isMeant) => Assert.That(HistoryPath.IsMeant(Names(path)), Is.EqualTo(isMeant));
 
-    /// <summary>A client that continues from a link itself must send the time again if it is behind the link.</summary>
+    /// <summary>A client that continues from a link itself must send the time again if it is after the link.</summary>
     [TestCase("TIME/link/a", 1, 1)]
     [TestCase("link/TIME/a", 1, 2)]
     [TestCase("link/a/TIME", 1, 2)]

@@ -5,7 +5,7 @@ using Gateway.Replication.Store.History;
 
 namespace Gateway.Tests.FileSystem.History;
 
-/// <summary>Snapshots keep what files were beyond the window of the history.</summary>
+/// <summary>Snapshots keep versions of files beyond the window of the history.</summary>
 [TestFixture]
 public sealed class TreeSnapshotsTests : HistoryFixture
 {

@@ -90,7 +90,7 @@ public sealed class WrongClockTests : HistoryFixture
         await Tree.RunBackgroundRoundAsync();
         var slice = Store.Slices.Stored.Single();
 
-        // The slice is younger than the snapshot, so the snapshot does not hold it.
+        // The slice is newer than the snapshot, so the snapshot does not hold it.
         Store.Slices.Discard([slice]);
         Assert.That(await ReadAsync(Tree.History.Find(Bytes("kept"))!, file), Is.EqualTo(Pattern(1, 3000)));
     }

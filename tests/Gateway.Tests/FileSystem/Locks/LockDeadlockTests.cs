@@ -4,7 +4,7 @@ using Gateway.FileSystem.Locks;
 
 namespace Gateway.Tests.FileSystem.Locks;
 
-/// <summary>Waits that would never end are refused; those that look like it, and end, are not.</summary>
+/// <summary>Deadlocks are refused; waits that only resemble one are not.</summary>
 [TestFixture]
 public sealed class LockDeadlockTests : TreeFixture
 {
@@ -109,7 +109,7 @@ public sealed class LockDeadlockTests : TreeFixture
         Assert.That(await WaitAsync(other, "holder"), Is.EqualTo(FileStatus.Deadlock), "writer2 waits for it");
     }
 
-    /// <summary>Behind the writer it would wait for ever: the writer waits for what it holds.</summary>
+    /// <summary>Queued behind the writer it would deadlock: the writer waits for its lock.</summary>
     [Test]
     public async Task Who_holds_a_lock_gets_another_before_those_who_wait_for_it()
     {

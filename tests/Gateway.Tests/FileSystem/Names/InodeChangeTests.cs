@@ -4,7 +4,7 @@ using Gateway.FileSystem.Services;
 
 namespace Gateway.Tests.FileSystem.Names;
 
-/// <summary>Makes, removes, renames and links inodes for callers that say which inode a name must lead to.</summary>
+/// <summary>Creates, removes, renames and links inodes for callers that pass the inode that a name must refer to.</summary>
 [TestFixture]
 public sealed class InodeChangeTests : TreeFixture
 {

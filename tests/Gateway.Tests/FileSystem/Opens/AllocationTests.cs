@@ -3,7 +3,7 @@ using Gateway.FileSystem.Opens;
 
 namespace Gateway.Tests.FileSystem.Opens;
 
-/// <summary>Space that clients ask for before they write (MS-FSA 2.1.5.15.1).</summary>
+/// <summary>The allocation size that clients request before they write (MS-FSA 2.1.5.15.1).</summary>
 [TestFixture]
 public sealed class AllocationTests : OpenFixture
 {

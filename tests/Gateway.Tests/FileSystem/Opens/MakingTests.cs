@@ -6,7 +6,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.Tests.FileSystem.Opens;
 
-/// <summary>A new file is open before anybody can see it. If it cannot be opened, it is not made.</summary>
+/// <summary>A new file is open before it becomes visible. If it cannot be opened, it is not created.</summary>
 [TestFixture]
 public sealed class MakingTests : OpenFixture
 {
@@ -139,7 +139,7 @@ public sealed class MakingTests : OpenFixture
             Is.EqualTo(FileStatus.Ok));
     }
 
-    /// <summary>Runs once, when the next name is visible and its maker does not know that yet.</summary>
+    /// <summary>Runs once, when the next name is visible and its creator does not know that yet.</summary>
     private void WhenAdded(Action action) => Tree.Changes.Add(new FirstMoment(action));
 
     /// <summary>Runs once, before the next call of the store.</summary>

@@ -6,7 +6,7 @@ using Gateway.Replication.Tests.Store;
 
 namespace Gateway.Tests.FileSystem.Opens;
 
-/// <summary>Opens by several clients of a volume in memory, with a clock that moves by hand.</summary>
+/// <summary>Opens by several clients of a volume in memory, with a clock that is advanced by the test.</summary>
 public abstract class OpenFixture : TreeFixture
 {
     private readonly ManualTime _time = new();
@@ -112,7 +112,7 @@ public abstract class OpenFixture : TreeFixture
 
     private static ReadOnlyMemory<byte> Names(string text) => Bytes(text);
 
-    /// <summary>A client that notes the breaks that it receives. It answers them as requested unless it is told not to.</summary>
+    /// <summary>A client that records the breaks that it receives. It acknowledges them unless that is disabled.</summary>
     protected sealed class Client(SecurityToken token) : IOpenHolder
     {
         private readonly List<string> _breaks = [];

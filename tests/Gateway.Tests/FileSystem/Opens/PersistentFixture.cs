@@ -37,7 +37,7 @@ public abstract class PersistentFixture : OpenFixture
     /// <summary>The open of the earlier epoch.</summary>
     protected Open Absent(Open former) => Tree.Opens.Absent.Single(open => open.Persistence!.Grant.Id == former.Persistence!.Grant.Id);
 
-    /// <summary>The client comes back for its open.</summary>
+    /// <summary>The client reconnects its open.</summary>
     protected Open Resume(Open former, Client client)
     {
         var open = Absent(former);

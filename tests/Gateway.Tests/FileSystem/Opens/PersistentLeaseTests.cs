@@ -4,7 +4,7 @@ using Gateway.FileSystem.Opens;
 
 namespace Gateway.Tests.FileSystem.Opens;
 
-/// <summary>What persistent opens cache and lock, in the next epoch and while their client is away.</summary>
+/// <summary>What persistent opens cache and lock, in the next epoch and while their client is disconnected.</summary>
 [TestFixture]
 public sealed class PersistentLeaseTests : PersistentFixture
 {

@@ -4,7 +4,7 @@ using Gateway.Tests.FileSystem.Quotas;
 
 namespace Gateway.Tests.FileSystem.Restores;
 
-/// <summary>Random changes with few names, so that every kind of inode takes the place of every other.</summary>
+/// <summary>Random changes with few names, so that every kind of inode replaces every other.</summary>
 [TestFixture]
 public sealed class RandomRestoreTests : QuotaFixture
 {

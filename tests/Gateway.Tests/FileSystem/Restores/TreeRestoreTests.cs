@@ -5,7 +5,7 @@ using Gateway.Tests.FileSystem.Quotas;
 
 namespace Gateway.Tests.FileSystem.Restores;
 
-/// <summary>Files of the past become present files again.</summary>
+/// <summary>Restores of files from history.</summary>
 [TestFixture]
 public sealed class TreeRestoreTests : QuotaFixture
 {

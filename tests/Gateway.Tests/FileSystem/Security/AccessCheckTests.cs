@@ -3,7 +3,7 @@ using static Gateway.Tests.FileSystem.Security.Descriptors;
 
 namespace Gateway.Tests.FileSystem.Security;
 
-/// <summary>Who is granted what (MS-DTYP 2.5.3.2).</summary>
+/// <summary>The access check (MS-DTYP 2.5.3.2).</summary>
 internal sealed class AccessCheckTests
 {
     private const AccessMask OfOwner = AccessMask.ReadControl | AccessMask.WriteDacl;

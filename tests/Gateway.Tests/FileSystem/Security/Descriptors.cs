@@ -3,7 +3,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.Tests.FileSystem.Security;
 
-/// <summary>Words for descriptors in tests.</summary>
+/// <summary>Helpers that build descriptors in tests.</summary>
 internal static class Descriptors
 {
     public const AceFlags Files = AceFlags.ObjectInherit;

@@ -3,7 +3,7 @@ using static Gateway.Tests.FileSystem.Security.Descriptors;
 
 namespace Gateway.Tests.FileSystem.Security;
 
-/// <summary>What children get (MS-DTYP 2.5.3.4.3).</summary>
+/// <summary>The inheritance of entries (MS-DTYP 2.5.3.4.3).</summary>
 internal sealed class InheritanceTests
 {
     private static readonly SecurityToken Creator = Token(1001);

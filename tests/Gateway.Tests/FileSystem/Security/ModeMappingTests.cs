@@ -3,14 +3,14 @@ using static Gateway.Tests.FileSystem.Security.Descriptors;
 
 namespace Gateway.Tests.FileSystem.Security;
 
-/// <summary>Permission bits and descriptors: the same thing said twice.</summary>
+/// <summary>Permission bits and descriptors grant the same rights.</summary>
 internal sealed class ModeMappingTests
 {
     private const uint Uid = 1000;
     private const uint Gid = 100;
     private const AccessMask Writing = AccessMask.WriteData | AccessMask.AppendData;
 
-    /// <summary>The owner, who is or is not of the group; members; others; and somebody who never logged on.</summary>
+    /// <summary>The owner, in and outside the group; members; others; and an anonymous user.</summary>
     private static readonly (SecurityToken Token, int Shift)[] Population =
     [
         (Token(Uid), 6),

@@ -2,7 +2,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.Tests.FileSystem.Security;
 
-/// <summary>What is a POSIX list, and what permission bits do to it.</summary>
+/// <summary>The validity of POSIX ACLs, and the effect of permission bits on them.</summary>
 internal sealed class PosixAclTests
 {
     [TestCase("u::rw-,g::r--,o::---", "640")]

@@ -5,7 +5,7 @@ using Gateway.FileSystem.Tables;
 
 namespace Gateway.Tests.FileSystem.Security;
 
-/// <summary>Who may do what according to POSIX lists, how modes, owners and descriptors change them, and what children inherit.</summary>
+/// <summary>Access checks by POSIX ACLs, how modes, owners and descriptors change them, and what children inherit.</summary>
 public sealed class PosixAclsTests : TreeFixture
 {
     private const uint ReadWrite = 6;

@@ -4,7 +4,7 @@ using static Gateway.Tests.FileSystem.Security.Descriptors;
 
 namespace Gateway.Tests.FileSystem.Security;
 
-/// <summary>POSIX lists and descriptors: the same people with the same rights, whichever was set.</summary>
+/// <summary>POSIX ACLs and descriptors grant the same users the same rights, whichever was set.</summary>
 internal sealed class PosixMappingTests
 {
     private const uint Uid = 1000;
@@ -15,7 +15,7 @@ internal sealed class PosixMappingTests
     private static readonly uint[] Users = [Uid, 1001, 1002];
     private static readonly uint[] Groups = [Gid, 200, 300];
 
-    /// <summary>All users in all sets of groups, and somebody who did not prove who he is.</summary>
+    /// <summary>All users in all sets of groups, and an anonymous user.</summary>
     private static readonly Caller[] Population =
     [
         .. from uid in (uint[])[.. Users, 1003] from groups in Subsets() select new Caller(uid, 999, groups),

@@ -2,7 +2,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.Tests.FileSystem.Security;
 
-/// <summary>POSIX lists as text, in the short form of <see cref="PosixAcl.ToString"/>.</summary>
+/// <summary>POSIX ACLs as text, in the short form of <see cref="PosixAcl.ToString"/>.</summary>
 internal static class PosixText
 {
     public static PosixAcl Parse(string text)

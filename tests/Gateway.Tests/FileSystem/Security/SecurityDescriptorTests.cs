@@ -67,7 +67,7 @@ internal sealed class SecurityDescriptorTests
             var bytes = Full.ToBytes();
             for (var hits = random.Next(1, 5); hits > 0; hits--) bytes[random.Next(bytes.Length)] = (byte)random.Next(256);
 
-            // Whatever was taken for a descriptor can be written and is the same then.
+            // Every accepted descriptor survives a round trip.
             if (!SecurityDescriptor.TryParse(bytes, out var read)) continue;
             Assert.That(SecurityDescriptor.TryParse(read.ToBytes(), out var again), Is.True, $"seed 1, round {round}");
             Assert.That(again, Is.EqualTo(read), $"seed 1, round {round}");

@@ -2,7 +2,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.Tests.FileSystem.Security;
 
-/// <summary>SIDs: text, bytes, and what is neither (MS-DTYP 2.4.2).</summary>
+/// <summary>SIDs as text and as bytes, and invalid ones (MS-DTYP 2.4.2).</summary>
 internal sealed class SidTests
 {
     [TestCase("S-1-0-0", "010100000000000000000000")]

@@ -4,7 +4,7 @@ using Gateway.FileSystem.Tables;
 
 namespace Gateway.Tests.FileSystem.Tables;
 
-/// <summary>Rows of persistent opens: what was written is read, and nothing else is taken for one.</summary>
+/// <summary>Rows of persistent opens survive a round trip, and malformed ones are refused.</summary>
 [TestFixture]
 internal sealed class OpenRecordTests
 {
