@@ -6,8 +6,11 @@ public sealed class ManualTests
     private const int PageLinesMax = 250;
     private const string Contents = "docs/README.md";
 
-    /// <summary>These are looked up and not read, and their length follows from the program.</summary>
-    private static readonly string[] Generated = ["docs/reference/commands.md"];
+    /// <summary>The specifications, and the generated reference, whose length follows from the program.</summary>
+    private static readonly string[] MayBeLong =
+    [
+        "docs/internals/file-system-rows.md", "docs/internals/journal-format.md", "docs/internals/quorum-protocol.md", "docs/reference/commands.md",
+    ];
 
     private static IEnumerable<SourceFile> Pages => SourceTree.All.Where(file => file.IsUnder("docs") && file.HasEnding(".md"));
 
@@ -15,7 +18,7 @@ public sealed class ManualTests
     public void OnlySpecificationsAreLong()
     {
         var offenders = Pages
-            .Where(page => !page.IsUnder("docs/internals") && !Generated.Contains(page.Name) && page.Lines.Count > PageLinesMax)
+            .Where(page => !MayBeLong.Contains(page.Name) && page.Lines.Count > PageLinesMax)
             .Select(page => $"{page} has {page.Lines.Count} lines");
 
         Assert.That(offenders, Is.Empty);
