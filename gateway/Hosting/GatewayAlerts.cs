@@ -54,7 +54,7 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
                 var name = gateway.NameOf(id, tree);
                 var alert = AlertRule.OverQuota.Raise(
                     $"{volume}/{id.Kind}/{id.Number}",
-                    $"{id.Kind} {name} {(isFull ? "has reached its" : "is over its soft")} quota in {volume}",
+                    $"{id.Kind} {name} {(isFull ? "has reached its" : "is over its soft")} quota on volume {volume}",
                     (isFull ? "" : $"Writes are refused from {ends:yyyy-MM-dd}. ") + "Delete files, or raise the limit: nasgate quota set");
                 yield return id.Kind == QuotaKind.Directory ? alert with { About = new NamedPath(volume, name) } : alert;
             }

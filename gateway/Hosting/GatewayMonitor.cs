@@ -119,8 +119,8 @@ internal sealed class GatewayMonitor : IAsyncDisposable
     }
 
     private string Describe(VolumeReport volume) => volume.Change is { } change
-        ? $"{volume.Name} is moving to the nodes {string.Join(", ", change.Members)}"
-        : $"{Title} serves {volume.Name} from {string.Join(", ", volume.Nodes.Select(node => node.Id))}";
+        ? $"Volume {volume.Name} is moving to the nodes {string.Join(", ", change.Members)}"
+        : $"{Title} serves volume {volume.Name} from {string.Join(", ", volume.Nodes.Select(node => node.Id))}";
 
     // An owner that has lost its majority may be the only gateway that knows.
     private void Tell(Alert alert)

@@ -56,7 +56,7 @@ public sealed class VolumePlacesTests
         var log = new WarningLog();
         var volume = Volume("standby", owner, "10.0.0.2:2049") with { EpochAge = TimeSpan.FromSeconds(seconds) };
         Assert.That(Places(Options, log).IsElsewhere(volume, IPAddress.Loopback), Is.EqualTo(expected));
-        Assert.That(log.CountOf("gateway gw2 serves it, at 10.0.0.2:2049"), Is.EqualTo(expected ? 1 : 0));
+        Assert.That(log.CountOf("gateway gw2 serves it at 10.0.0.2:2049"), Is.EqualTo(expected ? 1 : 0));
     }
 
     private static VolumePlaces Places(GatewayOptions options, WarningLog log) => new(options, _ => null, log);
