@@ -1,3 +1,4 @@
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using Gateway.Api;
 using Gateway.Replication.Control;
@@ -7,6 +8,9 @@ namespace Gateway.Cli;
 /// <summary>Why a command failed. Scripts rely on the names of its JSON.</summary>
 internal sealed record Failure(ErrorCode Code, string Detail, int ExitCode)
 {
+    // The default encoder would escape the quotes around each name, for HTML.
+    private static readonly JsonSerializerOptions Readable = new(ApiJson.Options) { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
     /// <summary>True if a gateway refused a call or could not be reached.</summary>
     public static bool IsOfCall(Exception error) => error is StartException or OperationException;
 
@@ -25,6 +29,6 @@ internal sealed record Failure(ErrorCode Code, string Detail, int ExitCode)
     public void Write(TextWriter errors, bool withJson)
     {
         errors.WriteLine($"nasgate: {Detail}");
-        if (withJson) errors.WriteLine(JsonSerializer.Serialize(this, ApiJson.Options));
+        if (withJson) errors.WriteLine(JsonSerializer.Serialize(this, Readable));
     }
 }

@@ -55,6 +55,7 @@ public sealed class ReadingCommandsTests : CommandFixture
         Assert.That(await RunAsync($"{line} --json", code: exitCode), Is.Empty);
         var lines = Errors.TrimEnd().Split('\n');
         var failure = JsonNode.Parse(lines[1])!;
+        Assert.That(lines[1], Does.Not.Contain(@"\u0027"));
         Assert.That($"{failure["code"]} {failure["exitCode"]} nasgate: {failure["detail"]}", Is.EqualTo($"{code} {exitCode} {lines[0]}"));
 
         await RunAsync($"{line} --json=false", code: exitCode);
