@@ -75,7 +75,8 @@ export function Directory({ of: { volume, path, at, listing, more }, actions }: 
           Modified: (entry) => when(entry.modified),
           ...(at && {
             Status: ({ fate, type }: Entry) =>
-              fate && !(fate === "same" && type === "directory") && <Badge tone={tones[fate]} text={fate} />,
+              fate &&
+              !(fate === "same" && type === "directory") && <Badge tone={tones[fate]} text={fate === "same" ? "unchanged" : fate} />,
           }),
         }}
         actions={(entry) =>

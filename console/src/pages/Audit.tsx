@@ -11,6 +11,8 @@ import { Badge, Card, Copyable, Icon } from "../ui/parts";
 import { Table } from "../ui/Table";
 
 const verbs = ["create", "remove", "rename", "link", "write", "truncate", "permit", "read", "restore", "logon", "administer", "lose"];
+const labels: Record<string, string> = { permit: "set permissions", administer: "admin change", lose: "records lost" };
+const labelOf = (verb: string) => labels[verb] ?? verb;
 const pageRecords = 100;
 
 async function saveCsv(query: string) {
@@ -43,7 +45,7 @@ export function Audit() {
             Time: (record) => <time>{when(record.time)}</time>,
             User: (record) => record.user,
             Client: (record) => `${record.from} ${record.by}`,
-            Action: (record) => record.did,
+            Action: (record) => labelOf(record.did),
             Object: ({ volume, path, to, detail }) => [path && volume + path, to && `→ ${to}`, detail].filter(Boolean).join(" "),
             Result: ({ result }) => <Badge tone={result === "ok" ? "good" : "bad"} text={result} />,
           }}
@@ -71,7 +73,7 @@ function Search({ asked }: { asked: { path: string; user: string; did: string } 
         <Field form={{ label: "Path", optional: true }} value={draft.path} change={(path) => setDraft({ ...draft, path })} />
         <Field form={{ label: "User", optional: true }} value={draft.user} change={(user) => setDraft({ ...draft, user })} />
         <Field
-          form={{ label: "Action", choices: [["", "any"], ...verbs] }}
+          form={{ label: "Action", choices: [["", "any"], ...verbs.map((verb): [string, string] => [verb, labelOf(verb)])] }}
           value={draft.did}
           change={(did) => setDraft({ ...draft, did })}
         />

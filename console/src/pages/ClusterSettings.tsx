@@ -27,7 +27,7 @@ const setMail = ({ mail }: Settings) =>
       },
       startTls: { label: "Use STARTTLS", type: "checkbox", value: mail?.startTls ?? true },
     },
-    command: ({ server, from, to, user, startTls }) => command("setting mail", [server], { from, to, user, "no-tls": !startTls }),
+    command: ({ server, from, to, user, startTls }) => command("setting set mail", [server], { from, to, user, "no-tls": !startTls }),
     run: (values) => ask("PATCH settings/mail", { ...values, password: values.password || undefined, startTls: !!values.startTls }),
   });
 
@@ -47,7 +47,7 @@ const setWebhook = action({
       ],
     },
   },
-  command: ({ format }) => `${command("setting webhook", [], { format })} <url.txt`,
+  command: ({ format }) => `${command("setting set webhook", [], { format })} <url.txt`,
   run: ({ url, format }) => ask("PUT settings/webhook", { url, format: format || undefined }),
 });
 
@@ -74,7 +74,11 @@ const setSyslog = ({ syslog }: Settings) =>
       key: { label: "Client key", type: "lines", optional: true, hint: "In PEM format. Leave empty if the certificate is unchanged." },
     },
     command: ({ server, authority, key }) =>
-      command("setting syslog", [server], { authority: authority && "authority.pem", cert: key && "client.pem", key: key && "client.key" }),
+      command("setting set syslog", [server], {
+        authority: authority && "authority.pem",
+        cert: key && "client.pem",
+        key: key && "client.key",
+      }),
     run: ({ certificate, key, ...rest }) =>
       ask("PATCH settings/syslog", !key && certificate === (syslog?.certificate ?? "") ? rest : { ...rest, certificate, key }),
   });
@@ -84,7 +88,7 @@ const setReads = (settings: Settings) =>
     title: "Read auditing",
     verb: "Save",
     fields: { on: { label: "Record file reads in the audit trail", type: "checkbox", value: settings.auditsReads } },
-    command: ({ on }) => command("setting audit-reads", [on || "off"]),
+    command: ({ on }) => command("setting set audit-reads", [on || "off"]),
     run: ({ on }) => ask("PUT settings/audit-reads", { on: !!on }),
   });
 
@@ -94,7 +98,7 @@ const setNetwork = (settings: Settings) =>
     intro: "All clients are disconnected. Most reconnect automatically.",
     verb: "Save",
     fields: { network: networkField(settings) },
-    command: ({ network }) => command("setting network", [network]),
+    command: ({ network }) => command("setting set network", [network]),
     run: ({ network }) => ask("PUT settings/network", { on: network === "on" }),
   });
 

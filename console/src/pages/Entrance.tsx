@@ -63,7 +63,7 @@ const setUp = (settings: Api["SettingsReport"]) =>
     },
     command: ({ network }) =>
       [command("user passwd", [firstUser]), command("user set", [firstUser], { role: "administrator" })]
-        .concat(settings.mayChooseNetwork ? command("setting network", [network]) : [])
+        .concat(settings.mayChooseNetwork ? command("setting set network", [network]) : [])
         .join("\n"),
     async run({ password, network }) {
       if (settings.mayChooseNetwork) await ask("PUT settings/network", { on: network === "on" });

@@ -15,7 +15,7 @@ const take = (volume: string) =>
     intro: "A snapshot preserves the current state of all files until you delete it.",
     verb: "Create",
     fields: { name: { label: "Name" } },
-    command: ({ name }) => command("snapshot create", [name], { volume }),
+    command: ({ name }) => command("snapshot add", [name], { volume }),
     run: ({ name }) => ask(url`PUT volumes/${volume}/snapshots/${name}`),
   });
 
@@ -25,7 +25,7 @@ const remove = (volume: string, name: string) =>
     intro: "This cannot be undone.",
     verb: "Delete",
     grave: true,
-    command: () => command("snapshot delete", [name], { volume }),
+    command: () => command("snapshot remove", [name], { volume }),
     run: () => ask(url`DELETE volumes/${volume}/snapshots/${name}`),
   });
 

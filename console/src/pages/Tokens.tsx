@@ -18,7 +18,7 @@ const create = action({
     role: { label: "Role", choices: roles.slice(1), hint: roleHint },
     days: { label: "Lifetime in days", value: 90, hint: "A number of days, or a duration such as 4w or 1y." },
   },
-  command: ({ name, ...options }) => command("token create", [name], options),
+  command: ({ name, ...options }) => command("token add", [name], options),
   async run(values) {
     const { token } = await ask<Api["Session"]>("POST tokens", values);
     return (
@@ -36,7 +36,7 @@ const revoke = (name: string) =>
     intro: "Scripts that use this token lose access. This cannot be undone.",
     verb: "Revoke",
     grave: true,
-    command: () => command("token revoke", [name]),
+    command: () => command("token remove", [name]),
     run: () => ask(url`DELETE tokens/${name}`),
   });
 

@@ -11,7 +11,7 @@ const create = action({
   intro: "A volume has its own files, history and quotas. After adding it, review who can access it under Shares.",
   verb: "Add",
   fields: { name: { label: "Name" } },
-  command: ({ name }) => command("volume create", [name]),
+  command: ({ name }) => command("volume add", [name]),
   run: (values) => ask("POST volumes", values),
 });
 
@@ -25,7 +25,7 @@ const remove = (volume: string) =>
       name: { label: "Confirm name", hint: `Type ${volume} to confirm.` },
       force: { label: "Force (even if clients are connected)", type: "checkbox" },
     },
-    command: ({ force }) => command("volume delete", [volume], { force: !!force }),
+    command: ({ force }) => command("volume remove", [volume], { force: !!force }),
     async run({ name, force }) {
       if (name !== volume) throw new Error(`type ${volume} to confirm`);
       await ask(url`DELETE volumes/${volume}?force=${!!force}`);
