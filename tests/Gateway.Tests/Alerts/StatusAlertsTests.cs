@@ -47,7 +47,7 @@ public sealed class StatusAlertsTests
         Assert.That(SentenceOf(With(Up)), Is.EqualTo("Healthy"));
         Assert.That(SentenceOf(With(Up with { OwedSlices = 1 })), Does.Contain("needs healing"));
         Assert.That(SentenceOf(With(Up with { OwedSlices = 1 }) with { AvailableBytes = 9 }), Does.Contain("90% full"));
-        Assert.That(SentenceOf(With(Up with { DamageFound = 1 }) with { AvailableBytes = 9 }), Does.Contain("damaged"));
+        Assert.That(SentenceOf(With(Up with { DamageFound = 1 }) with { AvailableBytes = 9 }), Does.Contain("Corrupt data"));
         Assert.That(SentenceOf(With(Up with { DamageFound = 1, State = "down" })), Does.Contain("is down"));
         Assert.That(SentenceOf(With(Up with { State = "down" }) with { State = "waiting" }), Does.Contain("is unavailable"));
         Assert.That(SentenceOf(With(Up) with { Role = "standby", Owner = "gw2" }), Does.Contain("gw2 is not responding"));

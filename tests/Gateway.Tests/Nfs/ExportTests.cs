@@ -300,11 +300,11 @@ public sealed class ExportTests
         public void Nonsense_is_refused_with_a_reason()
         {
             Refused(new ExportOptions { Path = "files", Volume = "files" }, "begin with '/'");
-            Refused(new ExportOptions { Path = "/", Volume = "files" }, "cannot be");
-            Refused(new ExportOptions { Path = "/a/../b", Volume = "files" }, "cannot be");
+            Refused(new ExportOptions { Path = "/", Volume = "files" }, "not a valid export path");
+            Refused(new ExportOptions { Path = "/a/../b", Volume = "files" }, "not a valid export path");
             Refused(new ExportOptions { Path = "/files", Volume = "other" }, "unknown volume");
-            Refused(new ExportOptions { Path = "/files", Volume = "files", Directory = "../x" }, "no directory");
-            Refused(Export(new ExportClientOptions { Match = "nowhere" }), "no address");
+            Refused(new ExportOptions { Path = "/files", Volume = "files", Directory = "../x" }, "not a valid directory");
+            Refused(Export(new ExportClientOptions { Match = "nowhere" }), "not a valid address");
         }
 
         private static void Refused(ExportOptions options, string reason)
