@@ -22,18 +22,18 @@ internal sealed class Administration : IAsyncDisposable
             time, logger);
     }
 
-    /// <summary>The last known record. It stays in use while the control plane does not answer.</summary>
+    /// <summary>The last known record. It stays in use while the control plane is unreachable.</summary>
     public AdministrationRecord Known => _known;
 
-    /// <summary>False until the control plane has answered once.</summary>
+    /// <summary>False until the control plane has responded once.</summary>
     public bool IsKnown => Volatile.Read(ref _version) >= 0;
 
-    /// <exception cref="JsonException">The text is no such record.</exception>
+    /// <exception cref="JsonException">The text is not a valid record.</exception>
     public static AdministrationRecord Parse(string json) =>
         JsonSerializer.Deserialize(json, ClusterJson.TypeWithDefaults<AdministrationRecord>()) ?? throw new JsonException("it is empty");
 
     /// <param name="value">Null if the key is absent.</param>
-    /// <exception cref="ControlPlaneException">The value is no such record.</exception>
+    /// <exception cref="ControlPlaneException">The value is not a valid record.</exception>
     public static AdministrationRecord Read(ControlValue? value)
     {
         try
@@ -46,11 +46,11 @@ internal sealed class Administration : IAsyncDisposable
         }
     }
 
-    /// <exception cref="ControlPlaneException">The control plane does not answer.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public async Task<AdministrationRecord> ReadAsync(CancellationToken cancellation) =>
         Learn(await _control.ReadAsync(AdministrationRecord.Key, cancellation));
 
-    /// <param name="change">Is called again if somebody else has changed the record meanwhile.</param>
+    /// <param name="change">Called again if the record was changed concurrently.</param>
     /// <exception cref="ControlPlaneException">It is unknown whether the record was changed.</exception>
     /// <exception cref="OperationException">A collection is full.</exception>
     public async Task ChangeAsync(Func<AdministrationRecord, AdministrationRecord> change, CancellationToken cancellation)

@@ -2,7 +2,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Protocol.Nlm4;
 
-/// <summary>nlm4_testargs, RFC 1813 §6.1.4: of TEST and of the GRANTED call-back. A view of the request.</summary>
+/// <summary>nlm4_testargs, RFC 1813 §6.1.4: of TEST and of the GRANTED callback. A view of the request.</summary>
 /// <remarks><code>cookie netobj | exclusive bool | alock</code></remarks>
 public readonly ref struct Nlm4TestArgs
 {

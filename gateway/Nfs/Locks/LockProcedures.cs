@@ -32,7 +32,7 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
 
     /// <summary>Takes the lock, or waits for it if the client has asked for that.</summary>
     /// <param name="monitored">True to free the lock when the client restarts; false for NM_LOCK, whose clients send FREE_ALL.</param>
-    /// <param name="byMessage">True when the client uses messages, so that the call-back must be a message too.</param>
+    /// <param name="byMessage">True when the client uses messages, so that the callback must be a message too.</param>
     public async ValueTask<Nlm4Status> LockAsync(RpcContext call, LockCall wanted, bool monitored, bool byMessage)
     {
         var (status, admission, inode) = Enter(call, wanted.Handle);
