@@ -8,7 +8,7 @@ namespace Gateway.Replication.Store;
 /// <code>
 /// version (1) | flags (1), zero | row batch (see RowBatchWriter), the row of the record clock first
 /// </code>
-/// Version 2 may give old values (<see cref="RowChange.OldValue"/>). It is written only where it does, so that older programs read the others.
+/// Version 2 may give old values (<see cref="RowChange.OldValue"/>). It is written only then, so that older programs read the others.
 /// References and discards of slices are the puts and deletes of live-slice rows (<see cref="SystemRows"/>) in the
 /// batch, so that they cannot disagree with it.
 /// </summary>
