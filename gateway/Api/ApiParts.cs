@@ -22,7 +22,7 @@ internal sealed class ApiParts : IAsyncDisposable
     {
         var gateway = operations.Gateway;
         (Operations, Certificates, _loggers) = (operations, certificates, loggers);
-        Unversioned = new UnversionedRoutes(operations, new AdminSeal(gateway.Secret), gateway.Time);
+        Unversioned = new UnversionedRoutes(operations);
         Logons = new Logons(gateway);
         Peers = new Peers(gateway);
         Monitor = new GatewayMonitor(gateway, ListCertificates, loggers.CreateLogger<GatewayMonitor>());
@@ -33,8 +33,7 @@ internal sealed class ApiParts : IAsyncDisposable
 
     public GatewayParts Gateway => Operations.Gateway;
 
-    /// <summary>Answers the routes without a version.</summary>
-    public AdminEndpoint.IAnswers Unversioned { get; }
+    public UnversionedRoutes Unversioned { get; }
 
     public ConsoleCertificates Certificates { get; }
 

@@ -39,7 +39,7 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
     private async Task AnswerAsync(HttpContext http)
     {
         var isPreflight = HttpMethods.IsOptions(http.Request.Method);
-        var route = Routes.Find(http.Request, isPreflight ? $"{http.Request.Headers.AccessControlRequestMethod}" : http.Request.Method);
+        var route = Router.Find(http.Request, isPreflight ? $"{http.Request.Headers.AccessControlRequestMethod}" : http.Request.Method);
         if (route.Role > Role.None) AllowOtherOrigins(http.Response.Headers, route);
         if (isPreflight) return;
 

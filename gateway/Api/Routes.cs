@@ -2,7 +2,6 @@ using Gateway.Api.Files;
 using Gateway.Api.Resources;
 using Gateway.Users;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Routing.Template;
 
 namespace Gateway.Api;
 
@@ -17,28 +16,4 @@ internal static class Routes
         .. GroupRoutes.All, .. SharingRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,
         .. QuotaRoutes.All, .. FileRoutes.All, .. ClientRoutes.All, .. AuditRoutes.All, .. SettingRoutes.All,
     ];
-
-    private static readonly TemplateMatcher[] Matchers =
-        Array.ConvertAll(All, route => new TemplateMatcher(TemplateParser.Parse(Route.Prefix + route.Path), []));
-
-    /// <summary>Finds the operation of a request, and puts the parts of its path into the request.</summary>
-    public static Route Find(HttpRequest request, string method)
-    {
-        // An empty name, or one of dots, leaves a slash at the end. It must not lead from a snapshot to its volume.
-        if (request.Path.Value is [.., '/'])
-            throw new ApiException(404, "a name is missing at the end of the path") { Code = ErrorCode.Invalid };
-
-        var isKnownPath = false;
-        foreach (var (route, matcher) in All.Zip(Matchers))
-        {
-            if (!matcher.TryMatch(request.Path, request.RouteValues)) continue;
-            if (route.Method == method || (route.Method == "GET" && method == "HEAD")) return route;
-            isKnownPath = true;
-        }
-
-        throw new ApiException(isKnownPath ? 405 : 404, $"unknown operation {method} {request.Path}", $"see {Route.Prefix}openapi.json")
-        {
-            Code = ErrorCode.Unsupported,
-        };
-    }
 }

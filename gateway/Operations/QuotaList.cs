@@ -1,10 +1,27 @@
 using Gateway.FileSystem.Tables;
+using Gateway.FileSystem.Trees;
+using Gateway.Hosting;
+using Gateway.Users;
 
 namespace Gateway.Operations;
 
 /// <summary>The quotas of a volume.</summary>
 /// <param name="IsCounting">Files that existed before a quota was set are still being counted.</param>
-internal sealed record QuotaList(IReadOnlyList<QuotaReport> Items, bool IsCounting);
+internal sealed record QuotaList(IReadOnlyList<QuotaReport> Items, bool IsCounting)
+{
+    public static QuotaList Of(GatewayParts gateway, FileTree tree)
+    {
+        var isCounting = tree.Quotas.IsCounting;
+        var quotas = tree.Quotas.List(UserList.UsersMax).Select(one => new QuotaReport(
+            one.Id.Kind, gateway.NameOf(one.Id, tree), long.CreateSaturating(one.Account.Bytes.Used), (long)one.Account.Files.Used,
+            one.Account.Limits, one.Account.GraceEnds));
+        var waiting = tree.Quotas.ListWaiting()
+            .Select(one => new QuotaReport(QuotaKind.Directory, one.Path, 0, 0, one.Limits, null, IsMissing: true));
+
+        // A removed directory keeps its account while it is open.
+        return new QuotaList([.. quotas.Where(quota => InodePath.IsWhole(quota.Name)), .. waiting], isCounting);
+    }
+}
 
 /// <param name="GraceEnds">When an exceeded soft limit begins to be enforced.</param>
 /// <param name="IsMissing">The directory was removed. The next one of its path gets the quota.</param>

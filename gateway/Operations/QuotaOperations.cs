@@ -3,7 +3,6 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
 using Gateway.Hosting;
-using Gateway.Users;
 
 namespace Gateway.Operations;
 
@@ -17,15 +16,7 @@ internal sealed class QuotaOperations(GatewayParts gateway)
     public async Task<QuotaList> ListAsync(string volume, CancellationToken cancellation)
     {
         var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
-        var isCounting = tree.Quotas.IsCounting;
-        var quotas = tree.Quotas.List(UserList.UsersMax).Select(one => new QuotaReport(
-            one.Id.Kind, gateway.NameOf(one.Id, tree), long.CreateSaturating(one.Account.Bytes.Used), (long)one.Account.Files.Used,
-            one.Account.Limits, one.Account.GraceEnds));
-        var waiting = tree.Quotas.ListWaiting()
-            .Select(one => new QuotaReport(QuotaKind.Directory, one.Path, 0, 0, one.Limits, null, IsMissing: true));
-
-        // A removed directory keeps its account while it is open.
-        return new QuotaList([.. quotas.Where(quota => InodePath.IsWhole(quota.Name)), .. waiting], isCounting);
+        return QuotaList.Of(gateway, tree);
     }
 
     public async Task<QuotaChanged> SetAsync(string volume, QuotaTarget target, QuotaChange change, CancellationToken cancellation)

@@ -4,18 +4,28 @@ using Gateway.Operations;
 namespace Gateway.Api.Unversioned;
 
 /// <summary>Connects the six routes that predate <c>/api/v1</c> to the operations. They are frozen: add nothing here.</summary>
-internal sealed class UnversionedRoutes(GatewayOperations operations, AdminSeal seal, TimeProvider time) : AdminEndpoint.IAnswers
+internal sealed class UnversionedRoutes : AdminEndpoint.IAnswers
 {
-    private readonly SealedUserRequests _users = new(operations.Users, seal, time);
-    private readonly SealedNodeRequests _nodes = new(operations.Nodes, seal, time);
-    private readonly SealedVolumeRequests _volumes = new(operations, seal, time);
+    private readonly GatewayOperations _operations;
+    private readonly SealedUserRequests _users;
+    private readonly SealedNodeRequests _nodes;
+    private readonly SealedVolumeRequests _volumes;
 
-    public StatusReport Status() => operations.Status.Get();
+    public UnversionedRoutes(GatewayOperations operations)
+    {
+        var (seal, time) = (new AdminSeal(operations.Gateway.Secret), operations.Gateway.Time);
+        _operations = operations;
+        _users = new SealedUserRequests(operations.Users, seal, time);
+        _nodes = new SealedNodeRequests(operations.Nodes, seal, time);
+        _volumes = new SealedVolumeRequests(operations, seal, time);
+    }
 
-    public Task<VerifyReport?> VerifyAsync(string? path, CancellationToken cancellation) => operations.Verify.RunAsync(path, cancellation);
+    public StatusReport Status() => _operations.Status.Get();
+
+    public Task<VerifyReport?> VerifyAsync(string? path, CancellationToken cancellation) => _operations.Verify.RunAsync(path, cancellation);
 
     public Task<HealReport?> HealAsync(string? path, bool now, CancellationToken cancellation) =>
-        operations.Heal.RunAsync(path, now, cancellation);
+        _operations.Heal.RunAsync(path, now, cancellation);
 
     public Task<byte[]?> ChangeUsersAsync(byte[] message, CancellationToken cancellation) => _users.AnswerAsync(message, cancellation);
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 using Gateway.Admin;
 
@@ -124,4 +125,5 @@ internal sealed record RestoreAnswer(long Files, long At, long Undo);
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     UseStringEnumConverter = true,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
+[SuppressMessage("Maintainability", "CA1506", Justification = "Generated code.")]
 internal sealed partial class VolumeRequestJson : JsonSerializerContext;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net.Http.Json;
 using System.Text.Json;
 using Gateway.Api;
@@ -30,7 +29,7 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
     /// <exception cref="OperationException">The gateway refused the call, or its key is not trusted.</exception>
     public async Task<HttpResponseMessage> OpenAsync(FormattableString operation, object? body, CancellationToken stop)
     {
-        using var request = RequestOf(operation, body);
+        using var request = ApiRequest.Create(address, token(), operation, body);
         try
         {
             var response = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, stop);
@@ -55,28 +54,6 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
     // An older gateway sends no code, and a newer one may send a code that this version does not know.
     private static ErrorCode CodeOf(string? name, HttpResponseMessage response) =>
         Enum.TryParse<ErrorCode>(name, ignoreCase: true, out var code) ? code : new ApiException((int)response.StatusCode, "").Code;
-
-    private HttpRequestMessage RequestOf(FormattableString operation, object? body)
-    {
-        object[] values =
-            [.. operation.GetArguments().Select(value => Uri.EscapeDataString(Convert.ToString(value, CultureInfo.InvariantCulture)!))];
-        var words = string.Format(CultureInfo.InvariantCulture, operation.Format, values).Split(' ');
-
-        // Such a name would select another operation: deleting the snapshot ".." would delete its volume.
-        if (words[1].Split('?')[0].Split('/').FirstOrDefault(name => name is "" or "." or "..") is { } wrong)
-            throw OperationException.Invalid($"'{wrong}' is not a valid name");
-
-        return new HttpRequestMessage(HttpMethod.Parse(words[0]), address + Route.Prefix + words[1])
-        {
-            Headers = { Authorization = token() is { } bearer ? new("Bearer", bearer) : null, ExpectContinue = body is Stream },
-            Content = body switch
-            {
-                null => null,
-                Stream content => new StreamContent(content),
-                _ => JsonContent.Create(body, body.GetType(), options: ApiJson.Options),
-            },
-        };
-    }
 
     private async Task<T> ReadAsync<T>(HttpResponseMessage response, CancellationToken stop)
     {

@@ -3,8 +3,6 @@ using System.Globalization;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.FileSystem;
-using Gateway.Hosting;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;
@@ -20,7 +18,7 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
 
     public Command Volume() => new("volume", "Manage volumes")
     {
-        verbs.Make("add", "Create a volume, with an export and a share of its name", [_volume, common.Owner.Option, verbs.Json], AddAsync),
+        new VolumeAddCommand(verbs, common, environment).Add(),
         verbs.Make("list", "List the volumes with their gateways, space and mount addresses", [verbs.Json], ListAsync),
         verbs.Make("show", "Show a volume and its nodes", [_volume, verbs.Json], ShowAsync),
         verbs.Make("remove", "Delete a volume and all its files, on all nodes", [_volume, _yes, _force, verbs.Json], RemoveAsync),
@@ -40,16 +38,6 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
         var volume = (await Reports.GetStatusAsync(run)).Volumes.FirstOrDefault(one => one.Name == run.Get(_volume))
             ?? throw OperationException.NotFound("volume", run.Get(_volume));
         run.Show(volume, console => StatusTables.Write(console, volume));
-    }
-
-    private async Task AddAsync(Invocation run)
-    {
-        var volume = run.Get(_volume);
-        var owner = common.ReadOwner(run.Parse, SettingSources.Open(run.Get(common.Config), environment), environment);
-        await run.SendAsync($"POST volumes", new NewVolume(volume, owner));
-        if (!run.IsJson) Console.Out.WriteLine($"Created volume {volume}. {ReadyNote.WritersOf(owner, TeamGroup.Gid)} may write there.");
-        var report = await NewVolumeWatch.FollowNewAsync(run, volume);
-        run.Report(new { Name = volume, Owner = owner, Status = report }, VolumeTables.PlaceOf(report));
     }
 
     private async Task MoveAsync(Invocation run)

@@ -1,8 +1,7 @@
 using System.Text;
-using Gateway.Hosting;
 using Gateway.Operations;
 
-namespace Gateway.Tests.Hosting;
+namespace Gateway.Tests.Operations;
 
 public sealed class VolumePathTests
 {

@@ -1,0 +1,28 @@
+using System.CommandLine;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
+using Gateway.FileSystem;
+using Gateway.Hosting;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Deployment;
+
+/// <summary>The command <c>volume add</c>.</summary>
+internal sealed class VolumeAddCommand(Verbs verbs, CommonSettings common, Func<string, string?> environment)
+{
+    private readonly Argument<string> _volume = Verbs.Argument("NAME", "the volume's name");
+
+    public Command Add() =>
+        verbs.Make("add", "Create a volume, with an export and a share of its name", [_volume, common.Owner.Option, verbs.Json], AddAsync);
+
+    private async Task AddAsync(Invocation run)
+    {
+        var volume = run.Get(_volume);
+        var owner = common.ReadOwner(run.Parse, SettingSources.Open(run.Get(common.Config), environment), environment);
+        await run.SendAsync($"POST volumes", new NewVolume(volume, owner));
+        if (!run.IsJson) Console.Out.WriteLine($"Created volume {volume}. {ReadyNote.WritersOf(owner, TeamGroup.Gid)} may write there.");
+        var report = await NewVolumeWatch.FollowNewAsync(run, volume);
+        run.Report(new { Name = volume, Owner = owner, Status = report }, VolumeTables.PlaceOf(report));
+    }
+}
