@@ -67,7 +67,7 @@ internal sealed class VolumeStatusView(
             ScrubRounds = work.Scrub.Rounds,
             SpilledSlices = work.Slices.Spilled.Slices,
             SpilledBytes = work.Slices.Spilled.Bytes,
-            SpillReason = SpillReason,
+            SpillReason = work.Slices.Spilled.Slices == 0 ? "" : SpillReason.Of(peers, work.Owed),
             Nodes = [.. peers.Select(peer =>
                 NodeStandingView.Of(peer, owner.ProgressOf(peer.Node), work.Owed, owner.SinceReply(peer.Node)))],
         };
@@ -93,25 +93,8 @@ internal sealed class VolumeStatusView(
         }
     }
 
-    private string SpillReason
-    {
-        get
-        {
-            if (work.Slices.Spilled.Slices == 0) return "";
-            var reasons = peers.Layout.DataNodes.Select(DescribeDebt).Where(reason => reason.Length != 0).ToList();
-            return reasons.Count != 0 ? string.Join(", ", reasons) : "the copies on the nodes are being read back";
-        }
-    }
-
     private string State => store.Stopped.IsCompleted || owner.Stopped.IsCompleted ? "stopped"
         : owner.Phase != OwnerPhase.Leading ? "recovering"
         : owner.LeaseValid ? "serving"
         : "waiting";
-
-    private string DescribeDebt(NodePeer peer)
-    {
-        if (!peer.IsUp) return $"{peer.Node} does not answer";
-        if (peer.IsOverdue) return $"{peer.Node} does not store slices in time";
-        return work.Owed.CountOf(peer) is > 0 and var count ? $"{peer.Node} lacks {count} slices" : "";
-    }
 }

@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Opens;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;

@@ -83,11 +83,7 @@ internal sealed class NameChange(Open open, InodeId to, ReadOnlyMemory<byte> nam
         Table.Tunnel.Keep(_from.Directory, _from.Name, own);
 
         // The rename is done and must be reported so. If this fails, the file keeps its own time, as it does after a failover.
-        if (_birthTime is { } former && former != own)
-        {
-            var changes = new AttributeChanges { BirthTime = TimeChange.To(former) };
-            await open.Tree.Attributes.SetAsync(open.File, changes, null, open.Caller, null, DataAccess.CheckedAtOpen);
-        }
+        if (_birthTime is { } former && former != own) await open.Attributes.SetBirthTimeAsync(former);
     }
 
     /// <summary>Ok when the directory may take the name, and an existing target may be replaced.</summary>

@@ -111,6 +111,8 @@ public sealed class Open
     /// <summary>The symbolic link that was followed at the end of the path, if any. Set before the open is handed out.</summary>
     internal OpenedLink? Link { get; set; }
 
+    internal OpenClosing Closing => new(this);
+
     internal OpenedContent Content { get; }
 
     internal OpenedName OpenedName { get; }
@@ -130,32 +132,13 @@ public sealed class Open
         if (Interlocked.Exchange(ref _closed, 1) != 0) return FileStatus.Ok;
 
         await Times.SettleWriteTimeAsync();
-        var status = await Deletion.DetachAndRemoveAsync(_isModified);
+        var status = await Closing.DetachAndRemoveAsync(_isModified);
         Table.Left(this);
         if (Link is { } link) await link.CloseAsync();
 
         // Another protocol may have removed the last name of the file meanwhile.
         await Tree.Mutations.EndUnnamedAsync(File);
         return IsPersistent && status == FileStatus.Unavailable ? FileStatus.Unavailable : FileStatus.Ok;
-    }
-
-    /// <summary>Undoes an open whose request has failed.</summary>
-    internal void Revoke()
-    {
-        lock (Content.Sync) Detach();
-        if (Persistence is { } persistence) _ = Table.RecordAsync(Content.File, persistence.Erase).AsTask();
-        Table.Left(this);
-    }
-
-    /// <summary>Removes the open from everything that other opens see. Called once, under the lock of the file.</summary>
-    internal void Detach()
-    {
-        Content.Opens.Remove(this);
-        Content.Locks.RemoveAll(this);
-        OpenedName.Opens--;
-        Persistence?.Detach();
-        Caching.Release();
-        Content.Signal();
     }
 
     /// <summary>The content was changed through this open, so closing it breaks the leases on its directory.</summary>

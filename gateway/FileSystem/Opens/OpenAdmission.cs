@@ -82,7 +82,7 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         content.Opens.Add(open);
         open.OpenedName.Opens++;
         OpenPersistence.Begin(open, request.Persistent);
-        Grant(open, others);
+        CachingGrant.Give(open, request, others);
         content.Recount();
         return new Admission(open, null, null);
     }
@@ -99,40 +99,6 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         request.Caching.Level != OplockLevel.Lease
         || table.FindLease(request.Client, request.Caching.Key) is not { } known
         || known.Content.Inode == inode;
-
-    private void Grant(Open open, in Others others)
-    {
-        var asked = request.Caching;
-        var content = open.Content;
-        if (asked.Level == OplockLevel.None) return;
-
-        // Directories get only leases of version 2 (MS-SMB2 3.3.5.9.11); an oplock on one makes Windows hang.
-        if (open.IsDirectory && asked.Version < 2) return;
-
-        var granted = table.Tree.Locks.Inodes.ForbidsCaching(content.Inode)
-            ? LeaseState.None
-            : CachingRules.Granted(content, asked, others, open.IsDirectory);
-        if (asked.Level != OplockLevel.Lease)
-        {
-            open.Caching.Grant(CachingRules.LevelOf(granted));
-            return;
-        }
-
-        var lease = content.Leases.Find(known => known.Key == asked.Key && known.Client == request.Client);
-        if (lease is not null)
-        {
-            // Directories have no write caching, whatever is requested.
-            lease.Upgrade(open.IsDirectory ? asked.State & ~LeaseState.Write : asked.State, granted);
-        }
-        else
-        {
-            lease = new Lease(content, request.Client, asked, granted);
-            if (!table.TryRemember(lease)) return;
-            content.Leases.Add(lease);
-        }
-
-        open.Caching.Grant(lease);
-    }
 }
 
 /// <summary>An open, a refusal, or a task to wait for. All null: retry.</summary>

@@ -65,7 +65,7 @@ internal sealed partial class OpenAttempt
     /// <summary>Revokes the open when nothing was created, or the outcome is not known.</summary>
     private static Step Undo(CreationClaim claim, FileStatus status)
     {
-        if (claim.Open is { } open) open.Revoke();
+        if (claim.Open is { } open) open.Closing.Revoke();
         return status is FileStatus.Exists or FileStatus.Stale ? Step.Again : new OpenResult(status);
     }
 

@@ -24,7 +24,7 @@ internal sealed partial class OpenAttempt
 
         if (!IsThere(open, place))
         {
-            open.Revoke();
+            open.Closing.Revoke();
             return Step.Again;
         }
 
@@ -109,7 +109,7 @@ internal sealed partial class OpenAttempt
             };
         }
 
-        open.Revoke();
+        open.Closing.Revoke();
         return new OpenResult(status);
     }
 }

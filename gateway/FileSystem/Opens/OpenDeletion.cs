@@ -1,9 +1,8 @@
-using System.Runtime.CompilerServices;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>Deletion on close: marks a name or stream, and removes it when its last open is closed.</summary>
+/// <summary>Deletion on close: marks a name or stream, which <see cref="OpenClosing"/> removes with its last open.</summary>
 public readonly struct OpenDeletion(Open open)
 {
     /// <summary>The open was created with FILE_DELETE_ON_CLOSE: closing it sets the mark.</summary>
@@ -25,9 +24,9 @@ public readonly struct OpenDeletion(Open open)
 
     private OpenedName Name => open.OpenedName;
 
-    private bool IsNonEmptyDirectory => open.IsDirectory && !open.Table.Names.IsEmptyDirectory(open.File);
+    internal bool IsNonEmptyDirectory => open.IsDirectory && !open.Table.Names.IsEmptyDirectory(open.File);
 
-    private Action<MutationContext>? Erase => open.Persistence is { } persistence ? persistence.Erase : null;
+    internal Action<MutationContext>? Erase => open.Persistence is { } persistence ? persistence.Erase : null;
 
     /// <summary>
     /// Sets or clears the mark (MS-FSA 2.1.5.14.3). CannotDelete for read-only files, NotEmpty for directories with entries. Waits
@@ -61,93 +60,12 @@ public readonly struct OpenDeletion(Open open)
         lock (Content.Sync) Content.IsKept = isKept;
     }
 
-    /// <summary>Detaches an open that is being closed. If it was the last one of a marked name or stream, removes that.</summary>
-    /// <param name="isModified">The content was changed through the open.</param>
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    internal async ValueTask<FileStatus> DetachAndRemoveAsync(bool isModified)
-    {
-        var marks = OnClose && !IsNonEmptyDirectory;
-        var (removal, status) = Content.File.PersistentOpens == 0 ? (DetachLocked(marks), FileStatus.Ok) : await DetachDurablyAsync(marks);
-        if (marks && open.IsDirectory) open.Tree.Watches.NoteDeleted(open.File);
-
-        if (removal is { OfStream: true, OfName: false }) status = await RemoveStreamAsync(removal.IsKept);
-        if (removal.OfName) status = await RemoveNameAsync();
-        else if (isModified) open.Table.BreakDirectory(open.Directory, open);
-
-        lock (Content.Sync) Finish(removal);
-        removal.Done?.SetResult();
-        return status;
-    }
-
-    private Removal DetachLocked(bool marks)
-    {
-        lock (Content.Sync) return Detach(marks);
-    }
-
-    /// <summary>
-    /// For a file with persistent opens: the effect on them is durable, and the rows of this open are deleted. If a name or stream is
-    /// removed with the open, that mutation deletes the rows instead.
-    /// </summary>
-    private async ValueTask<(Removal Removal, FileStatus Status)> DetachDurablyAsync(bool marks)
-    {
-        var self = this;
-        Removal? removal = null;
-        var outcome = await open.Table.RecordAsync(Content.File, rows =>
-        {
-            var found = self.Detach(marks);
-            if (found is { OfStream: false, OfName: false }) self.Erase?.Invoke(rows);
-            removal = found;
-        });
-        lock (Content.Sync) removal ??= Detach(marks);
-        return (removal.Value, StoreStatus.Of(outcome));
-    }
-
-    /// <summary>Under the lock. A name or stream that must be removed can no longer be opened afterwards.</summary>
-    private Removal Detach(bool marks)
-    {
-        open.Detach();
-        if (marks) Mark(true);
-
-        var isLast = open.IsStream && Content.Opens.Count == 0;
-        var isKept = isLast && !Content.DeletePending ? Content.IsKept : null;
-        if (isKept is not null) Content.DeletePending = true;
-        var ofStream = isLast && Content.DeletePending;
-        var ofName = Name.DeletePending && Name.Opens == 0;
-        Content.Uses++;
-        Name.Opens++;
-        if (!ofStream && !ofName) return default;
-
-        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (ofStream) Content.Removal = done.Task;
-        if (ofName) Name.Removal = done.Task;
-        return new Removal(ofStream, ofName, done, isKept);
-    }
-
-    private void Finish(in Removal removal)
-    {
-        Content.Uses--;
-        Name.Opens--;
-        if (removal.OfStream) (Content.DeletePending, Content.Removal) = (false, null);
-        if (removal.OfName) (Name.DeletePending, Name.Removal) = (false, null);
-    }
-
-    private async ValueTask<FileStatus> RemoveStreamAsync(Func<Open, ValueTask<bool>>? isKept)
+    internal async ValueTask<FileStatus> RemoveStreamAsync(Func<Open, ValueTask<bool>>? isKept)
     {
         if (isKept is null || !await isKept(open))
             return (await open.Tree.Streams.RemoveAsync(open.File, open.StreamName, open.Inode, open.Caller, Erase)).Status;
 
         return Erase is { } erase ? StoreStatus.Of(await open.Table.RecordAsync(Content.File, erase)) : FileStatus.Ok;
-    }
-
-    private async ValueTask<FileStatus> RemoveNameAsync()
-    {
-        var place = Name.Place;
-        var caller = open.Caller with { Origin = Name.DeletedBy ?? open.Caller.Origin };
-        var birthTime = open.Type == InodeType.File ? open.Attributes.ReadBirthTime() : null;
-        var removed = await open.Tree.Names.RemoveAsync(place.Directory, place.Name, open.File, caller, Erase);
-        if (removed.Status == FileStatus.Ok && birthTime is { } time) open.Table.Tunnel.Keep(place.Directory, place.Name, time);
-        open.Table.BreakDirectory(place.Directory, open);
-        return removed.Status;
     }
 
     /// <summary>When the file has a persistent open, the change is durable before the status is Ok.</summary>
@@ -178,14 +96,11 @@ public readonly struct OpenDeletion(Open open)
         return FileStatus.Ok;
     }
 
-    private void Mark(bool deletes)
+    internal void Mark(bool deletes)
     {
         var marker = open;
         if (open.IsStream) Content.DeletePending = deletes;
         else (Name.DeletePending, Name.DeletedBy) = (deletes, open.Caller.Origin);
         Content.File.NoteChange(other => marker.IsStream ? other.Content == marker.Content : other.OpenedName == marker.OpenedName);
     }
-
-    /// <summary>What is removed with an open. <paramref name="Done"/> completes afterwards.</summary>
-    private readonly record struct Removal(bool OfStream, bool OfName, TaskCompletionSource? Done, Func<Open, ValueTask<bool>>? IsKept);
 }

@@ -14,6 +14,8 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
 
     public FileStatus Status { get; private set; } = FileStatus.Unavailable;
 
+    private int LocksMax => owner.IsPersistent ? OpenRows.LocksPerOpenMax : owner.Table.Options.LocksPerOpenMax;
+
     private OpenedContent Content => owner.Content;
 
     public override void Execute(MutationContext context)
@@ -74,7 +76,7 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
     {
         if (owner.IsClosed) return FileStatus.RangeNotLocked;
         if (Content.Locks.Conflict(one) is not null) return FileStatus.LockConflict;
-        if (Content.Locks.Count >= Content.Table.Options.LocksPerFileMax || Content.Locks.CountOf(owner) >= owner.Locks.LocksMax)
+        if (Content.Locks.Count >= Content.Table.Options.LocksPerFileMax || Content.Locks.CountOf(owner) >= LocksMax)
             return FileStatus.LockLimit;
 
         Content.Locks.Add(one);

@@ -14,9 +14,6 @@ public sealed class OpenLocks
     /// <summary>The numbered lock requests that were executed.</summary>
     public LockSequences Sequences { get; } = new();
 
-    /// <summary>The most locks that the open may hold.</summary>
-    internal int LocksMax => _open.IsPersistent ? OpenRows.LocksPerOpenMax : Content.Table.Options.LocksPerOpenMax;
-
     private OpenedContent Content => _open.Content;
 
     /// <summary>

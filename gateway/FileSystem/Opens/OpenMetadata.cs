@@ -39,6 +39,9 @@ public readonly struct OpenMetadata(Open open)
         return result.Status;
     }
 
+    internal async ValueTask SetBirthTimeAsync(Timestamp time) => await open.Tree.Attributes.SetAsync(
+        open.File, new AttributeChanges { BirthTime = TimeChange.To(time) }, null, open.Caller, null, DataAccess.CheckedAtOpen);
+
     /// <summary>Null when the file no longer exists.</summary>
     internal Timestamp? ReadBirthTime() => open.Tree.View.TryDescribe(open.File, out var file) ? file.BirthTime : null;
 }

@@ -1,6 +1,6 @@
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>The name of an open file: its path, renames, and hard links.</summary>
+/// <summary>The name of an open file: its path, renames, hard links and removal.</summary>
 public readonly struct OpenNaming(Open open)
 {
     /// <summary>True for a directory on the path of a share or export, which this user may neither move nor remove.</summary>
@@ -35,6 +35,18 @@ public readonly struct OpenNaming(Open open)
     public ValueTask<FileStatus> LinkAsync(
         InodeId toDirectory, ReadOnlyMemory<byte> name, bool replace, Action? pending = null, CancellationToken cancellation = default) =>
         new NameChange(open, toDirectory, name, replace) { Pending = pending }.LinkAsync(cancellation);
+
+    /// <summary>Removes the name, after its last open was closed with the mark for deletion.</summary>
+    internal async ValueTask<FileStatus> RemoveAsync()
+    {
+        var place = open.OpenedName.Place;
+        var caller = open.Caller with { Origin = open.OpenedName.DeletedBy ?? open.Caller.Origin };
+        var birthTime = open.Type == InodeType.File ? open.Attributes.ReadBirthTime() : null;
+        var removed = await open.Tree.Names.RemoveAsync(place.Directory, place.Name, open.File, caller, open.Deletion.Erase);
+        if (removed.Status == FileStatus.Ok && birthTime is { } time) open.Table.Tunnel.Keep(place.Directory, place.Name, time);
+        open.Table.BreakDirectory(place.Directory, open);
+        return removed.Status;
+    }
 
     /// <summary>Follows a rename that is done. All opens by the same name move.</summary>
     internal void MoveTo(InodeId directory, byte[] name)

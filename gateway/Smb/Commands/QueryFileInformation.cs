@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Security;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Information;
 using Gateway.Smb.Opens;
@@ -12,28 +11,19 @@ namespace Gateway.Smb.Commands;
 /// <summary>QUERY_INFO of a file, all classes but the extended attributes: MS-SMB2 3.3.5.20.1, MS-FSA 2.1.5.11.</summary>
 internal static class QueryFileInformation
 {
-    /// <summary>A length field and the single character that ends the C structure, padded.</summary>
-    private const int NameLeastBytes = 8;
-
-    /// <summary>As <see cref="NameLeastBytes"/>, with the classes in front.</summary>
-    private const int AllLeastBytes = 104;
-
-    /// <summary>A stream's entry, with its one character and padding.</summary>
-    private const int StreamLeastBytes = 32;
-
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public static async ValueTask<NtStatus> RunAsync(
         SmbRequest request, SmbOpen open, FileInformationClass informationClass, int outputBytesMax)
     {
         var file = open.File!;
-        var status = Check(request, informationClass, file.Access, outputBytesMax);
+        var status = QueryFileClasses.Check(request, informationClass, file.Access, outputBytesMax);
         if (status != NtStatus.Success) return status;
 
         var described = await file.Attributes.GetAsync(request.Aborted);
         if (described.Status != FileStatus.Ok) return described.Status.ToNtStatus();
 
         var shown = open.Show(described.Attributes);
-        if (TellsName(informationClass))
+        if (QueryFileClasses.HasName(informationClass))
         {
             var name = await OpenNames.ShowAsync(file, informationClass, request.Aborted);
             if (name is null) return NtStatus.ObjectNameNotFound;
@@ -52,50 +42,6 @@ internal static class QueryFileInformation
         return InformationResponse.End(request, outputBytesMax);
     }
 
-    private static NtStatus Check(
-        SmbRequest request, FileInformationClass informationClass, AccessMask granted, int outputBytesMax)
-    {
-        var least = LeastBytes(informationClass);
-        if (least == 0) return NtStatus.InvalidInfoClass;
-
-        // MS-SMB2 3.3.5.20.1: the class was introduced in 3.1.1.
-        if (informationClass == FileInformationClass.NormalizedName && request.Connection.Dialect != Smb2Dialect.Smb311)
-            return NtStatus.NotSupported;
-        if (NeedsReadAttributes(informationClass) && (granted & AccessMask.ReadAttributes) == 0) return NtStatus.AccessDenied;
-        return outputBytesMax < least ? NtStatus.InfoLengthMismatch : NtStatus.Success;
-    }
-
-    /// <summary>The minimum buffer size; zero for a class that cannot be queried.</summary>
-    private static int LeastBytes(FileInformationClass informationClass) => informationClass switch
-    {
-        FileInformationClass.Basic => FileBasicInformation.Bytes,
-        FileInformationClass.Standard => FileStandardInformation.Bytes,
-        FileInformationClass.Internal or FileInformationClass.Position => FileScalarInformation.LongBytes,
-        FileInformationClass.Ea or FileInformationClass.Access or FileInformationClass.Mode or FileInformationClass.Alignment =>
-            FileScalarInformation.ShortBytes,
-        FileInformationClass.All => AllLeastBytes,
-        FileInformationClass.Name or FileInformationClass.AlternateName or FileInformationClass.NormalizedName => NameLeastBytes,
-        FileInformationClass.Stream => StreamLeastBytes,
-        FileInformationClass.Compression => FileCompressionInformation.Bytes,
-        FileInformationClass.NetworkOpen => FileNetworkOpenInformation.Bytes,
-        FileInformationClass.AttributeTag => FileAttributeTagInformation.Bytes,
-        FileInformationClass.StandardLink => FileStandardLinkInformation.Bytes,
-        FileInformationClass.Id => FileIdInformation.Bytes,
-        _ => 0,
-    };
-
-    private static bool TellsName(FileInformationClass informationClass) => informationClass
-        is FileInformationClass.All
-        or FileInformationClass.Name
-        or FileInformationClass.AlternateName
-        or FileInformationClass.NormalizedName;
-
-    private static bool NeedsReadAttributes(FileInformationClass informationClass) => informationClass
-        is FileInformationClass.Basic
-        or FileInformationClass.All
-        or FileInformationClass.NetworkOpen
-        or FileInformationClass.AttributeTag;
-
     private static void WriteNamed(
         SmbRequest request, SmbOpen open, FileInformationClass informationClass, in InodeAttributes attributes, string name)
     {
@@ -111,7 +57,7 @@ internal static class QueryFileInformation
     private static void WriteFixed(
         SmbRequest request, SmbOpen open, FileInformationClass informationClass, in InodeAttributes attributes)
     {
-        var target = InformationResponse.Begin(request, LeastBytes(informationClass));
+        var target = InformationResponse.Begin(request, QueryFileClasses.LeastBytes(informationClass));
         switch (informationClass)
         {
             case FileInformationClass.Basic:

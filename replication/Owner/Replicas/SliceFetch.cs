@@ -24,15 +24,7 @@ internal sealed class SliceFetch(
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan GiveUpAfter = TimeSpan.FromSeconds(5);
 
-    /// <summary>A node counts as busier than another if it has this many more unanswered reads.</summary>
-    private const int BusyStep = 8;
-
-    /// <summary>
-    /// Nodes that answer within this time count as equally fast. The difference may only be that one has the slice in memory
-    /// and the other one on disk.
-    /// </summary>
-    private const long QuickTicks = 2 * TimeSpan.TicksPerMillisecond;
-
+    private readonly ReadOrder _order = new(peers, owed);
     private long _hedged;
 
     /// <summary>Reads that were also sent to another node, or answered from the rows, because the first node was slow.</summary>
@@ -45,7 +37,7 @@ internal sealed class SliceFetch(
     {
         // Most reads are answered at once, from the memory of the first node. They need no list, no timer and no other thread.
         Task<(Found Found, CachedRun? Run)>? begun = null;
-        var first = Nearest(slice.Id, except);
+        var first = _order.Nearest(slice.Id, except);
         if (first is not null)
         {
             var asked = AskAsync(first, slice, start, length, cancellation);
@@ -65,26 +57,7 @@ internal sealed class SliceFetch(
     }
 
     /// <summary>The node that keeps the slice in memory, however busy it is; null when none is up.</summary>
-    public NodePeer? Preferred(SliceId slice) => peers.Layout.NodesOf(slice).Keeper(slice) ?? Nearest(slice, null);
-
-    /// <summary>The node that is asked first; null when none is up.</summary>
-    private NodePeer? Nearest(SliceId slice, NodePeer? except)
-    {
-        var nodes = peers.Layout.NodesOf(slice);
-        var best = BestTicks(nodes);
-        NodePeer? nearest = null;
-        var least = (int.MaxValue, int.MaxValue);
-        for (var at = 0; at < nodes.Peers.Length; at++)
-        {
-            var peer = nodes.PeerAt(slice, at);
-            if (peer == except || !peer.IsUp) continue;
-            var rank = Rank(peer, slice, best);
-            if (nearest is not null && rank.CompareTo(least) >= 0) continue;
-            (nearest, least) = (peer, rank);
-        }
-
-        return nearest;
-    }
+    public NodePeer? Preferred(SliceId slice) => peers.Layout.NodesOf(slice).Keeper(slice) ?? _order.Nearest(slice, null);
 
     private async Task<(StoreOutcome Outcome, CachedRun? Run)> FetchSlowlyAsync(
         SliceRef slice, int start, int length, NodePeer? except, NodePeer? first,
@@ -94,7 +67,7 @@ internal sealed class SliceFetch(
         while (true)
         {
             var nodes = peers.Layout.NodesOf(slice.Id);
-            var order = Order(nodes, slice.Id, except);
+            var order = _order.Of(nodes, slice.Id, except);
             var attempts = new List<Task<(Found Found, CachedRun? Run)>>(order.Count);
             if (first is not null && begun is not null)
             {
@@ -156,40 +129,6 @@ internal sealed class SliceFetch(
 
     private bool AllAsked(SliceId slice, List<NodePeer> order, NodePeer? except) =>
         peers.Layout.NodesOf(slice).Peers.All(peer => peer == except || order.Contains(peer));
-
-    // Returns the nodes that can answer. Nodes that lack the slice come last.
-    private List<NodePeer> Order(SliceNodes nodes, SliceId slice, NodePeer? except)
-    {
-        var order = new List<NodePeer>(nodes.Peers.Length);
-        for (var at = 0; at < nodes.Peers.Length; at++)
-        {
-            var peer = nodes.PeerAt(slice, at);
-            if (peer != except && peer.IsUp) order.Add(peer);
-        }
-
-        var best = BestTicks(nodes);
-        return [.. order.OrderBy(peer => Rank(peer, slice, best))];
-    }
-
-    private static long BestTicks(SliceNodes nodes)
-    {
-        var best = long.MaxValue;
-        foreach (var peer in nodes.Peers)
-        {
-            if (peer.IsUp) best = Math.Min(best, peer.Latency.AverageTicks);
-        }
-
-        return Math.Max(best, QuickTicks);
-    }
-
-    private (int Cost, int Busy) Rank(NodePeer peer, SliceId slice, long bestTicks) =>
-        (Cost(peer, slice, bestTicks), peer.Busy / BusyStep);
-
-    private int Cost(NodePeer peer, SliceId slice, long bestTicks)
-    {
-        if (owed.Owes(peer, slice)) return 2;
-        return peer.Condition is { Stalled: true } || peer.Latency.AverageTicks / 10 > bestTicks ? 1 : 0;
-    }
 
     private async Task<bool> IsSlowAsync(
         List<Task<(Found Found, CachedRun? Run)>> attempts, NodePeer last, CancellationToken cancellation)

@@ -1,0 +1,105 @@
+using System.Runtime.CompilerServices;
+
+namespace Gateway.FileSystem.Opens;
+
+/// <summary>Takes an open out of the table when it is closed or revoked.</summary>
+internal readonly struct OpenClosing(Open open)
+{
+    private OpenedContent Content => open.Content;
+
+    private OpenedName Name => open.OpenedName;
+
+    private OpenDeletion Deletion => open.Deletion;
+
+    /// <summary>Undoes an open whose request has failed.</summary>
+    public void Revoke()
+    {
+        lock (Content.Sync) Detach();
+        if (Deletion.Erase is { } erase) _ = open.Table.RecordAsync(Content.File, erase).AsTask();
+        open.Table.Left(open);
+    }
+
+    /// <summary>Removes the open from everything that other opens see. Called once, under the lock of the file.</summary>
+    private void Detach()
+    {
+        Content.Opens.Remove(open);
+        Content.Locks.RemoveAll(open);
+        Name.Opens--;
+        open.Persistence?.Detach();
+        open.Caching.Release();
+        Content.Signal();
+    }
+
+    /// <summary>Detaches an open that is being closed. If it was the last one of a marked name or stream, removes that.</summary>
+    /// <param name="isModified">The content was changed through the open.</param>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<FileStatus> DetachAndRemoveAsync(bool isModified)
+    {
+        var marks = Deletion.OnClose && !Deletion.IsNonEmptyDirectory;
+        var (removal, status) = Content.File.PersistentOpens == 0 ? (DetachLocked(marks), FileStatus.Ok) : await DetachDurablyAsync(marks);
+        if (marks && open.IsDirectory) open.Tree.Watches.NoteDeleted(open.File);
+
+        if (removal is { OfStream: true, OfName: false }) status = await Deletion.RemoveStreamAsync(removal.IsKept);
+        if (removal.OfName) status = await open.Names.RemoveAsync();
+        else if (isModified) open.Table.BreakDirectory(open.Directory, open);
+
+        lock (Content.Sync) Finish(removal);
+        removal.Done?.SetResult();
+        return status;
+    }
+
+    private Removal DetachLocked(bool marks)
+    {
+        lock (Content.Sync) return Detach(marks);
+    }
+
+    /// <summary>
+    /// For a file with persistent opens: the effect on them is durable, and the rows of this open are deleted. If a name or stream is
+    /// removed with the open, that mutation deletes the rows instead.
+    /// </summary>
+    private async ValueTask<(Removal Removal, FileStatus Status)> DetachDurablyAsync(bool marks)
+    {
+        var self = this;
+        Removal? removal = null;
+        var outcome = await open.Table.RecordAsync(Content.File, rows =>
+        {
+            var found = self.Detach(marks);
+            if (found is { OfStream: false, OfName: false }) self.Deletion.Erase?.Invoke(rows);
+            removal = found;
+        });
+        lock (Content.Sync) removal ??= Detach(marks);
+        return (removal.Value, StoreStatus.Of(outcome));
+    }
+
+    /// <summary>Under the lock. A name or stream that must be removed can no longer be opened afterwards.</summary>
+    private Removal Detach(bool marks)
+    {
+        Detach();
+        if (marks) Deletion.Mark(true);
+
+        var isLast = open.IsStream && Content.Opens.Count == 0;
+        var isKept = isLast && !Content.DeletePending ? Content.IsKept : null;
+        if (isKept is not null) Content.DeletePending = true;
+        var ofStream = isLast && Content.DeletePending;
+        var ofName = Name.DeletePending && Name.Opens == 0;
+        Content.Uses++;
+        Name.Opens++;
+        if (!ofStream && !ofName) return default;
+
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (ofStream) Content.Removal = done.Task;
+        if (ofName) Name.Removal = done.Task;
+        return new Removal(ofStream, ofName, done, isKept);
+    }
+
+    private void Finish(in Removal removal)
+    {
+        Content.Uses--;
+        Name.Opens--;
+        if (removal.OfStream) (Content.DeletePending, Content.Removal) = (false, null);
+        if (removal.OfName) (Name.DeletePending, Name.Removal) = (false, null);
+    }
+
+    /// <summary>What is removed with an open. <paramref name="Done"/> completes afterwards.</summary>
+    private readonly record struct Removal(bool OfStream, bool OfName, TaskCompletionSource? Done, Func<Open, ValueTask<bool>>? IsKept);
+}
