@@ -63,5 +63,8 @@ internal sealed class GuideComputer(string work)
         return (int.Parse(await File.ReadAllTextAsync(mark), CultureInfo.InvariantCulture), await File.ReadAllTextAsync(output));
     }
 
-    private string Logs() => string.Join('\n', Directory.EnumerateFiles(work, "*.log").SelectMany(log => File.ReadLines(log).TakeLast(15)));
+    /// <summary>The last lines of the services of all computers: the cause of a client's failure is usually on a server.</summary>
+    private string Logs() => string.Join('\n', Directory.EnumerateDirectories(Path.GetDirectoryName(work)!)
+        .SelectMany(computer => Directory.EnumerateFiles(computer, "*.log")).Order(StringComparer.Ordinal)
+        .SelectMany(log => File.ReadLines(log).TakeLast(25).Prepend($"--- {log}")));
 }

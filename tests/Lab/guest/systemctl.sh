@@ -7,7 +7,7 @@ start() {
   : > "$LAB_WORK/$1.log"
   exec 8> "/run/$1.lock"
   flock 8
-  $(sed -n 's|^ExecStart=/usr/bin/||p' "$LAB_REPOSITORY/packaging/deb/$1.service") >> "$LAB_WORK/$1.log" 2>&1 &
+  NASGATE_LOG_OUTPUT=stderr $(sed -n 's|^ExecStart=/usr/bin/||p' "$LAB_REPOSITORY/packaging/deb/$1.service") >> "$LAB_WORK/$1.log" 2>&1 &
   echo $! > "/run/$1.pid"
   exec 8>&-
 }
