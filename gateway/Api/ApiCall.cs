@@ -41,7 +41,7 @@ internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
 
     /// <summary>The files of the volume of the path.</summary>
     public FileTree Tree => Gateway.Server.Find(this["volume"]) ?? throw (Gateway.Volumes.Find(this["volume"]) is null
-        ? ApiException.Missing("volume", this["volume"])
+        ? ApiException.MissingVolume(this["volume"])
         : new ApiException(503, $"no gateway serves the volume {this["volume"]} now", "nasgate status shows what it is waiting for"));
 
     /// <summary>The name of the volume in the path. Fails like <see cref="Tree"/> unless this gateway serves it.</summary>

@@ -29,6 +29,14 @@ internal sealed class ApiException(int status, string detail, string? hint = nul
         _ => ErrorCode.Internal,
     };
 
+    /// <summary>A volume that this gateway has not opened. Only the control plane knows whether it exists.</summary>
+    public string? UnknownVolume { get; private init; }
+
+    public static ApiException MissingVolume(string name) => new(404, OperationException.NotFound("volume", name).Message)
+    {
+        UnknownVolume = name,
+    };
+
     public static ApiException Invalid(string detail) => new(400, detail);
 
     public static ApiException Missing(string kind, string name) => Of(OperationException.NotFound(kind, name));

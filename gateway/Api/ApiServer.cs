@@ -59,6 +59,11 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
         {
             await RunAsync(route, call);
         }
+        catch (ApiException error) when (error.UnknownVolume is { } volume)
+        {
+            // A program must not take a volume that is still being opened for a deleted one. The status stays as it was released.
+            throw ApiException.Of(await api.Gateway.Volumes.ExplainMissingAsync(volume, call.Aborted), error.Status);
+        }
         catch (Exception error) when (route.IsTransfer)
         {
             Problems.NoteBrokenTransfer(call, error, logger);

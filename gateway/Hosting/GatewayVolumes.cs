@@ -96,13 +96,15 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     public VolumeLifecycle? Find(string volume) => _lifecycles.GetValueOrDefault(volume);
 
     /// <exception cref="OperationException">The volume does not exist, or this gateway has not opened it yet.</exception>
-    public async Task<VolumeLifecycle> RequireAsync(string volume, CancellationToken cancellation)
-    {
-        if (Find(volume) is { } lifecycle) return lifecycle;
+    public async Task<VolumeLifecycle> RequireAsync(string volume, CancellationToken cancellation) =>
+        Find(volume) ?? throw await ExplainMissingAsync(volume, cancellation);
 
+    /// <summary>The error for a volume that <see cref="Find"/> does not have.</summary>
+    public async Task<OperationException> ExplainMissingAsync(string volume, CancellationToken cancellation)
+    {
         // A volume may be newer than what this gateway has seen, or may be waiting for its nodes.
         var exists = VolumeName.Problem(volume) is null && await new VolumeRecords(_control).ReadAsync(volume, cancellation) is not null;
-        throw exists
+        return exists
             ? new OperationException(ErrorCode.Unavailable, $"volume {volume} is not open at this gateway yet; try again")
             : OperationException.NotFound("volume", volume);
     }

@@ -17,7 +17,7 @@ internal static class SharingFolders
         RequireVolume(call, named.Length == 0 ? GatewayOptions.FirstVolume : named);
 
     public static string RequireVolume(ApiCall call, string volume) =>
-        call.Gateway.Volumes.Find(volume) is null ? throw ApiException.Missing("volume", volume) : volume;
+        call.Gateway.Volumes.Find(volume) is null ? throw ApiException.MissingVolume(volume) : volume;
 
     /// <summary>Has one item, or none while no gateway serves the volume.</summary>
     public static async Task<Gathered<FolderCheck>> CheckAsync(ApiCall call, ServedFolder folder)

@@ -31,7 +31,7 @@ internal static class VolumeRoutes
 
     public static VolumeReport Find(ApiCall call) =>
         call.Operations.Status.Get().Volumes.FirstOrDefault(volume => volume.Name == call["volume"])
-        ?? throw ApiException.Missing("volume", call["volume"]);
+        ?? throw ApiException.MissingVolume(call["volume"]);
 
     private static Task AddAsync(ApiCall call, NewVolume volume)
     {

@@ -56,8 +56,8 @@ public abstract class ApiFixture
         Prepare();
         _stop = new CancellationTokenSource();
         Http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { BaseAddress = new($"http://127.0.0.1:{Options.HttpPort}/api/v1/") };
-        _running = UpProcess.RunAsync(Options, nodeCount: 1, witness: false, _stop.Token);
-        await UntilAsync(HasFirstUserAsync);
+        _running = RunGatewayAsync(_stop.Token);
+        await UntilAsync(IsReadyAsync);
     }
 
     [OneTimeTearDown]
@@ -70,6 +70,10 @@ public abstract class ApiFixture
         Http.Dispose();
         Directory.Delete(Options.Process.DataDirectory, recursive: true);
     }
+
+    protected virtual Task RunGatewayAsync(CancellationToken stopping) => UpProcess.RunAsync(Options, nodeCount: 1, witness: false, stopping);
+
+    protected virtual Task<bool> IsReadyAsync() => HasFirstUserAsync();
 
     protected virtual void Prepare()
     {
