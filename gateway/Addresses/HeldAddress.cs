@@ -60,6 +60,7 @@ internal sealed class HeldAddress
         var held = new HeldAddress(network, address, tree, time, logger);
         held.Put();
         Log.AddressTaken(logger, address, held._recorded.Count);
+        held.TryDo(() => network.DiscardClosedConnections(address.Address));
         ClientConnection[] before = [.. held._recorded];
         held.Tell(before);
         held._running = Task.WhenAll(

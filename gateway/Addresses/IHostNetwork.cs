@@ -17,6 +17,10 @@ internal interface IHostNetwork
     /// <exception cref="IOException">The announcement was not sent.</exception>
     void Announce(ServiceAddress address);
 
+    /// <summary>Discards closed connections to the address, which would keep this host from resetting those of another owner.</summary>
+    /// <exception cref="IOException">Some may be left.</exception>
+    void DiscardClosedConnections(IPAddress address);
+
     /// <summary>Makes clients notice that these connections to another host are dead.</summary>
     /// <exception cref="IOException">Not all clients were notified.</exception>
     void Tickle(IReadOnlyCollection<ClientConnection> connections);

@@ -14,6 +14,8 @@ internal sealed class LinuxNetwork : IHostNetwork
 
     public void Announce(ServiceAddress address) => NeighbourAnnouncement.Send(address.Address, RouteLink.Find(address.Device));
 
+    public void DiscardClosedConnections(IPAddress address) => ClosedConnections.Discard(address);
+
     public void Tickle(IReadOnlyCollection<ClientConnection> connections) => TickleAck.Send(connections);
 
     public IReadOnlyList<ClientConnection> ConnectionsTo(IPAddress address)

@@ -11,7 +11,8 @@ internal static class RouteLink
     private const int AddressNotAvailable = 99;
     private const uint Sequence = 1;
 
-    private static readonly byte[] Kernel = [RawSocket.Netlink, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
+    /// <summary>The sockaddr_nl of the kernel.</summary>
+    public static ReadOnlySpan<byte> Kernel => [RawSocket.Netlink, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
 
     /// <exception cref="NetworkRefusedException">There is no such device.</exception>
     public static NetworkDevice Find(string device)

@@ -116,7 +116,8 @@ internal static class RouteMessage
         return index > 0;
     }
 
-    private static bool TryReadHead(ReadOnlySpan<byte> message, uint sequence, out ushort type, out ReadOnlySpan<byte> body)
+    /// <summary>Reads the header of any netlink message.</summary>
+    public static bool TryReadHead(ReadOnlySpan<byte> message, uint sequence, out ushort type, out ReadOnlySpan<byte> body)
     {
         type = 0;
         body = default;
@@ -129,7 +130,8 @@ internal static class RouteMessage
         return true;
     }
 
-    private static byte[] Begin(ushort type, int flags, uint sequence, int bodyBytes)
+    /// <summary>A netlink message with its header and a body of zeros.</summary>
+    public static byte[] Begin(ushort type, int flags, uint sequence, int bodyBytes)
     {
         var message = new byte[HeadBytes + bodyBytes];
         MemoryMarshal.Write(message, (uint)message.Length);
@@ -138,6 +140,9 @@ internal static class RouteMessage
         MemoryMarshal.Write(message.AsSpan(8), sequence);
         return message;
     }
+
+    /// <summary>Messages and attributes begin at multiples of four bytes.</summary>
+    public static int Padded(int length) => (length + 3) & ~3;
 
     private static void WriteAddressHead(byte[] message, ServiceAddress address, int device)
     {
@@ -156,8 +161,6 @@ internal static class RouteMessage
     }
 
     private static int SizeOf(int valueBytes) => Padded(AttributeHeadBytes + valueBytes);
-
-    private static int Padded(int length) => (length + 3) & ~3;
 }
 
 /// <summary>A network device of this host.</summary>

@@ -16,6 +16,9 @@ internal sealed class MemoryNetwork(TimeProvider time) : IHostNetwork
     /// <summary>The error with which the kernel refuses every change; null for none.</summary>
     public string? Refusal { get; set; }
 
+    /// <summary>False for a kernel that cannot discard closed connections.</summary>
+    public bool CanDiscard { get; set; } = true;
+
     public int Puts => Volatile.Read(ref _puts);
 
     public int Announcements => Volatile.Read(ref _announcements);
@@ -56,6 +59,11 @@ internal sealed class MemoryNetwork(TimeProvider time) : IHostNetwork
     public void Announce(ServiceAddress address)
     {
         if (Has(address)) Interlocked.Increment(ref _announcements);
+    }
+
+    public void DiscardClosedConnections(IPAddress address)
+    {
+        if (!CanDiscard) throw new IOException("Operation not supported");
     }
 
     public void Tickle(IReadOnlyCollection<ClientConnection> connections)

@@ -57,6 +57,16 @@ public sealed class ServiceAddressesTests : TreeFixture
     }
 
     [Test]
+    public async Task An_address_is_taken_although_closed_connections_cannot_be_discarded()
+    {
+        _network.CanDiscard = false;
+        await Open().TakeAsync("more", default);
+
+        Assert.That(_network.Has(Other));
+        Assert.That(_network.Announcements, Is.Positive);
+    }
+
+    [Test]
     public async Task Taking_and_releasing_twice_does_nothing()
     {
         var addresses = Open();

@@ -240,7 +240,7 @@ public sealed class GuideTests
         await servers[2].RepeatAsync(page["configure"]);
         await client.FailAsync("timeout 1 bash -c ': < /dev/tcp/10.0.0.1/2379'");
 
-        // The two mounts use different ranges of source ports, to stay clear of the known problem that failover.md describes.
+        // The two mounts use different ranges of source ports, so that this also passes on kernels that cannot discard closed connections.
         await client.RunAsync("mkdir -p /mnt/files; mount -o vers=3,noresvport 10.0.0.50:/files /mnt/files");
         await RestartOneAtATimeAsync(servers, client);
         await client.RunAsync("umount /mnt/files\n" + page["mount"]);

@@ -25,6 +25,10 @@ case "$*" in
     etcd > "$LAB_WORK/etcd.log" 2>&1 &
     ;;
   'enable --now nasgate'*) start "$3" ;;
+  'stop nasgate')
+    kill "$(< /run/nasgate.pid)"
+    flock /run/nasgate.lock true
+    ;;
   'restart nasgate'*)
     for unit in "${@:2}"; do
       kill "$(< "/run/$unit.pid")"

@@ -1,0 +1,94 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+
+namespace Gateway.Addresses;
+
+/// <summary>
+/// Removes what the kernel remembers of closed connections to an address, through sock_diag(7). A Linux NFS client reconnects from the same
+/// port, so its connection to another gateway can match one that is still in TIME-WAIT here. The kernel would then acknowledge the client's
+/// segments instead of resetting the connection, and each of them would restart the timer of that state (RFC 9293 3.10.7.4).
+/// </summary>
+/// <remarks>
+/// Needs Linux 6.0 with CONFIG_INET_DIAG_DESTROY. Any thread.
+/// <code>
+/// inet_diag_req_v2  family u8 | protocol u8 | 0 u16 | states u32 | inet_diag_sockid
+/// inet_diag_msg     family u8 | state u8 | timer u8 | retransmissions u8 | inet_diag_sockid | …
+/// inet_diag_sockid  local port | remote port | local address 16 | remote address 16 | device u32 | cookie 8
+/// </code>
+/// </remarks>
+internal static class ClosedConnections
+{
+    private const string What = "discard the closed connections to the address";
+    private const int DiagnosticsProtocol = 4;
+    private const int ReplyBytesMax = 32 << 10;
+    private const int IdBytes = 48;
+    private const uint Sequence = 1;
+    private const byte Tcp = 6;
+
+    private const ushort Done = 3;
+    private const ushort ByFamily = 20;
+    private const ushort Destroy = 21;
+
+    // NLM_F_REQUEST with NLM_F_DUMP, and with NLM_F_ACK.
+    private const int ListFlags = 0x301;
+    private const int DestroyFlags = 0x005;
+
+    // TCP_FIN_WAIT2 and TCP_TIME_WAIT.
+    private const uint States = (1 << 5) | (1 << 6);
+
+    private const int NoSuchEntry = 2;
+    private const int Stale = 116;
+
+    /// <exception cref="IOException">Some may be left.</exception>
+    public static void Discard(IPAddress address)
+    {
+        if (address.AddressFamily == AddressFamily.InterNetwork) Discard(RawSocket.IPv4, address.GetAddressBytes());
+
+        // A port that listens on :: has its IPv4 connections under mapped addresses.
+        Discard(RawSocket.IPv6, address.MapToIPv6().GetAddressBytes());
+    }
+
+    private static void Discard(byte family, byte[] address)
+    {
+        using var listing = RawSocket.Open(RawSocket.Netlink, RawSocket.Raw, DiagnosticsProtocol);
+        listing.Send(Request(ByFamily, ListFlags, family, []), RouteLink.Kernel, What);
+        var buffer = new byte[ReplyBytesMax];
+        while (true)
+        {
+            for (var rest = buffer.AsSpan(0, listing.Receive(buffer, What)); !rest.IsEmpty;)
+            {
+                if (RouteMessage.TryReadError(rest, Sequence, out var errno)) throw new NetworkRefusedException(What, errno);
+                if (!RouteMessage.TryReadHead(rest, Sequence, out var type, out var body)) throw Unexpected();
+                if (type == Done) return;
+                if (body.Length < 4 + IdBytes) throw Unexpected();
+
+                var id = body.Slice(4, IdBytes);
+                if (id[4..].StartsWith(address)) DiscardOne(family, id);
+                rest = rest[Math.Min(rest.Length, RouteMessage.Padded(RouteMessage.HeadBytes + body.Length))..];
+            }
+        }
+    }
+
+    // The cookie in the id keeps the kernel from taking a newer connection or the listening socket instead.
+    private static void DiscardOne(byte family, ReadOnlySpan<byte> id)
+    {
+        using var socket = RawSocket.Open(RawSocket.Netlink, RawSocket.Raw, DiagnosticsProtocol);
+        socket.Send(Request(Destroy, DestroyFlags, family, id), RouteLink.Kernel, What);
+        Span<byte> reply = stackalloc byte[512];
+        if (!RouteMessage.TryReadError(reply[..socket.Receive(reply, What)], Sequence, out var errno)) throw Unexpected();
+        if (errno is not (0 or NoSuchEntry or Stale)) throw new NetworkRefusedException(What, errno);
+    }
+
+    private static byte[] Request(ushort type, int flags, byte family, ReadOnlySpan<byte> id)
+    {
+        var message = RouteMessage.Begin(type, flags, Sequence, 8 + IdBytes);
+        var body = message.AsSpan(RouteMessage.HeadBytes);
+        (body[0], body[1]) = (family, Tcp);
+        MemoryMarshal.Write(body[4..], States);
+        id.CopyTo(body[8..]);
+        return message;
+    }
+
+    private static IOException Unexpected() => new($"cannot {What}: unexpected reply from the kernel");
+}
