@@ -83,7 +83,7 @@ public sealed class GuideTests
     {
         var (users, permissions) = (new GuidePage("use/users.md"), new GuidePage("use/permissions.md"));
         var (server, client) = await StartMountedAsync();
-        await server.RunAsync(WithPasswords(users["add"]) + users["role"] + permissions["group"]);
+        await server.RunAsync(WithPasswords(users["add"]) + users["role"] + permissions["group"] + "nasgate group add users --gid 100");
         Assert.That(await server.RunAsync("nasgate user show ann --json"), Does.Contain("viewer").IgnoreCase);
         await client.RunAsync(permissions["folder"] + "echo note > /mnt/files/note; chown 1005 /mnt/files/note\n" + users["change-owner"]);
         Assert.That(await client.RunAsync("stat -c %u /mnt/files/note"), Is.EqualTo("1001\n"));
@@ -196,20 +196,21 @@ public sealed class GuideTests
         var (server, client) = await StartMountedAsync();
         await client.RunAsync(
             "cd /mnt/files; mkdir -m 700 private; echo secret > private/notes; chmod 600 private/notes; chown -R 1500:1500 private; setfacl -m u:1600:r private/notes\n"
-            + "head -c 3M /dev/urandom > large; ln large linked; ln -s large symbolic; echo one > changing");
+            + "head -c 3M /dev/urandom > large; ln large linked; ln -s large symbolic; mkdir projects; echo one > projects/plan.txt");
         await server.RunAsync(page["export"]);
         await client.RunAsync(page["init"]);
         await client.WriteAsync("/usr/local/sbin/backup-files", page["script"]);
         Assert.That(await client.RunAsync(page["run"]), Does.Match("Files: +4 new"));
 
         // The schedule can take a minute, so this snapshot stands in for its first.
-        var expected = await client.RunAsync($"cd /mnt/files; echo two >> changing; {Describe}");
+        var expected = await client.RunAsync($"cd /mnt/files; echo two >> projects/plan.txt; {Describe}");
         await server.RunAsync("nasgate snapshot add daily-1");
         await client.RunAsync("rm -r /mnt/files/*");
         Assert.That(await client.RunAsync("backup-files"), Does.Match("Files: +0 new, +1 changed, +3 unmodified"));
         await server.RunAsync(page["schedule"] + page["lists"] + "grep /backup export.json");
 
-        await client.RunAsync(page["restore"] + page["copy-back"]);
+        await client.RunAsync(page["restore"] + page["restore-file"] + page["copy-back"]);
+        Assert.That(await client.RunAsync("find /srv/one-file -type f | xargs cat"), Is.EqualTo("one\ntwo\n"));
         Assert.That(await client.RunAsync($"cd /mnt/files; {Describe}"), Is.EqualTo(expected));
         Assert.That(page.Unused, Is.Empty);
     }
