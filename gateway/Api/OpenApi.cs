@@ -11,7 +11,7 @@ internal sealed class OpenApi
 {
     private const string Introduction =
         "Administers a Nasgate cluster and its files. Any gateway accepts any request. Sizes are bytes, times follow RFC 3339, and errors "
-        + "RFC 9457. Version 1 only grows: ignore fields that you do not know.";
+        + "RFC 9457. Later releases only add to version 1, so ignore fields that you do not know.";
 
     private readonly JsonObject _schemas = [];
 

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Http;
 
 namespace Gateway.Api;
 
-/// <summary>All operations of version 1. It only grows.</summary>
+/// <summary>All operations of version 1. None may be removed.</summary>
 internal static class Routes
 {
     public static readonly Route[] All =

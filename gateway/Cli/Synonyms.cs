@@ -34,24 +34,28 @@ internal static class Synonyms
 
     public static string[] Resolve(Command root, string[] arguments)
     {
-        List<string> words = arguments switch
-        {
-            ["help", .. var rest] => [.. rest, "--help"],
-            ["version"] => ["--version"],
-            _ => [.. arguments],
-        };
+        var (words, early) = (arguments.ToList(), new EarlyOptions());
+        early.Take(words, 0);
+        if (words is ["version" or "--version"]) return ["--version"];
+        if (words is ["help", .. var rest]) words = [.. rest, "--help"];
+
+        early.Take(words, 0);
         var (command, at, isPlural) = (root, 0, false);
         while (at < words.Count && Find(command, words[at].ToLowerInvariant()) is [_, ..] path)
         {
             (command, isPlural) = (path[^1], words[at].Equals(path[^1].Name + "s", StringComparison.OrdinalIgnoreCase));
             words.RemoveAt(at);
             foreach (var below in path) words.Insert(at++, below.Name);
+            if (command.Arguments.Count == 0) early.Take(words, at);
         }
 
         if (command.Arguments.Count == 0) Complete(command, words, at, isPlural);
         else if (command.Name == "show" && LacksArguments(root.Parse(words, CommandLine.Parsing))) words[at - 1] = "list";
+        early.Insert(root, words, IsCommandWord(command, words.ElementAtOrDefault(at)) ? at + 1 : at);
         return [.. words];
     }
+
+    public static bool MeansSet(string word) => Meanings.GetValueOrDefault(word) is ["set", ..];
 
     /// <summary>The subcommand that a mistyped word is closest to, by its name or else by a synonym. Null if none is close.</summary>
     public static string? Suggest(Command command, string word)
@@ -75,6 +79,9 @@ internal static class Synonyms
     // A request for help has no errors.
     private static bool LacksArguments(ParseResult parse) => parse.Errors.Count > 0
         && parse.CommandResult.Command.Arguments.All(argument => parse.GetResult(argument) is null or { Tokens.Count: 0 });
+
+    // A verb that was added, or an unknown one.
+    private static bool IsCommandWord(Command above, string? word) => above.Arguments.Count == 0 && word is [not '-', ..];
 
     private static bool IsEndOfCommands(string? word) => word is null or ['-', '-', ..] and not "--help";
 

@@ -34,13 +34,20 @@ internal static class UsageMistake
         }
 
         var prefix = string.Concat(path.Select(token => token.Value + " "));
+        return $"unknown command '{prefix}{word}'; {Advise(root, command, prefix, word)}";
+    }
+
+    private static string Advise(Command root, Command command, string prefix, string word)
+    {
+        var verbs = $"'{command.Name}' has {CommandsOf(command)}";
+        if (UsageAdvice.For(prefix.TrimEnd(), word) is { } advice) return Synonyms.MeansSet(word) ? $"{verbs}; {advice}" : advice;
+
+        // After a correct noun, the same verb of other nouns is no help.
         var meant = (Elsewhere.GetValueOrDefault(prefix + word)
             ?? (Synonyms.Suggest(command, word) is { } near ? prefix + near : null)) is { } one
             ? [one]
-            : PathsBelow(root).Where(other => other.Split(' ')[^1] == word).Take(SuggestionsMax).ToList();
-        return $"unknown command '{prefix}{word}'; " + (meant.Count > 0 ? $"did you mean '{string.Join("' or '", meant)}'?"
-            : command == root ? "see --help"
-            : $"'{command.Name}' has {CommandsOf(command)}");
+            : PathsBelow(root).Where(other => (command == root ? other.Split(' ')[^1] : other) == word).Take(SuggestionsMax).ToList();
+        return meant.Count > 0 ? $"did you mean '{string.Join("' or '", meant)}'?" : command == root ? "see --help" : verbs;
     }
 
     private static string? UnknownOption(ParseResult parse)
@@ -49,6 +56,7 @@ internal static class UsageMistake
         var unknown = parse.Tokens.Any(token => token.Type == TokenType.DoubleDash)
             ? null
             : parse.CommandResult.Tokens.Select(token => token.Value).Concat(parse.UnmatchedTokens)
+                .Where(word => parse.CommandResult.Command.Action is not null || !EarlyOptions.IsCommon(word))
                 .FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal));
         if (unknown is null) return null;
 
@@ -65,13 +73,17 @@ internal static class UsageMistake
         if (command.Action is null && command.Subcommands.Count > 0)
             return command is RootCommand ? "specify a command; see --help" : $"'{command.Name}' needs a command: {CommandsOf(command)}";
 
+        var path = string.Join(' ', parse.Tokens.Where(token => token.Type == TokenType.Command));
+        if (path == "history show" && parse.UnmatchedTokens.Count > 0) return $"'{path}' takes no path; {UsageAdvice.EarlierVersions}";
+
         var missing = command.Arguments.FirstOrDefault(
             argument => argument.Arity.MinimumNumberOfValues > 0 && parse.GetResult(argument) is null or { Tokens.Count: 0 });
         if (missing is null) return WrongValue(error) ?? error.Message;
 
         // With several arguments, the parser cannot know which one was left out.
         var needed = command.Arguments.Where(argument => argument.Arity.MinimumNumberOfValues > 0);
-        return $"'{command.Name}' needs {string.Join("; and ", needed.Select(argument => $"{argument.Name}: {argument.Description}"))}";
+        return $"'{command.Name}' needs {string.Join("; and ", needed.Select(argument => $"{argument.Name}: {argument.Description}"))}"
+            + UsageAdvice.ExampleOf(path);
     }
 
     /// <summary>The parser's own messages name a type of the runtime, or take several lines.</summary>

@@ -9,6 +9,9 @@ namespace Gateway.Cluster;
 /// <summary>The exports and shares that the control plane keeps for all gateways.</summary>
 internal static class SharingRecords
 {
+    /// <summary>The source of a list that a caller is changing. Its errors need not say where it is.</summary>
+    public const string Request = "the request";
+
     /// <summary>
     /// Returns the options with the exports and shares of the control plane, if it has any, instead of those of the configuration
     /// file.
@@ -53,7 +56,7 @@ internal static class SharingRecords
         }
         catch (ExportException error)
         {
-            throw new StartException($"{ExportsRecord.Key} in {source}: {error.Message}", error);
+            throw new StartException(Locate(error.Message, ExportsRecord.Key, source), error);
         }
     }
 
@@ -68,7 +71,7 @@ internal static class SharingRecords
         var problem = shares.Any(share => share is null || share.Hide.Any(pattern => pattern is null))
             ? "a share or one of its hidden names is null"
             : ShareSettings.Problem(shares);
-        return problem is null ? shares : throw new StartException($"{SharesRecord.Key} in {source}: {problem}");
+        return problem is null ? shares : throw new StartException(Locate(problem, SharesRecord.Key, source));
     }
 
     /// <summary>Builds records from the exports and shares of a configuration file.</summary>
@@ -140,6 +143,9 @@ internal static class SharingRecords
 
     public static string Write(IReadOnlyList<ShareOptions> shares) =>
         ClusterJson.Write(new SharesRecord { Shares = shares }, ClusterJson.Default.SharesRecord);
+
+    private static string Locate(string problem, string key, string source) =>
+        source == Request ? problem : $"{key} in {source}: {problem}";
 
     // Ignores a record that cannot be read. The record's watcher logs the error.
     private static IReadOnlyList<T> ReadOrNone<T>(ControlValue value, Func<ControlValue, IReadOnlyList<T>> read)

@@ -13,16 +13,18 @@ internal sealed record QuotaChange(long? SoftBytes = null, long? HardBytes = nul
     {
         var limits = new QuotaLimits(
             SoftBytes ?? old.SoftBytes, HardBytes ?? old.HardBytes, SoftFiles ?? old.SoftFiles, HardFiles ?? old.HardFiles);
-        RequireValid(limits.SoftBytes, limits.HardBytes, "bytes");
-        RequireValid(limits.SoftFiles, limits.HardFiles, "files");
+        RequireValid(limits.SoftBytes, limits.HardBytes, "bytes", SoftBytes is null || HardBytes is null);
+        RequireValid(limits.SoftFiles, limits.HardFiles, "files", SoftFiles is null || HardFiles is null);
         return limits;
     }
 
-    private static void RequireValid(long soft, long hard, string unit)
+    private static void RequireValid(long soft, long hard, string unit, bool isOneKept)
     {
         if (soft < 0 || hard < 0) throw OperationException.Invalid("a limit must not be negative");
-        if (hard > 0 && soft > hard)
-            throw OperationException.Invalid($"the soft limit of {soft:N0} {unit} would be above the hard limit of {hard:N0}; set both");
+        if (hard == 0 || soft <= hard) return;
+
+        var advice = isOneKept ? "change both limits in one step" : "lower the soft limit, or raise the hard limit";
+        throw OperationException.Invalid($"the soft limit of {soft:N0} {unit} would be above the hard limit of {hard:N0}; {advice}");
     }
 }
 

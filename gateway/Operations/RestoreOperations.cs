@@ -30,7 +30,9 @@ internal sealed class RestoreOperations(GatewayParts gateway)
     private static OperationException Explain(RestoreResult done, RestoreOrder order, VolumeStatus volume) => done.Status switch
     {
         FileStatus.Stale when volume.History is null => HistoryErrors.Disabled(volume.Volume),
-        FileStatus.Stale => new(ErrorCode.NotFound, $"the history begins at {volume.History.Since:u}"),
+        FileStatus.Stale => new(
+            ErrorCode.NotFound, $"the history begins at {volume.History.Since:u}",
+            "specify a later time, or a snapshot; nasgate snapshot list shows them"),
         FileStatus.Exists when done.Path == "/" =>
             OperationException.Invalid("cannot restore a copy to the root of the volume: specify a path that does not exist"),
         _ => new(FileErrors.CodeOf(done.Status), Describe(done, order)),

@@ -31,7 +31,8 @@ internal static class SharingReview
             where other.Name != share.Name && Holds((other.Volume, other.Directory), (share.Volume, share.Directory))
             let lacking = ShareSettings.ListOptions(share).Except(ShareSettings.ListOptions(other)).Intersect(["ro", "encrypt"]).ToList()
             where lacking.Count > 0
-            select $"the share {other.Name} has the same files without {string.Join(" and ", lacking)}";
+            let gains = lacking.Select(option => option == "ro" ? "is writable" : "does not require encryption")
+            select $"the same files are also in the share '{other.Name}', which {string.Join(" and ", gains)}";
         return new(share, [.. removed], [.. warnings]);
     }
 

@@ -16,6 +16,10 @@ internal static class Misspelling
         return all.FindAll(one => Letters(one.Name).StartsWith(typed, StringComparison.Ordinal)) is [var only] ? only.Name : null;
     }
 
+    /// <summary>True if the word is at most one edit away from the name, apart from case and punctuation.</summary>
+    public static bool IsSlip(string word, string name) =>
+        Letters(word) is { Length: > 2 and <= LettersMax } typed && Distance(typed, Letters(name)) <= 1;
+
     private static string Letters(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
 
     /// <summary>Damerau-Levenshtein: an edit inserts, deletes or replaces a letter, or swaps it with its neighbour.</summary>

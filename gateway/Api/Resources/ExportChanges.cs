@@ -12,7 +12,7 @@ internal static class ExportChanges
     public static SharingList<ExportOptions> List { get; } = new(ExportsRecord.Key, ServedFolder.Export)
     {
         Configured = options => options.Exports,
-        Read = value => SharingRecords.ReadExports(value, "this form"),
+        Read = value => SharingRecords.ReadExports(value, SharingRecords.Request),
         Write = SharingRecords.Write,
         WithDefaults = ExportTable.WithDefaults,
         IsNamed = (export, path) => export.IsAt(path),

@@ -77,7 +77,12 @@ internal static class SettingRoutes
     private static Task SetNetworkAsync(ApiCall call, Switch network)
     {
         if (!call.Gateway.Options.MayChooseNetwork)
-            throw new ApiException(409, "this is set by --listen", "restart the gateway with another value");
+        {
+            throw new ApiException(
+                409, "the address of this gateway is fixed by its --listen setting",
+                "restart it with --listen 0.0.0.0 to serve the network, or with --listen 127.0.0.1 to serve only its own machine");
+        }
+
         if (!network.On && call.Http.Connection.LocalPort != call.Gateway.Options.HttpPort)
             throw new ApiException(409, "this would lock you out", "run it on the gateway's machine");
         return call.Api.ServeNetworkAsync(network.On);

@@ -13,7 +13,7 @@ internal static class ShareChanges
     public static SharingList<ShareOptions> List { get; } = new(SharesRecord.Key, ServedFolder.Share)
     {
         Configured = options => options.Smb.Shares,
-        Read = value => SharingRecords.ReadShares(value, "this form"),
+        Read = value => SharingRecords.ReadShares(value, SharingRecords.Request),
         Write = SharingRecords.Write,
         WithDefaults = (shares, volumes) => [.. shares.Union(volumes.SelectMany(volume => SmbPresence.OptionsOf(shares, volume)))],
         IsNamed = (share, name) => share.IsNamed(name),

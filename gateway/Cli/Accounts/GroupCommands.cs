@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Gateway.Cli.Calls;
+using Gateway.FileSystem;
 using Gateway.Operations;
 using Gateway.Users;
 
@@ -16,11 +17,11 @@ internal sealed class GroupCommands(Verbs verbs)
     {
         verbs.Make("add", "Add a group", [_name, _gid, verbs.Json], AddAsync),
         verbs.Make("list", "List the groups", [verbs.Json], run =>
-            run.ListAsync<GroupReport>($"GET groups", "name,gid,members", one => [one.Name, one.Gid, string.Join(", ", one.Members)])),
+            run.ListAsync<GroupReport>($"GET groups", "name,gid,members", one => [NameOf(one), one.Gid, string.Join(", ", one.Members)])),
         verbs.Make("show", "Show a group and its members", [_nameOrGid, verbs.Json], async run =>
         {
             var group = await FindAsync(run, run.Get(_nameOrGid)) ?? throw OperationException.NotFound("group", run.Get(_nameOrGid));
-            run.PrintFields(group, ("name", group.Name), ("gid", group.Gid), ("members", string.Join(", ", group.Members)));
+            run.PrintFields(group, ("name", NameOf(group)), ("gid", group.Gid), ("members", string.Join(", ", group.Members)));
         }),
         verbs.Change(
             "remove", "Remove a group that has no members", [_name], run => run.SendAsync($"DELETE groups/{run.Get(_name)}"),
@@ -36,6 +37,8 @@ internal sealed class GroupCommands(Verbs verbs)
             ? groups.Find(group => group.Name == name)
             : groups.Find(group => $"{group.Gid}" == text);
     }
+
+    private static string? NameOf(GroupReport group) => group.Name ?? (group.Gid == TeamGroup.Gid ? "(default group)" : null);
 
     private async Task AddAsync(Invocation run)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Gateway.FileSystem;
 using Gateway.Settings;
 using Gateway.Users;
 
@@ -36,7 +37,9 @@ internal static class GroupInput
             throw new SettingException(error.Message);
         }
 
-        var advice = Misspelling.Nearest(text, named.Keys) is { } near ? $"did you mean '{near}'?" : "create it with nasgate group add";
+        var advice = text is "users" or "default" ? $"for the default group, specify its number, {TeamGroup.Gid}"
+            : Misspelling.Nearest(text, named.Keys) is { } near ? $"did you mean '{near}'?"
+            : "create it with nasgate group add";
         throw new SettingException($"group '{UserName.ForLog(text)}' does not exist; {advice}", ErrorCode.NotFound);
     }
 }

@@ -11,7 +11,7 @@ internal sealed class UserCommands(Verbs verbs)
     private readonly Argument<string> _name = Verbs.Argument("NAME", "the user's name");
     private readonly Option<uint?> _uid = Verbs.Option<uint?>("--uid", "numeric id for NFS; one that was never used if omitted", "UID");
     private readonly Option<string> _gid =
-        Verbs.Option<string>("--gid", "primary group, by name or number; a new user gets 100, the group of the shares", "GROUP");
+        Verbs.Option<string>("--gid", "primary group, by name or number; a new user gets the default group, 100", "GROUP");
 
     private readonly Option<string> _groups = Verbs.Option<string>("--groups", "all supplementary groups, by name or number", "GROUP,…");
     private readonly Option<Role?> _role = ValueOptions.Role("role in the console: none, viewer, operator or administrator");

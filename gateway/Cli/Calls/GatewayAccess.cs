@@ -31,6 +31,12 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
             : throw new StartException($"the gateway on port {port} has another secret: specify the right --http-port");
     }
 
+    /// <summary>The options of a command line that selected the gateway, each with a space in front. None of them is a secret.</summary>
+    public string FormatOptions(ParseResult parse) => string.Concat(
+        from option in common.PlaceOptions
+        from token in parse.GetResult(option)?.Tokens ?? []
+        select $" {option.Name} {ShellWord.Quote(token.Value)}");
+
     public GatewayPlace PlaceOf(ParseResult parse) => GatewayPlace.Find(common, parse, environment);
 
     public ApiClient Open(ParseResult parse) => FindLogin(parse)?.Open() ?? OpenLocal(parse);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Gateway.Api.Transport;
 using Gateway.Cli.Printing;
+using Gateway.Settings;
 using Spectre.Console;
 
 namespace Gateway.Cli.Calls;
@@ -37,6 +38,13 @@ internal sealed class Invocation(Verbs verbs, ParseResult parse, CancellationTok
     public T Get<T>(Argument<T> argument) => parse.GetRequiredValue(argument);
 
     public T? Get<T>(Option<T> option) => parse.GetValue(option);
+
+    /// <summary>A command for the user to paste, which reaches the same gateway as this one.</summary>
+    public string FormatCommand(string words) => $"nasgate {words}{Access.FormatOptions(parse)}";
+
+    /// <summary>The same, for the volume of this command.</summary>
+    public string FormatVolumeCommand(string words) =>
+        FormatCommand(Volume == GatewayOptions.FirstVolume ? words : $"{words} --volume {Volume}");
 
     public Task<T> AskAsync<T>(FormattableString operation, object? body = null) => Api.AskAsync<T>(operation, body, stop);
 

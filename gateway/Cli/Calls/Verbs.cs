@@ -32,7 +32,16 @@ internal sealed class Verbs(CommonSettings common, Func<string, string?> environ
         command.SetAction(async (parse, stop) =>
         {
             using var invocation = new Invocation(this, parse, stop);
-            await run(invocation);
+            try
+            {
+                await run(invocation);
+            }
+            catch (OperationException error) when (error.Code == ErrorCode.NotFound)
+            {
+                if (await NameSuggestion.FindAsync(invocation, error) is not { } meant) throw;
+                throw new OperationException(error.Code, $"{error.Message}; did you mean '{meant}'?");
+            }
+
             return invocation.HasFailed ? ExitCode.Failure : ExitCode.Success;
         });
         return command;

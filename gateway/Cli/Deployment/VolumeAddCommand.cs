@@ -13,8 +13,9 @@ internal sealed class VolumeAddCommand(Verbs verbs, CommonSettings common, Func<
 {
     private readonly Argument<string> _volume = Verbs.Argument("NAME", "the volume's name");
 
-    public Command Add() =>
-        verbs.Make("add", "Create a volume, with an export and a share of its name", [_volume, common.Owner.Option, verbs.Json], AddAsync);
+    public Command Add() => verbs.Make(
+        "add", "Create a volume; it gets an export if all exports are still the defaults, and likewise a share",
+        [_volume, common.Owner.Option, verbs.Json], AddAsync);
 
     private async Task AddAsync(Invocation run)
     {
@@ -23,6 +24,8 @@ internal sealed class VolumeAddCommand(Verbs verbs, CommonSettings common, Func<
         await run.SendAsync($"POST volumes", new NewVolume(volume, owner));
         if (!run.IsJson) Console.Out.WriteLine($"Created volume {volume}. {ReadyNote.WritersOf(owner, TeamGroup.Gid)} may write there.");
         var report = await NewVolumeWatch.FollowNewAsync(run, volume);
-        run.Report(new { Name = volume, Owner = owner, Status = report }, VolumeTables.PlaceOf(report));
+        var access = run.IsJson || report is null ? [] : await VolumeAccess.DescribeAsync(run, volume);
+        run.Report(
+            new { Name = volume, Owner = owner, Status = report }, [.. VolumeTables.PlaceOf(report), .. access.Select(line => line.Text)]);
     }
 }

@@ -23,8 +23,8 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
         verbs.Make("show", "Show a volume and its nodes", [_volume, verbs.Json], ShowAsync),
         verbs.Make("remove", "Delete a volume and all its files, on all nodes", [_volume, _yes, _force, verbs.Json], RemoveAsync),
         verbs.Make("move", "Move a volume to another gateway while clients keep working", [_volume, _to, verbs.Json], MoveAsync),
-        verbs.Make("mounts", "Show how to mount a volume on each operating system", [_volume, verbs.Json], run => run.ListAsync<MountLine>(
-            $"GET volumes/{run.Get(_volume)}/mounts", "system,protocol,command", mount => [mount.System, mount.Protocol, mount.Line])),
+        verbs.Make("mounts", "Show how to mount a volume on each operating system", [_volume, verbs.Json], run =>
+            VolumeAccess.ListMountsAsync(run, run.Get(_volume))),
     };
 
     private static async Task ListAsync(Invocation run)

@@ -31,12 +31,6 @@ internal sealed class RestoreCommand(Verbs verbs)
         "restore", "Restore a file, a directory or a volume to a point in time",
         [_path, _at, _to, _dryRun, verbs.Volume, verbs.Json], RunAsync);
 
-    /// <summary>Quotes a text as one word for a shell.</summary>
-    internal static string Quote(string text) =>
-        text.All(one => char.IsAsciiLetterOrDigit(one) || "/._-+,:@%".Contains(one))
-            ? text
-            : $"'{text.Replace("'", "'\\''", StringComparison.Ordinal)}'";
-
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 
     private static IEnumerable<string> Summarize(RestoreDifference difference, string lead)
@@ -73,11 +67,11 @@ internal sealed class RestoreCommand(Verbs verbs)
         List<string> lines = [Text($"{what} as of {done.At:u} ({CountText.Format(done.Files, "file")}, {seconds:0.0} s).")];
         if (restore.To is null)
         {
-            var where = run.Volume == GatewayOptions.FirstVolume ? "" : $" --volume {run.Volume}";
             if (done.Difference is { } difference) lines.AddRange(Summarize(difference, "Files and directories"));
-            lines.Add(done.Difference is { Replaces: false }
-                ? $"Undo: nasgate file remove {Quote(path)} --recursive{where}"
-                : $"Undo: nasgate restore {Quote(path)} --at {PointInTimeText.Format(done.Undo.ToUnixTimeSeconds())}{where}");
+            var undo = done.Difference is { Replaces: false }
+                ? $"file remove {ShellWord.Quote(path)} --recursive"
+                : $"restore {ShellWord.Quote(path)} --at {PointInTimeText.Format(done.Undo.ToUnixTimeSeconds())}";
+            lines.Add($"Undo: {run.FormatVolumeCommand(undo)}");
         }
 
         run.Report(done, lines);

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Gateway.Api;
 using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
 using Gateway.Nfs.Exports;
 using Gateway.Operations;
 using Gateway.Settings;
@@ -43,7 +44,7 @@ internal sealed class SharingCommands(Verbs verbs)
             {
                 var share = (await run.AskAsync<List<ShareOptions>>($"GET shares")).Find(one => one.IsNamed(run.Get(_name)))
                     ?? throw OperationException.NotFound("share", run.Get(_name));
-                run.Report(share, Describe(share));
+                run.Report(share, SharingText.Describe(share));
             }),
             verbs.Make("set", "Change a share, or add it if it does not exist", symbols, run => SetShareAsync(run, mayExist: true)),
             verbs.Change(
@@ -59,55 +60,19 @@ internal sealed class SharingCommands(Verbs verbs)
         {
             verbs.Make("add", "Add an export", symbols, run => SetExportAsync(run, mayExist: false)),
             verbs.Make("list", "List the exports", [verbs.Json], run => run.ListAsync<ExportOptions>(
-                $"GET exports", "path,volume,directory,clients", one => [one.Path, one.Volume, "/" + one.Directory, ClientsOf(one)])),
+                $"GET exports", "path,volume,directory,clients,root",
+                one => [one.Path, one.Volume, "/" + one.Directory, SharingText.ClientsOf(one), SharingText.RootOf(one)])),
             verbs.Make("show", "Show an export", [_path, verbs.Json], async run =>
             {
                 var export = (await run.AskAsync<List<ExportOptions>>($"GET exports")).Find(one => one.IsAt(run.Get(_path)))
                     ?? throw OperationException.NotFound("export", run.Get(_path));
-                run.Report(export, Describe(export));
+                run.Report(export, SharingText.Describe(export));
             }),
             verbs.Make("set", "Change an export, or add it if it does not exist", symbols, run => SetExportAsync(run, mayExist: true)),
             verbs.Change(
                 "remove", "Remove an export; its files are kept", [_path], run => run.SendAsync($"DELETE exports?path={run.Get(_path)}"),
                 run => $"removed export {run.Get(_path)}"),
         };
-    }
-
-    private static string ClientsOf(ExportOptions export) =>
-        export.Clients.Count == 0 ? "nobody" : string.Join(' ', export.Clients.Select(ExportClientText.Format));
-
-    private static string[] Describe(ShareOptions share) =>
-    [
-        $"share {share.Name}: directory /{share.Directory} of the volume {share.Volume}",
-        $"options: {(ShareSettings.OptionsOf(share) is { Length: > 0 } all ? all : "none")}",
-        $"comment: {(share.Comment.Length > 0 ? share.Comment : "none")}",
-    ];
-
-    private static string[] Describe(ExportOptions export) =>
-        [$"export {export.Path}: directory /{export.Directory} of the volume {export.Volume}", $"clients: {ClientsOf(export)}"];
-
-    private static void Report<T>(Invocation run, SharingChange<T> change, params IEnumerable<string> result)
-    {
-        run.Report(change, result.Concat(change.Removed.Select(restriction => $"removed: {restriction}")));
-        foreach (var warning in change.Warnings) Console.Error.WriteLine(PlainText.Of($"nasgate: warning: {warning}"));
-    }
-
-    private static void NoteAdded(string kind, string name) =>
-        Console.Error.WriteLine(PlainText.Of($"nasgate: the {kind} {name} did not exist and was added"));
-
-    /// <summary>Under a mistyped name, <c>set</c> would serve the whole volume to clients that should get only one directory.</summary>
-    /// <param name="confined">The shares or exports that serve only a subdirectory.</param>
-    private static void RefuseTypo(string kind, string name, JsonObject fields, IEnumerable<string> confined)
-    {
-        if (fields.ContainsKey("directory") || fields.ContainsKey("volume")) return;
-
-        // Names that differ only in digits are a numbered series, not typos.
-        var others = confined.Where(other => !other.Where(char.IsLetter).SequenceEqual(name.Where(char.IsLetter)));
-        if (Misspelling.Nearest(name, others) is { } meant)
-        {
-            throw new SettingException(
-                $"{kind} {name} does not exist; did you mean {meant}? --directory / adds it for the whole volume", ErrorCode.NotFound);
-        }
     }
 
     private async Task SetShareAsync(Invocation run, bool mayExist)
@@ -125,12 +90,12 @@ internal sealed class SharingCommands(Verbs verbs)
 
         var shares = mayExist ? await run.AskAsync<List<ShareOptions>>($"GET shares") : [];
         var exists = shares.Exists(share => share.IsNamed(name));
-        if (!exists) RefuseTypo("share", name, fields, shares.Where(share => share.Directory.Length > 0).Select(share => share.Name));
+        if (mayExist && !exists) WholeVolumeGuard.Check(run, name, fields, shares);
         var change = exists
             ? await run.AskAsync<SharingChange<ShareOptions>>($"PATCH shares/{name}", fields)
             : await run.AskAsync<SharingChange<ShareOptions>>($"POST shares", fields);
-        Report(run, change, Describe(change.Result));
-        if (mayExist && !exists) NoteAdded("share", name);
+        SharingText.Report(run, change, SharingText.Describe(change.Result));
+        if (mayExist && !exists) SharingText.NoteAdded("share", name);
     }
 
     private async Task SetExportAsync(Invocation run, bool mayExist)
@@ -142,12 +107,14 @@ internal sealed class SharingCommands(Verbs verbs)
 
         var exports = mayExist ? await run.AskAsync<List<ExportOptions>>($"GET exports") : [];
         var exists = exports.Exists(export => export.IsAt(path));
-        if (!exists) RefuseTypo("export", path, fields, exports.Where(export => export.Directory.Length > 0).Select(export => export.Path));
+
+        // The gateway refuses a path without the slash.
+        if (mayExist && !exists && path.StartsWith('/')) WholeVolumeGuard.Check(run, path, fields, exports);
         var change = exists
             ? await run.AskAsync<SharingChange<ExportOptions>>($"PATCH exports?path={path}", fields)
             : await run.AskAsync<SharingChange<ExportOptions>>($"POST exports", fields);
-        Report(run, change, Describe(change.Result));
-        if (mayExist && !exists) NoteAdded("export", path);
+        SharingText.Report(run, change, SharingText.Describe(change.Result));
+        if (mayExist && !exists) SharingText.NoteAdded("export", path);
     }
 
     // An empty value is usually an unset variable of a script. It must not move anything.

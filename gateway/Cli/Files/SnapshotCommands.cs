@@ -29,7 +29,7 @@ internal sealed class SnapshotCommands(Verbs verbs)
         if (SnapshotName.Check(name) is { } problem) throw OperationException.Invalid(problem);
 
         await run.SendAsync($"PUT volumes/{run.Volume}/snapshots/{name}");
-        run.Report(new { Name = name }, $"created snapshot {name}: ls {RestoreCommand.Quote($".snapshots/{name}")}");
+        run.Report(new { Name = name }, $"created snapshot {name}: ls {ShellWord.Quote($".snapshots/{name}")}");
     });
 
     private Command List() => verbs.Make("list", "List the snapshots and their exclusive space", [verbs.Volume, verbs.Json], async run =>

@@ -22,7 +22,7 @@ internal sealed class StatusCommands(Verbs verbs)
     });
 
     public Command Verify() =>
-        verbs.Make("verify", "Read and compare all replicas of slices and journal entries", [_path, verbs.Json], async run =>
+        verbs.Make("verify", "Read the data on all nodes and check that the copies match", [_path, verbs.Json], async run =>
         {
             var report = await Reports.VerifyAsync(run, run.Parse.GetValue(_path));
             run.Show(report, console => VerifyTables.Write(console, report));

@@ -24,6 +24,6 @@ internal sealed class WebhookCommand(Verbs verbs)
         WebhookFormat? format = run.Get(_format) is { } name ? Enum.Parse<WebhookFormat>(name, ignoreCase: true) : null;
         await run.SendAsync($"PUT settings/webhook", new Webhook(WrittenText.ReadLine(Console.In)?.Trim() ?? "", format));
         var now = await run.AskAsync<SettingsReport>($"GET settings");
-        run.Report(now, $"{Describe(now)} To test it: nasgate alert test");
+        run.Report(now, $"{Describe(now)} To test it: {run.FormatCommand("alert test")}");
     }
 }

@@ -8,7 +8,7 @@ namespace Gateway.Cli.Printing;
 internal static class DeletedTables
 {
     /// <summary>Prints the times as <c>restore --at</c> takes them.</summary>
-    public static void Write(IAnsiConsole console, string path, IReadOnlyList<DeletedReport> deleted)
+    public static void Write(IAnsiConsole console, string path, IReadOnlyList<DeletedReport> deleted, string restoreCommand)
     {
         if (deleted.Count == 0)
         {
@@ -27,6 +27,6 @@ internal static class DeletedTables
         }
 
         console.Write(table);
-        console.MarkupLineInterpolated($"To restore one: nasgate restore {path.TrimEnd('/')}/NAME --at TIME");
+        console.WriteLine($"To restore one: {PlainText.Of(restoreCommand)}");
     }
 }

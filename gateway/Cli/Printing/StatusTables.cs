@@ -1,6 +1,7 @@
 using System.Globalization;
 using Gateway.Admin;
 using Gateway.Hosting;
+using Gateway.Settings;
 using Gateway.Sockets;
 using Spectre.Console;
 
@@ -75,7 +76,7 @@ internal static class StatusTables
         if (volume.LastTakeover is { } takeover)
         {
             console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
-                $"  last takeover {takeover.ServedAt:u} ({takeover.Cause}), {takeover.TotalMilliseconds} ms");
+                $"  last takeover {takeover.ServedAt:u} ({DescribeCause(takeover.Cause)}), {takeover.TotalMilliseconds} ms");
         }
 
         if (isHere) WriteOwned(console, volume);
@@ -84,13 +85,21 @@ internal static class StatusTables
             console.MarkupLineInterpolated($"{node.Id} is unreachable ({node.Problem})");
     }
 
+    private static string DescribeCause(string cause) => cause switch
+    {
+        "firstOwner" => "first start of the volume",
+        "released" => "the previous owner stopped or handed it over",
+        "silent" => "the previous owner was unreachable",
+        _ => cause,
+    };
+
     // Prints what only the owner knows. For a standby these values would look like an empty volume.
     private static void WriteOwned(IAnsiConsole console, VolumeReport volume)
     {
         console.MarkupLineInterpolated(
             $"  committed {volume.CommittedIndex}, applied {volume.AppliedIndex}, checkpoint {volume.CheckpointIndex}");
-        console.MarkupLineInterpolated(
-            $"  {Size(volume.AvailableBytes)} of {Size(volume.TotalBytes)} available, {volume.OwedSlices} owed slices");
+        var owed = volume.OwedSlices == 0 ? "no data" : CountText.Format(volume.OwedSlices, "slice");
+        console.MarkupLineInterpolated($"  {Size(volume.AvailableBytes)} of {Size(volume.TotalBytes)} available, {owed} to heal");
         console.MarkupLineInterpolated($"  damage found {volume.DamageFound}, repaired {volume.DamageRepaired}");
 
         if (volume.SpilledSlices > 0)

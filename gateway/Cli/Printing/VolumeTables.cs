@@ -34,9 +34,8 @@ internal static class VolumeTables
     {
         if (volume is not null && IsServed(volume))
         {
-            return StatusTables.MountCommands(volume) is { Count: > 0 } commands
-                ? [.. commands.Select(command => $"  {command}")]
-                : [$"gateway {volume.Owner} serves it"];
+            if (StatusTables.MountCommands(volume) is { Count: > 0 } commands) return [.. commands.Select(command => $"  {command}")];
+            return volume.Owner is { Length: > 0 } owner && owner != volume.Gateway ? [$"It is on gateway {owner}."] : [];
         }
 
         var missing = volume?.Nodes.Where(node => node.State == "down").Select(node => node.Id).ToList() ?? [];

@@ -28,7 +28,7 @@ public sealed class SharingReviewTests
         var (media, hr) = (Export("10.0.0.0/24,ro"), Share("hr=hr:ro"));
         Assert.That(SharingReview.Of(null, media, [media, ExportOptions.Default("files")]).Warnings.Single(), Does.StartWith("the export /files"));
         Assert.That(SharingReview.Of(null, media, [media, ExportOptions.Default("other"), media with { Path = "/same" }]).Warnings, Is.Empty);
-        Assert.That(SharingReview.Of(null, hr, [hr, Share("files"), Share("h=h")]).Warnings.Single(), Does.EndWith("files has the same files without ro"));
+        Assert.That(SharingReview.Of(null, hr, [hr, Share("files"), Share("h=h")]).Warnings.Single(), Does.EndWith("share 'files', which is writable"));
     }
 
     [Test]

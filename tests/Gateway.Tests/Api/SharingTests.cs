@@ -28,7 +28,7 @@ public sealed class SharingTests : ApiFixture
         await RunAsync(0, "file", "mkdir", "/media");
         await RunAsync(0, "export", "add", "/media", "--directory", "media", "--client", "192.168.1/24,ro");
         var said = await RunAsync(0, "export", "set", "/media/", "--client", "192.168.1.*");
-        Assert.That(said, Does.StartWith("export /media: directory /media of the volume files\nclients: 192.168.1.0/24\nremoved: ro for 192.168.1.0/24\n"));
+        Assert.That(said, Does.StartWith("export /media: directory /media of the volume files\nclients: 192.168.1.0/24\nroot: trusted (no_root_squash)\nremoved: ro for 192.168.1.0/24\n"));
         Assert.That(said, Does.Not.Contain("does not exist"));
         Assert.That(await RunAsync(0, "export", "set", "/media", "--directory", "media"), Does.Contain("clients: 192.168.1.0/24\n"));
         Assert.That(await RunAsync(2, "export", "set", "/media", "--client", "*.lan"), Does.Contain("use an address"));

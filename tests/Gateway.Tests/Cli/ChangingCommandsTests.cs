@@ -15,6 +15,9 @@ public sealed class ChangingCommandsTests : CommandFixture
         await RunAsync("quota set user 7 --hard 1,5T --hard-files 1M");
         Assert.That(await RunAsync("quota set user 7 --soft 4gb"), Is.EqualTo("user 7: hard limit 1.5 TiB, soft limit 4.0 GiB, hard limit 1,000,000 files"));
         await RunAsync("quota set user 7 --hard 1G", code: 1);
+        Assert.That(Errors, Does.Contain("change both limits"));
+        await RunAsync("quota set user 7 --soft 2G --hard 1G", code: 1);
+        Assert.That(Errors, Does.Contain("lower the soft limit"));
         Assert.That(await RunAsync("quota set user 7 --hard none"), Does.EndWith("files\nremoved: hard limit 1.5 TiB"));
 
         await AskAsync("PUT volumes/files/quotas/user?name=7", new { hardFiles = 5 });
@@ -102,9 +105,9 @@ public sealed class ChangingCommandsTests : CommandFixture
         await RunAsync("group add STAFF", code: 1);
         await RunAsync("user add ann --gid staff --groups 7,Staff --password-stdin", Password + " ");
         Assert.That(Errors, Does.Contain("ends with a space"));
-        Assert.That(await RunAsync("user set ann --role viewer"), Does.EndWith("gid 500, groups 7,500, role viewer"));
-        Assert.That(await RunAsync("user set ann --groups twin"), Does.EndWith("groups 602, role viewer\nremoved: membership of group 7"));
-        Assert.That(await RunAsync("user set ann --groups Twin"), Does.Contain("groups 601").And.EndWith("membership of group twin (602)"));
+        Assert.That(await RunAsync("user set ann --role viewer"), Does.EndWith("primary group Staff (500); other groups 7, Staff (500); role viewer"));
+        Assert.That(await RunAsync("user set ann --groups twin"), Does.EndWith("groups twin (602); role viewer\nremoved: membership of group 7"));
+        Assert.That(await RunAsync("user set ann --groups Twin"), Does.Contain("groups Twin (601)").And.EndWith("membership of group twin (602)"));
 
         await RunAsync("user set ann --groups TWIN", code: 2);
         Assert.That(Errors, Does.Contain("Twin or twin"));

@@ -59,7 +59,9 @@ public sealed class VolumeTablesTests
     {
         var served = Volume("more", "standby", "gw2") with { Address = "10.0.0.2:2049", Exports = ["/more"] };
         Assert.That(VolumeTables.PlaceOf(served).Single(), Does.Contain("mount -t nfs").And.Contain("10.0.0.2:/more"));
-        Assert.That(VolumeTables.PlaceOf(served with { Exports = [] }), Is.EqualTo(new[] { "gateway gw2 serves it" }));
+        Assert.That(VolumeTables.PlaceOf(served with { Exports = [] }), Is.EqualTo(new[] { "It is on gateway gw2." }));
+        Assert.That(VolumeTables.PlaceOf(Volume("more", "owner", null)), Is.Empty);
+        Assert.That(VolumeTables.PlaceOf(Volume("more", "owner", "gw1")), Is.Empty);
 
         var waiting = Volume("more", "taking", null) with { Nodes = [Node("n1", "member"), Node("n2", "member") with { State = "down" }] };
         Assert.That(VolumeTables.PlaceOf(waiting)[0], Does.StartWith("Waiting for n2:"));

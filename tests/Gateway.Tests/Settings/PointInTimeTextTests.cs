@@ -1,4 +1,4 @@
-using Gateway.Cli.Files;
+using Gateway.Cli.Calls;
 using Gateway.Settings;
 
 namespace Gateway.Tests.Settings;
@@ -77,7 +77,7 @@ public sealed class PointInTimeTextTests
     [TestCase("/plain-path_1.txt", "/plain-path_1.txt")]
     [TestCase("/two words", "'/two words'")]
     [TestCase("/it's;rm", "'/it'\\''s;rm'")]
-    public void A_path_is_one_word_of_a_shell(string path, string quoted) => Assert.That(RestoreCommand.Quote(path), Is.EqualTo(quoted));
+    public void A_path_is_one_word_of_a_shell(string path, string quoted) => Assert.That(ShellWord.Quote(path), Is.EqualTo(quoted));
 
     private string? Parse(string text) => PointInTimeText.TryParse(text, _clock, out var second) ? PointInTimeText.Format(second) : null;
 

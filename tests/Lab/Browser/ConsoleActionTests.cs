@@ -124,7 +124,7 @@ public sealed class ConsoleActionTests : ConsoleFixture
         await SeeAsync("SMB shares", "archive", Markup);
         Assert.That(
             await Console.TryAsync(Console.Row("SMB shares", "archive"), "Edit", "Read-only=on"),
-            Does.Contain("the share files has the same files without ro"));
+            Does.Contain("also in the share 'files', which is writable"));
         Assert.That(
             await Console.TryAsync(Console.Main, "Add export", "Export path=/second", "Allowed clients=10.77.0.*, root_squash"),
             Does.Contain("the export /files has the same files"));

@@ -40,7 +40,7 @@ public sealed class RestoreTests
         TestContext.Progress.WriteLine("measured: " + restored.Output.Split('\n')[0]);
 
         Compare("restored", "original");
-        var undo = restored.Output.Split("--at ")[1].Trim();
+        var undo = restored.Output.Split("--at ")[1].Split(' ')[0].Trim();
         var undone = await nasgate.RunAsync("restore", "/work", "--at", undo);
         Assert.That(undone.Code, Is.Zero, undone.Output);
         Assert.That(client.Do(user, "ls work/*").Output, Does.Contain("READ-ME-TO-PAY"));

@@ -1,0 +1,58 @@
+using System.Text.Json.Nodes;
+using Gateway.Cli.Calls;
+using Gateway.Nfs.Exports;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Files;
+
+/// <summary>Under a mistyped name, <c>set</c> would add a share or an export of a whole volume instead of changing one.</summary>
+/// <param name="Kind">"share" or "export".</param>
+/// <param name="Name">The name, which does not exist.</param>
+/// <param name="Volume">Null if none was specified.</param>
+internal sealed record WholeVolumeGuard(string Kind, string Name, string? Volume)
+{
+    /// <summary>A script may have the terminal as its input too, so all three streams count.</summary>
+    private static bool IsOnTerminal => !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
+
+    /// <param name="fields">Those of the request that would add it.</param>
+    public static void Check(Invocation run, string name, JsonObject fields, IEnumerable<ShareOptions> shares) =>
+        Check(run, "share", name, fields, shares.Select(one => (one.Name, one.Volume, one.Directory)));
+
+    public static void Check(Invocation run, string path, JsonObject fields, IEnumerable<ExportOptions> exports) =>
+        Check(run, "export", path, fields, exports.Select(one => (one.Path, one.Volume, one.Directory)));
+
+    /// <exception cref="SettingException">The name is close to an existing one.</exception>
+    public void RefuseTypo(IEnumerable<(string Name, string Volume, string Directory)> existing)
+    {
+        var others = existing.Where(other => (Volume is null || other.Volume == Volume) && !IsOfSeries(other.Name)).ToList();
+
+        // A second name for a whole volume is often derived from the first, such as files-ro. So only a single slip counts there.
+        var meant = others.Select(other => other.Name).FirstOrDefault(other => Misspelling.IsSlip(Name, other))
+            ?? Misspelling.Nearest(Name, others.Where(other => other.Directory.Length > 0).Select(other => other.Name));
+        if (meant is not null) throw Refuse($"{Kind} {Name} does not exist; did you mean {meant}?");
+    }
+
+    /// <exception cref="SettingException">The user did not agree.</exception>
+    public void Confirm(TextReader input, TextWriter output)
+    {
+        output.Write(PlainText.Of(
+            $"The {Kind} {Name} does not exist. Add it, with access to the whole volume {Volume ?? GatewayOptions.FirstVolume}? [y/N] "));
+        if (input.ReadLine()?.Trim().ToLowerInvariant() is not ("y" or "yes")) throw Refuse("nothing was changed.");
+    }
+
+    private static void Check(Invocation run, string kind, string name, JsonObject fields, IEnumerable<(string, string, string)> existing)
+    {
+        if (fields.ContainsKey("directory")) return;
+
+        var guard = new WholeVolumeGuard(kind, name, (string?)fields["volume"]);
+        guard.RefuseTypo(existing);
+        if (IsOnTerminal && !run.IsJson) guard.Confirm(Console.In, Console.Error);
+    }
+
+    // Names that differ only in their numbers are a series, not typos.
+    private bool IsOfSeries(string other) => other.Where(char.IsLetter).SequenceEqual(Name.Where(char.IsLetter))
+        && !other.Where(char.IsDigit).SequenceEqual(Name.Where(char.IsDigit));
+
+    private SettingException Refuse(string reason) =>
+        new($"{reason} To add a new {Kind}, specify its directory with --directory (/ for the whole volume)", ErrorCode.NotFound);
+}
