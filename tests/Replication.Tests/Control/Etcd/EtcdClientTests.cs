@@ -34,7 +34,7 @@ public sealed class EtcdClientTests
         using var client = Open();
         _first.Methods["Txn"] = FakeEtcd.AbortAsync;
         _second.Methods["Txn"] = call => FakeEtcd.SayAsync(call, Answer);
-        Assert.That(() => AskAsync(client, repeatable: false), Throws.TypeOf<ControlPlaneException>().With.Message.Contains("or not"));
+        Assert.That(() => AskAsync(client, repeatable: false), Throws.TypeOf<ControlPlaneException>().With.Message.Contains("may or may not"));
         Assert.That(_first.Calls, Has.Count.EqualTo(1));
         Assert.That(_second.Calls, Is.Empty);
 

@@ -219,7 +219,7 @@ public sealed class LinkRotationTests
         Assert.That(_log.Lines, Has.Count.EqualTo(2));
         _time.Shift = TimeSpan.FromDays(95);
         _node.Check();
-        Assert.That(_log.Lines.Last(line => line.Text.Contains("expired at", StringComparison.Ordinal)).Level, Is.EqualTo(LogLevel.Error));
+        Assert.That(_log.Lines.Last(line => line.Text.Contains("and is no longer trusted", StringComparison.Ordinal)).Level, Is.EqualTo(LogLevel.Error));
     }
 
     [Test]
