@@ -62,7 +62,7 @@ internal sealed class HeldAddress
         Log.AddressTaken(logger, address, held._recorded.Count);
         held.TryDo(() => network.DiscardClosedConnections(address.Address));
         ClientConnection[] before = [.. held._recorded];
-        held.Tell(before);
+        held.NotifyClients(before);
         held._running = Task.WhenAll(
             held.LoopAsync(held.RenewAsync), held.LoopAsync(() => held.AnnounceAsync(before)), held.LoopAsync(held.RecordAsync));
         return held;
@@ -117,7 +117,7 @@ internal sealed class HeldAddress
             }
 
             var wasGone = _time.GetElapsedTime(_renewed) >= Lifetime;
-            if (TryDo(Put) && wasGone) Tell([]);
+            if (TryDo(Put) && wasGone) NotifyClients([]);
         }
     }
 
@@ -146,11 +146,11 @@ internal sealed class HeldAddress
         {
             await Task.Delay(due - passed, _time, _released.Token);
             passed = due;
-            Tell(due <= TicklingMax ? before : []);
+            NotifyClients(due <= TicklingMax ? before : []);
         }
     }
 
-    private void Tell(ClientConnection[] before)
+    private void NotifyClients(ClientConnection[] before)
     {
         TryDo(() => _network.Announce(Address));
         if (before.Length > 0) TryDo(() => _network.Tickle(Gone(before)));

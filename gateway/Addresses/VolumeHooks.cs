@@ -16,7 +16,7 @@ internal sealed class VolumeHooks(string? onAcquire, string? onRelease, string g
     private static readonly TimeSpan RetryMax = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Telling> _tellings = [];
+    private readonly Dictionary<string, HookRun> _runs = [];
 
     /// <summary>Called when clients of the volume come to this gateway. Earlier programs of the volume may still run.</summary>
     public void Acquired(string volume, IPAddress address)
@@ -24,9 +24,9 @@ internal sealed class VolumeHooks(string? onAcquire, string? onRelease, string g
         if (onAcquire is null && onRelease is null) return;
         lock (_gate)
         {
-            var before = _tellings.GetValueOrDefault(volume)?.Task ?? Task.CompletedTask;
+            var before = _runs.GetValueOrDefault(volume)?.Task ?? Task.CompletedTask;
             var gone = new CancellationTokenSource();
-            _tellings[volume] = new Telling(gone, AcquiredAsync(before, volume, address, gone.Token));
+            _runs[volume] = new HookRun(gone, AcquiredAsync(before, volume, address, gone.Token));
         }
     }
 
@@ -35,16 +35,16 @@ internal sealed class VolumeHooks(string? onAcquire, string? onRelease, string g
     {
         lock (_gate)
         {
-            if (!_tellings.TryGetValue(volume, out var telling) || telling.Gone is not { } gone) return;
-            _tellings[volume] = new Telling(null, ReleasedAsync(telling.Task, gone, volume, address));
+            if (!_runs.TryGetValue(volume, out var telling) || telling.Gone is not { } gone) return;
+            _runs[volume] = new HookRun(null, ReleasedAsync(telling.Task, gone, volume, address));
         }
     }
 
     /// <summary>Waits for running programs, which have at most ten seconds.</summary>
     public async ValueTask DisposeAsync()
     {
-        Telling[] left;
-        lock (_gate) left = [.. _tellings.Values];
+        HookRun[] left;
+        lock (_gate) left = [.. _runs.Values];
         foreach (var telling in left)
         {
             if (telling.Gone is not null) await telling.Gone.CancelAsync();
@@ -99,5 +99,5 @@ internal sealed class VolumeHooks(string? onAcquire, string? onRelease, string g
 
     /// <param name="Gone">Ends the runs for an acquired volume; null after the release.</param>
     /// <param name="Task">Completes after all runs for the volume so far.</param>
-    private sealed record Telling(CancellationTokenSource? Gone, Task Task);
+    private sealed record HookRun(CancellationTokenSource? Gone, Task Task);
 }

@@ -26,7 +26,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
         (_gateway, _logger, _finder) = (gateway, logger, new GatewayAlerts(gateway, certificates));
         Events = new EventLog(FileOf("events.json"), gateway.Options.Name, gateway.Time, logger);
         Notifier = new Notifier(() => gateway.Administration.Known, new AdminSeal(gateway.Secret), Events, gateway.Time);
-        Alerts = new AlertBook(Events.Add, Tell);
+        Alerts = new AlertBook(Events.Add, Notify);
         Events.Add(Severity.Notice, $"{Title} has started");
         _running = RunAsync();
     }
@@ -123,7 +123,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
         : $"{Title} serves volume {volume.Name} from {string.Join(", ", volume.Nodes.Select(node => node.Id))}";
 
     // An owner that has lost its majority may be the only gateway that knows.
-    private void Tell(Alert alert)
+    private void Notify(Alert alert)
     {
         if (!AlertRule.Of(alert).IsSeenByAll || _gateway.Gateways.IsFirst || _owned.Contains(alert.Subject))
             Notifier.Post(new AlertMessage(alert, _gateway.Options.Name));

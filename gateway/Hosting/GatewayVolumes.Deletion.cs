@@ -94,7 +94,7 @@ internal sealed partial class GatewayVolumes
     // Tells the nodes again, because links of this gateway may have created new empty copies after the deletion.
     private async Task ForgetAsync(Guid volume, CancellationToken cancellation)
     {
-        await _deleted.TellAllAsync(volume, cancellation);
+        await _deleted.NotifyAllAsync(volume, cancellation);
         _rows.Delete(volume);
     }
 }

@@ -87,7 +87,7 @@ internal sealed class VolumeRemoval : IAsyncDisposable
         {
             if (deleted.IsNamed) await ForgetAsync(deleted, cancellation);
             if (_isOpen(deleted.Record.VolumeId)) continue;
-            await Task.WhenAll(deleted.Left.Select(node => TellAsync(deleted, node, cancellation)));
+            await Task.WhenAll(deleted.Left.Select(node => NotifyAsync(deleted, node, cancellation)));
         }
     }
 
@@ -99,12 +99,12 @@ internal sealed class VolumeRemoval : IAsyncDisposable
         await _deleted.NoteUnnamedAsync(deleted.Record.VolumeId, cancellation);
     }
 
-    private async Task TellAsync(DeletedVolume deleted, string node, CancellationToken cancellation)
+    private async Task NotifyAsync(DeletedVolume deleted, string node, CancellationToken cancellation)
     {
         if (await FindAsync(node, cancellation) is not { } address) return;
         if (!await _copies.TryAsync(deleted.Record, address, cancellation)) return;
 
-        await _deleted.NoteToldAsync(deleted.Record.VolumeId, node, cancellation);
+        await _deleted.NoteNotifiedAsync(deleted.Record.VolumeId, node, cancellation);
         Log.CopyGone(_logger, node, deleted.Name);
     }
 

@@ -33,7 +33,7 @@ internal sealed partial class SmbRequest
     internal void WhenAnswered(Action then) => _answered += then;
 
     /// <summary>Runs the deferred actions, because an element is about to wait and may depend on them.</summary>
-    internal void TellAnswered() => TakeAnswered()?.Invoke();
+    internal void NotifyAnswered() => TakeAnswered()?.Invoke();
 
     /// <summary>Call when the response is queued, or there will be none. Null if no action was deferred.</summary>
     internal Action? TakeAnswered()

@@ -50,7 +50,7 @@ internal sealed partial class SmbRequest
     /// (FileStatus.Unavailable) and the share is continuous. The client then connects again, to the gateway that serves the volume by then,
     /// and its programs see a pause. After an error response they would report an error.
     /// </summary>
-    internal bool MustNotTell(NtStatus status) =>
+    internal bool MustDisconnect(NtStatus status) =>
         status == NtStatus.InsufficientServerResources && Tree is { IsContinuous: true };
 
     /// <summary>Runs a handler. True when it ended at once, with its status. Otherwise <paramref name="ended"/> is called later.</summary>

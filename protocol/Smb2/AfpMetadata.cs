@@ -41,7 +41,7 @@ public static class AfpMetadata
     public static bool IsSigned(ReadOnlySpan<byte> content) => content.StartsWith(Signature);
 
     /// <summary>True for a complete content with FinderInfo. Without it, the stream is treated as absent.</summary>
-    public static bool IsTelling(ReadOnlySpan<byte> content) =>
+    public static bool HasContent(ReadOnlySpan<byte> content) =>
         content.Length == Bytes
         && IsSigned(content)
         && content.Slice(FinderInfoOffset, FinderInfoBytes).ContainsAnyExcept((byte)0);

@@ -60,7 +60,7 @@ internal sealed class ControlTable(
         if (Find(key) is not { } current || current.Version != expectedVersion) return false;
         if (_presences.Remove(key))
         {
-            Tell();
+            Notify();
             return true;
         }
 
@@ -107,7 +107,7 @@ internal sealed class ControlTable(
     {
         var announced = new ControlValue(++_version, json);
         _presences[key] = announced;
-        Tell();
+        Notify();
         return announced;
     }
 
@@ -120,14 +120,14 @@ internal sealed class ControlTable(
         catch (ControlPlaneException failure)
         {
             _failure = failure;
-            Tell();
+            Notify();
             throw;
         }
 
-        Tell();
+        Notify();
     }
 
-    private void Tell()
+    private void Notify()
     {
         var changed = _changed;
         _changed = NewSignal();

@@ -83,7 +83,7 @@ public sealed class DeletedVolumes(IControlPlane control)
     }
 
     /// <summary>Every node may have a copy again: a gateway that did not know yet had links to them.</summary>
-    public Task TellAllAsync(Guid volume, CancellationToken cancellation) =>
+    public Task NotifyAllAsync(Guid volume, CancellationToken cancellation) =>
         ChangeAsync(volume, known => known is null ? null : known with { Left = NodesOf(known.Record) }, cancellation);
 
     /// <inheritdoc cref="DeletedVolume.ClientsId"/>
@@ -91,7 +91,7 @@ public sealed class DeletedVolumes(IControlPlane control)
         volume, known => known is null || known.ClientsId == id ? null : known with { ClientsId = id }, cancellation);
 
     /// <summary>The node has no copy any more.</summary>
-    public Task NoteToldAsync(Guid volume, string node, CancellationToken cancellation) => ChangeAsync(
+    public Task NoteNotifiedAsync(Guid volume, string node, CancellationToken cancellation) => ChangeAsync(
         volume, known => known is null ? null : known with { Left = [.. known.Left.Where(other => other != node)] }, cancellation);
 
     /// <summary>No export or share refers to it any longer.</summary>

@@ -70,5 +70,5 @@ internal static partial class Log
 
     [LoggerMessage(3123, LogLevel.Warning,
         "Node {Node} has left but could not be notified: you can delete its directory, or add the node again.")]
-    public static partial void MemberNotTold(ILogger logger, string node);
+    public static partial void MemberNotNotified(ILogger logger, string node);
 }

@@ -157,7 +157,7 @@ internal sealed class JournalFeed(OwnerContext context)
 
     private void SendAppend(MemberStream stream, EntryId previous, ReadOnlyMemory<JournalEntry> entries)
     {
-        (stream.LastAppendAt, stream.CommitTold) = (context.Now, context.CommitIndex);
+        (stream.LastAppendAt, stream.CommitSent) = (context.Now, context.CommitIndex);
         if (!entries.IsEmpty)
         {
             long bytes = 0;

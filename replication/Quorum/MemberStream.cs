@@ -54,7 +54,7 @@ internal sealed class MemberStream(int slot, VolumeMember member)
     public long LastAppendAt { get; set; } = Never;
 
     /// <summary>The commit index in the last append.</summary>
-    public ulong CommitTold { get; set; }
+    public ulong CommitSent { get; set; }
 
     /// <summary>Entries are kept back for now; see <see cref="TrailingMembers"/>.</summary>
     public bool Trails { get; set; }

@@ -74,7 +74,7 @@ internal sealed class OwnerContext
     /// </summary>
     public long HeartbeatDue(MemberStream stream)
     {
-        var hasNews = stream.Trails || stream.CommitTold < CommitIndex && stream.IsSteady;
+        var hasNews = stream.Trails || stream.CommitSent < CommitIndex && stream.IsSteady;
         return stream.LastAppendAt + (hasNews ? Options.CommitNewsNanoseconds : Options.HeartbeatNanoseconds);
     }
 

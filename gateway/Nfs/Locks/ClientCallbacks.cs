@@ -106,7 +106,7 @@ internal sealed class ClientCallbacks
                 await _owner.Calls.WaitAsync(_stop);
                 try
                 {
-                    await (work.Grant is null ? SendAsync(link, work) : TellAsync(link, work.Grant));
+                    await (work.Grant is null ? SendAsync(link, work) : NotifyAsync(link, work.Grant));
                 }
                 finally
                 {
@@ -134,7 +134,7 @@ internal sealed class ClientCallbacks
         }
     }
 
-    private async Task TellAsync(LockManagerLink link, Grant grant)
+    private async Task NotifyAsync(LockManagerLink link, Grant grant)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stop);
         patience.CancelAfter(_owner.Timings.AttemptMax);

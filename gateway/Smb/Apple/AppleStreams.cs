@@ -43,7 +43,7 @@ internal static class AppleStreams
         if (!share.IsApple) return new(true);
         if (CaseFolding.AreEqual(name.Span, ResourceName)) return new(size > 0);
         if (!CaseFolding.AreEqual(name.Span, AfpInfoName)) return new(true);
-        return size == AfpMetadata.Bytes ? IsTellingAsync(reader, stream, caller) : new(false);
+        return size == AfpMetadata.Bytes ? HasContentAsync(reader, stream, caller) : new(false);
     }
 
     private static bool IsOfApple(ReadOnlySpan<byte> name) =>
@@ -60,12 +60,12 @@ internal static class AppleStreams
         return described.Status == FileStatus.Ok ? described.Attributes.Size : null;
     }
 
-    private static async ValueTask<bool> IsTellingAsync(FileReader reader, InodeId stream, Caller caller)
+    private static async ValueTask<bool> HasContentAsync(FileReader reader, InodeId stream, Caller caller)
     {
         var content = new byte[AfpMetadata.Bytes];
         var read = await reader.ReadAsync(stream, 0, content, caller, DataAccess.CheckedAtOpen);
 
         // A stream that cannot be read now is shown. A client that opens it gets the reason.
-        return read.Status != FileStatus.Ok || AfpMetadata.IsTelling(content.AsSpan(0, read.Bytes));
+        return read.Status != FileStatus.Ok || AfpMetadata.HasContent(content.AsSpan(0, read.Bytes));
     }
 }

@@ -32,11 +32,11 @@ internal static class CreateAnswer
         };
     }
 
-    /// <summary>The same for an open that its client has just reconnected: <see cref="SmbOpen.TakenUp"/>.</summary>
-    public static CreateResponse OfTakenUp(CreateCall call, SmbOpen open, Open file, in InodeAttributes attributes)
+    /// <summary>The same for an open that its client has just reconnected: <see cref="SmbOpen.LeaseAtReconnect"/>.</summary>
+    public static CreateResponse OfReconnected(CreateCall call, SmbOpen open, Open file, in InodeAttributes attributes)
     {
         var answer = Of(call, open, file, attributes, file.Access);
-        return file.Caching.Lease is { } lease ? answer with { Lease = Show(lease, open.TakenUp) } : answer;
+        return file.Caching.Lease is { } lease ? answer with { Lease = Show(lease, open.LeaseAtReconnect) } : answer;
     }
 
     public static void Write(CreateCall call, SmbOpen open, CreateResponse response)

@@ -9,7 +9,7 @@ namespace Gateway.Smb.Commands;
 /// <summary>Translates a failure to open a file into a CREATE response.</summary>
 internal static class CreateFailure
 {
-    public static async ValueTask<NtStatus> TellAsync(CreateCall call, OpenResult result)
+    public static async ValueTask<NtStatus> RespondAsync(CreateCall call, OpenResult result)
     {
         switch (result.Status)
         {

@@ -32,7 +32,7 @@ internal static class CreateFile
         if (result.Open is not { } file)
         {
             await open.CloseAsync();
-            return wait.IsRefused ? wait.StatusOf(result.Status) : await CreateFailure.TellAsync(call, result);
+            return wait.IsRefused ? wait.StatusOf(result.Status) : await CreateFailure.RespondAsync(call, result);
         }
 
         if (await CreateAppleStream.IsUnsaidAsync(call, result))

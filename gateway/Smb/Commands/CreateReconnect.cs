@@ -29,7 +29,7 @@ internal static class CreateReconnect
         var status = await opens.ReattachAsync(open, call.Request.Tree);
         if (status != NtStatus.Success)
             return status;
-        var answer = CreateAnswer.OfTakenUp(call, open, file, attributes.Attributes);
+        var answer = CreateAnswer.OfReconnected(call, open, file, attributes.Attributes);
         CreateAnswer.Write(call, open, answer with { Action = CreateAction.Opened });
         call.Request.WhenAnswered(open.ReleaseBreaks);
         return NtStatus.Success;

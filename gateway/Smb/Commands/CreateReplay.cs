@@ -69,7 +69,7 @@ internal static class CreateReplay
         }
 
         var answer = isAway
-            ? CreateAnswer.OfTakenUp(call, open, file, attributes.Attributes)
+            ? CreateAnswer.OfReconnected(call, open, file, attributes.Attributes)
             : CreateAnswer.Of(call, open, file, attributes.Attributes, file.Access);
         // As on Windows, the response has the oplock that this request asked for, although the open is unchanged.
         if (!isLease)

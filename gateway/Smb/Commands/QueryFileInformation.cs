@@ -120,14 +120,14 @@ internal static class QueryFileInformation
     /// <summary>A link that is pending deletion is not counted (MS-FSA 2.1.5.11.27).</summary>
     private static FileStandardInformation Standard(SmbOpen open, in InodeAttributes attributes)
     {
-        var isDoomed = open.File!.Deletion.IsPending;
+        var isDeletePending = open.File!.Deletion.IsPending;
         var links = attributes.ShownLinks();
         return new FileStandardInformation
         {
             AllocationSize = attributes.AllocationSize(),
             EndOfFile = attributes.EndOfFile(),
-            NumberOfLinks = isDoomed && links > 0 ? links - 1 : links,
-            DeletePending = isDoomed,
+            NumberOfLinks = isDeletePending && links > 0 ? links - 1 : links,
+            DeletePending = isDeletePending,
             Directory = open.File.IsDirectory,
         };
     }

@@ -21,7 +21,7 @@ internal sealed partial class RequestFlow
         if (request.IsPending) return true;
 
         var isPending = TryAnswerPending(request);
-        request.TellAnswered();
+        request.NotifyAnswered();
         return isPending;
     }
 

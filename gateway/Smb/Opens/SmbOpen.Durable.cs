@@ -23,7 +23,7 @@ internal sealed partial class SmbOpen
     /// The lease of a persistent open at the moment of reconnection. Later breaks are sent after the response, because clients do not
     /// understand a response that already reflects them.
     /// </summary>
-    public LeaseView? TakenUp { get; private set; }
+    public LeaseView? LeaseAtReconnect { get; private set; }
 
     /// <summary>It is a row of the volume.</summary>
     public bool IsPersistent => Durable is { IsPersistent: true };
@@ -92,7 +92,7 @@ internal sealed partial class SmbOpen
             _breaks.Hold();
             if (File!.Persistence!.TryResume(this, tree.Token, out var lease))
             {
-                TakenUp = lease;
+                LeaseAtReconnect = lease;
                 return true;
             }
 

@@ -258,7 +258,7 @@ internal sealed class MembershipChange
         {
             if (Peers.Find(left.NodeId) is not { } peer) continue;
             await _work.ForgetAsync(peer);
-            await _retirement.TellAsync(after, left, peer, cancellation);
+            await _retirement.NotifyAsync(after, left, peer, cancellation);
             await Peers.RemoveAsync(peer);
         }
     }

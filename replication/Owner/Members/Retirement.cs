@@ -17,7 +17,7 @@ internal sealed class Retirement(TimeProvider time, ILogger logger)
     /// <param name="record">The control record without the node.</param>
     /// <param name="left">The copy that has left.</param>
     /// <param name="peer">The node of this copy.</param>
-    public async Task TellAsync(
+    public async Task NotifyAsync(
         VolumeRecord record, VolumeMember left, NodePeer peer, CancellationToken cancellation)
     {
         for (var attempt = 0; attempt < AttemptsMax && peer.JournalUp; attempt++)
@@ -37,7 +37,7 @@ internal sealed class Retirement(TimeProvider time, ILogger logger)
             await Task.Delay(RetryPause, time, cancellation);
         }
 
-        Log.MemberNotTold(logger, left.NodeId);
+        Log.MemberNotNotified(logger, left.NodeId);
     }
 
     private async Task<NodeReply?> AskAsync(NodePeer peer, RetireRequest request, CancellationToken cancellation)

@@ -135,7 +135,7 @@ public sealed class GatewayVolumesTests
         await _volumes.CreateAsync("more", null, default);
         var deleted = new DeletedVolumes(_control.Control);
         var id = (await deleted.DeleteAsync("more", default))!.Value;
-        foreach (var node in Nodes) await deleted.NoteToldAsync(id, node.Node, default);
+        foreach (var node in Nodes) await deleted.NoteNotifiedAsync(id, node.Node, default);
         var rows = Directory.CreateDirectory(Path.Combine(_control.Path, "gateway", "rows", $"{id}")).FullName;
         _volumes.Start();
         await Eventually.HoldsAsync(() => _volumes.Find("files") is not null);

@@ -25,7 +25,7 @@ public sealed class MemoryBoundsTests
     }
 
     [Test]
-    public void The_documentation_tells_each_of_them()
+    public void The_documentation_lists_each_of_them()
     {
         var expected = Bounds.Append(("sum", Bounds.Sum(bound => bound.BytesMax))).Select(Row);
         Assert.That(DocumentedRows(), Is.EqualTo(expected));
@@ -34,7 +34,7 @@ public sealed class MemoryBoundsTests
     [Test]
     public void The_durable_Samba_of_the_benchmark_may_lag_as_far_as_a_node()
     {
-        var lagBytes = Bounds.Single(bound => bound.Holder == "slices on their way to nodes").BytesMax;
+        var lagBytes = Bounds.Single(bound => bound.Holder == "slices in transit to nodes").BytesMax;
 
         Assert.That(File.ReadAllText(Path.Join(Root(), "tests", "Bench", "smb.sh")), Does.Contain($" behind_max={lagBytes >> 20} "));
     }
@@ -69,8 +69,8 @@ public sealed class MemoryBoundsTests
             ("replies being served", TransferMemory.ReplyBytesMin),
             ("their buffers kept for reuse", TransferBuffers.RetainedBytesMax),
             ("requests of SMB that wait for a lock, a lease or a change", new SmbLimits().PendingBytesMax),
-            ("slices read last", volume.SliceCacheBytes()),
-            ("slices on their way to nodes", volume.StragglerBytesMax),
+            ("read cache of slices", volume.SliceCacheBytes()),
+            ("slices in transit to nodes", volume.StragglerBytesMax),
             ("their buffers kept for reuse", PayloadBuffers.RetainedBytesMax),
             ("recent journal entries", owner.RingBytesMax),
             ("committed entries not applied yet", volume.Store.ReplayBytesMax),

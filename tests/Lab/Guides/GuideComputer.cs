@@ -47,7 +47,7 @@ internal sealed class GuideComputer(string work)
 
     private async Task<string> SaveAsync(string content)
     {
-        var path = Path.Combine(work, "text." + Guid.NewGuid().ToString("N"));
+        var path = Path.Combine(work, "text." + Path.GetRandomFileName());
         await File.WriteAllTextAsync(path, content);
         return path;
     }

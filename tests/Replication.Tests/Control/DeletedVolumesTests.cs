@@ -40,7 +40,7 @@ public sealed class DeletedVolumesTests
         Assert.That(known.Left, Is.EqualTo(new[] { "n1", "n2" }));
         await FinishAsync(id);
         Assert.That((await _deleted.ListAsync(default)).Single().IsFinished);
-        await _deleted.TellAllAsync(id, default);
+        await _deleted.NotifyAllAsync(id, default);
         Assert.That((await _deleted.ListAsync(default)).Single().Left, Is.EqualTo(new[] { "n1", "n2" }));
     }
 
@@ -84,7 +84,7 @@ public sealed class DeletedVolumesTests
     private async Task FinishAsync(Guid id)
     {
         await _deleted.NoteUnnamedAsync(id, default);
-        foreach (var node in new[] { "n1", "n2" }) await _deleted.NoteToldAsync(id, node, default);
+        foreach (var node in new[] { "n1", "n2" }) await _deleted.NoteNotifiedAsync(id, node, default);
     }
 
     private async Task<Guid> MakeAsync(string name, byte number)
