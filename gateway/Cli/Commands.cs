@@ -29,6 +29,7 @@ internal static class Commands
             sharing.Share(), sharing.Export(), new QuotaCommands(verbs).Quota(), new FileCommands(verbs).File(),
             new HistoryCommands(verbs).History(), new SnapshotCommands(verbs).Snapshot(), new DeletedCommand(verbs).Deleted(),
             new RestoreCommand(verbs).Restore(),
+            new ExtractCommand(common).Extract(),
         };
     }
 }

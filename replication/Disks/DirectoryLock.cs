@@ -9,6 +9,8 @@ namespace Gateway.Replication.Disks;
 /// </summary>
 public sealed class DirectoryLock : IDisposable
 {
+    internal const string FileName = "lock";
+
     private readonly SafeFileHandle _file;
 
     private DirectoryLock(SafeFileHandle file) => _file = file;
@@ -17,9 +19,18 @@ public sealed class DirectoryLock : IDisposable
     /// <exception cref="DiskException">The lock file cannot be opened or locked for another reason.</exception>
     public static DirectoryLock? TryTake(string directory)
     {
-        var path = Path.Join(directory, "lock");
-        var file = OpenOrCreate(path);
-        if (Libc.FLock(file, Libc.LockExclusive | Libc.LockNonBlocking) == 0) return new DirectoryLock(file);
+        var path = Path.Join(directory, FileName);
+        return TryLock(OpenOrCreate(path), path, Libc.LockExclusive);
+    }
+
+    /// <summary>Shares the lock with other readers, through a lock file that exists. Null when a writer has the lock.</summary>
+    /// <exception cref="DiskException">The lock file cannot be opened or locked for another reason.</exception>
+    internal static DirectoryLock? TryShare(string path) =>
+        TryLock(LinuxDisk.OpenHandle(path, Libc.ReadOnly | Libc.CloseOnExec), path, Libc.LockShared);
+
+    private static DirectoryLock? TryLock(SafeFileHandle file, string path, int kind)
+    {
+        if (Libc.FLock(file, kind | Libc.LockNonBlocking) == 0) return new DirectoryLock(file);
 
         var refused = Marshal.GetLastPInvokeError() == Libc.WouldBlock;
         var failure = refused ? null : LinuxDisk.Failure("flock", path);

@@ -26,6 +26,7 @@ internal static unsafe partial class Libc
     /// <summary>RWF_NOWAIT: what is not in the page cache is left out.</summary>
     public const int NoWait = 8;
 
+    public const int LockShared = 1;
     public const int LockExclusive = 2;
     public const int LockNone = 8;
     public const int LockNonBlocking = 4;

@@ -164,7 +164,7 @@ public sealed partial class JournalLog : IJournalLog
         _supply.Dispose();
     }
 
-    private static JournalEntry ToEntry(byte[] bytes)
+    internal static JournalEntry ToEntry(byte[] bytes)
     {
         _ = EntryHeader.TryRead(bytes, out var header);
         return new JournalEntry
@@ -178,6 +178,11 @@ public sealed partial class JournalLog : IJournalLog
         };
     }
 
+    internal static bool IsIntact(ulong index, EntrySlot slot, ReadOnlySpan<byte> bytes) =>
+        EntryHeader.TryRead(bytes, out var header)
+        && header.Index == index && header.Chain == slot.Chain && header.PayloadBytes == slot.PayloadBytes
+        && Crc32C.Compute(bytes[EntryHeader.Bytes..]) == header.PayloadCrc32C;
+
     private bool ReadSlot(ulong index, EntrySlot slot, Span<byte> bytes, bool fromMedium)
     {
         if (_writer.IsBuffered(slot))
@@ -189,9 +194,7 @@ public sealed partial class JournalLog : IJournalLog
             if (ReadFile(slot, bytes, fromMedium) != bytes.Length) return false;
         }
 
-        return EntryHeader.TryRead(bytes, out var header)
-            && header.Index == index && header.Chain == slot.Chain && header.PayloadBytes == slot.PayloadBytes
-            && Crc32C.Compute(bytes[EntryHeader.Bytes..]) == header.PayloadCrc32C;
+        return IsIntact(index, slot, bytes);
     }
 
     private int ReadFile(EntrySlot slot, Span<byte> bytes, bool fromMedium)

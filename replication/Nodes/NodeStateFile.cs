@@ -16,7 +16,7 @@ public sealed class NodeStateFile : INodeStateStore, IDisposable
     public const string FileName = "superblock";
 
     private const string PartialName = "superblock.new";
-    private const int CopyOffset = 4096;
+    internal const int CopyOffset = 4096;
 
     private readonly IDiskFile _file;
     private readonly NodeDirectoryIdentity _identity;

@@ -42,7 +42,7 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
     /// <summary>Volumes of one node: each has threads and files of its own.</summary>
     public const int VolumesMax = 64;
 
-    private const string VolumesDirectory = "volumes";
+    internal const string VolumesDirectory = "volumes";
 
     private readonly NodeVolumesOptions _options;
     private readonly TimeProvider _time;

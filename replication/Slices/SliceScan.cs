@@ -123,7 +123,7 @@ internal sealed class SliceScan(SliceSegment segment, bool readsAll = false)
         Slices.Add((id, new SlicePlace(segment.Sequence, offset, length, isDamaged ? SliceState.Damaged : SliceState.Live)));
 
     /// <summary>Each record shows where the next one begins. Behind the last, every intact header on the grid is looked for.</summary>
-    private List<SliceRecord> FindRecords()
+    public List<SliceRecord> FindRecords()
     {
         var found = new List<SliceRecord>();
         var readBytes = SliceRecord.HeaderBytes;

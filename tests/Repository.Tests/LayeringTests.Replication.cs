@@ -5,6 +5,7 @@ public sealed partial class LayeringTests
     private static readonly FolderOrder ReplicationOrder = new(
         "replication", "Gateway.Replication",
         "Timers", FolderOrder.Root, "Checksums", "Disks", "Slices", "Rows", "Journal", "Quorum", "Wire", "Links", "Nodes", "Store", "Control",
+        "Offline",
         "Owner", "Standby");
 
     /// <summary>The files in <c>Owner</c> itself have no place in it: they are both the options of these parts and their composition.</summary>

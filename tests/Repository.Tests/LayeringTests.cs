@@ -10,6 +10,7 @@ public sealed partial class LayeringTests
     private static readonly string[] GatewayFolders =
     [
         "FileSystem", "Sockets", "Users", "Audit", "Telemetry", "Nfs", "Smb", "Addresses", "Settings", "Cluster", "Drills", "Admin", "Alerts",
+        "Extraction",
         "Hosting", "Operations", "Api", "Processes", "Cli",
     ];
 

@@ -1,0 +1,98 @@
+using System.Buffers;
+using Gateway.Replication.Disks;
+using Gateway.Replication.Slices;
+using Gateway.Replication.Store;
+using Gateway.Replication.Wire;
+
+namespace Gateway.Replication.Offline;
+
+/// <summary>The slices in the segment files of a stopped node. Every call completes on the caller's thread.</summary>
+/// <remarks>
+/// Discards are ignored. Rows of an earlier time may still refer to a discarded slice, and its checksums show whether the bytes are left.
+/// </remarks>
+internal sealed class OfflineSlices : ISliceStorage
+{
+    private readonly SliceCatalog _catalog = new();
+    private readonly SliceReader _reader;
+
+    /// <param name="warnings">Receives a line for each segment that cannot be read.</param>
+    public OfflineSlices(IDisk disk, List<string> warnings, CancellationToken cancellation)
+    {
+        _reader = new SliceReader(_catalog);
+        foreach (var name in disk.List())
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if (!SliceFormat.TryParseName(name, out var sequence)) continue;
+
+            try
+            {
+                Load(sequence, disk.Open(name));
+            }
+            catch (DiskException error)
+            {
+                warnings.Add($"{name} is skipped: {error.Message}");
+            }
+        }
+    }
+
+    public bool IsEmpty => _catalog.Totals.Count == 0;
+
+    public StoreSpace Space => default;
+
+    public bool HasEnoughNodes => false;
+
+    /// <summary>Reads any range of a slice, and checks every block that the range touches.</summary>
+    public bool TryRead(SliceRef slice, int offset, Span<byte> destination)
+    {
+        const int block = SliceLimits.BlockBytes;
+        var from = offset / block * block;
+        var length = Math.Min(slice.Length, (offset + destination.Length + block - 1) / block * block) - from;
+        if (length == destination.Length) return _reader.Read(slice, from, destination, []) == SliceOutcome.Ok;
+
+        var blocks = ArrayPool<byte>.Shared.Rent(length);
+        var isRead = _reader.Read(slice, from, blocks.AsSpan(0, length), []) == SliceOutcome.Ok;
+        if (isRead) blocks.AsSpan(offset - from, destination.Length).CopyTo(destination);
+        ArrayPool<byte>.Shared.Return(blocks);
+        return isRead;
+    }
+
+    public ValueTask<StoreOutcome> ReadSliceAsync(SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation)
+    {
+        cancellation.ThrowIfCancellationRequested();
+        return new(TryRead(slice, offset, destination.Span) ? StoreOutcome.Ok : StoreOutcome.Damaged);
+    }
+
+    public ValueTask<SliceWriteResult> WriteSliceAsync(ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation) =>
+        throw new NotSupportedException();
+
+    public ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(ReadOnlyMemory<byte> data, CancellationToken cancellation) =>
+        throw new NotSupportedException();
+
+    public ValueTask<StoreOutcome> VerifySliceAsync(SliceRef slice, CancellationToken cancellation) => throw new NotSupportedException();
+
+    public void Discard(ReadOnlySpan<SliceId> slices) => throw new NotSupportedException();
+
+    private void Load(uint sequence, IDiskFile file)
+    {
+        var segment = new SliceSegment(sequence, file, file.Length);
+        var scan = new SliceScan(segment);
+        scan.Run();
+        _catalog.Add(segment);
+        foreach (var (id, place) in scan.Slices) _catalog.Load(id, place);
+        if (scan.IsTorn) LoadTorn(segment);
+    }
+
+    // Damage in the last flush looks like a torn write. A node drops it and is healed; here the intact blocks may be the only copy.
+    private void LoadTorn(SliceSegment segment)
+    {
+        var end = segment.End;
+        foreach (var record in new SliceScan(segment).FindRecords())
+        {
+            if (record.Offset < end) continue;
+
+            end = record.End;
+            if (record.Kind == SliceRecordKind.Slice && _catalog.Find(record.Slice.Id).State == SliceState.None)
+                _catalog.Load(record.Slice.Id, new SlicePlace(segment.Sequence, record.Offset, record.Slice.Length, SliceState.Live));
+        }
+    }
+}
