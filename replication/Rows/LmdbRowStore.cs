@@ -175,6 +175,9 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     public void DropRuns() => _mover.Clear();
 
+    /// <summary>The rows will be deleted, so <see cref="Dispose"/> does not sync them. They cannot be changed afterwards.</summary>
+    public void Abandon() => _broken = true;
+
     /// <summary>Waits for open snapshots, syncs and closes. What was staged and not published is lost.</summary>
     public void Dispose()
     {
