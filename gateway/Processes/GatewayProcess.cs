@@ -46,7 +46,8 @@ internal sealed class GatewayProcess
     {
         using var log = ProcessLog.Open(options.Process);
         using var host = new ProcessHost(LogCategory, log.Factory, options.Process.Time);
-        var secret = ClusterSecret.FromKey(SharedSecret.LoadOrCreate(options.Process.SecretFile));
+        var secret = ClusterSecret.FromKey(
+            LostSecret.LoadUnlessLost(options.Process.SecretFile, LostSecret.FindGatewayData(options.Process.DataDirectory)));
         var tls = options.Certificates is { } files
             ? host.Add("link certificate", () => LinkCredentials.Open(
                 files, LinkRole.Gateway, options.Id, secret.Cluster, BootTimeProvider.Instance, log.Factory))

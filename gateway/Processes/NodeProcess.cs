@@ -24,7 +24,7 @@ internal static class NodeProcess
             ? host.Add("link certificate", () => LinkCredentials.Open(files, LinkRole.Node, id, null, time, loggers))
             : null;
         var trust = host.Add("link trust", () => tls is null
-            ? new LinkTrust(ClusterSecret.FromKey(SharedSecret.LoadOrCreate(options.Process.SecretFile)))
+            ? new LinkTrust(ClusterSecret.FromKey(LostSecret.LoadUnlessLost(options.Process.SecretFile, LostSecret.FindNodeData(data))))
             : new LinkTrust(tls.Value));
         var node = host.Add("node", () => new NodeHost(id, data, trust.Value, isPrivate: false, time, loggers))
             .FailsBy(node => node.Failed, Log.NodeFailed);

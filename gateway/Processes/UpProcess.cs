@@ -24,7 +24,8 @@ internal static class UpProcess
         using var log = ProcessLog.Open(options.Process);
         var (time, loggers) = (options.Process.Time, log.Factory);
         using var host = new ProcessHost(GatewayProcess.LogCategory, loggers, time);
-        var secret = ClusterSecret.FromKey(SharedSecret.LoadOrCreate(options.Process.SecretFile));
+        var secret = ClusterSecret.FromKey(
+            LostSecret.LoadUnlessLost(options.Process.SecretFile, LostSecret.FindUpData(options.Process.DataDirectory)));
         var trust = host.Add("link trust", () => new LinkTrust(secret));
         var nodes = Enumerable.Range(1, nodeCount).Select(number => "node" + number.ToString(CultureInfo.InvariantCulture))
             .Select(id => (Id: id, Part: host.Add(id, () => new NodeHost(

@@ -53,8 +53,13 @@ internal sealed record GatewayPlace(string Data, int HttpPort, ClusterSecret Sec
         var ownFile = CommonSettings.OwnSecretFile(data);
         if (!common.SecretFile.IsSet(parse, sources) && File.Exists(ownFile)) file = ownFile;
 
-        return File.Exists(file)
-            ? file
-            : throw new StartException($"no secret found at {file}: start the gateway first, or specify --data or --secret-file");
+        if (File.Exists(file)) return file;
+
+        // Starting the gateway would not help then.
+        var loss = LostSecret.Describe(
+            common.SecretFile.IsSet(parse, sources) ? file : ownFile, LostSecret.FindOwnNodes(data).FirstOrDefault());
+        throw new StartException(loss is null
+            ? $"no secret found at {file}: start the gateway first, or specify --data or --secret-file"
+            : $"{loss}: {LostSecret.Advice}");
     }
 }

@@ -7,10 +7,9 @@ using Gateway.Settings;
 namespace Gateway.Cli.Checks;
 
 /// <summary>The command <c>check</c>. It takes the options of <c>up</c>, and always checks this machine.</summary>
-internal sealed class CheckCommand(Verbs verbs, GatewaySettings settings, Func<ParseResult, SettingSources> sources)
+internal sealed class CheckCommand(
+    Verbs verbs, CommonSettings common, GatewaySettings settings, Func<ParseResult, SettingSources> sources)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-
     public Command Check()
     {
         var command = new Command("check", "Check this machine for problems, before or after starting a gateway") { verbs.Json };
@@ -21,25 +20,12 @@ internal sealed class CheckCommand(Verbs verbs, GatewaySettings settings, Func<P
 
     private static object?[] Row(Finding one) => [one.Verdict, one.Topic, one.Help is null ? one.Text : $"{one.Text}  -> {one.Help}"];
 
-    // Detects any gateway on the port, whatever its secret and version.
-    private static async Task<bool> RunsAsync(int port, CancellationToken stop)
-    {
-        try
-        {
-            await UnversionedClient.GetStatusAsync(port, stop).WaitAsync(Patience, stop);
-            return true;
-        }
-        catch (Exception error) when (Failure.IsOfCall(error) || error is SettingException or TimeoutException)
-        {
-            return error.Message.StartsWith(Hosting.AnswersFromStart.NotStarted, StringComparison.Ordinal);
-        }
-    }
-
     private async Task<int> RunAsync(ParseResult parse, CancellationToken stop)
     {
         var options = settings.ReadForUp(parse, sources(parse));
         List<Finding> findings = [.. MachineChecks.Run(options), PortChecks.CheckPortmap(options)];
-        findings.AddRange(await RunsAsync(options.HttpPort, stop) ? await AskAsync(parse, stop) : PortChecks.Run(options));
+        findings.AddRange(SecretCheck.Run(options.Process, common.SecretFile.IsSet(parse, sources(parse))));
+        findings.AddRange(await RunningGateway.IsAtAsync(options.HttpPort, stop) ? await AskAsync(parse, stop) : PortChecks.Run(options));
 
         using var run = new Invocation(verbs, parse, stop);
         run.Print(findings, "verdict,topic,finding", findings.Select(Row));

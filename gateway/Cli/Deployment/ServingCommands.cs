@@ -53,7 +53,7 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
         return command;
     }
 
-    public Command Check(Verbs verbs) => new CheckCommand(verbs, _gateway, Sources).Check();
+    public Command Check(Verbs verbs) => new CheckCommand(verbs, common, _gateway, Sources).Check();
 
     private StartingCommand GatewayCommand(string name, string description)
     {

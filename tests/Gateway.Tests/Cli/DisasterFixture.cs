@@ -1,0 +1,144 @@
+using System.Net;
+using System.Net.Sockets;
+using Gateway.Cli;
+using Gateway.EtcdServer;
+using Gateway.NfsClient;
+using Gateway.Processes;
+using Gateway.Protocol.Nfs3;
+using Gateway.Settings;
+using Gateway.Tests.Hosting;
+using Gateway.Tests.Nfs.Rpc;
+
+namespace Gateway.Tests.Cli;
+
+/// <summary>Runs servers and commands in this process, and a client that writes files before a disaster and compares them after it.</summary>
+[NonParallelizable]
+public abstract class DisasterFixture
+{
+    /// <summary>One file is stored in rows, the others in slices.</summary>
+    private static readonly int[] Sizes = [100, 200_000, 500_000];
+
+    private readonly TextWriter _out = Console.Out;
+    private readonly TextWriter _error = Console.Error;
+    private uint _firstXid;
+
+    protected string Data { get; private set; } = "";
+
+    protected int NfsPort { get; private set; }
+
+    protected int HttpPort { get; private set; }
+
+    protected string SecretFile => Path.Combine(Data, "secret");
+
+    private protected GatewayOptions Options => LocalGateway.Options(Data) with
+    {
+        Process = LocalGateway.Options(Data).Process with { SecretFile = SecretFile },
+        NfsPort = NfsPort,
+        HttpPort = HttpPort,
+    };
+
+    [SetUp]
+    public void Create() =>
+        (Data, NfsPort, HttpPort) = (Directory.CreateTempSubdirectory("nasgate-disaster").FullName, FreePort.Find(), FreePort.Find());
+
+    [TearDown]
+    public void Remove() => Directory.Delete(Data, recursive: true);
+
+    protected Server Up() => new(stop => UpProcess.RunAsync(Options, nodeCount: 3, witness: false, stop));
+
+    protected void Lose(string path) => Directory.Delete(Path.Combine(Data, path), recursive: true);
+
+    /// <summary>Runs a command with <c>--data</c>, and returns all that it prints.</summary>
+    protected async Task<string> RunAsync(int exitCode, string command)
+    {
+        using var printed = new StringWriter();
+        var both = TextWriter.Synchronized(printed);
+        Console.SetOut(both);
+        Console.SetError(both);
+        try
+        {
+            Assert.That(await CommandLine.RunAsync([.. command.Split(' '), "--data", Data], _ => null), Is.EqualTo(exitCode), printed.ToString);
+            return printed.ToString();
+        }
+        finally
+        {
+            Console.SetOut(_out);
+            Console.SetError(_error);
+        }
+    }
+
+    protected Task<string> CallAsync(string command) => RunAsync(ExitCode.Success, $"{command} --http-port {HttpPort}");
+
+    protected async Task WriteFilesAsync(string volume = "files")
+    {
+        using var share = await MountAsync(volume);
+        foreach (var size in Sizes)
+        {
+            var file = share.Create(share.Root, $"f{size}").Handle!.Value;
+            Assert.That(share.Write(file, 0, Content(volume, size), Nfs3Stability.FileSync).Status, Is.EqualTo(Nfs3Status.Ok));
+        }
+    }
+
+    protected async Task CompareFilesAsync(string volume = "files")
+    {
+        using var share = await MountAsync(volume);
+        foreach (var size in Sizes)
+        {
+            var read = share.Read(share.Lookup(share.Root, $"f{size}").Handle, 0, 1 << 20);
+            Assert.That(read.Content.ToArray().SequenceEqual(Content(volume, size)), Is.True, $"f{size} of {volume}: {read.Status}");
+        }
+    }
+
+    /// <summary>Waits for the server. Returns why it refuses the mount, or null if it does not.</summary>
+    protected async Task<string?> FindRefusalAsync(string volume)
+    {
+        string? refusal = null;
+        await Eventually.HoldsAsync(() =>
+        {
+            using var share = TryMount(volume, out refusal);
+            return share is not null || refusal?.StartsWith("MOUNT of", StringComparison.Ordinal) == true;
+        });
+        return refusal;
+    }
+
+    private static byte[] Content(string volume, int size) => [.. Enumerable.Range(0, size).Select(at => (byte)((at + volume[0]) % 251))];
+
+    private async Task<NfsShare> MountAsync(string volume)
+    {
+        NfsShare? share = null;
+        await Eventually.HoldsAsync(() => (share = TryMount(volume, out _)) is not null);
+        return share!;
+    }
+
+    private NfsShare? TryMount(string volume, out string? refusal)
+    {
+        refusal = null;
+        try
+        {
+            return NfsShare.Mount(new IPEndPoint(IPAddress.Loopback, NfsPort), NfsPort, $"/{volume}", _firstXid += 1000);
+        }
+        catch (Exception error) when (error is IOException or SocketException)
+        {
+            refusal = error.Message;
+            return null;
+        }
+    }
+
+    /// <summary>Runs until it is disposed.</summary>
+    protected sealed class Server : IAsyncDisposable
+    {
+        private readonly CancellationTokenSource _stop = new();
+        private readonly Task<int> _running;
+
+        public Server(Func<CancellationToken, Task<int>> run) => _running = run(_stop.Token);
+
+        public async ValueTask DisposeAsync()
+        {
+            if (_stop.IsCancellationRequested) return;
+
+            await _stop.CancelAsync();
+            await _running;
+            _stop.Dispose();
+        }
+    }
+}
