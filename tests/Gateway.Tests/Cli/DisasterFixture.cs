@@ -46,8 +46,6 @@ public abstract class DisasterFixture
 
     protected Server Up() => new(stop => UpProcess.RunAsync(Options, nodeCount: 3, witness: false, stop));
 
-    protected void Lose(string path) => Directory.Delete(Path.Combine(Data, path), recursive: true);
-
     /// <summary>Runs a command with <c>--data</c>, and returns all that it prints.</summary>
     protected async Task<string> RunAsync(int exitCode, string command)
     {
@@ -66,8 +64,6 @@ public abstract class DisasterFixture
             Console.SetError(_error);
         }
     }
-
-    protected Task<string> CallAsync(string command) => RunAsync(ExitCode.Success, $"{command} --http-port {HttpPort}");
 
     protected async Task WriteFilesAsync(string volume = "files")
     {
@@ -89,37 +85,24 @@ public abstract class DisasterFixture
         }
     }
 
-    /// <summary>Waits for the server. Returns why it refuses the mount, or null if it does not.</summary>
-    protected async Task<string?> FindRefusalAsync(string volume)
-    {
-        string? refusal = null;
-        await Eventually.HoldsAsync(() =>
-        {
-            using var share = TryMount(volume, out refusal);
-            return share is not null || refusal?.StartsWith("MOUNT of", StringComparison.Ordinal) == true;
-        });
-        return refusal;
-    }
-
     private static byte[] Content(string volume, int size) => [.. Enumerable.Range(0, size).Select(at => (byte)((at + volume[0]) % 251))];
 
     private async Task<NfsShare> MountAsync(string volume)
     {
         NfsShare? share = null;
-        await Eventually.HoldsAsync(() => (share = TryMount(volume, out _)) is not null);
+        await Eventually.HoldsAsync(() => (share = TryMount(volume)) is not null);
         return share!;
     }
 
-    private NfsShare? TryMount(string volume, out string? refusal)
+    private NfsShare? TryMount(string volume)
     {
-        refusal = null;
         try
         {
             return NfsShare.Mount(new IPEndPoint(IPAddress.Loopback, NfsPort), NfsPort, $"/{volume}", _firstXid += 1000);
         }
         catch (Exception error) when (error is IOException or SocketException)
         {
-            refusal = error.Message;
+            // The server is still starting.
             return null;
         }
     }
