@@ -10,7 +10,7 @@ internal sealed partial class SmbServer
     /// <summary>True if the logon is still valid: the user has not been disabled or removed, and the password is unchanged.</summary>
     public bool IsCurrent(AuthenticatedUser user) => Authenticator.IsCurrent(user);
 
-    /// <summary>Ends the sessions of a user whose logon is no longer valid. When it returns, they accept no more requests.</summary>
+    /// <summary>Ends the sessions of a user whose logon is no longer valid. When it returns, they refuse new requests.</summary>
     public void EndSessionsOf(UserRecord user)
     {
         var revoked = AuthenticatedUser.Of(user);

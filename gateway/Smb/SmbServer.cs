@@ -106,7 +106,7 @@ internal sealed partial class SmbServer(
         Sids, user.IsAnonymous);
 
     /// <summary>
-    /// Ends a session, once: no more requests are admitted, its trees are disconnected, and its opens are closed or kept for a reconnect
+    /// Ends a session, once: new requests are refused, its trees are disconnected, and its opens are closed or kept for a reconnect
     /// (MS-SMB2 3.3.5.6, 3.3.7.1).
     /// </summary>
     public async ValueTask EndSessionAsync(SmbSession session, bool keepsDurable)

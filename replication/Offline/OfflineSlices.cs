@@ -9,6 +9,7 @@ namespace Gateway.Replication.Offline;
 /// <summary>The slices in the segment files of a stopped node. Every call completes on the caller's thread.</summary>
 /// <remarks>
 /// Discards are ignored. Rows of an earlier time may still refer to a discarded slice, and its checksums show whether the bytes are left.
+/// The checkpoint reader needs this interface only to read. The members that serve a running volume are not supported.
 /// </remarks>
 internal sealed class OfflineSlices : ISliceStorage
 {

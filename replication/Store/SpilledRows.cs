@@ -6,7 +6,7 @@ using Gateway.Replication.Slices;
 namespace Gateway.Replication.Store;
 
 /// <summary>
-/// The rows of a spilled slice: its bytes in parts, which are thereby stored in the journal until enough data nodes have it (ADR 18).
+/// The rows that hold the bytes of a spilled slice. They keep it in the journal until enough data nodes have it (ADR 18).
 /// <code>
 /// 00 'p' epoch (8) sequence (8) part (1)   length (4) | crc (4) | CRC-32C of the part (4) | bytes of the part
 /// </code>

@@ -13,7 +13,7 @@ namespace Gateway.Nfs.Rpc;
 /// </remarks>
 internal sealed class RpcClient : IDisposable
 {
-    /// <summary>The longest accepted reply. Our calls need no more.</summary>
+    /// <summary>The longest accepted reply. Replies to our calls are shorter.</summary>
     private const int ReplyBytesMax = 64 << 10;
 
     private const int ReservedPortMax = 1023;

@@ -5,7 +5,7 @@ namespace Gateway.Smb.Connections;
 /// <summary>The message ids that a client may use next, and its credits: CommandSequenceWindow of MS-SMB2 3.3.1.1 and 3.3.1.2.</summary>
 /// <remarks>
 /// A credit is the right to use one more id. The window starts at the lowest unused id, and never extends further than
-/// <see cref="SmbLimits.CreditsMax"/> from there, so a client that skips an id gets no more until it uses it. Threading: any.
+/// <see cref="SmbLimits.CreditsMax"/> from there, so a client that skips an id gets no new credits until it uses it. Threading: any.
 /// </remarks>
 internal sealed class MessageWindow
 {
