@@ -8,6 +8,7 @@ import {
   LogOut,
   Menu,
   Monitor,
+  Network,
   ScrollText,
   Server,
   Share2,
@@ -20,6 +21,7 @@ import { Audit } from "./pages/Audit";
 import { Clients } from "./pages/Clients";
 import { Events } from "./pages/Events";
 import { Files } from "./pages/Files";
+import { Machines } from "./pages/Machines";
 import { Nodes } from "./pages/Nodes";
 import { Health, Overview } from "./pages/Overview";
 import { Quotas } from "./pages/Quotas";
@@ -41,6 +43,7 @@ const pages = [
   { title: "Users", icon: UsersIcon, Page: Users, hasVolume: false },
   { title: "Quotas", icon: Gauge, Page: Quotas, hasVolume: true },
   { title: "Clients", icon: Monitor, Page: Clients, hasVolume: false },
+  { title: "Machines", icon: Network, Page: Machines, hasVolume: false },
   { title: "Nodes", icon: Server, Page: Nodes, hasVolume: true },
   { title: "Events", icon: Bell, Page: Events, hasVolume: false },
   { title: "Audit", icon: ScrollText, Page: Audit, hasVolume: false },

@@ -38,7 +38,10 @@ internal sealed class HeldAddress
     private readonly ILogger _logger;
     private readonly CancellationTokenSource _released = new();
     private readonly HashSet<ClientConnection> _recorded;
+    private readonly TaskCompletionSource _leaving = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
+    private Task _recording = Task.CompletedTask;
+    private bool _suppressesRefusals;
     private Task<bool>? _confirmation;
     private long _renewed;
     private string _trouble = "";
@@ -63,9 +66,30 @@ internal sealed class HeldAddress
         held.TryDo(() => network.DiscardClosedConnections(address.Address));
         ClientConnection[] before = [.. held._recorded];
         held.NotifyClients(before);
-        held._running = Task.WhenAll(
-            held.LoopAsync(held.RenewAsync), held.LoopAsync(() => held.AnnounceAsync(before)), held.LoopAsync(held.RecordAsync));
+        held._recording = held.LoopAsync(held.RecordAsync);
+        held._running = Task.WhenAll(held.LoopAsync(held.RenewAsync), held.LoopAsync(() => held.AnnounceAsync(before)));
+
+        // Last, because clients need not wait for it, and the kernel may have to load modules.
+        held._suppressesRefusals = held.TryDo(() => network.SuppressRefusals(address.Address));
         return held;
+    }
+
+    /// <summary>Records the connections once more, and ends the recording. True if all of them are recorded in time.</summary>
+    public async Task<bool> RecordLastAsync()
+    {
+        _leaving.TrySetResult();
+        var recording = _recording;
+        IReadOnlyList<ClientConnection> present = [];
+        if (!TryDo(() => present = _network.ConnectionsTo(Address.Address))) return false;
+
+        // Removes none, because those of the previous owner may not have been reset yet.
+        _recording = LoopAsync(async () =>
+        {
+            await recording;
+            await RecordAsync([.. _recorded, .. present]);
+        });
+        await _recording.WaitAsync(ConfirmationTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _recording.IsCompletedSuccessfully && _recorded.IsSupersetOf(present);
     }
 
     /// <summary>
@@ -81,9 +105,9 @@ internal sealed class HeldAddress
     public async Task ReleaseAsync()
     {
         await _released.CancelAsync();
-        await _running;
+        await Task.WhenAll(_running, _recording);
         _released.Dispose();
-        TryDo(() => _network.Remove(Address));
+        if (TryDo(() => _network.Remove(Address)) && _suppressesRefusals) TryDo(() => _network.AllowRefusals(Address.Address));
         Log.AddressReleased(_logger, Address);
     }
 
@@ -160,12 +184,13 @@ internal sealed class HeldAddress
 
     private async Task RecordAsync()
     {
-        await Task.Delay(RecordingDelay, _time, _released.Token);
-        while (true)
+        for (var delay = RecordingDelay; ; delay = RecordingInterval)
         {
+            await _leaving.Task.WaitAsync(delay, _time, _released.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_leaving.Task.IsCompleted || _released.IsCancellationRequested) return;
+
             IReadOnlyList<ClientConnection> present = [];
             if (TryDo(() => present = _network.ConnectionsTo(Address.Address))) await RecordAsync([.. present]);
-            await Task.Delay(RecordingInterval, _time, _released.Token);
         }
     }
 

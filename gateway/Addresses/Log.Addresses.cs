@@ -26,4 +26,7 @@ internal static partial class Log
 
     [LoggerMessage(126, LogLevel.Debug, "Recorded {Count} connections to {Address}.")]
     public static partial void ConnectionsRecorded(ILogger logger, int count, IPAddress address);
+
+    [LoggerMessage(135, LogLevel.Warning, "This gateway cannot hold the address {Address}: {Problem}.")]
+    public static partial void CannotHold(ILogger logger, IPAddress address, string problem);
 }

@@ -7,14 +7,16 @@ namespace Gateway.Addresses;
 /// <summary>Announces to the neighbours on a device that an address has moved here.</summary>
 internal static class NeighbourAnnouncement
 {
-    private const ushort ArpProtocol = 0x0806;
-    private const ushort IPv6Protocol = 0x86DD;
+    public const ushort ArpProtocol = 0x0806;
+    public const ushort IPv6Protocol = 0x86DD;
+
     private const byte IcmpV6 = 58;
     private const int IPv6HeadBytes = 40;
 
-    private static readonly byte[] Everybody = [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF];
     private static readonly byte[] AllNodesOnLink = [0x33, 0x33, 0, 0, 0, 1];
     private static readonly IPAddress AllNodes = IPAddress.Parse("ff02::1");
+
+    public static ReadOnlySpan<byte> Everybody => [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF];
 
     /// <summary>
     /// Announces the address once. Sends ARP both as a request and as a reply, because some hosts heed only one of them.
@@ -85,7 +87,7 @@ internal static class NeighbourAnnouncement
     }
 
     // sockaddr_ll, packet(7): family u16 | protocol u16 BE | device i32 | 0 u16 | 0 u8 | length u8 | address 8
-    private static byte[] Destination(NetworkDevice device, ushort protocol, ReadOnlySpan<byte> hardwareAddress)
+    public static byte[] Destination(NetworkDevice device, ushort protocol, ReadOnlySpan<byte> hardwareAddress)
     {
         var destination = new byte[20];
         destination[0] = RawSocket.Packet;

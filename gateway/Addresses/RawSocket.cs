@@ -53,6 +53,14 @@ internal sealed partial class RawSocket : IDisposable
         return length < 0 ? throw new NetworkRefusedException(what, Marshal.GetLastPInvokeError()) : (int)length;
     }
 
+    /// <summary>Waits until there is something to receive. False if the time has passed, or a signal has ended the wait.</summary>
+    public bool Poll(TimeSpan timeout)
+    {
+        // pollfd: descriptor i32 | events i16, here POLLIN | returned events i16
+        Span<int> entry = [(int)_handle.DangerousGetHandle(), 1];
+        return Poll(entry, 1, (int)Math.Ceiling(timeout.TotalMilliseconds)) > 0;
+    }
+
     public void Dispose() => _handle.Dispose();
 
     private void Bound(int option)
@@ -71,6 +79,9 @@ internal sealed partial class RawSocket : IDisposable
 
     [LibraryImport("libc", EntryPoint = "recv", SetLastError = true)]
     private static partial nint Receive(SafeFileHandle socket, Span<byte> buffer, nuint length, int flags);
+
+    [LibraryImport("libc", EntryPoint = "poll")]
+    private static partial int Poll(Span<int> entries, nuint count, int milliseconds);
 
     [LibraryImport("libc", EntryPoint = "setsockopt", SetLastError = true)]
     private static partial int SetOption(SafeFileHandle socket, int level, int option, ReadOnlySpan<byte> value, uint length);

@@ -7,10 +7,13 @@ namespace Gateway.Addresses;
 /// <param name="Volumes">At least one. The owner of the first has the address.</param>
 /// <param name="Address">IPv4 or IPv6, global.</param>
 /// <param name="PrefixLength">The length of the network prefix in bits.</param>
-/// <param name="Device">The network device that gets the address, the same on all gateways.</param>
+/// <param name="Device">The network device that gets the address at this gateway.</param>
 internal sealed record ServiceAddress(IReadOnlyList<string> Volumes, IPAddress Address, int PrefixLength, string Device)
 {
     public bool IsIPv6 => Address.AddressFamily == AddressFamily.InterNetworkV6;
+
+    /// <summary>Whether both are the same address in the same place, and follow the same volume.</summary>
+    public bool IsSameAs(ServiceAddress other) => this with { Volumes = other.Volumes } == other && Volumes[0] == other.Volumes[0];
 
     public override string ToString() => $"{Address}/{PrefixLength} on {Device}";
 }

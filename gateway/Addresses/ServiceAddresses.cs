@@ -15,11 +15,15 @@ internal sealed class ServiceAddresses : IServiceAddress, IAsyncDisposable
     private readonly IPAddress _own;
     private readonly IHostNetwork _network;
     private readonly Func<string, FileTree?> _find;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly AddressLocator _locator;
     private readonly VolumeHooks _hooks;
     private readonly SemaphoreSlim _gate = new(1);
-    private readonly List<HeldAddress> _held = [];
+    private readonly HeldAddresses _held;
+
+    /// <summary>The volumes whose clients come to this gateway. Changes while <see cref="_gate"/> is held.</summary>
+    private readonly Dictionary<string, FileTree> _taken = [];
+
+    private volatile AddressPlan _plan;
 
     /// <param name="gateway">The name of this gateway, for the programs.</param>
     /// <param name="own">The address of volumes without a service address, for the programs.</param>
@@ -34,16 +38,45 @@ internal sealed class ServiceAddresses : IServiceAddress, IAsyncDisposable
         TimeProvider time,
         ILogger logger)
     {
-        (_options, _own, _network, _find, _time, _logger) = (options, own, network, find, time, logger);
+        (_options, _own, _network, _find) = (options, own, network, find);
+        _locator = new AddressLocator(network, logger);
+        _held = new HeldAddresses(network, time, logger);
         _hooks = new VolumeHooks(options.OnAcquire, options.OnRelease, gateway, time, logger);
+        _plan = AddressPlan.Empty with { Given = options.Addresses };
     }
 
+    public IHostNetwork Network => _network;
+
+    /// <inheritdoc/>
+    public AddressPlan Plan => _plan;
+
     /// <summary>The addresses that this gateway has now.</summary>
-    public IReadOnlyList<ServiceAddress> Held
+    public IReadOnlyList<ServiceAddress> Held => _held.Addresses;
+
+    /// <summary>Where this gateway puts a recorded address, or why it cannot; null if the address is not recorded.</summary>
+    public AddressSite? SiteOf(IPAddress address) =>
+        _held.RefusalOf(address) is { } reason ? AddressSite.Refused(reason) : _plan.Sites.GetValueOrDefault(address);
+
+    /// <summary>
+    /// Finds the device of each recorded address again, and adds and removes addresses to match. Unlike one of the options, a recorded
+    /// address that cannot be added does not keep its volume from being served (ADR 38).
+    /// </summary>
+    /// <param name="listen">The address that the gateway listens on now.</param>
+    public async Task FollowAsync(AddressRecord record, IPAddress listen)
     {
-        get
+        var sites = _locator.Locate(record, listen, _plan);
+        await _gate.WaitAsync();
+        try
         {
-            lock (_held) return [.. _held.Select(held => held.Address)];
+            _locator.LogNewProblems(sites, _plan);
+            _plan = _plan with { Record = record, Sites = sites };
+            List<ServiceAddress> wanted = [.. _options.Addresses, .. _plan.Located()];
+            await _held.ReleaseAsync(address => !wanted.Exists(address.IsSameAs));
+            TakeRecorded();
+        }
+        finally
+        {
+            _gate.Release();
         }
     }
 
@@ -56,10 +89,11 @@ internal sealed class ServiceAddresses : IServiceAddress, IAsyncDisposable
             var tree = _find(volume) ?? throw new StartException($"volume {volume} is not served");
             foreach (var address in _options.Addresses.Where(address => address.Volumes[0] == volume))
             {
-                if (Held.Contains(address)) continue;
-                var held = HeldAddress.Take(_network, address, tree, _time, _logger);
-                lock (_held) _held.Add(held);
+                if (!Held.Contains(address)) _held.Take(address, tree);
             }
+
+            _taken[volume] = tree;
+            TakeRecorded();
         }
         catch (IOException refused)
         {
@@ -72,6 +106,20 @@ internal sealed class ServiceAddresses : IServiceAddress, IAsyncDisposable
         }
 
         _hooks.Acquired(volume, AddressOf(volume));
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> RecordConnectionsAsync(string volume)
+    {
+        await _gate.WaitAsync();
+        try
+        {
+            return await _held.RecordConnectionsAsync(volume);
+        }
+        finally
+        {
+            _gate.Release();
+        }
     }
 
     /// <inheritdoc/>
@@ -98,20 +146,12 @@ internal sealed class ServiceAddresses : IServiceAddress, IAsyncDisposable
         _gate.Dispose();
     }
 
-    private async Task ReleaseHeldAsync(string volume)
+    private void TakeRecorded() => _held.TakeMissing(_plan.Located(), _taken);
+
+    private Task ReleaseHeldAsync(string volume)
     {
-        HeldAddress[] released, kept;
-        lock (_held)
-        {
-            released = [.. _held.Where(held => held.Address.Volumes[0] == volume)];
-            kept = [.. _held.Except(released)];
-            _held.RemoveAll(released.Contains);
-        }
-
-        await Task.WhenAll(released.Select(held => held.ReleaseAsync()));
-
-        // When the first address of a network is removed, the kernel may remove the others too (promote_secondaries, ip-sysctl).
-        if (released.Length > 0) Array.ForEach(kept, held => held.Restore());
+        _taken.Remove(volume);
+        return _held.ReleaseAsync(address => address.Volumes[0] == volume);
     }
 
     private IPAddress AddressOf(string volume) =>

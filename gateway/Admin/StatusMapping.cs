@@ -22,6 +22,7 @@ internal static partial class StatusMapping
     [MapPropertyFromSource(nameof(VolumeReport.DamageRepaired), Use = nameof(DamageRepairedIn))]
     [MapperIgnoreTarget(nameof(VolumeReport.Address))]
     [MapperIgnoreTarget(nameof(VolumeReport.Exports))]
+    [MapperIgnoreTarget(nameof(VolumeReport.IsStopped))]
     public static partial VolumeReport ToReport(this VolumeStatus status);
 
     [MapProperty(nameof(NodeStanding.Node), nameof(NodeReport.Id))]

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Gateway.Cluster;
 
 namespace Gateway.Admin;
 
@@ -18,8 +19,20 @@ internal sealed record StatusReport
 
     public required long ResidentBytes { get; init; }
 
+    /// <summary>The name of this gateway's machine; absent unless the cluster was built with invite and join.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Machine { get; init; }
+
+    /// <summary>Absent unless it was asked for.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public MachineList? Machines { get; init; }
+
     /// <summary>The certificates of this gateway and of its nodes; none if links are not encrypted.</summary>
     public IReadOnlyList<CertificateReport> Certificates { get; init; } = [];
+
+    /// <summary>The gateways and nodes with their versions. Null from a gateway before format 4.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ProcessVersion>? Processes { get; init; }
 }
 
 internal sealed record ClientsReport

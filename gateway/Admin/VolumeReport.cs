@@ -85,6 +85,10 @@ internal sealed record VolumeReport
     /// <summary>Missing unless the clock went back by a minute or more within the last day.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClockStepReport? ClockStep { get; init; }
+
+    /// <summary>An administrator has closed the volume to clients. Missing otherwise.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsStopped { get; init; }
 }
 
 /// <summary>The clock of the gateway that serves a volume went back.</summary>

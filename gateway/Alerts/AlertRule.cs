@@ -14,6 +14,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule LittleRoom = new(nameof(LittleRoom), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule Owed = new(nameof(Owed), Severity.Warning, TimeSpan.FromHours(1));
     public static readonly AlertRule DirectoryMissing = new(nameof(DirectoryMissing), Severity.Warning, TimeSpan.FromMinutes(1));
+    public static readonly AlertRule AddressNotHeld = new(nameof(AddressNotHeld), Severity.Warning, TimeSpan.FromMinutes(1));
     public static readonly AlertRule CertificateEnds = new(nameof(CertificateEnds), Severity.Warning, TimeSpan.Zero);
     public static readonly AlertRule AuditNotShipped = new(nameof(AuditNotShipped), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule ClockWentBack = new(nameof(ClockWentBack), Severity.Notice, TimeSpan.Zero);
@@ -23,7 +24,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule[] All =
     [
         NobodyServes, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, Unreachable, Damage, LittleRoom, DirectoryMissing, Owed,
-        CertificateEnds, AuditNotShipped, ClockWentBack, OverQuota,
+        AddressNotHeld, CertificateEnds, AuditNotShipped, ClockWentBack, OverQuota,
     ];
 
     /// <summary>The index of an alert's rule in <see cref="All"/>.</summary>

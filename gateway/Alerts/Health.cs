@@ -7,7 +7,9 @@ internal sealed record Health(HealthState State, string Summary, string Reason)
 {
     /// <param name="volumes">As their owners see them.</param>
     /// <param name="gateways">The host of each running gateway; null if it cannot be reached from elsewhere.</param>
-    public static Health Of(IReadOnlyList<VolumeReport> volumes, IEnumerable<Alert> alerts, IReadOnlyList<string?> gateways)
+    /// <param name="tolerance">What a cluster that knows its machines tolerates; null to judge that by addresses.</param>
+    public static Health Of(
+        IReadOnlyList<VolumeReport> volumes, IEnumerable<Alert> alerts, IReadOnlyList<string?> gateways, string? tolerance = null)
     {
         if (volumes.Count == 0) return new Health(HealthState.Failing, "No volumes yet", "The gateway is starting.");
 
@@ -23,7 +25,7 @@ internal sealed record Health(HealthState State, string Summary, string Reason)
                 $"It was serving {unknown.Name}. If it has failed, a standby takes over. Otherwise, check that its HTTPS port is open.");
         }
 
-        return new Health(HealthState.Well, "Healthy", Tolerance.Describe(volumes, gateways));
+        return new Health(HealthState.Well, "Healthy", tolerance ?? Tolerance.Describe(volumes, gateways));
     }
 }
 

@@ -7,17 +7,20 @@ internal static class OpenApiParameters
 {
     private static readonly Dictionary<string, (string Type, string? Format, string Description)> Known = new()
     {
+        ["address"] = ("string", null, "An IP address, without a prefix."),
         ["after"] = ("integer", "int64", "Continue after this: the `next` of the last page, or the last `second` of the load."),
         ["at"] = ("string", null, "A time such as 2026-12-18T14:05:00Z, or the name of a snapshot. The current version if absent."),
         ["before"] = ("string", null, "Only records before this time (RFC 3339). The `time` of the last record gives the next page."),
+        ["confirmed"] = ("boolean", null, "Remove the address even if clients use it."),
         ["day"] = ("boolean", null, "Return a day by minute instead of ten minutes by second."),
         ["did"] = ("string", null, $"Only records of this kind: {string.Join(", ", Audit.AuditRecord.Verbs)}."),
         ["find"] = ("string", null, "A part of the path, the user or the address, in any case."),
-        ["force"] = ("boolean", null, "Delete the volume even if clients use it or its owner is unreachable."),
+        ["force"] = ("boolean", null, "Proceed even if clients use the volume or its owner is unreachable."),
         ["host"] = ("string", null, "The name or address by which clients reach the gateway."),
         ["id"] = ("string", null, "The id from the list: `id` of a client or an open, `holder` of a lock."),
         ["kind"] = ("string", null, "directory, user or group."),
         ["limit"] = ("integer", "int32", "The maximum number of items."),
+        ["machines"] = ("boolean", null, "Add the list of the machines, for which all gateways are asked."),
         ["name"] = ("string", null, "The name of the object. For a quota: a path, a name, or a numeric id."),
         ["now"] = ("boolean", null, "Copy the missing data before responding."),
         ["path"] = ("string", null, "A path from the root of the volume. For an export, the path that clients mount."),

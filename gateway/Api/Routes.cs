@@ -13,7 +13,9 @@ internal static class Routes
         new Route("GET openapi.json", Role.None, "", "Get this document") { Answer = typeof(Stream) }
             .Does(call => Results.Text(OpenApi.Document, "application/json").ExecuteAsync(call.Http)),
         .. SessionRoutes.All, .. TokenRoutes.All, .. ClusterRoutes.All, .. EventRoutes.All, .. UserRoutes.All,
+        .. MachineRoutes.All,
         .. GroupRoutes.All, .. SharingRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,
         .. QuotaRoutes.All, .. FileRoutes.All, .. ClientRoutes.All, .. AuditRoutes.All, .. SettingRoutes.All,
+        .. InvitationRoutes.All, .. AddressRoutes.All,
     ];
 }

@@ -19,9 +19,12 @@ internal static class Commands
         var (sharing, clients) = (new SharingCommands(verbs), new ClientCommands(verbs));
         return new RootCommand("Nasgate: a shared drive that survives a dead machine")
         {
-            serving.Up(), serving.Serve(), new NodeCommands(verbs).Under(new NodeCommand(common, environment).Node()), serving.Check(verbs),
-            new VolumeCommands(verbs, common, environment).Volume(), EventCommands.Gateways(verbs),
+            serving.Up(), new InviteCommand(verbs).Invite(), serving.Join(),
+            serving.Serve(), new NodeCommands(verbs).Under(new NodeCommand(common, environment).Node()), serving.Check(verbs),
+            new VolumeCommands(verbs, common, environment).Volume(), new AddressCommands(verbs).Address(), EventCommands.Gateways(verbs),
+            new MachineCommands(verbs).Machine(),
             new ClusterCommands(common, environment).Cluster(), new DrillCommands(verbs).Drill(),
+            new RecoverCommand(common, environment).Recover(),
             status.Status(), TopCommand.Top(verbs), status.Verify(), status.Heal(), clients.Clients(), clients.Opens(), clients.Locks(),
             EventCommands.Alert(verbs), EventCommands.Event(verbs), new AuditCommand(verbs).Audit(), new SettingCommands(verbs).Setting(),
             ConsoleCommand.Link(verbs), new LoginCommand(common, environment).Login(), LogoutCommand.Logout(common, environment),

@@ -22,6 +22,9 @@ internal sealed class Administration : IAsyncDisposable
             time, logger);
     }
 
+    /// <summary>Refuses changes that older gateways could not read.</summary>
+    public ClusterFormats? Formats { private get; init; }
+
     /// <summary>The last known record. It stays in use while the control plane is unreachable.</summary>
     public AdministrationRecord Known => _known;
 
@@ -52,7 +55,7 @@ internal sealed class Administration : IAsyncDisposable
 
     /// <param name="change">Called again if the record was changed concurrently.</param>
     /// <exception cref="ControlPlaneException">It is unknown whether the record was changed.</exception>
-    /// <exception cref="OperationException">A collection is full.</exception>
+    /// <exception cref="OperationException">A collection is full, or a gateway is too old for the change.</exception>
     public async Task ChangeAsync(Func<AdministrationRecord, AdministrationRecord> change, CancellationToken cancellation)
     {
         ControlValue? written = null;
@@ -65,6 +68,7 @@ internal sealed class Administration : IAsyncDisposable
                 throw OperationException.LimitExceeded(AdministrationRecord.EntriesMax, "entries");
 
             var json = ClusterJson.Write(next, ClusterJson.TypeWithDefaults<AdministrationRecord>());
+            if (Formats is not null) await Formats.RequireAsync(AdministrationRecord.Key, value, json, cancellation);
             written = await _control.CompareAndSetAsync(AdministrationRecord.Key, value?.Version ?? 0, json, cancellation);
         }
 

@@ -10,13 +10,13 @@ internal sealed class ClusterControl : IDisposable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly IDisposable _owned;
+    private readonly IDisposable? _owned;
     private readonly Guid _cluster;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
 
     private ClusterControl(
-        IControlPlane plane, IDisposable owned, Guid cluster, TimeProvider time, ILogger logger)
+        IControlPlane plane, IDisposable? owned, Guid cluster, TimeProvider time, ILogger logger)
     {
         (Plane, _owned, _cluster, _time, _logger) = (plane, owned, cluster, time, logger);
     }
@@ -52,6 +52,10 @@ internal sealed class ClusterControl : IDisposable
         }
     }
 
+    /// <summary>Uses a control plane that something else owns.</summary>
+    public static ClusterControl Borrow(IControlPlane plane, Guid cluster, TimeProvider time, ILoggerFactory loggers) =>
+        new(plane, null, cluster, time, loggers.CreateLogger<ClusterControl>());
+
     /// <summary>The directory of the control plane within a data directory.</summary>
     public static string DirectoryIn(string data) => Path.Combine(data, "gateway", "control");
 
@@ -80,7 +84,7 @@ internal sealed class ClusterControl : IDisposable
         }
     }
 
-    public void Dispose() => _owned.Dispose();
+    public void Dispose() => _owned?.Dispose();
 
     private async Task FoundAsync(CancellationToken stop)
     {
@@ -89,7 +93,9 @@ internal sealed class ClusterControl : IDisposable
             if (await Plane.ReadAsync(ClusterRecord.Key, stop) is { } value)
             {
                 var record = ClusterJson.Read(ClusterRecord.Key, value, ClusterJson.Default.ClusterRecord);
-                if (record.Format == ClusterRecord.FormatNow && record.Cluster == _cluster) return;
+                if (record.Format == ClusterRecord.FormatMoved)
+                    throw new StartException("the data directory belongs to a machine of a cluster: start it with nasgate up");
+                if (record.IsSupported() && record.Cluster == _cluster) return;
 
                 throw new StartException(record.Cluster == _cluster
                     ? $"the control plane has format {record.Format}, which this version of nasgate does not support"

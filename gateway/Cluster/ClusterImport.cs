@@ -30,7 +30,7 @@ internal static class ClusterImport
         var changes = Changes(ImportedIds.Merge(document, present), present);
         RequireNothingOlder(changes);
         RequireNothingDeleted(changes, present, document);
-        var others = changes.Where(change => change is { Before: not null, Key: not RetiredIds.Key })
+        var others = changes.Where(change => change is { Before: not null, Key: not (RetiredIds.Key or ClusterRecord.Key) })
             .Select(change => change.Key).ToArray();
         if (others.Length > 0 && !overwrites)
             throw new StartException($"keys already exist with different values: {string.Join(", ", others)}; --overwrite replaces them");
@@ -52,12 +52,18 @@ internal static class ClusterImport
         foreach (var (key, json) in document.Values)
         {
             var before = present.Values.GetValueOrDefault(key);
+            if (before is not null && IsKept(key, before, json)) continue;
             if (before is null || !JsonNode.DeepEquals(ClusterDocument.ParseValue(key, before.Json), json))
                 changes.Add(new Change(key, before, json));
         }
 
         return changes;
     }
+
+    // The processes keep their versions current themselves, and the format of the cluster never goes back.
+    private static bool IsKept(string key, ControlValue before, JsonNode json) => key == ClusterRecord.Key
+        ? ClusterJson.Read(key, before, ClusterJson.Default.ClusterRecord).Format > (int)json["format"]!
+        : key.StartsWith(VersionRecord.Prefix, StringComparison.Ordinal);
 
     private static void RequireNobodyRuns(ControlView present)
     {

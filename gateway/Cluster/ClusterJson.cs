@@ -62,12 +62,19 @@ internal sealed partial class ClusterJson : JsonSerializerContext
 internal sealed record ClusterRecord
 {
     public const string Key = "cluster";
+
+    /// <summary>The format of a new control plane, and the only one that versions before format 4 accept.</summary>
     public const int FormatNow = 1;
 
-    /// <summary>Programs that only know earlier formats do not change the values.</summary>
+    /// <summary>Marks a control file that is out of use, because its values have moved to the managed etcd.</summary>
+    public const int FormatMoved = 0;
+
+    /// <summary>A gateway that knows only earlier formats does not start. <see cref="ClusterFormats"/> raises it.</summary>
     public required int Format { get; init; }
 
     public required Guid Cluster { get; init; }
+
+    public bool IsSupported() => Format is FormatNow or FormatNeed.Newest;
 }
 
 /// <summary>Keys <c>nodes/NAME</c>: a node that volumes may use, and its address.</summary>
@@ -99,6 +106,12 @@ internal sealed record GatewayRecord
 
     /// <summary>It can read inodes that count for quotas.</summary>
     public bool KnowsQuotas { get; init; }
+
+    /// <summary>The newest format that it knows; null before format 4.</summary>
+    public int? Format { get; init; }
+
+    /// <summary>As <c>nasgate --version</c> prints it; null before format 4.</summary>
+    public string? Version { get; init; }
 }
 
 /// <summary>Key <c>exports</c>: the exports over NFS, in the form of the configuration file.</summary>

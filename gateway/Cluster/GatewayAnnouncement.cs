@@ -21,7 +21,14 @@ internal sealed class GatewayAnnouncement : IAsyncDisposable
         IControlPlane control, string gateway, string address, TimeProvider time, ILogger logger, string? console = null)
     {
         (_control, _gateway, _time, _logger) = (control, gateway, time, logger);
-        var record = new GatewayRecord { Address = address, Console = console, KnowsQuotas = true };
+        var record = new GatewayRecord
+        {
+            Address = address,
+            Console = console,
+            KnowsQuotas = true,
+            Format = FormatNeed.Newest,
+            Version = ProcessVersions.OwnVersion,
+        };
         _json = ClusterJson.Write(record, ClusterJson.Default.GatewayRecord);
         _announcing = AnnounceAsync();
     }

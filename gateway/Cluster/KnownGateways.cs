@@ -21,6 +21,9 @@ internal sealed class KnownGateways : IAsyncDisposable
         _watch = new ControlWatch(control, GatewayRecord.Prefix, LearnAsync, time, logger);
     }
 
+    /// <summary>Returns true for a gateway that is known not to come back. It is forgotten as soon as it has stopped.</summary>
+    public Func<string, bool> IsRemoved { get; init; } = _ => false;
+
     public IEnumerable<KnownGateway> Others =>
         _known.Values.Where(other => !IsForgotten(other)).OrderBy(other => other.Name, StringComparer.Ordinal);
 
@@ -31,8 +34,8 @@ internal sealed class KnownGateways : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _watch.DisposeAsync();
 
-    // A later version may announce more than this one knows. A gateway whose record is unreadable is shown as not responding.
-    private static GatewayRecord Read(ControlValue value)
+    /// <summary>Ignores the fields of later versions. A gateway with an invalid record is shown as not responding.</summary>
+    public static GatewayRecord Read(ControlValue value)
     {
         try
         {
@@ -44,7 +47,8 @@ internal sealed class KnownGateways : IAsyncDisposable
         }
     }
 
-    private bool IsForgotten(KnownGateway other) => _time.GetUtcNow() - other.GoneSince > Memory;
+    private bool IsForgotten(KnownGateway other) =>
+        other.GoneSince is { } since && (_time.GetUtcNow() - since > Memory || IsRemoved(other.Name));
 
     private Task LearnAsync(ControlView view, CancellationToken cancellation)
     {

@@ -1,3 +1,4 @@
+using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Peers;
 
@@ -9,12 +10,15 @@ namespace Gateway.Cluster;
 /// </summary>
 internal sealed class KnownNodes(IReadOnlyList<NodeAddress> given, NodeRegistry registry, NodePlaces places) : INodeResolver
 {
+    /// <summary>Finds a node that runs in this process. It is reached in memory, although it has registered an address.</summary>
+    public Func<string, INodeConnector?> FindOwn { get; set; } = _ => null;
+
     public async ValueTask<NodeAddress?> FindAsync(string node, CancellationToken cancellation)
     {
         if (given.FirstOrDefault(known => known.Node == node) is { } settled) return settled;
 
         return await registry.FindAsync(node, cancellation) is { } found
-            ? found with { Connector = new RegisteredNode(node, found.Connector, places) }
+            ? found with { Connector = FindOwn(node) ?? new RegisteredNode(node, found.Connector, places) }
             : null;
     }
 }

@@ -49,4 +49,11 @@ internal static partial class Log
         "\"{Kind}\" in the control plane still refers to the deleted volume {Volume}: removing the entry would open the other volumes "
         + "to more clients by default. Use `nasgate cluster apply` to change it.")]
     public static partial void StillNamed(ILogger logger, string kind, string volume);
+
+    [LoggerMessage(118, LogLevel.Information, "All gateways know format {Format}. Older versions can no longer start in this cluster.")]
+    public static partial void FormatRaised(ILogger logger, int format);
+
+    // The watches and the alerts report a control plane that is unreachable or full.
+    [LoggerMessage(119, LogLevel.Debug, "Cannot update the versions of the processes, will retry: {Cause}")]
+    public static partial void VersionsNotKept(ILogger logger, string cause);
 }

@@ -9,7 +9,8 @@ namespace Gateway.Cluster;
 internal static class LostSecret
 {
     public const string Advice =
-        "restore the file from a backup or another machine of the cluster, or specify --secret-file; a new secret would not open the data";
+        "restore the file from a backup or another machine of the cluster, or specify --secret-file; "
+        + "if it is lost for good, run nasgate recover --new-secret";
 
     private static readonly EnumerationOptions Accessible = new();
 

@@ -8,7 +8,10 @@ internal static class NewFile
     /// <summary>Writes the text to the disk. If that fails, no file is left, and it can be tried again.</summary>
     /// <exception cref="IOException">The file exists already, or the disk is full or broken.</exception>
     /// <exception cref="UnauthorizedAccessException">This user may not create the file.</exception>
-    public static void Write(string path, string text, UnixFileMode mode)
+    public static void Write(string path, string text, UnixFileMode mode) => Write(path, Encoding.UTF8.GetBytes(text), mode);
+
+    /// <inheritdoc cref="Write(string, string, UnixFileMode)"/>
+    public static void Write(string path, ReadOnlySpan<byte> content, UnixFileMode mode)
     {
         var options = new FileStreamOptions
         {
@@ -20,7 +23,7 @@ internal static class NewFile
         using var file = new FileStream(path, options);
         try
         {
-            file.Write(Encoding.UTF8.GetBytes(text));
+            file.Write(content);
             file.Flush(flushToDisk: true);
         }
         catch

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Cluster;
 
-/// <summary>Registers a running node as soon as the control plane responds. The node already serves meanwhile.</summary>
+/// <summary>Registers a running node and its version as soon as the control plane responds. The node already serves meanwhile.</summary>
 internal sealed class NodeRegistration : IAsyncDisposable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
@@ -17,7 +17,7 @@ internal sealed class NodeRegistration : IAsyncDisposable
     public NodeRegistration(ClusterControl control, string node, HostPort address, bool witness, TimeProvider time, ILogger logger)
     {
         (_time, _logger) = (time, logger);
-        _registering = RegisterAsync(new NodeRegistry(control.Plane, logger), node, address, witness);
+        _registering = RegisterAsync(control.Plane, node, address, witness);
     }
 
     public async ValueTask DisposeAsync()
@@ -27,16 +27,19 @@ internal sealed class NodeRegistration : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task RegisterAsync(NodeRegistry registry, string node, HostPort address, bool witness)
+    private async Task RegisterAsync(IControlPlane control, string node, HostPort address, bool witness)
     {
-        var waits = false;
+        var (waits, isRegistered) = (false, false);
         try
         {
             while (true)
             {
                 try
                 {
-                    await registry.RegisterAsync(node, address, witness, _stopping.Token);
+                    // The address comes first: a control plane that is full must not keep an upgraded node from being found.
+                    if (!isRegistered) await new NodeRegistry(control, _logger).RegisterAsync(node, address, witness, _stopping.Token);
+                    isRegistered = true;
+                    await VersionRecord.Own.PublishAsync(control, VersionRecord.NodePrefix + node, _stopping.Token);
                     return;
                 }
                 catch (Exception error) when (error is ControlPlaneException or StartException)

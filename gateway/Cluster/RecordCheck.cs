@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Gateway.Addresses;
 using Gateway.Replication.Control;
 using Gateway.Users;
 
@@ -45,7 +46,10 @@ internal static class RecordCheck
         if (key == ClusterRecord.Key) RequireCluster(cluster, value);
         else if (key == ExportsRecord.Key) SharingRecords.ReadExports(value, Source);
         else if (key == SharesRecord.Key) SharingRecords.ReadShares(value, Source);
+        else if (key == AddressRecord.Key) AddressRecords.Read(value, Source);
+        else if (key == BalanceRecord.Key) BalanceRecord.Read(value, Source);
         else if (key == UserDirectory.Key) RequireUsers(value);
+        else if (key == SidAuthority.Key) SidAuthority.Parse(value.Json);
         else if (key == RetiredIds.Key) RetiredIds.Parse(value.Json, hasUsers: true);
         else if (key == AdministrationRecord.Key) Administration.Parse(value.Json);
         else if (NameIn(key, RootRecord.Prefix) is not null) ClusterJson.Read(key, value, ClusterJson.Default.RootRecord, Source);
@@ -57,8 +61,7 @@ internal static class RecordCheck
     private static void RequireCluster(Guid cluster, ControlValue value)
     {
         var record = ClusterJson.Read(ClusterRecord.Key, value, ClusterJson.Default.ClusterRecord, Source);
-        if (record.Format != ClusterRecord.FormatNow)
-            throw Wrong(ClusterRecord.Key, "its format is not supported by this version of nasgate");
+        if (!record.IsSupported()) throw Wrong(ClusterRecord.Key, "its format is not supported by this version of nasgate");
         if (record.Cluster != cluster) throw Wrong(ClusterRecord.Key, $"it belongs to cluster {record.Cluster}, but the file to {cluster}");
     }
 

@@ -25,7 +25,7 @@ internal static partial class SharedSecret
             // Container engines create a directory when a file to mount does not exist.
             if (Directory.Exists(path))
                 throw new StartException($"the secret file {path} is a directory: remove it, and copy the secret there");
-            if (!File.Exists(path)) Create(path);
+            if (!File.Exists(path)) Create(path, RandomNumberGenerator.GetBytes(SecretBytes));
             if ((File.GetUnixFileMode(path) & ~OwnerOnly) != 0)
                 throw new StartException($"the secret file {path} must be readable by its owner only: chmod 600 {path}");
 
@@ -43,12 +43,22 @@ internal static partial class SharedSecret
         }
     }
 
-    private static void Create(string path)
+    /// <summary>Saves the secret of the cluster that this machine joins. It never replaces another.</summary>
+    /// <exception cref="StartException">The file has another secret.</exception>
+    /// <exception cref="IOException">The file cannot be created.</exception>
+    public static void Save(string path, byte[] secret)
+    {
+        if (!Path.Exists(path)) Create(path, secret);
+        if (!CryptographicOperations.FixedTimeEquals(LoadOrCreate(path), secret))
+            throw new StartException($"{path} is the secret of another cluster: move it aside");
+    }
+
+    private static void Create(string path, byte[] secret)
     {
         var directory = Path.GetDirectoryName(path)!;
         Directory.CreateDirectory(directory, OwnerOnly | UnixFileMode.UserExecute);
         var temporary = Path.Combine(directory, $".secret.{Convert.ToHexString(RandomNumberGenerator.GetBytes(8))}");
-        NewFile.Write(temporary, Convert.ToHexString(RandomNumberGenerator.GetBytes(SecretBytes)) + "\n", OwnerOnly);
+        NewFile.Write(temporary, Convert.ToHexString(secret) + "\n", OwnerOnly);
 
         // A rename could replace the secret of a process that was faster, because File.Move checks for the target before it renames. Nodes
         // that use the replaced secret could never connect again. A link fails instead, and then the other process's secret is used.

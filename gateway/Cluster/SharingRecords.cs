@@ -35,7 +35,11 @@ internal static class SharingRecords
         }
 
         if (kinds.Count > 0) Log.ServesWhatControlPlaneSays(logger, string.Join(", ", kinds));
-        return options;
+
+        options = options with { StoppedVolumes = StoppedVolumes.Read(await control.ListAsync(StoppedVolumes.Prefix, cancellation)) };
+
+        // The ACLs of shared files depend on it.
+        return options with { SidAuthority = await SidAuthority.ReadAsync(control, cancellation) };
     }
 
     /// <exception cref="StartException">The record cannot be read, or its content is invalid.</exception>
@@ -96,6 +100,19 @@ internal static class SharingRecords
             : throw new SettingException("the file has neither \"exports\" nor \"shares\"");
     }
 
+    /// <exception cref="OperationException">A gateway is too old to read one of the records.</exception>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
+    public static async Task RequireFormatsAsync(
+        IControlPlane control, IReadOnlyList<(string Key, string Json)> records, CancellationToken cancellation)
+    {
+        var versions = await ProcessVersions.ReadAsync(control, cancellation);
+        foreach (var (key, json) in records)
+        {
+            var before = await control.ReadAsync(key, cancellation);
+            foreach (var need in RecordNeeds.OfChange(key, before?.Json, json)) versions.Require(need);
+        }
+    }
+
     /// <summary>
     /// Removes a deleted volume from the exports and shares. Keeps its entry if only default entries would be left. Otherwise all
     /// other volumes would get the default too, which may admit more clients.
@@ -142,7 +159,7 @@ internal static class SharingRecords
         ClusterJson.Write(new ExportsRecord { Exports = exports }, ClusterJson.Default.ExportsRecord);
 
     public static string Write(IReadOnlyList<ShareOptions> shares) =>
-        ClusterJson.Write(new SharesRecord { Shares = shares }, ClusterJson.Default.SharesRecord);
+        RecordNeeds.WithoutNewDefaults(ClusterJson.Write(new SharesRecord { Shares = shares }, ClusterJson.Default.SharesRecord));
 
     private static string Locate(string problem, string key, string source) =>
         source == Request ? problem : $"{key} in {source}: {problem}";

@@ -12,6 +12,9 @@ public sealed record FileTreeOptions
     /// <summary>The uid that owns the root directory of a new volume.</summary>
     public uint RootOwner { get; init; }
 
+    /// <summary>Whether every gateway that may take the volume over knows a format. Must not block.</summary>
+    public Func<FormatNeed, bool> Allows { get; init; } = _ => true;
+
     /// <summary>Memory for written data that is not durable yet, all files together. Writers wait beyond it.</summary>
     public long WriteBackBytesMax { get; init; } = 64L << 20;
 

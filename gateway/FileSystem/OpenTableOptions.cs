@@ -12,6 +12,12 @@ public sealed record OpenTableOptions
     /// <summary>Persistent opens of one user.</summary>
     public int PersistentOpensOfUserMax { get; init; } = 1 << 14;
 
+    /// <summary>Saved durable opens of all clients together. A takeover has to restore them all. Further opens are not saved.</summary>
+    public int SavedOpensMax { get; init; } = 1 << 14;
+
+    /// <summary>Saved durable opens of one user.</summary>
+    public int SavedOpensOfUserMax { get; init; } = 1 << 12;
+
     /// <summary>The time that a client has to acknowledge a break before its caching is revoked (MS-SMB2 3.3.2.1).</summary>
     public TimeSpan BreakTimeout { get; init; } = TimeSpan.FromSeconds(35);
 

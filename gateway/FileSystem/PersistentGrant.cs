@@ -21,6 +21,12 @@ public sealed record PersistentGrant
     /// <summary>How long the open waits for its client, in whole milliseconds.</summary>
     public required TimeSpan Timeout { get; init; }
 
+    /// <summary>
+    /// The open is only durable: its client was promised nothing beyond the gateway, and no other client waits for it (ADR 36). Its id is
+    /// random, and its <see cref="CreateGuid"/> is empty in version 1.
+    /// </summary>
+    public bool IsSaved { get; init; }
+
     /// <summary>The application instance that created the open, on whichever client it runs.</summary>
     public Guid? Application { get; init; }
 

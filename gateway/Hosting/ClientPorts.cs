@@ -4,6 +4,7 @@ using Gateway.Protocol.Portmap;
 using Gateway.Settings;
 using Gateway.Sockets;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Hosting;
 
@@ -13,6 +14,20 @@ namespace Gateway.Hosting;
 /// </summary>
 internal static class ClientPorts
 {
+    /// <summary>Tries the ports for clients and those of the API, before a machine joins a cluster.</summary>
+    /// <returns>The HTTPS port, on which other gateways will call this one, if there is one.</returns>
+    /// <exception cref="StartException">A port is in use or not allowed.</exception>
+    public static IReadOnlyList<int> TryAll(GatewayOptions options)
+    {
+        Try(options with { Id = null }, NullLogger.Instance);
+        PortUse.Administration.Try(new IPEndPoint(IPAddress.Loopback, options.HttpPort), SocketType.Stream);
+        if (IPAddress.IsLoopback(options.Listen) || options.Https.Port == 0) return [];
+
+        var https = options.Https.Port ?? HttpsOptions.UsualPort;
+        PortUse.Console.Try(new IPEndPoint(options.Listen, https), SocketType.Stream);
+        return [https];
+    }
+
     /// <summary>
     /// One of several gateways only logs the problem. It may be a standby for a long time, and the current owner may use the ports on
     /// the same machine.

@@ -38,6 +38,12 @@ internal sealed class FileServer(
 
     public AuditTrail? Audit { private get; init; }
 
+    /// <inheritdoc cref="FileTreeOptions.Allows"/>
+    public Func<FormatNeed, bool> Allows { private get; init; } = _ => true;
+
+    /// <summary>Returns true for a volume that belongs at this gateway, so that its clients should wait for it here.</summary>
+    public Func<string, bool> IsExpected { private get; set; } = _ => false;
+
     /// <summary>With the current address, exports and shares.</summary>
     public GatewayOptions Options => _options;
 
@@ -47,8 +53,13 @@ internal sealed class FileServer(
     /// <summary>The volumes that are served here.</summary>
     public IEnumerable<string> Volumes => _volumes.Keys;
 
+    /// <summary>The TCP ports of NFS and SMB; none while no volume is served.</summary>
+    public IEnumerable<int> Ports() => _protocols?.Ports ?? [];
+
     /// <summary>The files of a volume, or null when it is not served here.</summary>
     public FileTree? Find(string volume) => _volumes.GetValueOrDefault(volume);
+
+    public bool IsStopped(string volume) => _options.StoppedVolumes.Contains(volume);
 
     /// <summary>
     /// Returns true if the volume, or any volume if null, is served here. The ownership is confirmed after the call began.
@@ -157,6 +168,23 @@ internal sealed class FileServer(
         }
     }
 
+    /// <summary>Closes these volumes to clients as if they had no exports and shares, and opens all others.</summary>
+    public async Task SetStoppedAsync(IReadOnlySet<string> volumes)
+    {
+        await _gate.WaitAsync();
+        try
+        {
+            if (volumes.SetEquals(_options.StoppedVolumes)) return;
+
+            if (_protocols is { } protocols) await protocols.SetStoppedAsync(volumes);
+            _options = _options with { StoppedVolumes = volumes };
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
     /// <summary>Listens on another address. Connections end, and their clients connect again.</summary>
     /// <exception cref="StartException">A port cannot be used there. The server keeps its previous address.</exception>
     public async Task MoveAsync(IPAddress address)
@@ -188,7 +216,8 @@ internal sealed class FileServer(
         {
             var treeOptions = new FileTreeOptions
             {
-                SidAuthority = secret.Cluster,
+                SidAuthority = _options.SidAuthority ?? secret.Cluster,
+                Allows = Allows,
                 RootOwner = Roots is not null && FileTree.IsNew(store) ? await Roots.FindOwnerAsync(volume, cancellation) : 0,
             };
             tree = await FileTree.OpenAsync(
@@ -198,6 +227,7 @@ internal sealed class FileServer(
             GuardRoots(volume, tree);
             var protocols = _protocols ?? Create();
             await protocols.OpenAsync(volume, tree, cancellation);
+            if (protocols.Smb is { } smb) smb.IsShareExpected = IsShareExpected;
             _volumes[volume] = tree;
         }
         catch
@@ -213,18 +243,21 @@ internal sealed class FileServer(
     }
 
     /// <summary>
-    /// Stops serving a volume. In a clean stop, running requests end first and written data is made durable, within three seconds.
-    /// Otherwise no more requests are answered, and data that is not durable is dropped.
+    /// Stops serving a volume. A clean stop takes up to four seconds: it finishes running requests, and saves durable opens and
+    /// buffered data. Any other stop leaves requests unanswered, and drops buffered data.
     /// </summary>
+    /// <param name="beforeClosing">Runs after the last reply, and before clients can see that their connections end.</param>
     /// <returns>True if everything written is durable.</returns>
-    public async Task<bool> CloseAsync(string volume, bool inGoodOrder)
+    public async Task<bool> CloseAsync(string volume, bool inGoodOrder, Func<Task>? beforeClosing = null)
     {
         await _gate.WaitAsync();
         try
         {
             if (!_volumes.TryRemove(volume, out var tree)) return true;
 
+            tree.Opens.Saver.IsHandingOver = inGoodOrder;
             if (inGoodOrder && _volumes.IsEmpty) await _protocols!.DrainAsync();
+            if (beforeClosing is not null) await beforeClosing();
             await _protocols!.CloseAsync(volume, tree);
             var status = inGoodOrder ? await FlushAsync(tree) : FileStatus.Unavailable;
             if (inGoodOrder && status != FileStatus.Ok) Log.FlushIncomplete(_logger, status.ToString());
@@ -279,6 +312,11 @@ internal sealed class FileServer(
     private string? VolumeAt(string path) => ExportTable.WithDefaults(_options.Exports, _declared.Keys)
         .Where(export => path == export.Path || path.StartsWith(export.Path.TrimEnd('/') + "/", StringComparison.Ordinal))
         .MaxBy(export => export.Path.Length)?.Volume;
+
+    private bool IsShareExpected(string share) =>
+        _declared.Keys.Any(volume =>
+            !_volumes.ContainsKey(volume) && !IsStopped(volume) && IsExpected(volume)
+            && SharesOf(volume).Contains(share, StringComparer.OrdinalIgnoreCase));
 
     // SMB cannot tell the client where the share is. So this is logged, as for a mount over NFS.
     private void NoteMissedShare(string share, IPAddress client)

@@ -21,7 +21,13 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
     private Alert[] _slow = [];
     private long _slowAt;
 
-    public List<Alert> Find(IEnumerable<VolumeReport> volumes)
+    public List<Alert> Find(IReadOnlyList<VolumeReport> volumes)
+    {
+        var survey = gateway.Machines.Survey([.. volumes.Where(volume => volume.Role == "owner")]);
+        return [.. MachineAlerts.Restate(FindByRules(volumes), survey)];
+    }
+
+    private List<Alert> FindByRules(IEnumerable<VolumeReport> volumes)
     {
         if (_probe.IsCompletedSuccessfully) _control = _probe.Result;
         if (_search.IsCompletedSuccessfully) _missing = _search.Result;
@@ -29,7 +35,7 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         {
             _slowAt = gateway.Time.GetTimestamp();
             _slow = [.. StatusAlerts.Find(certificates()), .. FindOverQuota().Take(QuotasMax)];
-            if (_probe.IsCompleted && gateway.Options.Control.Etcd is not null) _probe = ProbeAsync();
+            if (_probe.IsCompleted && gateway.Options.UsesEtcd) _probe = ProbeAsync();
             if (_search.IsCompleted) _search = MissingDirectories.FindAsync(gateway.Server);
         }
 
@@ -37,10 +43,19 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
             other.Name, $"Gateway {other.Name} is offline",
             "Start it again. If it was removed on purpose, this alert expires after a day."));
         var now = gateway.Time.GetUtcNow();
-        return [.. volumes.SelectMany(volume => _status.Find(volume, now)), .. gone, .. _control, .. _missing, .. _slow];
+        return [.. volumes.SelectMany(volume => _status.Find(volume, now)), .. gone, .. FindNotHeld(), .. _control, .. _missing, .. _slow];
     }
 
     private static bool IsFull(Allowance allowance) => allowance.Hard != 0 && allowance.Used >= allowance.Hard - allowance.Hard / 100;
+
+    private IEnumerable<Alert> FindNotHeld() =>
+        from address in gateway.Addresses.Plan.Record.Addresses
+        let site = gateway.Addresses.SiteOf(address.Ip)
+        where site?.Problem is not null
+        select AlertRule.AddressNotHeld.Raise(
+            $"{gateway.Options.Name}/{address.Ip}",
+            $"{(gateway.Options.Id is { } id ? $"Gateway {id}" : "The gateway")} cannot hold the address {address.Ip}",
+            $"Clients cannot reach it there: {site.Problem}{(site.Advice is null ? "" : $"; {site.Advice}")}.");
 
     private IEnumerable<Alert> FindOverQuota()
     {

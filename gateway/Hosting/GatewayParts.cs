@@ -1,7 +1,9 @@
+using Gateway.Addresses;
 using Gateway.Audit;
 using Gateway.Cluster;
 using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
+using Gateway.Machines.Members;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Settings;
@@ -14,7 +16,13 @@ internal sealed record GatewayParts(
     ClusterSecret Secret, IControlPlane Control, UserDirectory Users, FileServer Server, GatewayVolumes Volumes,
     Administration Administration, KnownGateways Gateways, AuditTrail Audit, TimeProvider Time)
 {
+    public required ClusterFormats Formats { get; init; }
+
+    public required ServiceAddresses Addresses { get; init; }
+
     public GatewayOptions Options => Server.Options;
+
+    public required KnownMachines Machines { get; init; }
 
     /// <summary>The volumes that are served here.</summary>
     public IEnumerable<(string Volume, FileTree Tree)> Trees =>

@@ -24,15 +24,20 @@ internal sealed partial class GatewayVolumes
         var records = (await _control.ListAsync(VolumeRecords.Prefix, cancellation)).Values;
         if (!records.ContainsKey(VolumeRecords.Prefix + volume)) throw OperationException.NotFound("volume", volume);
         if (records.Count == 1) throw OperationException.Conflict($"{volume} is the only volume: create another one first");
-        if (!force && WhyNotDelete(volume) is { } reason) throw OperationException.Conflict($"{reason}; --force deletes it anyway");
+        if (!force && DescribeUse(volume) is { } reason) throw OperationException.Conflict($"{reason}; --force deletes it anyway");
+        await new AddressRecords(_control).DeposeAsync(volume, cancellation);
         await VolumeRoots.ForgetOwnerAsync(_control, volume, cancellation);
         if (await _deleted.DeleteAsync(volume, cancellation) is not { } id) throw OperationException.NotFound("volume", volume);
 
+        await StoppedVolumes.SetAsync(_control, volume, isStopped: false, cancellation);
         while (IsOpen(id)) await Task.Delay(ClosedPause, _time, cancellation);
     }
 
-    private string? WhyNotDelete(string volume)
+    /// <summary>Says that clients use the volume, or why that is unknown; null if none does.</summary>
+    public string? DescribeUse(string volume)
     {
+        if (_server.IsStopped(volume)) return null;
+
         var lifecycle = Find(volume);
         if (lifecycle?.Owned is not null) return _server.UsersOf(volume) is { } users ? $"volume {volume} is in use, {users}" : null;
 

@@ -2,6 +2,8 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Gateway.Addresses;
 using Gateway.Cluster;
+using Gateway.Machines.Members;
+using Gateway.Recovery;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Nodes;
@@ -21,6 +23,7 @@ namespace Gateway.Hosting;
 /// <remarks>Any thread. One loop follows the records. Each volume that waits for its nodes has a task of its own.</remarks>
 internal sealed partial class GatewayVolumes : IAsyncDisposable
 {
+    private readonly GatewayActivity _activity = new();
     private readonly GatewayOptions _options;
     private readonly IReadOnlyList<NodeAddress> _nodes;
     private readonly IControlPlane _control;
@@ -68,11 +71,22 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         _resolver = new KnownNodes(nodes, _registry, _places);
         _rows = new RowDirectories(Path.Combine(options.Process.DataDirectory, "gateway", "rows"), _logger);
         _deleted = new DeletedVolumes(control);
-        Places = new VolumePlaces(options, volume => Find(volume)?.Status, _logger);
+        Places = new VolumePlaces(options, volume => Find(volume)?.Status, _logger) { Plan = () => address.Plan };
+        server.IsExpected = Places.IsExpectedHere;
+    }
+
+    /// <inheritdoc cref="KnownNodes.FindOwn"/>
+    public Func<string, INodeConnector?> FindOwnNode
+    {
+        get => _resolver.FindOwn;
+        init => _resolver.FindOwn = value;
     }
 
     /// <summary>Completes after the first attempt to serve a volume here: with null if it succeeded, or else with the reason.</summary>
     public Task<Exception?> FirstStart => _first.Task;
+
+    /// <summary>Returns true while this gateway should own a volume only if no other one can. Must not block.</summary>
+    public Func<bool> IsReluctant { get; init; } = () => false;
 
     /// <summary>The lifecycles, ordered by the names of their volumes.</summary>
     public IEnumerable<(string Volume, VolumeLifecycle Lifecycle)> Lifecycles =>
@@ -92,6 +106,9 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
 
     /// <summary>Finds the addresses at which clients find volumes.</summary>
     public VolumePlaces Places { get; }
+
+    /// <summary>Copies the control plane into the volumes that are served here.</summary>
+    public RecordsKeeper? Records { private get; init; }
 
     public VolumeLifecycle? Find(string volume) => _lifecycles.GetValueOrDefault(volume);
 
@@ -120,19 +137,21 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     /// <param name="owner">
     /// The uid that will own the root directory; null for the default of the gateway that first serves the volume.
     /// </param>
+    /// <param name="force">Creates it even if the nodes have only volumes that the control plane does not know.</param>
     /// <exception cref="OperationException">The name is invalid or taken, or there are too many volumes.</exception>
     /// <exception cref="ControlPlaneException">It is unknown whether the volume was created.</exception>
-    public async Task CreateAsync(string volume, uint? owner, CancellationToken cancellation)
+    public async Task CreateAsync(string volume, uint? owner, CancellationToken cancellation, bool force = false)
     {
         if (VolumeName.Problem(volume) is { } wrong) throw OperationException.Invalid(wrong);
 
         var records = new VolumeRecords(_control);
         var known = await records.ReadAsync(volume, cancellation);
-        if (known is { Record: { Epoch: 0, IsAskedFor: false } waiting })
+        var isAskedFor = force || await IsEstablishedAsync(cancellation);
+        if (known is { Record: { Epoch: 0, IsAskedFor: false } waiting } && (force || volume == GatewayOptions.FirstVolume))
         {
             // This is the first volume. Its record exists, but the volume may still wait to be asked for.
             if (owner is { } other) await new VolumeRoots(_control, other).SetOwnerAsync(volume, other, cancellation);
-            var asked = await records.CompareAndSetAsync(volume, known.Version, waiting with { IsAskedFor = true }, cancellation);
+            var asked = await records.CompareAndSetAsync(volume, known.Version, waiting with { IsAskedFor = force }, cancellation);
             if (asked is not null) return;
         }
 
@@ -141,7 +160,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
 
         var nodes = await FindNodesForNewAsync(volume, cancellation);
         if (owner is { } uid) await new VolumeRoots(_control, uid).SetOwnerAsync(volume, uid, cancellation);
-        if (await MakeAsync(volume, nodes, isAskedFor: true, cancellation) is null)
+        if (await MakeAsync(volume, nodes, isAskedFor, cancellation) is null)
             throw OperationException.AlreadyExists("volume", volume);
     }
 
@@ -178,8 +197,8 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         _rows.Adopt(volume, record.VolumeId, (await _deleted.ListAsync(cancellation)).Any(deleted => deleted.Name == volume));
         var service = new ServedVolume(volume, _server, _address);
         var lifecycle = new VolumeLifecycle(
-            OptionsOf(volume, record.VolumeId, nodes), _control, service, _time,
-            new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), _loggers);
+            OptionsOf(volume, record.VolumeId, nodes), _control, Records is null ? service : new RecordedVolume(volume, service, Records),
+            _time, new Random(RandomNumberGenerator.GetInt32(int.MaxValue)), _loggers);
         _lifecycles[volume] = lifecycle;
         _server.Declare(volume, client => Places.IsElsewhere(lifecycle.Status, client));
         lifecycle.Start();
@@ -193,7 +212,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         var waiter = new object();
         try
         {
-            return await FindNodesAsync(volume, waiter, cancellation);
+            return await NewVolumeNodes.FindAsync(_control, _resolver, cancellation) ?? await FindNodesAsync(volume, waiter, cancellation);
         }
         finally
         {
@@ -206,8 +225,9 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     {
         if (_nodes.Count == 0)
         {
-            return await _registry.WaitForNodesAsync(
+            var registered = await _registry.WaitForNodesAsync(
                 volume, _options.Replicas, reason => _awaited[waiter] = (volume, reason), cancellation);
+            return [.. registered.Select(node => node with { Connector = FindOwnNode(node.Node) ?? node.Connector })];
         }
 
         var record = (await new VolumeRecords(_control).ReadAsync(volume, cancellation))?.Record;
@@ -239,16 +259,22 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         {
             Gateway = _options.Name,
             Addresses = [address],
+            LeaderOf = other => _address.Plan.LeaderOf(other),
+            IsReluctant = () => IsReluctant() || !_address.Plan.CanHold(volume),
             Replication = new ReplicationOptions
             {
                 Volume = volume,
                 VolumeId = id,
                 Nodes = nodes,
-                NodesShareDisk = nodes.All(node => node.Connector is NodeHost),
+                NodesShareDisk = !_options.IsMember && nodes.All(node => node.Connector is NodeHost),
                 Resolver = _resolver,
                 Trust = _trust,
                 OwnerAddress = address,
                 ReadsByMajority = _options.ReadsByMajority,
+
+                // Only a gateway with a name has standbys. One whose machine may be paused should outlast the pause.
+                ShortLease = _options.Id is null || _options.ReadsByMajority ? null : new(),
+                Activity = _activity,
                 SpillAfter = _options.SpillAfter,
                 RowsDirectory = _rows.Of(id),
                 SliceCacheBytes = () => _options.Memory.CachedBytes(_lifecycles.Count),

@@ -1,5 +1,6 @@
 using System.Net;
 using Gateway.FileSystem;
+using Gateway.Replication.Standby;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Hosting;
@@ -32,6 +33,12 @@ internal static partial class Log
         13, LogLevel.Warning,
         "Client {Client} cannot mount volume {Volume} here: gateway {Owner} serves it at {Place}. See `nasgate status` for the address.")]
     public static partial void MountedElsewhere(ILogger logger, IPAddress client, string volume, string owner, string place);
+
+    [LoggerMessage(70, LogLevel.Information, "Asked gateway {Gateway} to take over volume {Volume}, to spread the load: {Outcome}.")]
+    public static partial void Balanced(ILogger logger, string volume, string gateway, MoveOutcome outcome);
+
+    [LoggerMessage(71, LogLevel.Warning, "Cannot compare the load of the gateways: {Cause}")]
+    public static partial void NotBalanced(ILogger logger, string cause);
 
     [LoggerMessage(14, LogLevel.Information, "Volume {Volume} was deleted: it is no longer served, and its rows are removed.")]
     public static partial void VolumeDeleted(ILogger logger, string volume);

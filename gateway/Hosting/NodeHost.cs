@@ -1,7 +1,9 @@
 using System.Net;
+using System.Net.Sockets;
 using Gateway.Replication.Links;
 using Gateway.Replication.Nodes;
 using Gateway.Replication.Wire;
+using Gateway.Sockets;
 using Gateway.Telemetry;
 using Microsoft.Extensions.Logging;
 
@@ -22,7 +24,7 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
     private NodeVolumes? _volumes;
     private NodeConnectionHandler? _connections;
     private LocalNode? _local;
-    private NodePort? _endpoint;
+    private LinkListener? _endpoint;
 
     /// <param name="directory">Contains all data of the node.</param>
     /// <param name="trust">Checks who may connect.</param>
@@ -46,10 +48,20 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
         };
     }
 
+    /// <summary>How many nodes of a machine are started at the same time. Each reads a journal segment into memory.</summary>
+    public static ParallelOptions Openings => new() { MaxDegreeOfParallelism = 3 };
+
     /// <summary>Completes when the node's disk has failed and the node does not open it again.</summary>
     public Task<Exception> Failed => _failed.Task;
 
-    public string Address => Admin.NodeReport.InProcess;
+    /// <summary>A failed copy is opened again here, although other processes use the node.</summary>
+    public bool Reopens
+    {
+        get => _options.Reopens;
+        init => _options = _options with { Reopens = value };
+    }
+
+    public string Address => _endpoint?.Address.ToString() ?? Admin.NodeReport.InProcess;
 
     /// <summary>The condition of the node's copies.</summary>
     public IEnumerable<NodeCopy> Copies() =>
@@ -78,8 +90,15 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
     public async Task<IPEndPoint> ListenAsync(IPEndPoint listen)
     {
         await StartAsync();
-        _endpoint = await NodePort.ListenAsync(listen, ConnectionsMax, _connections!.OnConnectedAsync, _loggers);
-        return _endpoint.Address;
+        try
+        {
+            _endpoint = LinkListener.Listen(listen, _connections!, ConnectionsMax, _time, _loggers.CreateLogger<LinkListener>());
+            return _endpoint.Address;
+        }
+        catch (SocketException error)
+        {
+            throw PortUse.Node.Refusal(listen, error);
+        }
     }
 
     public ValueTask<IFrameTransport> ConnectAsync(NodeLinkOptions link, CancellationToken cancellation) =>
@@ -87,14 +106,8 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        if (_endpoint is not null)
-        {
-            using var now = new CancellationTokenSource(TimeSpan.Zero);
-            await _endpoint.StopAsync(now.Token);
-            await _endpoint.DisposeAsync();
-        }
-
         // Closes the links before the volumes that they use.
+        if (_endpoint is not null) await _endpoint.DisposeAsync();
         if (_local is not null) await _local.DisposeAsync();
         if (_volumes is not null) await _volumes.DisposeAsync();
     }

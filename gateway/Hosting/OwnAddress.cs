@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Gateway.Addresses;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
 using Gateway.Sockets;
@@ -27,6 +28,7 @@ internal static class OwnAddress
     public static HostPort Of(GatewayOptions options)
     {
         var takesIPv6 = options.Listen.AddressFamily == AddressFamily.InterNetworkV6;
+        var moving = ListServiceAddresses();
         var found = (
             from device in NetworkInterface.GetAllNetworkInterfaces()
             where device.OperationalStatus != OperationalStatus.Down && device.NetworkInterfaceType != NetworkInterfaceType.Loopback
@@ -35,10 +37,24 @@ internal static class OwnAddress
             from unicast in properties.UnicastAddresses
             let address = unicast.Address
             where address.AddressFamily == AddressFamily.InterNetwork || takesIPv6 && !address.IsIPv6LinkLocal
-            where !options.Addresses.Addresses.Any(shared => shared.Address.Equals(address))
+            where !options.Addresses.Addresses.Any(shared => shared.Address.Equals(address)) && !moving.Contains(address)
             orderby RankOf(address, leadsOn)
             select address).FirstOrDefault();
         return new HostPort(found?.ToString() ?? Dns.GetHostName(), options.NfsPort);
+    }
+
+    // Those of the control plane too, and those that a killed gateway has left behind.
+    private static List<IPAddress> ListServiceAddresses()
+    {
+        try
+        {
+            return [.. HostAddresses.List().Where(address => address.IsService).Select(address => address.Address)];
+        }
+        catch (IOException)
+        {
+            // A process without netlink cannot have added any.
+            return [];
+        }
     }
 
     // Prefers private addresses. By default only private networks are allowed, so a client with a public address is refused, even on

@@ -62,6 +62,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
         Metrics = new GatewayMetrics(_services.GetRequiredService<IMeterFactory>());
         _groups = new KnownGroups(users.Known);
         _exports = new ExportTable(options.Exports);
+        _exports.SetStopped(options.StoppedVolumes);
         Mount = new MountProgram(_exports);
         _locks = new LockServer(_exports, time, loggers);
         var nfs = new Nfs3Program(_exports, time);
@@ -81,6 +82,9 @@ internal sealed class ProtocolServer : IAsyncDisposable
 
     /// <summary>Where clients reach SMB; null without it.</summary>
     public IPEndPoint? SmbAddress => _smb?.Address;
+
+    /// <summary>The TCP ports of NFS and SMB, as far as they are open.</summary>
+    public IEnumerable<int> Ports => new[] { _endpoint?.Address, SmbAddress }.OfType<IPEndPoint>().Select(address => address.Port);
 
     /// <inheritdoc cref="PortmapPresence.LeadsHere"/>
     public bool IsInPortmap => _portmap is { LeadsHere: true };
@@ -118,6 +122,13 @@ internal sealed class ProtocolServer : IAsyncDisposable
     /// <inheritdoc cref="SmbPresence.ShareAsync"/>
     public ValueTask ShareAsync(IReadOnlyList<ShareOptions> shares) => _smb?.ShareAsync(shares) ?? ValueTask.CompletedTask;
 
+    /// <inheritdoc cref="FileServer.SetStoppedAsync"/>
+    public ValueTask SetStoppedAsync(IReadOnlySet<string> volumes)
+    {
+        _exports.SetStopped(volumes);
+        return _smb?.SetStoppedAsync(volumes) ?? ValueTask.CompletedTask;
+    }
+
     /// <summary>Gives clients access to a volume.</summary>
     /// <exception cref="StartException">A port is in use, or the volume refuses the state of the status monitor.</exception>
     public async Task OpenAsync(string volume, FileTree tree, CancellationToken cancellation)
@@ -134,13 +145,15 @@ internal sealed class ProtocolServer : IAsyncDisposable
     /// <summary>Ends the access to a volume, and the connections of the clients that have used it.</summary>
     public async Task CloseAsync(string volume, FileTree tree)
     {
+        _endpoint?.CloseDrained();
+        _smb?.CloseDrained();
         _exports.Close(volume);
         _locks.Close(tree);
         _connections.AbortUsersOf(tree);
         if (_smb is not null) await _smb.CloseAsync(volume, tree);
     }
 
-    /// <summary>Accepts no more requests, and gives the running ones a second to end.</summary>
+    /// <summary>Accepts no more requests, and waits up to a second for running ones. Connections last until the volume closes.</summary>
     public async Task DrainAsync()
     {
         if (_drained) return;
@@ -148,7 +161,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
         if (_portmap is not null) await _portmap.DisposeAsync();
         using var drained = new CancellationTokenSource(DrainTimeout);
         await Task.WhenAll(
-            _endpoint?.StopAsync(drained.Token) ?? Task.CompletedTask, _smb?.StopAsync(drained.Token) ?? Task.CompletedTask);
+            _endpoint?.DrainAsync(drained.Token) ?? Task.CompletedTask, _smb?.DrainAsync(drained.Token) ?? Task.CompletedTask);
     }
 
     public async ValueTask DisposeAsync()

@@ -36,14 +36,21 @@ internal sealed class ServedVolume(string volume, FileServer server, IServiceAdd
         }
     }
 
-    // If another gateway may have the address already, it is released first. In a clean stop it is released last, because clients
-    // still get answers through it.
+    // If another gateway may have the address already, it is released first. In a clean stop it stays until running requests
+    // are answered.
     public async Task<bool> StopAsync(ServerStop reason, CancellationToken cancellation)
     {
         var inGoodOrder = reason is ServerStop.Shutdown or ServerStop.HandOver;
         if (!inGoodOrder) await address.ReleaseAsync(volume, cancellation);
-        var isFlushed = await server.CloseAsync(volume, inGoodOrder);
+        var isFlushed = await server.CloseAsync(volume, inGoodOrder, inGoodOrder ? FallSilentAsync : null);
         if (inGoodOrder) await address.ReleaseAsync(volume, cancellation);
         return isFlushed;
+    }
+
+    // A client that sees its connection end tries again too early, and then backs off for seconds. So the address goes before the
+    // connections, and the next owner resets them when it is ready. A client that it would not know of must be notified here (ADR 35).
+    private async Task FallSilentAsync()
+    {
+        if (await address.RecordConnectionsAsync(volume)) await address.ReleaseAsync(volume, CancellationToken.None);
     }
 }

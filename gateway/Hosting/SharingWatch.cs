@@ -6,13 +6,14 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Hosting;
 
 /// <summary>
-/// Follows the exports and shares of the control plane while the gateway serves. If the control plane no longer has any, those of
-/// the configuration are used again. A record that is unreadable or invalid changes nothing.
+/// Follows the exports, shares and stopped volumes of the control plane while the gateway serves. If it no longer has exports or shares,
+/// those of the configuration are used again. A record that is unreadable or invalid changes nothing.
 /// </summary>
 internal sealed class SharingWatch : IAsyncDisposable
 {
     private readonly ControlWatch _exports;
     private readonly ControlWatch _shares;
+    private readonly ControlWatch _stopped;
 
     /// <param name="configured">The options with the exports and shares of the configuration.</param>
     /// <param name="server">Started with the exports and shares that the control plane had then.</param>
@@ -22,6 +23,8 @@ internal sealed class SharingWatch : IAsyncDisposable
             ExportsRecord.Key, configured.Exports, SharingRecords.ReadExports, server.ExportAsync, export => export.Path);
         _shares = Follow(
             SharesRecord.Key, configured.Smb.Shares, SharingRecords.ReadShares, server.ShareAsync, share => share.Name);
+        _stopped = new ControlWatch(
+            control, StoppedVolumes.Prefix, (view, _) => server.SetStoppedAsync(StoppedVolumes.Read(view)), time, logger);
 
         ControlWatch Follow<T>(
             string key, IReadOnlyList<T> otherwise, Func<ControlValue, IReadOnlyList<T>> read, Func<IReadOnlyList<T>, Task> apply,
@@ -57,5 +60,6 @@ internal sealed class SharingWatch : IAsyncDisposable
     {
         await _exports.DisposeAsync();
         await _shares.DisposeAsync();
+        await _stopped.DisposeAsync();
     }
 }

@@ -27,16 +27,18 @@ internal sealed class SmbPresence : IAsyncDisposable
     private readonly Dictionary<string, FileTree> _volumes;
     private readonly UserDirectory _users;
     private IReadOnlyList<ShareOptions> _shares;
+    private IReadOnlySet<string> _stopped;
 
     private SmbPresence(
         SmbServer server,
         SmbConnectionHandler connections,
         ClientPort endpoint,
         (string Volume, FileTree Tree) first,
-        IReadOnlyList<ShareOptions> shares,
+        GatewayOptions options,
         UserDirectory users)
     {
-        (Server, _connections, _endpoint, _shares, _users) = (server, connections, endpoint, shares, users);
+        (Server, _connections, _endpoint, _users) = (server, connections, endpoint, users);
+        (_shares, _stopped) = (options.Smb.Shares, options.StoppedVolumes);
         _volumes = new Dictionary<string, FileTree> { [first.Volume] = first.Tree };
         users.Revoked += server.EndSessionsOf;
     }
@@ -71,19 +73,19 @@ internal sealed class SmbPresence : IAsyncDisposable
             OptionsOf(options.Smb, secret, authenticator),
             new ShareTable([]),
             authenticator,
-            new SidMap(secret.Cluster),
+            new SidMap(options.SidAuthority ?? secret.Cluster),
             memory,
             metrics,
             time,
             loggers.CreateLogger<SmbServer>());
-        server.OpenVolume(tree, SharesOf(options.Smb.Shares, volume, tree));
+        server.OpenVolume(tree, SharesOf(options.Smb.Shares, options.StoppedVolumes, volume, tree));
         if (options.Smb.OffersTestControls) Log.OffersTestControls(loggers.CreateLogger<SmbPresence>());
         server.ListenAddress = options.Listen;
         var connections = new SmbConnectionHandler(server);
         try
         {
             var endpoint = Listen(options, connections, loggers);
-            return new SmbPresence(server, connections, endpoint, (volume, tree), options.Smb.Shares, users);
+            return new SmbPresence(server, connections, endpoint, (volume, tree), options, users);
         }
         catch
         {
@@ -96,7 +98,7 @@ internal sealed class SmbPresence : IAsyncDisposable
     public void Open(string volume, FileTree tree)
     {
         _volumes.Add(volume, tree);
-        Server.OpenVolume(tree, SharesOf(_shares, volume, tree));
+        Server.OpenVolume(tree, SharesOf(_shares, _stopped, volume, tree));
     }
 
     /// <summary>Counts the sessions that are connected to a share of the volume.</summary>
@@ -112,17 +114,10 @@ internal sealed class SmbPresence : IAsyncDisposable
     /// <summary>
     /// Replaces the shares. Clients are disconnected from shares that were removed or changed. Other clients notice nothing.
     /// </summary>
-    public async ValueTask ShareAsync(IReadOnlyList<ShareOptions> shares)
-    {
-        var before = _volumes.Keys.SelectMany(volume => OptionsOf(_shares, volume)).ToList();
-        var after = _volumes.Keys.SelectMany(volume => OptionsOf(shares, volume)).ToList();
-        var ended = before.Where(share => !after.Exists(share.GivesTheSameAs)).Select(share => share.Name);
-        _shares = shares;
-        Server.OffersPersistent = shares.Any(share => share.Continuous);
-        await Server.ReplaceSharesAsync(
-            [.. _volumes.SelectMany(volume => SharesOf(shares, volume.Key, volume.Value))],
-            ended.ToHashSet(StringComparer.OrdinalIgnoreCase));
-    }
+    public ValueTask ShareAsync(IReadOnlyList<ShareOptions> shares) => ReplaceAsync(shares, _stopped);
+
+    /// <inheritdoc cref="FileServer.SetStoppedAsync"/>
+    public ValueTask SetStoppedAsync(IReadOnlySet<string> volumes) => ReplaceAsync(_shares, volumes);
 
     /// <summary>Listens on another address. Connections end, and their clients connect again.</summary>
     /// <exception cref="StartException">The port cannot be used there.</exception>
@@ -133,14 +128,29 @@ internal sealed class SmbPresence : IAsyncDisposable
         _endpoint = Listen(options, _connections, loggers);
     }
 
-    /// <summary>Accepts no more requests. Running requests may end until the deadline.</summary>
-    public Task StopAsync(CancellationToken deadline) => _endpoint.StopAsync(deadline);
+    /// <inheritdoc cref="ClientPort.DrainAsync"/>
+    public Task DrainAsync(CancellationToken deadline) => _endpoint.DrainAsync(deadline);
+
+    /// <inheritdoc cref="ClientPort.CloseDrained"/>
+    public void CloseDrained() => _endpoint.CloseDrained();
 
     public async ValueTask DisposeAsync()
     {
         _users.Revoked -= Server.EndSessionsOf;
         await _endpoint.DisposeAsync();
         _connections.Dispose();
+    }
+
+    private ValueTask ReplaceAsync(IReadOnlyList<ShareOptions> shares, IReadOnlySet<string> stopped)
+    {
+        var before = _volumes.Keys.Except(_stopped).SelectMany(volume => OptionsOf(_shares, volume)).ToList();
+        var after = _volumes.Keys.Except(stopped).SelectMany(volume => OptionsOf(shares, volume)).ToList();
+        var ended = before.Where(share => !after.Exists(share.GivesTheSameAs)).Select(share => share.Name);
+        (_shares, _stopped) = (shares, stopped);
+        Server.OffersPersistent = shares.Any(share => share.Continuous);
+        return Server.ReplaceSharesAsync(
+            [.. _volumes.SelectMany(volume => SharesOf(shares, stopped, volume.Key, volume.Value))],
+            ended.ToHashSet(StringComparer.OrdinalIgnoreCase));
     }
 
     private static ClientPort Listen(GatewayOptions options, SmbConnectionHandler connections, ILoggerFactory loggers)
@@ -191,8 +201,9 @@ internal sealed class SmbPresence : IAsyncDisposable
         return own;
     }
 
-    private static IReadOnlyList<Share> SharesOf(IReadOnlyList<ShareOptions> shares, string volume, FileTree tree) =>
-        [.. OptionsOf(shares, volume).Select(share => ShareOf(share, tree))];
+    private static IReadOnlyList<Share> SharesOf(
+        IReadOnlyList<ShareOptions> shares, IReadOnlySet<string> stopped, string volume, FileTree tree) =>
+        stopped.Contains(volume) ? [] : [.. OptionsOf(shares, volume).Select(share => ShareOf(share, tree))];
 
     private static Share ShareOf(ShareOptions options, FileTree tree) => new()
     {

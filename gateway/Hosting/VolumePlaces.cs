@@ -23,11 +23,16 @@ internal sealed class VolumePlaces(GatewayOptions options, Func<string, VolumeSt
     /// <summary>To be set when the gateway listens on another address.</summary>
     public GatewayOptions Options { private get; set; } = options;
 
+    /// <summary>Returns the addresses as they are known now.</summary>
+    public Func<AddressPlan> Plan { get; init; } = () => AddressPlan.Empty;
+
     /// <summary>Returns null if no gateway serves the volume, or if its address is unknown.</summary>
     public HostPort? Of(VolumeStatus volume)
     {
         if (Options.Addresses.Addresses.FirstOrDefault(address => GoesWith(address, volume)) is { } own)
             return new HostPort(new IPEndPoint(own.Address, Options.NfsPort));
+
+        if (FindRecorded(volume) is { } recorded) return new HostPort(new IPEndPoint(recorded.Ip, Options.NfsPort));
 
         if (volume.Role == "owner")
             return IsAny(Options.ReachedAt) ? OwnAddress.Of(Options) : Options.ReachedAt;
@@ -42,9 +47,20 @@ internal sealed class VolumePlaces(GatewayOptions options, Func<string, VolumeSt
     public bool IsElsewhere(VolumeStatus volume, IPAddress client)
     {
         if (volume.Owner is not { } owner || owner == volume.Gateway || volume.EpochAge < SettledAfter) return false;
+        if (IsExpectedHere(volume.Volume)) return false;
 
         Log.MountedElsewhere(logger, client, volume.Volume, owner, Of(volume)?.ToString() ?? "an unknown address");
         return true;
+    }
+
+    /// <summary>Whether this gateway has the cluster's address, and the volume belongs to that address.</summary>
+    public bool IsExpectedHere(string volume) => Plan().LeaderOf(volume) is { } leader && find(leader) is { Role: "owner" };
+
+    // An owner that cannot hold the address is reached at its own.
+    private RecordedAddress? FindRecorded(VolumeStatus volume)
+    {
+        var plan = Plan();
+        return plan.AddressesOf(volume.Volume).FirstOrDefault(address => volume.Role != "owner" || plan.Sites[address.Ip].Problem is null);
     }
 
     // The address of several volumes follows the first of them. The others may be at another gateway.

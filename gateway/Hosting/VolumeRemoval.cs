@@ -8,8 +8,8 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Hosting;
 
 /// <summary>
-/// Finishes the deletion of volumes, however long it takes. Removes them from the exports and shares, and tells the nodes to delete
-/// their copies. Nodes may be down, and the gateway that began the deletion may be gone.
+/// Finishes the deletion of volumes, however long it takes. Removes them from the exports, shares and addresses, and tells the nodes
+/// to delete their copies. Nodes may be down, and the gateway that began the deletion may be gone.
 /// </summary>
 /// <remarks>Has its own loop. Only one gateway of the cluster works at a time.</remarks>
 internal sealed class VolumeRemoval : IAsyncDisposable
@@ -96,6 +96,15 @@ internal sealed class VolumeRemoval : IAsyncDisposable
     {
         var isReused = await _control.ReadAsync(VolumeRecords.Prefix + deleted.Name, cancellation) is not null;
         if (!isReused) await SharingRecords.ForgetAsync(_control, deleted.Name, _logger, cancellation);
+        try
+        {
+            await new AddressRecords(_control).ForgetAsync(deleted.Name, cancellation);
+        }
+        catch (StartException error)
+        {
+            Cluster.Log.RecordNotFollowed(_logger, error.Message);
+        }
+
         await _deleted.NoteUnnamedAsync(deleted.Record.VolumeId, cancellation);
     }
 

@@ -12,11 +12,10 @@ namespace Gateway.Nfs;
 /// <remarks>Threading: any number of calls at once.</remarks>
 internal sealed class MountProgram(ExportTable exports) : IRpcProgram
 {
-    /// <summary>How many levels below an export a client may mount.</summary>
-    private const int DepthMax = 64;
-
     /// <summary>The most bytes of the replies to DUMP and EXPORT.</summary>
     private const int ListBytesMax = 512 << 10;
+
+    private readonly MountLookup _lookup = new(exports);
 
     public uint Number => MountProtocol.Program;
 
@@ -50,13 +49,13 @@ internal sealed class MountProgram(ExportTable exports) : IRpcProgram
         if (!DirPathArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
         var path = Encoding.UTF8.GetString(args.Path);
-        var status = Check(args.Path, call, out var export, out var names);
+        var status = _lookup.Check(args.Path, call, out var export, out var names);
         var handle = default(Nfs3Handle);
         if (status == MountStatus.Ok)
         {
             var found = await ExportWalk.FindAsync(export!, names);
             status = ToMount(found.Status);
-            handle = export!.HandleOf(found.Tree, found.Inode);
+            handle = _lookup.HandleOf(export!, found.Tree, found.Inode);
         }
 
         if (call.Version == MountProtocol.Version1)
@@ -80,26 +79,6 @@ internal sealed class MountProgram(ExportTable exports) : IRpcProgram
             Flavors = [(uint)RpcAuthFlavor.Sys, (uint)RpcAuthFlavor.None],
         }.Write(call.Output);
         return RpcAcceptStatus.Success;
-    }
-
-    private MountStatus Check(
-        ReadOnlySpan<byte> path, RpcContext call, out Export? export, out IReadOnlyList<byte[]> names)
-    {
-        export = null;
-        names = [];
-        if (path.IsEmpty || path[0] != (byte)'/') return MountStatus.NoEntry;
-        if (!ExportPath.TrySplit(path, out var split)) return MountStatus.Invalid;
-
-        export = exports.Find(call, split, out var isRefused);
-
-        // After this status, clients try the next address of a server that has several. That may be the right one.
-        if (isRefused) return MountStatus.Access;
-        if (export is null) return MountStatus.NoEntry;
-        if (export.Find(call.Peer) is not { } client || !client.AcceptsPort(call.Peer)) return MountStatus.Access;
-        if (split.Count - export.PathNames.Count > DepthMax) return MountStatus.NameTooLong;
-
-        names = [.. split.Skip(export.PathNames.Count)];
-        return MountStatus.Ok;
     }
 
     private RpcAcceptStatus Dump(RpcContext call)

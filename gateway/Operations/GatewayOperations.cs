@@ -19,9 +19,17 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public HealOperations Heal { get; } = new(gateway.Volumes, gateway.Server);
 
-    public VolumeOperations Volumes { get; } = new(gateway.Volumes);
+    public VolumeOperations Volumes { get; } = new(gateway.Volumes, gateway.Formats);
 
-    public NodeOperations Nodes { get; } = new(nodes, gateway.Volumes);
+    public VolumeStopOperations VolumeStops { get; } = new(gateway);
+
+    public NodeOperations Nodes { get; } = new(nodes, gateway.Volumes, gateway.Machines);
+
+    public AddressOperations Addresses { get; } = new(gateway);
+
+    public BalanceOperations Balance { get; } = new(gateway);
+
+    public MachineOperations Machines { get; } = new(gateway);
 
     public HistoryOperations History { get; } = new(gateway);
 
@@ -31,11 +39,13 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public QuotaOperations Quotas { get; } = new(gateway);
 
-    public UserOperations Users { get; } = new(gateway.Users);
+    public UserOperations Users { get; } = new(gateway.Users, gateway.Formats);
 
     public GroupOperations Groups { get; } = new(gateway.Users, gateway.Administration);
 
     public TokenOperations Tokens { get; } = new(gateway.Administration, gateway.Time);
+
+    public required InvitationOperations Invitations { get; init; }
 
     public void Dispose() => Status.Dispose();
 }

@@ -11,10 +11,13 @@ internal sealed class HistoryOperations(GatewayParts gateway)
 {
     private const int DeletedMax = 1000;
 
+    private static readonly FormatNeed Need = new("history", 2);
+
     /// <param name="retention">Null disables history.</param>
     public async Task SetAsync(string volume, TimeSpan? retention, CancellationToken cancellation)
     {
         var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
+        if (retention is not null) await gateway.Formats.RequireAsync(Need, cancellation);
         var status = await tree.History!.KeepAsync(retention);
         if (status == FileStatus.NotEmpty) throw OperationException.Conflict($"volume {volume} has snapshots; delete them first");
         HistoryErrors.RequireChanged(volume, status);

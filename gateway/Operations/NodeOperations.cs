@@ -1,5 +1,6 @@
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Machines.Members;
 using Gateway.Replication.Owner.Members;
 using Gateway.Sockets;
 
@@ -7,7 +8,8 @@ namespace Gateway.Operations;
 
 /// <summary>Changes the members of the volumes that this gateway owns.</summary>
 /// <param name="registry">Stores the addresses of nodes.</param>
-internal sealed class NodeOperations(NodeRegistry registry, GatewayVolumes volumes)
+/// <param name="machines">If there are any, volumes follow them by themselves, which must not undo a change that was asked for.</param>
+internal sealed class NodeOperations(NodeRegistry registry, GatewayVolumes volumes, KnownMachines? machines = null)
 {
     /// <summary>Starts or cancels a change. It continues in the background, and the status of the volume shows its progress.</summary>
     public async Task ChangeAsync(string volume, MemberChange change, CancellationToken cancellation)
@@ -30,13 +32,15 @@ internal sealed class NodeOperations(NodeRegistry registry, GatewayVolumes volum
 
         // A node that was started as a witness has no space for content.
         var joins = change.Joins.Length > 0 ? await registry.FindAsync(change.Joins, cancellation) : null;
+        var view = machines?.View ?? MachineView.Empty;
         return new MemberRequest
         {
             Joins = change.Joins,
-            Witness = change.Witness || joins is { Witness: true },
+            Witness = change.Witness || joins is { Witness: true } || view.MachineOf(change.Joins) is { Witness: true },
             Leaves = change.Leaves,
             Cancels = change.Cancels,
             BytesPerSecond = change.BytesPerSecond,
+            IsBinding = view.Machines.Count > 0,
         };
     }
 

@@ -9,6 +9,9 @@ namespace Gateway.Operations;
 /// <summary>Manages the quotas of volumes that this gateway serves.</summary>
 internal sealed class QuotaOperations(GatewayParts gateway)
 {
+    /// <summary>The first quota changes the format of the rows.</summary>
+    private static readonly FormatNeed Need = new("a quota", 2);
+
     /// <summary>Changes to a volume's quotas are serialised, so that a partial change does not undo a concurrent one.</summary>
     private readonly ConditionalWeakTable<QuotaTable, SemaphoreSlim> _turns = [];
 
@@ -23,13 +26,13 @@ internal sealed class QuotaOperations(GatewayParts gateway)
     {
         var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
         var account = await target.ResolveAsync(gateway, tree, cancellation);
+        await gateway.Formats.RequireAsync(Need, cancellation);
         var turn = _turns.GetValue(tree.Quotas, _ => new SemaphoreSlim(1));
         await turn.WaitAsync(cancellation);
         try
         {
             var before = tree.Quotas.Get(account).Limits;
             var limits = change.ApplyTo(before);
-            RequireUpgradedGateways();
             RequireSet(await tree.Quotas.SetAsync(account, limits), target);
             return new QuotaChanged(limits, before);
         }
@@ -59,12 +62,5 @@ internal sealed class QuotaOperations(GatewayParts gateway)
         }
 
         FileErrors.Require(status, target.Name);
-    }
-
-    // The first quota changes the format of the rows.
-    private void RequireUpgradedGateways()
-    {
-        if (gateway.Gateways.Others.FirstOrDefault(other => other is { GoneSince: null, Record.KnowsQuotas: false }) is { } older)
-            throw OperationException.Conflict($"gateway {older.Name} runs a version without quotas", "upgrade it first");
     }
 }

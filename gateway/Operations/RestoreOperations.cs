@@ -9,6 +9,9 @@ namespace Gateway.Operations;
 /// <summary>Restores earlier versions in volumes that this gateway serves.</summary>
 internal sealed class RestoreOperations(GatewayParts gateway)
 {
+    /// <summary>An older gateway leaves the job of an interrupted restore, and a newer one would finish it at any later time.</summary>
+    private static readonly FormatNeed Need = new("a restore", 3);
+
     /// <param name="changed">Called if any file was changed, even if the restore then failed.</param>
     public async Task<RestoreResult> RunAsync(
         string volume, RestoreOrder order, Action<RestoreResult>? changed, CancellationToken cancellation)
@@ -18,6 +21,7 @@ internal sealed class RestoreOperations(GatewayParts gateway)
         if (order.Second is null && history.Snapshots.Find(Encoding.UTF8.GetBytes(order.Snapshot ?? "")) is null)
             throw new OperationException(ErrorCode.NotFound, $"'{order.Snapshot}' is neither a time nor a snapshot");
 
+        if (!order.IsDryRun) await gateway.Formats.RequireAsync(Need, cancellation);
         var done = await history.Restore.RunAsync(order, cancellation);
         if (done.Undo != 0) changed?.Invoke(done);
         if (done.Status == FileStatus.Ok) return done;

@@ -1,7 +1,6 @@
 using Gateway.Admin;
 using Gateway.Hosting;
 using Gateway.Replication.Links;
-using Gateway.Replication.Owner;
 
 namespace Gateway.Operations;
 
@@ -9,7 +8,7 @@ namespace Gateway.Operations;
 internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : IDisposable
 {
     private readonly long _began = gateway.Time.GetTimestamp();
-    private readonly RateWindow _rates = new(gateway.Time, () => Count(gateway.Server, gateway.Volumes));
+    private readonly ClientLoad _load = new(gateway);
 
     public StatusReport Get() => new()
     {
@@ -19,27 +18,20 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
         {
             Address = gateway.Volumes.Places.Of(status)?.ToString(),
             Exports = gateway.Server.PathsOf(status.Volume),
+            IsStopped = gateway.Server.IsStopped(status.Volume),
         })],
-        Clients = new ClientsReport
-        {
-            Connections = gateway.Server.Protocols?.OpenConnections ?? 0,
-            Mounts = [.. (gateway.Server.Protocols?.Mount.Mounts.ToList() ?? []).Select(mount => $"{mount.Host}:{mount.Path}")],
-        },
-        Rates = _rates.Read(),
+        Clients = _load.Clients(),
+        Rates = _load.Rates(),
         ResidentBytes = Environment.WorkingSet,
+        Machine = gateway.Machines.View.Find(gateway.Options.Name)?.Name,
         Certificates = ListCertificates(),
+        Processes = gateway.Formats.Processes,
     };
 
     public IReadOnlyList<CertificateReport> ListCertificates() => CertificateReport.Of(trust, gateway.Time.GetUtcNow());
 
-    public void Dispose() => _rates.Dispose();
+    /// <summary>Removes a stopped gateway from the status and the check of formats.</summary>
+    public Task RemoveGatewayAsync(string name, CancellationToken cancellation) => gateway.Formats.ForgetGatewayAsync(name, cancellation);
 
-    private static RateCounts Count(FileServer server, GatewayVolumes volumes)
-    {
-        var owned = volumes.Lifecycles.Select(lifecycle => lifecycle.Lifecycle.Owned?.Status).OfType<VolumeStatus>().ToList();
-        return new RateCounts(
-            server.Protocols?.Metrics.RpcRequestsTotal ?? 0,
-            owned.Sum(status => status.ReadBytes),
-            owned.Sum(status => status.WrittenBytes));
-    }
+    public void Dispose() => _load.Dispose();
 }

@@ -6,7 +6,9 @@ using Gateway.Api.Transport;
 using Gateway.Audit;
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Machines.Members;
 using Gateway.Operations;
+using Gateway.Recovery;
 using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
@@ -29,6 +31,7 @@ internal sealed class GatewayProcess
 
     private readonly ProcessHost _host;
     private readonly GatewayOptions _options;
+    private readonly GatewaySetup _setup;
     private readonly ClusterSecret _secret;
     private readonly Part<LinkTrust> _trust;
     private readonly TimeProvider _time;
@@ -36,9 +39,9 @@ internal sealed class GatewayProcess
     private readonly ILogger _logger;
     private volatile RequestDelegate? _answerApi;
 
-    private GatewayProcess(ProcessHost host, GatewayOptions options, ClusterSecret secret, Part<LinkTrust> trust)
+    private GatewayProcess(ProcessHost host, GatewayOptions options, GatewaySetup setup)
     {
-        (_host, _options, _secret, _trust) = (host, options, secret, trust);
+        (_host, _options, _setup, _secret, _trust) = (host, options, setup, setup.Secret, setup.Trust);
         (_time, _loggers, _logger) = (options.Process.Time, host.Loggers, host.Logger);
     }
 
@@ -53,27 +56,19 @@ internal sealed class GatewayProcess
                 files, LinkRole.Gateway, options.Id, secret.Cluster, BootTimeProvider.Instance, log.Factory))
             : null;
         var trust = host.Add("link trust", () => tls is null ? new LinkTrust(secret) : new LinkTrust(tls.Value));
-        return await RunAsync(host, options, () => [.. options.Nodes.Select(Address)], secret, trust, stop);
+        return await RunAsync(host, options, new GatewaySetup(secret, trust) { Nodes = () => [.. options.Nodes.Select(Address)] }, stop);
     }
 
     /// <summary>Adds the parts of a gateway after those that the host has, and runs it.</summary>
     /// <param name="options">The nodes in the options are ignored.</param>
-    /// <param name="nodes">Returns how the nodes are reached; empty if the control plane knows them.</param>
-    /// <param name="trust">Checks the identity of the nodes.</param>
     /// <param name="stop">Stops the process cleanly.</param>
-    public static async Task<int> RunAsync(
-        ProcessHost host,
-        GatewayOptions options,
-        Func<IReadOnlyList<NodeAddress>> nodes,
-        ClusterSecret secret,
-        Part<LinkTrust> trust,
-        CancellationToken stop)
+    public static async Task<int> RunAsync(ProcessHost host, GatewayOptions options, GatewaySetup setup, CancellationToken stop)
     {
         var began = options.Process.Time.GetTimestamp();
         Log.Starting(host.Logger, "gateway", options.Process.DataDirectory, $"{options.Listen}:{options.NfsPort}");
-        var process = new GatewayProcess(host, options, secret, trust);
+        var process = new GatewayProcess(host, options, setup);
         var early = process.AddEarlyParts();
-        var gateway = process.AddServers(early, nodes);
+        var gateway = process.AddServers(early);
         var api = process.AddAdministration(early, gateway);
         process.AddService(gateway, api);
         try
@@ -92,9 +87,10 @@ internal sealed class GatewayProcess
         var readiness = _options.Addresses.ReadyPort is { } port
             ? _host.Add("readiness port", _ => ReadinessEndpoint.ListenAsync(new IPEndPoint(_options.Listen, port), _time, _loggers))
             : null;
-        var cluster = _host.Add("control plane", () => ClusterControl.Open(
+        var cluster = _setup.Control ?? _host.Add("control plane", () => ClusterControl.Open(
             _options.Control, _options.Process.DataDirectory, _secret.Cluster, _time, _loggers));
-        var answers = new AnswersFromStart(() => cluster.Value.Problem is { } problem ? $"the control plane to answer: {problem}" : null);
+        var answers = new AnswersFromStart(
+            () => cluster.Value.Problem is { } problem ? $"the control plane to answer: {problem}{_setup.ControlAdvice}" : null);
         var certificates = _host.Add("console certificates", () => new ConsoleCertificates(_options, _secret, _time, _logger));
         var admin = _host.Add("HTTP port", _ => AdminEndpoint.ListenAsync(
             _options.HttpPort, answers, _loggers, listen => TlsListening.IfAsked(listen, certificates.Value),
@@ -103,13 +99,22 @@ internal sealed class GatewayProcess
         return new EarlyParts(readiness, cluster, certificates, admin, answers);
     }
 
-    private Part<GatewayParts> AddServers(EarlyParts early, Func<IReadOnlyList<NodeAddress>> nodes)
+    private Part<GatewayParts> AddServers(EarlyParts early)
     {
         var options = _host.Add("exports and shares", stop => SharingRecords.ApplyAsync(Control(), Advertised(_options), _logger, stop));
         var users = _host.Add("users", () => new UserDirectory(Control(), new UserSecrets(_secret), _time));
         _host.Add("user watch", () => new UserWatch(Control(), users.Value, _time, _logger));
-        var settings = _host.Add("cluster settings", () => new Administration(Control(), _time, _logger));
-        var gateways = _host.Add("known gateways", () => new KnownGateways(Control(), _options.Name, _time, _logger));
+        var formats = _host.Add("formats", stop => ClusterFormats.StartAsync(
+            _options.UsesEtcd ? Control() : null, _options.Name, _time, _logger, stop));
+        var settings = _host.Add("cluster settings", () => new Administration(Control(), _time, _logger) { Formats = formats.Value });
+        var machines = _host.Add("known machines", () => new KnownMachines(Control(), _time, _logger)
+        {
+            Etcd = _setup.Etcd is { } etcd ? new EtcdSource(() => etcd.Value.Report, etcd.Value.ReportAsync) : EtcdSource.None,
+        });
+        var gateways = _host.Add("known gateways", () => new KnownGateways(Control(), _options.Name, _time, _logger)
+        {
+            IsRemoved = machines.Value.IsRemoved,
+        });
         var audit = _host.Add("audit trail", () => new AuditTrail(OpenAudit(_options), _options.Name, users.Value.Known, _time, _logger)
         {
             RecordsReads = () => settings.Value.Known.AuditsReads,
@@ -118,16 +123,30 @@ internal sealed class GatewayProcess
         {
             Roots = new VolumeRoots(Control(), _options.RootOwner),
             Audit = audit.Value,
+            Allows = formats.Value.Allows,
         });
         if (early.Readiness is { } readiness) _host.AddStep("readiness answers", () => readiness.Value.AnswerBy(server.Value.ServesAsync));
         _host.Add("sharing watch", () => new SharingWatch(Control(), _options, server.Value, _time, _logger));
         var addresses = _host.Add("service addresses", () => new ServiceAddresses(
-            _options.Addresses, _options.Name, _options.Listen, new LinuxNetwork(), server.Value.Find, _time,
+            _options.Addresses, _options.Name, _options.Listen, new LinuxNetwork { Ports = server.Value.Ports }, server.Value.Find, _time,
             _loggers.CreateLogger("Gateway.Addresses.ServiceAddresses")));
+        _host.Add("address watch", stop => AddressWatch.StartAsync(
+            Control(), addresses.Value, () => server.Value.Options.Listen, _time, _logger, stop));
+        var records = _host.Add("copy of the records", () => new RecordsKeeper(Control(), _secret, _options, _time, _logger));
         var volumes = _host.Add("volumes", () => new GatewayVolumes(
-            options.Value, nodes(), Control(), server.Value, addresses.Value, _trust.Value, _time, _loggers));
+            options.Value, _setup.Nodes(), Control(), server.Value, addresses.Value, _trust.Value, _time, _loggers)
+        {
+            FindOwnNode = _setup.FindOwnNode,
+            IsReluctant = () => machines.Value.IsReluctant(_options.Name),
+            Records = records.Value,
+        });
         return _host.Add("gateway", () => new GatewayParts(
-            _secret, Control(), users.Value, server.Value, volumes.Value, settings.Value, gateways.Value, audit.Value, _time));
+            _secret, Control(), users.Value, server.Value, volumes.Value, settings.Value, gateways.Value, audit.Value, _time)
+        {
+            Machines = machines.Value,
+            Formats = formats.Value,
+            Addresses = addresses.Value,
+        });
 
         IControlPlane Control() => early.Cluster.Value.Plane;
     }
@@ -140,7 +159,10 @@ internal sealed class GatewayProcess
         if (_options.Process.MetricsPort is { } port)
             _host.Add("metrics port", _ => MetricsEndpoint.ListenAsync(new IPEndPoint(_options.Listen, port), _loggers));
         var operations = _host.Add("operations", () => new GatewayOperations(
-            gateway.Value, _trust.Value, new NodeRegistry(gateway.Value.Control, _logger)));
+            gateway.Value, _trust.Value, new NodeRegistry(gateway.Value.Control, _logger))
+        {
+            Invitations = new InvitationOperations(gateway.Value, _setup.Inviter),
+        });
         var api = _host.Add("API", () => new ApiParts(operations.Value, early.Certificates.Value, _loggers));
 
         // The port was opened early, but must close before the parts that answer its requests.
@@ -154,15 +176,20 @@ internal sealed class GatewayProcess
 
     private void AddService(Part<GatewayParts> gateway, Part<ApiParts> api)
     {
-        if (_options.Id is not null)
+        if (_options.Id is not null && !_setup.IsWarm)
             _host.AddStep("warm-up", stop => Rehearsal.RunAsync(gateway.Value.Options, _secret, gateway.Value.Users, _time, _logger, stop));
         _host.AddStep("check client ports", () => ClientPorts.Try(gateway.Value.Options, _logger));
+        _setup.AddParts(gateway);
         _host.AddStep("HTTPS port", _ => api.Value.ListenAsync());
         if (_options.Id is { } id)
         {
             _host.Add("announcement", () => new GatewayAnnouncement(
                 gateway.Value.Control, id, gateway.Value.Options.ReachedAt.ToString(), _time, _logger, api.Value.SharedAddress));
+            _host.Add("balancer", () => VolumeBalancer.Start(gateway.Value, _logger));
         }
+
+        _host.Add("machine upkeep", () => new MachineUpkeep(
+            _options.Name, gateway.Value.Control, gateway.Value.Machines, () => gateway.Value.Volumes.Lifecycles, _time, _logger));
 
         // Keep this last: volumes are handed over first, while all other parts still run.
         _host.AddStep("serve volumes", () => gateway.Value.Volumes.Start()).StopsBy(_ => gateway.Value.Volumes.StopAsync());

@@ -29,6 +29,12 @@ internal static partial class Log
     [LoggerMessage(42, LogLevel.Error, "A part of the process failed to stop.")]
     public static partial void StopFailed(ILogger logger, Exception error);
 
+    [LoggerMessage(5010, LogLevel.Critical, "The etcd of this machine cannot continue: {Reason}")]
+    public static partial void EtcdFailed(ILogger logger, string reason);
+
+    [LoggerMessage(5011, LogLevel.Warning, "Machine {Machine} was removed from the cluster, and stops.")]
+    public static partial void MachineRemoved(ILogger logger, string machine);
+
     [LoggerMessage(43, LogLevel.Warning, "Cannot notify systemd through NOTIFY_SOCKET: {Cause}")]
     public static partial void NotNotified(ILogger logger, string cause);
 }

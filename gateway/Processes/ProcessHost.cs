@@ -17,9 +17,14 @@ internal sealed class ProcessHost : IDisposable
 
     /// <param name="category">The log category of the process.</param>
     public ProcessHost(string category, ILoggerFactory loggers, TimeProvider time)
+        : this(loggers.CreateLogger(category), loggers, time, null)
     {
-        (Loggers, Logger, _time) = (loggers, loggers.CreateLogger(category), time);
-        Lifetime = new ProcessLifetime(time, Logger);
+    }
+
+    private ProcessHost(ILogger logger, ILoggerFactory loggers, TimeProvider time, ProcessLifetime? before)
+    {
+        (Loggers, Logger, _time) = (loggers, logger, time);
+        Lifetime = new ProcessLifetime(time, Logger, before);
     }
 
     public ILoggerFactory Loggers { get; }
@@ -27,6 +32,9 @@ internal sealed class ProcessHost : IDisposable
     public ILogger Logger { get; }
 
     public ProcessLifetime Lifetime { get; }
+
+    /// <summary>An empty host that runs after this one has stopped for a <see cref="ProcessLifetime.Restart"/>.</summary>
+    public ProcessHost CreateSuccessor() => new(Logger, Loggers, _time, Lifetime);
 
     /// <summary>Adds a part. Its value is disposed when the process stops.</summary>
     public Part<T> Add<T>(string name, Func<T> start)

@@ -18,16 +18,19 @@ internal sealed class ProcessLifetime : IHostLifetime, IDisposable
 
     private const string SocketVariable = "NOTIFY_SOCKET";
 
-    private readonly SystemdNotifier _systemd = new();
+    private readonly SystemdNotifier _systemd;
     private readonly CancellationTokenSource _stopping = new();
     private readonly List<Task> _watches = [];
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private volatile bool _hasFailed;
+    private volatile bool _restarts;
     private bool _isReady;
 
-    public ProcessLifetime(TimeProvider time, ILogger logger)
+    /// <param name="before">That of the host which has run in this process before; null for none.</param>
+    public ProcessLifetime(TimeProvider time, ILogger logger, ProcessLifetime? before = null)
     {
+        (_systemd, _isReady) = (before?._systemd ?? new SystemdNotifier(), before?._isReady ?? false);
         (_time, _logger, Stopping) = (time, logger, _stopping.Token);
 
         // The notifier has read the variable. Child processes must not inherit it: etcd, for one, would report its own readiness.
@@ -39,6 +42,9 @@ internal sealed class ProcessLifetime : IHostLifetime, IDisposable
 
     /// <summary>Whether the process stops because a running part has failed.</summary>
     public bool HasFailed => _hasFailed;
+
+    /// <summary>Whether the parts stop so that others can start in this process.</summary>
+    public bool Restarts => _restarts;
 
     /// <summary>Reports that the process is usable.</summary>
     public void Ready() => Ready("Running");
@@ -63,12 +69,19 @@ internal sealed class ProcessLifetime : IHostLifetime, IDisposable
 
     public void Stop() => _stopping.Cancel();
 
+    /// <summary>Stops the parts without telling systemd, which would end the process.</summary>
+    public void Restart()
+    {
+        _restarts = true;
+        Stop();
+    }
+
     /// <summary>Called once, before the first part is stopped.</summary>
     public void BeginStop()
     {
         Stop();
         Log.Stopping(_logger);
-        Notify("STOPPING=1\nSTATUS=Stopping");
+        Notify(_restarts ? "STATUS=Restarting" : "STOPPING=1\nSTATUS=Stopping");
     }
 
     public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -1,6 +1,9 @@
-using System.Globalization;
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Machines;
+using Gateway.Machines.Etcd;
+using Gateway.Machines.Joining;
+using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 using Gateway.Settings;
@@ -10,37 +13,69 @@ namespace Gateway.Processes;
 
 /// <summary>
 /// <c>nasgate up</c>: runs backend nodes and a gateway in one process. They use the same protocol as separate machines, but in
-/// memory.
+/// memory. After <c>invite</c> or <c>join</c> it runs a <see cref="MemberProcess"/> instead.
 /// </summary>
 internal static class UpProcess
 {
-    /// <summary>How many nodes are opened at the same time. Each reads a journal segment into memory.</summary>
-    private const int OpeningsMax = 3;
-
     /// <param name="witness">Whether a new volume uses the last node as a witness.</param>
     /// <param name="stop">Stops the process cleanly.</param>
     public static async Task<int> RunAsync(GatewayOptions options, int nodeCount, bool witness, CancellationToken stop)
     {
+        var directory = new MachineDirectory(options.Process.DataDirectory);
+        if (!directory.IsMember && File.Exists(directory.JoiningFile))
+            throw new StartException($"{directory.DataDirectory} has begun to join a cluster: run nasgate join again to finish");
+        if (LostMachineFile.Describe(directory) is { } loss) throw new StartException($"{loss}: {LostMachineFile.Advice}");
+
         using var log = ProcessLog.Open(options.Process);
-        var (time, loggers) = (options.Process.Time, log.Factory);
-        using var host = new ProcessHost(GatewayProcess.LogCategory, loggers, time);
+        using var first = new ProcessHost(GatewayProcess.LogCategory, log.Factory, options.Process.Time);
+        if (directory.IsMember) return await MemberProcess.RunAsync(first, options, directory, null, stop);
+
         var secret = ClusterSecret.FromKey(
             LostSecret.LoadUnlessLost(options.Process.SecretFile, LostSecret.FindUpData(options.Process.DataDirectory)));
+        var nodes = Enumerable.Range(0, nodeCount).Select(slot => new MachineNode(MachineNode.NameOf(slot), slot)).ToList();
+        await using var founding = new Founding(directory, secret, nodes, first.Lifetime.Restart, options.Process.Time, log.Factory);
+        var code = await RunAloneAsync(first, options, secret, founding, witness, stop);
+        if (!first.Lifetime.Restarts || code != ExitCode.Success || stop.IsCancellationRequested) return code;
+
+        using var second = first.CreateSuccessor();
+        var etcd = await SwitchAsync(founding, stop);
+
+        // The console may have opened the gateway to the network since the start.
+        if (options.MayChooseNetwork) options = options with { Listen = NetworkChoice.Read(directory.DataDirectory) };
+        return await MemberProcess.RunAsync(second, options, directory, etcd, stop);
+    }
+
+    private static Task<int> RunAloneAsync(
+        ProcessHost host, GatewayOptions options, ClusterSecret secret, Founding founding, bool witness, CancellationToken stop)
+    {
+        var (time, loggers, directory) = (options.Process.Time, host.Loggers, new MachineDirectory(options.Process.DataDirectory));
         var trust = host.Add("link trust", () => new LinkTrust(secret));
-        var nodes = Enumerable.Range(1, nodeCount).Select(number => "node" + number.ToString(CultureInfo.InvariantCulture))
-            .Select(id => (Id: id, Part: host.Add(id, () => new NodeHost(
-                id, Path.Combine(options.Process.DataDirectory, id), trust.Value, isPrivate: true, time, loggers))))
+        var nodes = founding.Nodes
+            .Select(node => (Id: node.Name, Part: host.Add(node.Name, () => new NodeHost(
+                node.Name, directory.DirectoryOf(node), trust.Value, isPrivate: true, time, loggers))))
             .ToList();
         host.AddStep("open nodes", _ => Parallel.ForEachAsync(
-            nodes, new ParallelOptions { MaxDegreeOfParallelism = OpeningsMax }, (node, _) => new ValueTask(node.Part.Value.StartAsync())));
+            nodes, NodeHost.Openings, (node, _) => new ValueTask(node.Part.Value.StartAsync())));
         host.Add("node metrics", () => new NodeMetrics(() => nodes.SelectMany(node => node.Part.Value.Copies()), time));
 
         // The first password is shown only once, so it is created only when SMB is enabled. History is safe to enable, because
         // there is no other gateway, and so none of an older version.
         options = options with { MakesFirstUser = options.Smb.Port != 0, KeepsHistory = true };
-        return await GatewayProcess.RunAsync(host, options, Addresses, secret, trust, stop);
+        return GatewayProcess.RunAsync(host, options, new GatewaySetup(secret, trust) { Nodes = Addresses, Inviter = founding }, stop);
 
         List<NodeAddress> Addresses() =>
-            [.. nodes.Select((node, at) => new NodeAddress(node.Id, node.Part.Value) { Witness = witness && at == nodeCount - 1 })];
+            [.. nodes.Select((node, at) => new NodeAddress(node.Id, node.Part.Value) { Witness = witness && at == nodes.Count - 1 })];
+    }
+
+    private static async Task<ManagedEtcd> SwitchAsync(Founding founding, CancellationToken stop)
+    {
+        try
+        {
+            return await founding.SwitchAsync(stop);
+        }
+        catch (Exception error) when (error is ControlPlaneException or IOException)
+        {
+            throw new StartException($"the cluster was not created, and nothing is lost; start nasgate again: {error.Message}", error);
+        }
     }
 }

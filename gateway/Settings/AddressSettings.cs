@@ -80,7 +80,7 @@ internal sealed partial class AddressSettings
         return list.Count is >= 1 and <= AddressesMax;
     }
 
-    private static bool IsGlobal(IPAddress address) =>
+    internal static bool IsGlobal(IPAddress address) =>
         !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal && !address.IsIPv6Multicast && !address.IsIPv4MappedToIPv6
         && !address.IsAny
         && !(address.AddressFamily == AddressFamily.InterNetwork && address.GetAddressBytes()[0] >= 224);

@@ -48,6 +48,7 @@ internal sealed class ControlSettings
                 AuthorityFile = authority,
                 CertificateFile = certificate,
                 KeyFile = key,
+                HedgeDelay = members.Count > 1 ? EtcdOptions.UsualHedgeDelay : null,
             },
             CredentialsFile = credentials,
         };

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Net;
 using Gateway.Addresses;
 using Gateway.Nfs.Exports;
@@ -66,6 +67,14 @@ internal sealed record GatewayOptions
     /// <summary>The gateway's name in its cluster; null when it is the only gateway.</summary>
     public string? Id { get; init; }
 
+    /// <summary>The gateway is on a machine of a cluster that <c>invite</c> has created, whose control plane is etcd.</summary>
+    public bool IsMember { get; init; }
+
+    /// <summary>The volumes that are closed to clients. It comes from the control plane.</summary>
+    public IReadOnlySet<string> StoppedVolumes { get; init; } = FrozenSet<string>.Empty;
+
+    public bool UsesEtcd => IsMember || Control.Etcd is not null;
+
     public string Name => Id ?? "gateway";
 
     /// <summary>
@@ -90,6 +99,9 @@ internal sealed record GatewayOptions
 
     /// <summary>The uid that owns the root directory of a new volume, unless the command that creates the volume gives another.</summary>
     public uint RootOwner { get; init; }
+
+    /// <summary>The id from which SIDs are derived, if the cluster has got a new secret; null for the id of the cluster.</summary>
+    public Guid? SidAuthority { get; init; }
 
     /// <summary>The first start creates a user, whose password is printed once.</summary>
     public bool MakesFirstUser { get; init; }

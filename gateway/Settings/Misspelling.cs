@@ -11,7 +11,9 @@ internal static class Misspelling
         var typed = Letters(word);
         if (typed.Length is 0 or > LettersMax) return null;
 
-        var all = names.Select(name => (Name: name, Edits: Distance(typed, Letters(name)))).OrderBy(one => one.Edits).ToList();
+        // The first letter is rarely the wrong one: "loin" means "login", not "join".
+        var all = names.Select(name => (Name: name, Edits: Distance(typed, Letters(name))))
+            .OrderBy(one => one.Edits).ThenBy(one => !Letters(one.Name).StartsWith(typed[0])).ToList();
         if (all is [var best, ..] && best.Edits <= (typed.Length + 1) / 3) return best.Name;
         return all.FindAll(one => Letters(one.Name).StartsWith(typed, StringComparison.Ordinal)) is [var only] ? only.Name : null;
     }

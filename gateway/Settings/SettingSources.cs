@@ -20,6 +20,8 @@ internal sealed class SettingSources
 
     private readonly Func<string, string?> _environment;
 
+    private IReadOnlyDictionary<string, string>? _defaults;
+
     private SettingSources(Func<string, string?> environment, IConfiguration? file)
     {
         _environment = environment;
@@ -41,6 +43,10 @@ internal sealed class SettingSources
         return new SettingSources(environment, file);
     }
 
+    /// <summary>The same sources, followed by the values that a machine has from its cluster.</summary>
+    /// <param name="defaults">By their command-line names.</param>
+    public SettingSources WithDefaults(IReadOnlyDictionary<string, string> defaults) => new(_environment, File) { _defaults = defaults };
+
     /// <summary>Finds a setting by its command-line name. The text is null when it is not set.</summary>
     public (string? Text, string Source) Find(string name)
     {
@@ -52,7 +58,7 @@ internal sealed class SettingSources
         if (File?.GetSection(key).GetChildren().Any() == true)
             throw new SettingException($"{source}: not a single value");
 
-        return File?[key] is { } configured ? (configured, source) : (null, name);
+        return File?[key] is { } configured ? (configured, source) : (_defaults?.GetValueOrDefault(name), $"the cluster's {name}");
     }
 
     /// <summary>Like <see cref="Find"/>, but without the configuration file.</summary>

@@ -7,6 +7,8 @@ namespace Gateway.Smb;
 // The effect on clients when a volume is acquired or released, or the shares change.
 internal sealed partial class SmbServer
 {
+    private static readonly TimeSpan SaveTimeout = TimeSpan.FromSeconds(1);
+
     private volatile bool _offersPersistent = options.OffersPersistent;
 
     /// <summary>Clients that connect from now on may ask for persistent handles: there is a share that has them.</summary>
@@ -41,24 +43,24 @@ internal sealed partial class SmbServer
     }
 
     /// <summary>
-    /// Starts serving a volume through these shares. Its persistent opens from earlier epochs are restored before any client can reconnect.
-    /// Those of a share that was removed, or is no longer continuous, expire with their timeout.
+    /// Starts serving a volume through these shares. Its opens from earlier epochs are restored before any client can reconnect. Those of
+    /// a share that was removed, and persistent ones of a share that is no longer continuous, expire with their timeout.
     /// </summary>
     public void OpenVolume(FileTree volume, IReadOnlyList<Share> shares)
     {
         foreach (var open in volume.Opens.Absent)
         {
-            var grant = open.Persistence?.Grant!;
+            var grant = open.SavedGrant ?? open.Persistence!.Grant;
             var share = shares.FirstOrDefault(share => share.Name.Equals(grant.Share, StringComparison.OrdinalIgnoreCase));
-            if (share is { IsContinuous: true }) Opens.Adopt(open, grant, share);
+            if (share is not null && (share.IsContinuous || grant.IsSaved)) Opens.Adopt(open, grant, share);
         }
 
         Shares.Add(shares);
     }
 
     /// <summary>
-    /// Stops serving the volume: its shares are removed, the sessions that use it end with their connections, and all but its persistent
-    /// opens are closed. Clients reconnect to the next owner.
+    /// Stops serving the volume: its shares are removed, the sessions that use it end with their connections, and its opens without rows
+    /// are closed. Clients reconnect to the next owner.
     /// </summary>
     public async ValueTask EndVolumeAsync(FileTree volume)
     {
@@ -70,7 +72,20 @@ internal sealed partial class SmbServer
             await EndSessionAsync(session, keepsDurable: true);
         }
 
+        if (volume.Opens.Saver.IsHandingOver) await SaveOpensAsync(volume);
         await Opens.EndAsync(volume);
+    }
+
+    private async Task SaveOpensAsync(FileTree volume)
+    {
+        try
+        {
+            await volume.Opens.Saver.SaveAllAsync().WaitAsync(SaveTimeout, Time);
+        }
+        catch (TimeoutException)
+        {
+            // The opens that were not saved are closed, and their clients open the files again.
+        }
     }
 
     // No requests are admitted by now. Opens that fail to close here are closed with their volume.

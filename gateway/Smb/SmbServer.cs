@@ -36,6 +36,9 @@ internal sealed partial class SmbServer(
     /// </summary>
     public Action<string, IPAddress>? ShareMissed { get; set; }
 
+    /// <summary>Returns true for the name of a share whose volume is on its way to this server. Must not block or throw.</summary>
+    public Func<string, bool> IsShareExpected { get; set; } = _ => false;
+
     /// <summary>What the port listens on. Clients are offered no other addresses for their channels.</summary>
     public IPAddress? ListenAddress { get; set; }
 

@@ -42,6 +42,10 @@ internal sealed partial class ClientPort : IAsyncDisposable
 
             // Accepted sockets inherit this option. It finds clients that have disappeared without closing the connection.
             listener.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+
+            // And this one: if the process dies, they are reset. Closed ones would stay in TIME-WAIT, and reject a client that reconnects
+            // from the same port (ADR 35).
+            listener.LingerState = new LingerOption(enable: true, seconds: 0);
             listener.Bind(endPoint);
             listener.Listen(Backlog);
             return new ClientPort(listener, serve, loggers.CreateLogger<ClientPort>());
@@ -56,12 +60,24 @@ internal sealed partial class ClientPort : IAsyncDisposable
     /// <summary>Stops accepting connections, asks the open ones to end, and aborts them at the deadline.</summary>
     public async Task StopAsync(CancellationToken deadline)
     {
-        _listener.Dispose();
-        await _accepting;
-        await _connections.EndAsync(deadline);
+        await EndAsync(keepsSockets: false, deadline);
+        CloseDrained();
     }
 
+    /// <summary>As <see cref="StopAsync"/>, but clients do not see their connections end before <see cref="CloseDrained"/>.</summary>
+    public Task DrainAsync(CancellationToken deadline) => EndAsync(keepsSockets: true, deadline);
+
+    /// <summary>Closes the sockets that <see cref="DrainAsync"/> has left open, if any.</summary>
+    public void CloseDrained() => _connections.CloseKept();
+
     public async ValueTask DisposeAsync() => await StopAsync(new CancellationToken(canceled: true));
+
+    private async Task EndAsync(bool keepsSockets, CancellationToken deadline)
+    {
+        _listener.Dispose();
+        await _accepting;
+        await _connections.EndAsync(keepsSockets, deadline);
+    }
 
     private async Task AcceptAsync()
     {

@@ -15,6 +15,8 @@ internal sealed partial class PortConnections(Func<TcpConnection, Task> serve, I
 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+    private TcpConnection[] _kept = [];
+
     // _gate guards the following fields.
     private readonly Lock _gate = new();
     private readonly HashSet<TcpConnection> _connections = [];
@@ -39,7 +41,8 @@ internal sealed partial class PortConnections(Func<TcpConnection, Task> serve, I
     }
 
     /// <summary>Asks the connections to end, and aborts them at the deadline. No further one may be served.</summary>
-    public async Task EndAsync(CancellationToken deadline)
+    /// <param name="keepsSockets">The sockets stay open until <see cref="CloseKept"/>.</param>
+    public async Task EndAsync(bool keepsSockets, CancellationToken deadline)
     {
         TcpConnection[] open;
         lock (_gate)
@@ -50,10 +53,25 @@ internal sealed partial class PortConnections(Func<TcpConnection, Task> serve, I
 
         if (open.Length == 0) return;
 
+        if (keepsSockets) _kept = open;
+        foreach (var connection in _kept) connection.KeepSocket();
         foreach (var connection in open) connection.Stop();
         await _ended.Task.WaitAsync(deadline).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var connection in open) connection.Abort();
         await _ended.Task.WaitAsync(AbortPatience, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public void CloseKept()
+    {
+        foreach (var atAddress in _kept.GroupBy(connection => connection.Local.Address))
+        {
+            // The next owner of an address resets its connections. Closed in order, they would stay in the kernel, and disturb the
+            // clients' next connections if the address came back.
+            var hasMoved = !TcpPeer.IsOfThisHost(atAddress.Key);
+            foreach (var connection in atAddress) connection.ReleaseSocket(isSilent: hasMoved);
+        }
+
+        _kept = [];
     }
 
     private async Task ServeAsync(TcpConnection connection)

@@ -1,12 +1,13 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Threading.Tasks.Sources;
+using Gateway.Replication;
 
 namespace Gateway.Sockets;
 
 /// <summary>The connection of a client. No call blocks. Waiters resume on the <see cref="SocketThreads"/>.</summary>
 /// <remarks>Threading: one reader and one sender at a time. Any thread may stop or abort it. A wait may end spuriously.</remarks>
-internal sealed class TcpConnection : IValueTaskSource, IDisposable
+internal sealed class TcpConnection : IValueTaskSource, IPolledSocket, IDisposable
 {
     private readonly Socket _socket;
     private readonly long _token;
@@ -20,6 +21,8 @@ internal sealed class TcpConnection : IValueTaskSource, IDisposable
     private Action? _sender;
     private bool _wasArmed;
     private bool _isClosed;
+    private bool _keepsSocket;
+    private bool _resets;
 
     /// <exception cref="SocketException">The client has left already.</exception>
     public TcpConnection(Socket socket)
@@ -128,8 +131,26 @@ internal sealed class TcpConnection : IValueTaskSource, IDisposable
     /// <summary>Ends the connection after the bytes that were sent.</summary>
     public void Dispose() => Close(resets: false);
 
+    /// <summary>If the connection ends from now on, its socket stays open until <see cref="ReleaseSocket"/>.</summary>
+    public void KeepSocket()
+    {
+        lock (_gate) _keepsSocket = !_isClosed;
+    }
+
+    /// <summary>Closes the socket if the connection has ended meanwhile.</summary>
+    /// <param name="isSilent">Discards the connection without notifying the client.</param>
+    public void ReleaseSocket(bool isSilent)
+    {
+        bool isDue, resets;
+        lock (_gate) (isDue, resets, _keepsSocket) = (_keepsSocket && _isClosed, isSilent || _resets, false);
+        if (!isDue) return;
+
+        if (isSilent) TcpPeer.Mute(_socket);
+        CloseSocket(resets);
+    }
+
     /// <summary>Resumes one waiter on this thread. The other is resumed on another thread.</summary>
-    internal void OnReady(Readiness ready)
+    public void OnReady(Readiness ready)
     {
         Action? resume = null;
         bool isArmed;
@@ -174,28 +195,35 @@ internal sealed class TcpConnection : IValueTaskSource, IDisposable
     private void Close(bool resets)
     {
         Action? reader, sender;
-        bool wasClosed;
+        bool wasClosed, keepsSocket;
         lock (_gate)
         {
-            (wasClosed, _isClosed) = (_isClosed, true);
+            (wasClosed, keepsSocket, _isClosed) = (_isClosed, _keepsSocket, true);
+            if (!wasClosed) _resets = resets;
             (reader, sender, _reader, _sender) = (_reader, _sender, null, null);
         }
 
         if (!wasClosed)
         {
             SocketThreads.Remove(_token);
-            if (resets) _socket.Close(timeout: 0);
-            else CloseInOrder();
+            if (!keepsSocket) CloseSocket(resets);
         }
 
         ResumeLater(reader);
         ResumeLater(sender);
     }
 
+    private void CloseSocket(bool resets)
+    {
+        if (resets) _socket.Close(timeout: 0);
+        else CloseInOrder();
+    }
+
     private void CloseInOrder()
     {
         try
         {
+            _socket.LingerState = new LingerOption(enable: false, seconds: 0);
             _socket.Shutdown(SocketShutdown.Both);
         }
         catch (SocketException)

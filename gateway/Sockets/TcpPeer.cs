@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Net;
 using System.Net.Sockets;
 
 namespace Gateway.Sockets;
@@ -11,6 +12,9 @@ internal static class TcpPeer
 
     /// <summary>TCP_INFO of Linux; struct tcp_info only ever grows at its end.</summary>
     private const int InfoOption = 11;
+
+    /// <summary>TCP_REPAIR of Linux.</summary>
+    private const int RepairOption = 19;
 
     private const int InfoBytes = 60;
 
@@ -51,6 +55,36 @@ internal static class TcpPeer
         Span<byte> info = stackalloc byte[InfoBytes];
         Ask(socket, info);
         return info[StateAt] > Established;
+    }
+
+    /// <summary>False if this host no longer has the address at which a peer reached it, or if that cannot be found out.</summary>
+    public static bool IsOfThisHost(IPAddress address)
+    {
+        try
+        {
+            // Sends nothing. With ip_nonlocal_bind, only the search for a route fails.
+            using var probe = new Socket(address.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            probe.Bind(new IPEndPoint(address, 0));
+            probe.Connect(probe.LocalEndPoint!);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Closing the socket will send nothing, if the process has CAP_NET_ADMIN. Otherwise the peer may get a reset.</summary>
+    public static void Mute(Socket socket)
+    {
+        try
+        {
+            socket.SetRawSocketOption(TcpLevel, RepairOption, BitConverter.GetBytes(1));
+        }
+        catch (SocketException)
+        {
+            // Not permitted, or the peer has reset the connection. A reset only makes the client try again sooner.
+        }
     }
 
     /// <summary>Leaves zeros where the kernel does not report.</summary>

@@ -29,6 +29,10 @@ internal sealed record RetiredIds(IdSet Uids, IdSet Gids)
             : throw new JsonException("it needs uids and gids, each with below and others");
     }
 
+    /// <summary>For a cluster whose users and groups are lost: retires as many ids as it can have had at one time.</summary>
+    public static RetiredIds AfterLoss() =>
+        new(new(UserDirectory.FirstUid + UserList.UsersMax, []), new(FirstGid + UserList.UsersMax, []));
+
     public string Format() => JsonSerializer.Serialize(this, UserJson.Default.RetiredIds);
 
     /// <summary>Adds the ids that one list of users has, and the next one lacks.</summary>

@@ -2,7 +2,7 @@
 # Builds the Debian package. Sourced by ./pack.
 
 make_deb() {
-  local tree=$work/deb here=$root/packaging/deb architecture package
+  local tree=$work/deb here=$root/packaging/deb architecture package libc=2.27 built_using=
   command -v dpkg-deb >/dev/null || fail "dpkg-deb is missing; ./pack tool makes the package that needs none"
   architecture=$(dpkg --print-architecture)
   package=$out/nasgate_${version}_$architecture.deb
@@ -27,17 +27,40 @@ make_deb() {
   install -D -m 644 "$root/packaging/completion.bash" "$tree/usr/share/bash-completion/completions/nasgate"
   install -D -m 644 "$here/lintian-overrides" "$tree/usr/share/lintian/overrides/nasgate"
   put_documents "$tree/usr/share/doc/nasgate"
+  put_etcd
   mkdir -p "$tree/usr/share/man/man1"
   "$root/packaging/manual.sh" "$tree/usr/bin/nasgate" "$version" | gzip -9n >"$tree/usr/share/man/man1/nasgate.1.gz"
 
   install -D -m 755 -t "$tree/DEBIAN" "$here"/{postinst,prerm,postrm}
   install -m 644 -t "$tree/DEBIAN" "$here/conffiles"
   sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@SIZE@/$(du -sk --exclude=DEBIAN "$tree" | cut -f1)/" \
-    "$here/control" >"$tree/DEBIAN/control"
+    -e "s/@LIBC@/$libc/" -e "s/@BUILT_USING@/$built_using/" -e '/^Built-Using: $/d' "$here/control" >"$tree/DEBIAN/control"
   (cd "$tree" && find usr lib -type f -exec md5sum {} +) >"$tree/DEBIAN/md5sums"
   dpkg-deb --root-owner-group --build "$tree" "$package" >/dev/null
   rm -r "$tree"
   echo "$package"
+}
+
+# The package carries the distribution's etcd, because depending on etcd-server would start a second one (ADR 34). Sets libc and built_using.
+put_etcd() {
+  local from=$work/etcd fields
+  mkdir "$from"
+  if (cd "$from" && apt-get download -qq etcd-server) >/dev/null 2>&1; then
+    dpkg-deb -x "$from"/*.deb "$from"
+    fields=$(dpkg-deb -f "$from"/*.deb)
+  elif [ -x /usr/bin/etcd ] && fields=$(dpkg-query -s etcd-server 2>/dev/null); then
+    from=
+  else
+    say "etcd-server is neither installed nor available to apt-get: with this package, invite and join need an etcd on PATH"
+    return
+  fi
+  install -m 755 "$from/usr/bin/etcd" "$tree/usr/lib/nasgate/etcd"
+  [ ! -e "$from/usr/share/doc/etcd-server/copyright" ] ||
+    install -m 644 "$from/usr/share/doc/etcd-server/copyright" "$tree/usr/share/doc/nasgate/copyright.etcd"
+  libc=$({ echo "$libc"; sed -n 's/^Depends:.*libc6 (>= \([0-9.]*\)).*/\1/p' <<<"$fields"; } | sort -V | tail -1)
+  # The version in "Source", if there is one, is that of the sources.
+  built_using=$(awk '/^Version:/ { version = $2 } /^Source:.*\(/ { gsub(/[()]/, ""); source = $3 } sub(/^Built-Using: /, ", ") { rest = $0 }
+    END { print "etcd (= " (source ? source : version) ")" rest }' <<<"$fields")
 }
 
 put_documents() {

@@ -9,10 +9,12 @@ internal static class VolumeKeys
     /// <summary>Prefix of the keys that disappear when their gateway is gone.</summary>
     public const string Alive = "alive/";
 
-    private const string Owners = Alive + "volumes/";
+    public const string Owners = Alive + "volumes/";
+
+    public const string Placements = "placement/";
 
     /// <summary>Key of the gateway that is wanted to own the volume: <c>Placement</c>.</summary>
-    public static string PlacementOf(string volume) => $"placement/{volume}";
+    public static string PlacementOf(string volume) => Placements + volume;
 
     /// <summary>Key of the gateway that serves the volume: <c>OwnerPresence</c>.</summary>
     public static string OwnerOf(string volume) => Owners + volume;

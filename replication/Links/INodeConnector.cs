@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Gateway.Replication.Wire;
@@ -36,22 +37,10 @@ public sealed class TcpNodeConnector(string host, int port) : INodeConnector
 
     public async ValueTask<IFrameTransport> ConnectAsync(NodeLinkOptions link, CancellationToken cancellation)
     {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            EndWhenSilent(socket, link.RequestTimeout);
-            await socket.ConnectAsync(host, _port, cancellation);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-
-        var stream = new NetworkStream(socket, ownsSocket: true);
+        var stream = new LinkStream(await ReachAsync(link.RequestTimeout, cancellation));
         return link.Trust.Tls is { } tls
             ? await tls.ConnectAsync(stream, link.Node, link.OutboxBytesMax, cancellation)
-            : new StreamTransport(stream, stream, link.OutboxBytesMax, stream);
+            : new StreamTransport(stream, stream, link.OutboxBytesMax, stream) { Established = stream.Trust };
     }
 
     /// <summary>
@@ -69,5 +58,42 @@ public sealed class TcpNodeConnector(string host, int port) : INodeConnector
         Span<byte> milliseconds = stackalloc byte[sizeof(int)];
         MemoryMarshal.Write(milliseconds, (int)longest.TotalMilliseconds);
         socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, UserTimeoutOption, milliseconds);
+    }
+
+    private static async Task<LinkSocket> ReachAsync(IPEndPoint node, TimeSpan silenceMax, CancellationToken cancellation)
+    {
+        var socket = new Socket(node.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        var connection = new LinkSocket(socket);
+        try
+        {
+            EndWhenSilent(socket, silenceMax);
+            await connection.ConnectAsync(node, cancellation);
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+
+    // Tries the addresses of the host in order, and reports the failure of the last.
+    private async Task<LinkSocket> ReachAsync(TimeSpan silenceMax, CancellationToken cancellation)
+    {
+        var addresses = IPAddress.TryParse(host, out var literal) ? [literal] : await Dns.GetHostAddressesAsync(host, cancellation);
+        for (var at = 0; at < addresses.Length; at++)
+        {
+            var address = addresses[at].IsIPv4MappedToIPv6 ? addresses[at].MapToIPv4() : addresses[at];
+            try
+            {
+                return await ReachAsync(new IPEndPoint(address, _port), silenceMax, cancellation);
+            }
+            catch (SocketException) when (at < addresses.Length - 1)
+            {
+                // The next address may work.
+            }
+        }
+
+        throw new SocketException((int)SocketError.HostNotFound);
     }
 }

@@ -16,7 +16,7 @@ public interface INodeRequests
 
     /// <summary>
     /// Queues a request of the journal protocol for the volume's journal thread. False when the queue is full: the request is dropped, and
-    /// its owner will send it again.
+    /// its owner will send it again. A <see cref="RenewRequest"/> is not queued but answered at once.
     /// </summary>
     bool TryPostJournal(NodeRequest request, ulong requestId, IJournalReplies replies);
 

@@ -17,6 +17,11 @@ public interface INodeVolumes
     /// <see cref="LinkRefusal.Unavailable"/>: the copy is closing or being opened again, or there are too many volumes.
     /// </exception>
     NodeEntry Enter(Guid volume);
+
+    /// <summary>Like <see cref="Enter"/>, but creates no copy.</summary>
+    /// <param name="volume"><see cref="Guid.Empty"/> for any copy, to ask which volumes the node has.</param>
+    /// <exception cref="LinkRefusedException"><see cref="LinkRefusal.Unavailable"/>: there is no such copy, or it is not open.</exception>
+    NodeEntry EnterExisting(Guid volume) => throw new LinkRefusedException(LinkRefusal.Unavailable);
 }
 
 /// <summary>A link's use of one copy: the copy closes only after all of them were disposed.</summary>

@@ -1,6 +1,4 @@
-using System.IO.Pipelines;
 using Gateway.Replication.Wire;
-using Microsoft.AspNetCore.Connections;
 
 namespace Gateway.Replication.Links;
 
@@ -12,28 +10,15 @@ internal static class LinkEntrance
 
     /// <exception cref="LinkRefusedException">The peer uses the other transport, or its certificate is not trusted.</exception>
     /// <exception cref="IOException">The peer sends nothing, or the TLS handshake fails.</exception>
-    public static async Task<IFrameTransport> OpenAsync(ConnectionContext connection, LinkTrust trust, CancellationToken cancellation)
+    public static async Task<IFrameTransport> OpenAsync(LinkStream connection, LinkTrust trust, CancellationToken cancellation)
     {
-        var pipes = connection.Transport;
-        var isTls = await BeginsWithTlsAsync(pipes.Input, cancellation);
-        if (isTls && trust.Tls is { } tls)
-            return await tls.AcceptAsync(new ConnectionStream(pipes), connection.Abort, NodeConnection.ReplyBytesMax, cancellation);
+        var isTls = await connection.PeekAsync(cancellation) == TlsHandshakeRecord;
+        if (isTls && trust.Tls is { } tls) return await tls.AcceptAsync(connection, NodeConnection.ReplyBytesMax, cancellation);
 
         if (isTls) throw new LinkRefusedException(LinkRefusal.Encrypted);
 
-        var plain = new StreamTransport(pipes.Input.AsStream(), pipes.Output.AsStream(), NodeConnection.ReplyBytesMax);
+        var plain = new StreamTransport(connection, connection, NodeConnection.ReplyBytesMax) { Established = connection.Trust };
         if (trust.Tls is not null) await LinkHandshake.RefusePlainAsync(plain.Output, cancellation);
         return plain;
-    }
-
-    // Peeks: the next user of the connection reads the byte again.
-    private static async ValueTask<bool> BeginsWithTlsAsync(PipeReader input, CancellationToken cancellation)
-    {
-        var read = await input.ReadAsync(cancellation);
-        if (read.Buffer.IsEmpty) throw new EndOfStreamException();
-
-        var first = read.Buffer.Slice(0, 1).FirstSpan[0];
-        input.AdvanceTo(read.Buffer.Start);
-        return first == TlsHandshakeRecord;
     }
 }

@@ -10,6 +10,12 @@ namespace Gateway.Replication.Links;
 /// </summary>
 internal static class LinkHandshake
 {
+    /// <summary>
+    /// Sent instead of a version, for a link that must not create a copy (quorum-protocol.md §8.6). Older nodes refuse it before they touch
+    /// a volume.
+    /// </summary>
+    public const uint SurveyVersion = 1000;
+
     /// <inheritdoc cref="ConnectAsync(uint, IFrameTransport, LinkTrust, string, Guid, CancellationToken)"/>
     public static Task<NodeIdentity> ConnectAsync(
         IFrameTransport link, LinkTrust trust, string node, Guid volume, CancellationToken cancellation) =>
@@ -29,6 +35,7 @@ internal static class LinkHandshake
 
         var welcome = await ReceiveAsync<Welcome>(input, FrameKind.Welcome, cancellation);
         input.HeadBytesMax = FrameLimits.HeadBytesMax;
+        link.Establish();
         return new NodeIdentity(node, welcome.Incarnation);
     }
 
@@ -38,12 +45,12 @@ internal static class LinkHandshake
     {
         var (input, output) = (link.Input, link.Output);
         var hello = await ReceiveAsync<Hello>(input, FrameKind.Hello, cancellation);
-        if (hello.Version is < Hello.OldestVersion or > Hello.CurrentVersion)
+        if (hello.Version is (< Hello.OldestVersion or > Hello.CurrentVersion) and not SurveyVersion)
             await RefuseAsync(output, LinkRefusal.Version, cancellation);
         if (hello.Cluster != trust.Cluster) await RefuseAsync(output, LinkRefusal.Cluster, cancellation);
 
         if (trust.Secret is { } secret) await ChallengeAsync(link, secret, hello, node.Node, cancellation);
-        return await EnterAsync(link, node, hello.Volume, cancellation);
+        return await EnterAsync(link, node, hello, cancellation);
     }
 
     /// <summary>Refuses a peer that has not begun to speak TLS, where that is asked for, in the form it understands.</summary>
@@ -79,12 +86,12 @@ internal static class LinkHandshake
     }
 
     private static async Task<NodeEntry> EnterAsync(
-        IFrameTransport link, INodeVolumes node, Guid volume, CancellationToken cancellation)
+        IFrameTransport link, INodeVolumes node, Hello hello, CancellationToken cancellation)
     {
         NodeEntry entry;
         try
         {
-            entry = node.Enter(volume);
+            entry = hello.Version == SurveyVersion ? node.EnterExisting(hello.Volume) : node.Enter(hello.Volume);
         }
         catch (LinkRefusedException refused)
         {

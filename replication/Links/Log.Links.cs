@@ -26,4 +26,7 @@ internal static partial class Log
 
     [LoggerMessage(3007, LogLevel.Error, "The link from {Peer} was closed: the node failed.")]
     public static partial void Broken(ILogger logger, EndPoint? peer, Exception failure);
+
+    [LoggerMessage(3008, LogLevel.Warning, "Cannot accept links on {Address}: {Cause}.")]
+    public static partial void NotAccepting(ILogger logger, IPEndPoint address, string cause);
 }

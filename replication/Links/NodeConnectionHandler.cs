@@ -1,15 +1,13 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Net.Sockets;
 using Gateway.Replication.Wire;
-using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Links;
 
-/// <summary>The node's end of its links: behind a Kestrel listener, and of owners in the same process.</summary>
-public sealed class NodeConnectionHandler(
-    INodeVolumes node, LinkTrust trust, TimeProvider time, ILogger<NodeConnectionHandler> logger)
-        : ConnectionHandler
+/// <summary>The node's end of its links: behind a <see cref="LinkListener"/>, and of owners in the same process.</summary>
+public sealed class NodeConnectionHandler(INodeVolumes node, LinkTrust trust, TimeProvider time, ILogger<NodeConnectionHandler> logger)
 {
     /// <summary>A peer that has not authenticated by then is closed.</summary>
     public static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
@@ -19,12 +17,13 @@ public sealed class NodeConnectionHandler(
 
     private readonly ConcurrentDictionary<(IPAddress?, LinkRefusal), bool> _refused = new();
 
-    /// <summary>Kestrel closes the connection itself.</summary>
-    public override Task OnConnectedAsync(ConnectionContext connection)
+    /// <summary>Serves an accepted connection to its end, and closes it. Does not throw.</summary>
+    internal async Task ServeAsync(Socket socket, CancellationToken closed)
     {
-        var closed = connection.ConnectionClosed;
-        return GuardAsync(connection.RemoteEndPoint, async handshake =>
+        using var accepted = socket;
+        await GuardAsync(socket.RemoteEndPoint, async handshake =>
         {
+            await using var connection = new LinkStream(new LinkSocket(socket));
             await using var link = await LinkEntrance.OpenAsync(connection, trust, handshake);
             await RunAsync(link, handshake, closed);
         }, closed);
@@ -42,6 +41,7 @@ public sealed class NodeConnectionHandler(
         using var entry = await LinkHandshake.AcceptAsync(link, trust, node, handshake);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(entry.Closing, closed);
         await using var connection = new NodeConnection(entry.Requests, link);
+        link.Establish();
         link.InPlace?.Serve(entry.Requests.TryReadCached);
         try
         {
@@ -70,7 +70,7 @@ public sealed class NodeConnectionHandler(
         {
             Log.Violation(logger, peer, violation.Message);
         }
-        catch (Exception error) when (error is IOException or OperationCanceledException or ConnectionAbortedException)
+        catch (Exception error) when (error is IOException or OperationCanceledException or SocketException)
         {
             Log.Closed(logger, peer, error.Message);
         }

@@ -43,9 +43,13 @@ public sealed class NodeLink : IAsyncDisposable
     /// <summary>Begins to connect, and to connect again whenever the connection is lost.</summary>
     public void Start() => _running = RunAsync();
 
-    /// <summary>Sends a journal request; false when the link is down or full, and the request is dropped.</summary>
+    /// <summary>Sends a journal request; false when it is dropped, because the link is down or full or the node too old for it.</summary>
     public bool TryPostJournal(NodeRequest request) =>
         _session is { } session && session.TryPostJournal(request);
+
+    /// <summary>Sends a journal request in a form that the node's version knows, and waits for its reply.</summary>
+    public ValueTask<LinkAnswer<JournalReplyFrame>> AskJournalAsync(NodeRequest request, CancellationToken cancellation) =>
+        _session is { } session ? session.AskJournalAsync(request, cancellation) : default;
 
     /// <summary>
     /// Sends a request and waits for its reply. Unanswered when the link is down, is lost, or the wait is cancelled:
@@ -85,6 +89,8 @@ public sealed class NodeLink : IAsyncDisposable
         while (!_closing.IsCancellationRequested)
         {
             if (await ConnectAsync()) backoff = _options.BackoffMin;
+            if (_nextVersion != Hello.CurrentVersion) continue;
+
             await DelayAsync(backoff);
             backoff = backoff * 2 < _options.BackoffMax ? backoff * 2 : _options.BackoffMax;
         }
@@ -106,7 +112,7 @@ public sealed class NodeLink : IAsyncDisposable
         catch (LinkRefusedException refused) when (refused.Reason == LinkRefusal.Version && version > Hello.OldestVersion)
         {
             // A node that was not upgraded yet. It may be by the time the link is lost.
-            _nextVersion = Hello.OldestVersion;
+            _nextVersion = version - 1;
         }
         catch (LinkRefusedException refused)
         {
@@ -115,7 +121,7 @@ public sealed class NodeLink : IAsyncDisposable
             _refusalLogged = _problem = refused.Cause;
             _downLogged = true;
         }
-        catch (Exception error) when (NodeLinkSession.IsLinkFailure(error))
+        catch (Exception error) when (LinkFailures.Includes(error))
         {
             _problem = error is OperationCanceledException ? "connection timed out" : error.Message.TrimEnd('.');
             if (!_downLogged && !_closing.IsCancellationRequested) Log.Down(_logger, Node, _problem);

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Wire;
 
@@ -9,20 +8,17 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
 {
     private readonly IFrameInput _input = link.Input;
     private readonly IFrameOutput _output = link.Output;
-    private readonly Lock _gate = new();
-    private readonly Dictionary<ulong, PendingRequest> _pending = [];
-    private ulong _lastRequestId;
-    private bool _abandoned;
+    private readonly PendingRequests _pending = new(options, time);
 
     public uint Version => version;
 
     public InPlaceReads? InPlace => link.InPlace;
 
-    public static bool IsLinkFailure(Exception error) => error is IOException or SocketException
-        or OperationCanceledException or WireViolationException or ObjectDisposedException;
-
     public bool TryPostJournal(NodeRequest request) =>
-        _output.TryPost(FrameKind.Journal, 0, new JournalRequestFrame(request));
+        (request is not RenewRequest || version >= Hello.ShortLeaseVersion) && _output.TryPost(FrameKind.Journal, 0, FrameOf(request));
+
+    public ValueTask<LinkAnswer<JournalReplyFrame>> AskJournalAsync(NodeRequest request, CancellationToken cancellation) =>
+        RequestAsync<JournalRequestFrame, JournalReplyFrame>(FrameKind.Journal, FrameOf(request), 0, cancellation);
 
     public ValueTask<LinkAnswer<TReply>> RequestAsync<TRequest, TReply>(
         FrameKind kind, TRequest request, int payloadBytes, CancellationToken cancellation)
@@ -49,7 +45,7 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
     {
         using var connection = CancellationTokenSource.CreateLinkedTokenSource(closing);
         var writing = RunAndCancelAsync(_output.RunAsync(connection.Token), connection);
-        var watching = RunAndCancelAsync(WatchAsync(connection.Token), connection);
+        var watching = RunAndCancelAsync(_pending.WatchAsync(connection.Token), connection);
         try
         {
             await ReadAsync(journalReplied, connection.Token);
@@ -63,18 +59,9 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
     }
 
     /// <summary>Completes all requests under way unanswered, and every later one.</summary>
-    public void AbandonAll()
-    {
-        PendingRequest[] abandoned;
-        lock (_gate)
-        {
-            _abandoned = true;
-            abandoned = [.. _pending.Values];
-            _pending.Clear();
-        }
+    public void AbandonAll() => _pending.AbandonAll();
 
-        foreach (var pending in abandoned) pending.Abandon();
-    }
+    private JournalRequestFrame FrameOf(NodeRequest request) => new(request) { OmitsShortLease = version < Hello.ShortLeaseVersion };
 
     private bool TryPost<TRequest>(
         FrameKind kind,
@@ -84,16 +71,9 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
         uint payloadCrc)
         where TRequest : IWireMessage<TRequest>
     {
-        ulong id;
-        lock (_gate)
-        {
-            if (_abandoned || _pending.Count >= options.RequestsMax) return false;
-            id = ++_lastRequestId;
-            _pending.Add(id, pending);
-        }
-
+        if (!_pending.TryAdd(pending, out var id)) return false;
         if (_output.TryPost(kind, id, request, payload, payloadCrc)) return true;
-        lock (_gate) _pending.Remove(id);
+        _pending.Remove(id);
         return false;
     }
 
@@ -109,27 +89,9 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
                 continue;
             }
 
-            PendingRequest? pending;
-            lock (_gate) _pending.Remove(header.RequestId, out pending);
+            var pending = _pending.Remove(header.RequestId);
             if (pending is null) throw new WireViolationException($"a reply to the unknown request {header.RequestId}");
             await pending.ReceiveAsync(_input, cancellation);
-        }
-    }
-
-    // A node that hangs keeps its connection open: only the age of a request reveals it.
-    private async Task WatchAsync(CancellationToken cancellation)
-    {
-        using var timer = new PeriodicTimer(options.RequestTimeout / 4, time);
-        while (await timer.WaitForNextTickAsync(cancellation))
-        {
-            var oldest = long.MaxValue;
-            lock (_gate)
-            {
-                foreach (var pending in _pending.Values) oldest = Math.Min(oldest, pending.SentAt);
-            }
-
-            if (oldest != long.MaxValue && time.GetElapsedTime(oldest) > options.RequestTimeout)
-                throw new IOException("a request timed out");
         }
     }
 
@@ -140,7 +102,7 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
         {
             await task;
         }
-        catch (Exception error) when (IsLinkFailure(error))
+        catch (Exception error) when (LinkFailures.Includes(error))
         {
             await connection.CancelAsync();
         }

@@ -44,6 +44,7 @@ internal sealed class JournalThread
     private double _flushMicroseconds;
     private int _alarms;
     private bool _isRetired;
+    private volatile bool _hasEnded;
 
     public JournalThread(
         NodeCore core, JournalLog log, IDisk disk, TimeProvider time, ILogger logger, Action flushed,
@@ -64,7 +65,15 @@ internal sealed class JournalThread
     public bool IsStalled =>
         Volatile.Read(ref _flushStarted) is var started and not 0 && _time.GetElapsedTime(started) > StallAfter;
 
-    public bool TryPost(in JournalWork work) => _queue.TryPost(work);
+    /// <summary>Queues the work. A renewal is answered by the calling thread instead (quorum-protocol.md §5.4).</summary>
+    public bool TryPost(in JournalWork work)
+    {
+        if (work.Request is not RenewRequest renewal) return _queue.TryPost(work);
+        if (_hasEnded || _core.Renew(renewal, Now()) is not { } reply) return false;
+
+        work.Replies!.Reply(work.RequestId, reply);
+        return true;
+    }
 
     /// <summary>Runs a function on the journal thread. It may read the log and must be short.</summary>
     public async Task<TResult> InspectAsync<TResult>(Func<JournalLog, TResult> inspect, CancellationToken cancellation)
@@ -84,6 +93,7 @@ internal sealed class JournalThread
 
     public void Stop()
     {
+        _hasEnded = true;
         _queue.Close();
         if (Thread.CurrentThread != _thread) _thread.Join();
     }
@@ -98,6 +108,7 @@ internal sealed class JournalThread
         catch (Exception e)
         {
             // The state of the log is unknown. So no reply is sent, the queue accepts nothing more, and the process ends.
+            _hasEnded = true;
             _queue.Close();
             _failed(e);
         }

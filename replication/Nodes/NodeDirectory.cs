@@ -56,6 +56,9 @@ internal sealed class NodeDirectory : IDisposable
         }
     }
 
+    /// <summary>A node's name as the superblock has it.</summary>
+    public static ulong HashOf(string name) => BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
+
     public void Dispose()
     {
         Slices.Dispose();
@@ -124,9 +127,6 @@ internal sealed class NodeDirectory : IDisposable
         var bytes = options.SliceSegmentBytes > 0 ? options.SliceSegmentBytes : SliceStoreOptions.SegmentBytesFor(space);
         return new SliceStoreOptions { SegmentBytes = bytes, ReserveBytes = 2 * bytes + 4 * journalSegmentBytes };
     }
-
-    private static ulong HashOf(string name) =>
-        BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(Encoding.UTF8.GetBytes(name)));
 
     private static ulong DrawIncarnation()
     {

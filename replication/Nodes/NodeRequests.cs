@@ -20,7 +20,7 @@ internal sealed class NodeRequests(
     public NodeIdentity Identity { get; } = identity;
 
     public bool TryPostJournal(NodeRequest request, ulong requestId, IJournalReplies replies) =>
-        journal.TryPost(new JournalWork(request, requestId, replies, null));
+        journal.TryPost(new JournalWork(Resolve(request), requestId, replies, null));
 
     public async ValueTask<WriteSliceReply> WriteSliceAsync(
         WriteSliceRequest request, LentPayload data, CancellationToken cancellation)
@@ -84,4 +84,20 @@ internal sealed class NodeRequests(
     public NodeFreeSpace FreeSpace(NodeFreeSpaceRequest request) => health.FreeSpace;
 
     public HeldVolumes HeldVolumes(HeldVolumesRequest request) => new(heldVolumes());
+
+    // A fetch of epoch 0 belongs to no owner. It runs under the promise that the copy has made already, so it changes none
+    // (quorum-protocol.md §8.6).
+    private NodeRequest Resolve(NodeRequest request)
+    {
+        if (request is not FetchRequest { Header.Epoch: 0 } fetch || journal.Snapshot.State is not { } state) return request;
+
+        var header = fetch.Header with { Epoch = state.PromisedEpoch, OwnerId = state.PromisedOwner };
+        return new FetchRequest
+        {
+            Header = header with { ConfigGeneration = state.ConfigGeneration },
+            FromIndex = fetch.FromIndex,
+            ToIndex = fetch.ToIndex,
+            BytesMax = fetch.BytesMax,
+        };
+    }
 }

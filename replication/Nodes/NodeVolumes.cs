@@ -66,16 +66,7 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
     /// <exception cref="NodeStartException">It is in use, or not one of ours, or a copy cannot be used.</exception>
     public static async Task<NodeVolumes> OpenAsync(NodeVolumesOptions options, TimeProvider time, ILoggerFactory loggers)
     {
-        var root = Path.Combine(options.DataDirectory, VolumesDirectory);
-        LinuxDisk.MakeDirectory(root);
-
-        if (File.Exists(Path.Combine(options.DataDirectory, NodeStateFile.FileName)))
-        {
-            throw new NodeStartException(
-                $"{options.DataDirectory} was created by an earlier version, which kept one volume there: move its contents "
-                + $"to {root}/ID, where ID is the volumeId in the gateway's control.json.");
-        }
-
+        var root = VolumeDirectories.CreateRoot(options.DataDirectory);
         var directoryLock = DirectoryLock.TryTake(options.DataDirectory)
             ?? throw new NodeStartException(
                 $"{options.DataDirectory} is used by another process, probably a running nasgate: stop that one, or use "
@@ -115,6 +106,11 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
             throw new LinkRefusedException(LinkRefusal.Unavailable, error.Message.TrimEnd('.'));
         }
     }
+
+    public NodeEntry EnterExisting(Guid volume) =>
+        HeldVolumes().Where(held => held == volume || volume == Guid.Empty).ToList() is [var found, ..]
+            ? Enter(found)
+            : throw new LinkRefusedException(LinkRefusal.Unavailable, "it has no such copy");
 
     /// <summary>The condition of each copy, except those that are opening or closing.</summary>
     public IEnumerable<(Guid Volume, NodeCondition Condition)> Conditions()
@@ -167,8 +163,7 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
         await copy.Value.DisposeAsync();
         try
         {
-            Directory.Delete(directory, recursive: true);
-            using (var parent = new LinuxDisk(Path.GetDirectoryName(directory)!)) parent.SyncDirectory();
+            VolumeDirectories.Delete(directory);
             Log.CopyDeleted(_logger, Node, volume);
             _copies.TryRemove(new KeyValuePair<Guid, Lazy<VolumeCopy>>(volume, copy));
         }

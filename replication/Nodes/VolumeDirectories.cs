@@ -1,3 +1,5 @@
+using Gateway.Replication.Disks;
+
 namespace Gateway.Replication.Nodes;
 
 /// <summary>The directories of a node's copies, each named by its volume.</summary>
@@ -18,6 +20,31 @@ internal static class VolumeDirectories
             open(volume);
             return ValueTask.CompletedTask;
         });
+
+    /// <summary>Creates the directory of all volumes if it is missing, and returns its path.</summary>
+    /// <exception cref="NodeStartException">The data directory has the layout of an earlier version.</exception>
+    public static string CreateRoot(string dataDirectory)
+    {
+        var root = Path.Combine(dataDirectory, NodeVolumes.VolumesDirectory);
+        LinuxDisk.MakeDirectory(root);
+
+        if (File.Exists(Path.Combine(dataDirectory, NodeStateFile.FileName)))
+        {
+            throw new NodeStartException(
+                $"{dataDirectory} was created by an earlier version, which kept one volume there: move its contents "
+                + $"to {root}/ID, where ID is the volumeId in the gateway's control.json.");
+        }
+
+        return root;
+    }
+
+    /// <summary>Deletes the directory of a copy durably.</summary>
+    public static void Delete(string directory)
+    {
+        Directory.Delete(directory, recursive: true);
+        using var parent = new LinuxDisk(Path.GetDirectoryName(directory)!);
+        parent.SyncDirectory();
+    }
 
     private static Guid VolumeOf(string path) => Guid.TryParseExact(Path.GetFileName(path), "D", out var volume)
         ? volume

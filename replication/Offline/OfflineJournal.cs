@@ -12,6 +12,8 @@ internal sealed class OfflineJournal(IDisk disk, JournalLogOptions options)
 
     public ulong LastIndex => _log.Index.LastIndex;
 
+    public ulong LastEpoch => _log.Index.LastEpoch;
+
     /// <inheritdoc cref="IJournalLog.RecoveredWithDamage"/>
     public bool IsDamaged => _log.IsDamaged;
 

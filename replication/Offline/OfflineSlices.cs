@@ -42,6 +42,9 @@ internal sealed class OfflineSlices : ISliceStorage
 
     public bool HasEnoughNodes => false;
 
+    /// <summary>Whether the slice is there, and is not known to be damaged.</summary>
+    public bool Has(SliceId id) => _catalog.Find(id).State == SliceState.Live;
+
     /// <summary>Reads any range of a slice, and checks every block that the range touches.</summary>
     public bool TryRead(SliceRef slice, int offset, Span<byte> destination)
     {

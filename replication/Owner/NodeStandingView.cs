@@ -43,6 +43,13 @@ internal static class NodeStandingView
         };
     }
 
+    /// <param name="hasLostCopy">The node responds, but counts for nothing until an owner has filled it again.</param>
+    public static NodeStanding OfUnowned(NodePeer peer, bool hasLostCopy)
+    {
+        var standing = Of(peer, default, null, TimeSpan.Zero);
+        return hasLostCopy ? standing with { State = "down", Problem = "lost its copy" } : standing;
+    }
+
     /// <inheritdoc cref="NodeStanding.State"/>
     public static string StateOf(NodePeer peer, MemberProgress progress, TimeSpan sinceReply)
     {

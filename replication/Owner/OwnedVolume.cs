@@ -66,6 +66,9 @@ public sealed class OwnedVolume : IAsyncDisposable
 
     public VolumeStatus Status => _status.Read() with { Change = _change.Progress };
 
+    /// <summary>The control record, as this owner has last read or written it.</summary>
+    public VolumeRecord Record => _site.Record;
+
     /// <summary>False when nothing can be answered, because no majority of the nodes acknowledges.</summary>
     internal bool LeaseValid => _owner.LeaseValid;
 

@@ -24,6 +24,8 @@ public sealed record NodeAddress(string Node, INodeConnector Connector)
 /// <summary>Settings for the owner of one volume. <see cref="Validate"/> checks them.</summary>
 public sealed record ReplicationOptions
 {
+    public const int DefaultLeaseMilliseconds = 2000;
+
     /// <inheritdoc cref="SpillAfter"/>
     public static readonly TimeSpan DefaultSpillAfter = TimeSpan.FromMilliseconds(500);
 
@@ -55,8 +57,14 @@ public sealed record ReplicationOptions
 
     public VolumeStoreOptions Store { get; init; } = new();
 
-    /// <summary>Length of the owner lease: how long a silent owner is assumed to be alive (quorum-protocol.md §5.1).</summary>
-    public int LeaseMilliseconds { get; init; } = 2000;
+    /// <summary>Full length of the owner lease: how long a silent owner is assumed to be alive (quorum-protocol.md §5.1).</summary>
+    public int LeaseMilliseconds { get; init; } = DefaultLeaseMilliseconds;
+
+    /// <summary>Shortens the lease while clients are active, so that a standby can take over sooner. Null for never.</summary>
+    public ShortLeaseOptions? ShortLease { get; init; }
+
+    /// <inheritdoc cref="GatewayActivity"/>
+    public GatewayActivity Activity { get; init; } = new();
 
     /// <summary>A majority of the nodes confirms reads, instead of the owner lease. See <see cref="MajorityReads"/>.</summary>
     public bool ReadsByMajority { get; init; }

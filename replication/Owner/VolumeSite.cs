@@ -56,6 +56,14 @@ internal sealed class VolumeSite : IAsyncDisposable
     {
         await ControlRecord.LoadAsync(cancellation);
         Rows ??= OpenRows();
+        if (RecoveryEra.IsBefore(Rows.Applied.Epoch, Record))
+        {
+            // They may contain entries that a forced recovery gave up (quorum-protocol.md §8.7).
+            Rows.DropRuns();
+            Rows.Clear();
+            AppliedHandover = null;
+        }
+
         if (Peers.Count == 0) Peers = new VolumePeers(Record);
         await FollowMembersAsync(cancellation);
     }

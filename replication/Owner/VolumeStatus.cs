@@ -93,7 +93,8 @@ public sealed record VolumeStatus
     public ClockStep? ClockStep { get; init; }
 
     /// <summary>Status of a volume of which only the name is known.</summary>
-    public static VolumeStatus Starting(string volume) => VolumeStatusView.Unowned(volume, "starting", []) with { Role = "starting" };
+    public static VolumeStatus Starting(string volume) =>
+        VolumeStatusView.Unowned(volume, "starting", Peers.VolumePeers.None) with { Role = "starting" };
 
     /// <summary>The change of the members that is in progress; null when there is none.</summary>
     public ChangeProgress? Change { get; init; }

@@ -18,7 +18,7 @@ internal sealed class VolumeStatusView(
     HistoryUpkeep history)
 {
     /// <summary>Status of a volume that this process does not own.</summary>
-    public static VolumeStatus Unowned(string volume, string state, IReadOnlyList<NodePeer> peers) => new()
+    public static VolumeStatus Unowned(string volume, string state, VolumePeers peers) => new()
     {
         Volume = volume,
         Epoch = 0,
@@ -37,7 +37,7 @@ internal sealed class VolumeStatusView(
         OrphansFreed = 0,
         ScrubbedBytes = 0,
         ScrubRounds = 0,
-        Nodes = [.. peers.Select(peer => NodeStandingView.Of(peer, default, null, TimeSpan.Zero))],
+        Nodes = [.. peers.Select(peer => NodeStandingView.OfUnowned(peer, peers.HasOtherCopy(peer)))],
     };
 
     /// <summary>Any thread, also while the volume is given up and afterwards.</summary>

@@ -25,6 +25,12 @@ public sealed class AppendRequest : NodeRequest
 
     /// <summary>The node's nonce as far as the owner knows it. A node leaves limbo only if this is its present nonce.</summary>
     public required ulong EchoNonce { get; init; }
+
+    /// <summary>
+    /// How much shorter than the full owner lease the lease is that this request asks for. So 0, which an earlier version implies, is the
+    /// longest (quorum-protocol.md §5.3).
+    /// </summary>
+    public int LeaseCutMilliseconds { get; init; }
 }
 
 /// <summary>

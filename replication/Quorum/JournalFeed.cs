@@ -46,7 +46,7 @@ internal sealed class JournalFeed(OwnerContext context)
     public void OnAppend(MemberStream stream, AppendReply reply)
     {
         var sentAt = reply.Header.SentAt;
-        stream.LeaseFrom = Math.Max(stream.LeaseFrom, sentAt);
+        context.Lease.OnGranted(stream, sentAt);
         if (!reply.Matched)
         {
             if (sentAt >= stream.ModeSince) GoBack(stream, reply.Position);
@@ -74,7 +74,7 @@ internal sealed class JournalFeed(OwnerContext context)
 
     public void OnFull(MemberStream stream, long sentAt)
     {
-        stream.LeaseFrom = Math.Max(stream.LeaseFrom, sentAt);
+        context.Lease.OnGranted(stream, sentAt);
         if (sentAt >= stream.ModeSince) stream.BecomeFull(context.Now, 2 * context.Options.RetryNanoseconds);
     }
 
@@ -173,6 +173,7 @@ internal sealed class JournalFeed(OwnerContext context)
             CommitIndex = context.CommitIndex,
             EpochStartIndex = context.EpochStartIndex,
             EchoNonce = stream.Nonce,
+            LeaseCutMilliseconds = context.Lease.NextCut(),
         });
     }
 

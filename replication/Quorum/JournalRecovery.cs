@@ -137,7 +137,7 @@ internal sealed class JournalRecovery(OwnerContext context)
     {
         var drift = context.Options.ClockDriftPermille;
         var lease = context.Record.LeaseMilliseconds * 1_000_000L / (1000 - drift) * (1000 + drift) + 1;
-        var until = context.Now + lease - Math.Min(reply.SinceHeartbeatNanoseconds, lease);
+        var until = context.Now + lease - Math.Min(reply.LeaseAgeNanoseconds, lease);
 
         // Each reply gives a valid limit, so the lowest counts. A later reply gives a higher one if the node has restarted.
         if (!_promised[slot] || until < _oldLeaseUntil[slot])

@@ -48,8 +48,11 @@ internal sealed class MemberStream(int slot, VolumeMember member)
     /// <summary>Replies to requests that were sent before this time may come from a copy that is gone.</summary>
     public long ReplacedAt { get; private set; } = Never;
 
-    /// <summary>When the newest append that the node answered was sent. The owner lease counts from this time.</summary>
-    public long LeaseFrom { get; set; } = Never;
+    /// <summary>The end of the longest owner lease that the node has granted.</summary>
+    public long LeaseUntil { get; set; } = Never;
+
+    /// <summary>When the newest renewal that the node granted was sent.</summary>
+    public long RenewedFrom { get; set; } = Never;
 
     public long LastAppendAt { get; set; } = Never;
 
@@ -167,7 +170,7 @@ internal sealed class MemberStream(int slot, VolumeMember member)
     {
         Member = Member with { Incarnation = incarnation };
         (Nonce, MatchId, CatchUp, Full) = (0, default, null, false);
-        (LeaseFrom, AdmitSentAt, ReplacedAt) = (Never, Never, now);
+        (LeaseUntil, RenewedFrom, AdmitSentAt, ReplacedAt) = (Never, Never, Never, now);
         ProbeFrom(Next, now);
     }
 

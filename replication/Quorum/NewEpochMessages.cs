@@ -22,10 +22,10 @@ public sealed class NewEpochReply : NodeReply
     public required IReadOnlyList<EntryId> Damaged { get; init; }
 
     /// <summary>
-    /// How long ago the node may last have accepted the heartbeat of an owner, in nanoseconds of its own clock. A restarted node counts
-    /// from its start.
+    /// The full owner lease minus what is left of the longest that the node may have granted, in nanoseconds of its own clock. Without
+    /// short leases, this is the time since the last heartbeat. A restarted node counts from its start.
     /// </summary>
-    public required long SinceHeartbeatNanoseconds { get; init; }
+    public required long LeaseAgeNanoseconds { get; init; }
 
     /// <summary>The highest epoch of which this copy may have accepted a heartbeat.</summary>
     public required ulong HeartbeatEpoch { get; init; }

@@ -7,8 +7,7 @@ public sealed partial class NodeCore
     private NodeReply Append(AppendRequest request, long now)
     {
         // Every append renews the owner lease, even if it cannot be stored, because the node has promised no other owner.
-        _heartbeatAt = now;
-        _heartbeatEpoch = Math.Max(_heartbeatEpoch, request.Header.Epoch);
+        _lease.Grant(request.Header.Epoch, request.LeaseCutMilliseconds, now);
 
         var entries = request.Entries.Span;
         var end = request.Previous.Index + (ulong)entries.Length;

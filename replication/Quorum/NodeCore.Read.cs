@@ -13,6 +13,7 @@ public sealed partial class NodeCore
     {
         var bytesMax = Math.Min(request.BytesMax, TailRequest.BytesMaxLimit);
         var (run, next) = ReadRun(request.FromIndex, _rules.TailCommittedOnly ? _commitHint : _log.LastIndex, bytesMax);
+        var lease = _lease.Report(now);
         return new TailReply
         {
             Header = Header(request, NodeStatus.Ok),
@@ -21,8 +22,9 @@ public sealed partial class NodeCore
             Next = next,
             Base = _log.Base,
             CommitHint = _commitHint,
-            SinceHeartbeatNanoseconds = Math.Max(0, now - _heartbeatAt),
-            HeartbeatEpoch = _heartbeatEpoch,
+            SinceHeartbeatNanoseconds = lease.SinceNanoseconds,
+            LeaseAgeNanoseconds = request.WantsLeaseAge ? lease.AgeNanoseconds : null,
+            HeartbeatEpoch = lease.Epoch,
             ReleasedEpoch = _state!.ReleasedEpoch,
         };
     }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Journal;
 
@@ -5,12 +6,13 @@ namespace Gateway.Replication.Quorum;
 
 /// <summary>
 /// Keeps the journal of one volume on one node: promises epochs, stores the log, and reports to owners what it has
-/// (quorum-protocol.md §3, §9). Synchronous. Only the node's journal thread may call it.
+/// (quorum-protocol.md §3, §9). Synchronous. Only the node's journal thread may call it, except for <see cref="Renew"/>.
 /// </summary>
 /// <remarks>
 /// The host calls <see cref="Step"/> for each request that waits, then <see cref="Flush"/> once, and only then sends the replies (I6).
 /// After any exception the process must end without sending a reply.
 /// </remarks>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Names all journal requests and their replies.")]
 public sealed partial class NodeCore
 {
     private readonly INodeStateStore _store;
@@ -23,10 +25,9 @@ public sealed partial class NodeCore
     private bool _stateChanged;
     private bool _leavesLimbo;
 
-    // Not stored on purpose: a restarted node assumes the worst about all three.
+    // Not stored on purpose: a restarted node assumes the worst about both.
+    private readonly NodeLease _lease;
     private ulong _commitHint;
-    private long _heartbeatAt;
-    private ulong _heartbeatEpoch;
 
     /// <param name="now">The node's boot-time clock in nanoseconds, as in every later call.</param>
     public NodeCore(INodeStateStore store, IJournalLog log, NodeOptions options, long now)
@@ -37,13 +38,14 @@ public sealed partial class NodeCore
     internal NodeCore(INodeStateStore store, IJournalLog log, NodeOptions options, long now, ProtocolRules rules)
     {
         (_store, _log, _options, _rules) = (store, log, options, rules);
+        _lease = new NodeLease(rules);
         _state = store.Load();
         _commitHint = log.Base.Index;
         if (_state is null) return;
 
         // The previous process may have answered a heartbeat just before it ended.
-        _heartbeatAt = rules.RestartAssumesHeartbeat ? now : long.MinValue / 2;
-        _heartbeatEpoch = _state.PromisedEpoch;
+        _lease.Assume(_state.PromisedEpoch, rules.RestartAssumesHeartbeat ? now : long.MinValue / 2);
+        _lease.Allow(_state, store.Incarnation);
         if (options.OwnersEnded) _state = _state with { ReleasedEpoch = _state.PromisedEpoch };
         if (log.RecoveredWithDamage) EnterLimbo(LimboReason.DamagedLog);
         else if (options.SuspectDisk) EnterLimbo(LimboReason.SuspectDisk);
@@ -77,6 +79,26 @@ public sealed partial class NodeCore
         var reply = Answer(request, now);
         _unsealed.Add(reply);
         return reply;
+    }
+
+    /// <summary>Any thread, also during another call. The reply may be sent at once; null when the lease is not renewed.</summary>
+    public RenewReply? Renew(RenewRequest request, long now)
+    {
+        if (!_lease.TryRenew(request, now)) return null;
+
+        var header = request.Header;
+        return new RenewReply
+        {
+            Header = new ReplyHeader
+            {
+                Status = NodeStatus.Ok,
+                PromisedEpoch = header.Epoch,
+                Nonce = 0,
+                Incarnation = header.Incarnation,
+                ConfigGeneration = header.ConfigGeneration,
+                SentAt = header.SentAt,
+            },
+        };
     }
 
     /// <summary>Makes everything durable on which the replies since the last flush depend. Returns the written bytes of the log.</summary>
@@ -142,6 +164,9 @@ public sealed partial class NodeCore
 
     private void Promise(in RequestHeader header)
     {
+        // The old owner gets no renewal that the testimony would not report. The new one gets none before the promise is durable,
+        // because a restarted node takes the epoch of its leases from the superblock (quorum-protocol.md §5.4).
+        if (_rules.RenewalsEndAtPromise) _lease.Suspend();
         var epoch = Math.Max(header.Epoch, _state!.PromisedEpoch);
         _state = _state with
         {
@@ -172,22 +197,25 @@ public sealed partial class NodeCore
         _stateChanged = true;
 
         // The copy that this one replaces may have answered a heartbeat just now.
-        _heartbeatAt = now;
-        _heartbeatEpoch = _state.PromisedEpoch;
+        _lease.Assume(_state.PromisedEpoch, now);
         return Plain(request, NodeStatus.Ok);
     }
 
-    private NewEpochReply Testify(NodeRequest request, long now) => new()
+    private NewEpochReply Testify(NodeRequest request, long now)
     {
-        Header = Header(request, NodeStatus.Ok),
-        Last = new EntryId(_log.LastIndex, _log.LastEpoch),
-        Base = _log.Base,
-        CommitHint = _commitHint,
-        Damaged = _log.Damaged.Count == 0 ? [] : [.. _log.Damaged],
-        SinceHeartbeatNanoseconds = Math.Max(0, now - _heartbeatAt),
-        HeartbeatEpoch = _heartbeatEpoch,
-        ReleasedEpoch = _state!.ReleasedEpoch,
-    };
+        var lease = _lease.Report(now);
+        return new NewEpochReply
+        {
+            Header = Header(request, NodeStatus.Ok),
+            Last = new EntryId(_log.LastIndex, _log.LastEpoch),
+            Base = _log.Base,
+            CommitHint = _commitHint,
+            Damaged = _log.Damaged.Count == 0 ? [] : [.. _log.Damaged],
+            LeaseAgeNanoseconds = lease.AgeNanoseconds,
+            HeartbeatEpoch = lease.Epoch,
+            ReleasedEpoch = _state!.ReleasedEpoch,
+        };
+    }
 
     private PlainReply Release(NodeRequest request)
     {
@@ -238,6 +266,7 @@ public sealed partial class NodeCore
     {
         _store.Save(_state!);
         _stateChanged = false;
+        _lease.Allow(_state!, _store.Incarnation);
     }
 
     private PlainReply Refuse(NodeRequest request, string alarm)

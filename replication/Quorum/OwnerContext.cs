@@ -19,6 +19,7 @@ internal sealed class OwnerContext
         foreach (var stream in Streams) stream.Counts = true;
         CommitIndex = options.Applied.Index;
         DeliveredIndex = options.Applied.Index;
+        Lease = new LeaseRenewal(this);
     }
 
     public OwnerOptions Options { get; }
@@ -28,6 +29,8 @@ internal sealed class OwnerContext
     public VolumeRecord Record { get; private set; }
 
     public EntryRing Ring { get; }
+
+    public LeaseRenewal Lease { get; }
 
     /// <summary>The streams to the members and learners.</summary>
     public MemberStreams Streams { get; } = new();
@@ -103,13 +106,8 @@ internal sealed class OwnerContext
         _effects.Add(new OwnerEffect(OwnerEffectKind.Stopped) { Reason = reason });
     }
 
-    /// <summary>
-    /// The end of the owner lease: its length after the newest time T for which a majority has answered appends that were sent at T or
-    /// later (quorum-protocol.md §5.1).
-    /// </summary>
-    public long LeaseUntil =>
-        Voters.ReachedByMajorities(static (MemberStream stream) => stream.LeaseFrom, Rules.LeaseByBoth)
-            + Record.LeaseMilliseconds * 1_000_000L;
+    /// <summary>The end of the owner lease: the latest time until which a majority has granted it (quorum-protocol.md §5.1).</summary>
+    public long LeaseUntil => Voters.ReachedByMajorities(static (MemberStream stream) => stream.LeaseUntil, Rules.LeaseByBoth);
 
     /// <summary>Raises the commit index to the last entry that a majority has acknowledged.</summary>
     public void AdvanceCommit()

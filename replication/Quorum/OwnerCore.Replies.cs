@@ -9,6 +9,12 @@ public sealed partial class OwnerCore
 
         if (_context.Streams.Find(member) is not { } stream) return;
 
+        if (reply is RenewReply)
+        {
+            _context.Lease.OnRenewed(stream, reply.Header);
+            return;
+        }
+
         // The next owner did not wait until all nodes were notified: it owns the volume now.
         if (Phase == OwnerPhase.Releasing && reply.Header.PromisedEpoch > Epoch) _context.Stop(OwnerStopReason.Released);
 

@@ -98,7 +98,7 @@ public sealed partial class OwnerCore
             if (Phase is OwnerPhase.Recovering) return _recovery.WakeAt;
             if (Phase is OwnerPhase.Releasing) return _release.WakeAt;
 
-            var at = long.MaxValue;
+            var at = _context.Lease.WakeAt;
             if (_context.EpochStartIndex != 0)
             {
                 foreach (var stream in _context.Streams) at = Math.Min(at, _context.HeartbeatDue(stream));
@@ -132,10 +132,17 @@ public sealed partial class OwnerCore
         if (!Enter(now, effects)) return;
 
         if (Phase == OwnerPhase.Recovering) _recovery.Wake();
+        if (Phase != OwnerPhase.Releasing) _context.Lease.Pump();
         foreach (var stream in _context.Streams) Serve(stream);
         if (Phase != OwnerPhase.Releasing) _feed.AlignHeartbeats();
         _context.UpdateFreeSpace();
         Settle();
+    }
+
+    /// <summary>To be called now and then while clients use the volume, and so would notice a failure (quorum-protocol.md §5.3).</summary>
+    public void NoteActivity(long now, List<OwnerEffect> effects)
+    {
+        if (Enter(now, effects) && Phase == OwnerPhase.Leading) _context.Lease.NoteActivity();
     }
 
     /// <summary>

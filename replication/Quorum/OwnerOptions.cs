@@ -13,6 +13,9 @@ public sealed record OwnerOptions
 
     public long HeartbeatNanoseconds { get; init; } = 250_000_000;
 
+    /// <summary>Null for an owner that always asks for the full lease.</summary>
+    public ShortLeaseOptions? ShortLease { get; init; }
+
     /// <summary>An idle owner tells the nodes about its last commit after this time, with an extra heartbeat.</summary>
     public long CommitNewsNanoseconds { get; init; } = 5_000_000;
 

@@ -28,6 +28,15 @@ internal sealed record ProtocolRules
     /// <summary>A new owner waits until the leases of all earlier owners are over.</summary>
     public bool WaitForOldLease { get; init; } = true;
 
+    /// <summary>A node reports the lease that ends last. The wrong rule reports the one that it granted last.</summary>
+    public bool KeepLongestLease { get; init; } = true;
+
+    /// <summary>An owner counts the lease that its request named. The wrong rule always counts the full one.</summary>
+    public bool CountNamedLease { get; init; } = true;
+
+    /// <summary>Renewals of the old owner end before the testimony is made. The wrong rule ends them with the flush after it.</summary>
+    public bool RenewalsEndAtPromise { get; init; } = true;
+
     /// <summary>A node in limbo does not count for completeness.</summary>
     public bool LimboCannotTestifyAbsence { get; init; } = true;
 

@@ -10,6 +10,9 @@ internal sealed class ReplyGate(OwnerContext context, JournalRecovery recovery)
 
     public bool Accept(MemberStream stream, in ReplyHeader header)
     {
+        // This copy may have committed entries that a forced recovery gave up. It must never become a member (quorum-protocol.md §8.7).
+        if (header.Incarnation != stream.Member.Incarnation && RecoveryEra.IsBefore(header.ConfigGeneration, context.Record)) return false;
+
         HighestPromise = Math.Max(HighestPromise, header.PromisedEpoch);
         if (header.PromisedEpoch > context.Record.Epoch || header.Status == NodeStatus.Fenced)
         {

@@ -28,6 +28,9 @@ public sealed class TailRequest : NodeRequest
 
     /// <summary>The node replies at once if it knows of a release with a higher epoch.</summary>
     public ulong KnownReleasedEpoch { get; init; }
+
+    /// <summary>Asks for <see cref="TailReply.LeaseAgeNanoseconds"/>, which a standby of an earlier version could not decode.</summary>
+    public bool WantsLeaseAge { get; init; }
 }
 
 /// <summary>The reply to a <see cref="TailRequest"/>: committed entries, and when the node last heard an owner.</summary>
@@ -48,8 +51,11 @@ public sealed class TailReply : NodeReply
     /// <summary>Everything up to here is known to be committed.</summary>
     public required ulong CommitHint { get; init; }
 
-    /// <inheritdoc cref="NewEpochReply.SinceHeartbeatNanoseconds"/>
+    /// <summary>How long ago the node last heard an owner, in nanoseconds of its clock. A restarted node counts from its start.</summary>
     public required long SinceHeartbeatNanoseconds { get; init; }
+
+    /// <summary>See <see cref="NewEpochReply.LeaseAgeNanoseconds"/>. Null if not requested, or from an older node.</summary>
+    public long? LeaseAgeNanoseconds { get; init; }
 
     /// <inheritdoc cref="NewEpochReply.HeartbeatEpoch"/>
     public required ulong HeartbeatEpoch { get; init; }

@@ -43,6 +43,18 @@ public sealed record VolumeRecord
     /// </summary>
     public IReadOnlyList<VolumeMember>? WantedMembers { get; init; }
 
+    /// <summary>
+    /// The change that is wanted or in progress was begun by a gateway, not by an administrator. It keeps the copies that leave until
+    /// those that join are complete.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAutomatic { get; init; }
+
+    /// <summary>Nodes that an administrator has taken out of the volume or kept from joining. No automatic change adds them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Declined { get; init; }
+
+    /// <summary>The full owner lease. An owner may ask for a shorter one (quorum-protocol.md §5.3).</summary>
     public required int LeaseMilliseconds { get; init; }
 
     /// <summary>True when the volume was created explicitly. The first volume of a cluster is created without that.</summary>
@@ -81,6 +93,7 @@ public sealed record VolumeRecord
     {
         Members = NewMembers!,
         NewMembers = null,
+        IsAutomatic = false,
         ConfigGeneration = ConfigGeneration + 1,
     };
 
@@ -88,7 +101,7 @@ public sealed record VolumeRecord
     /// The record that cancels a change. This is safe at any moment before the change has ended, because everything that was committed
     /// meanwhile is on a majority of the old members too.
     /// </summary>
-    public VolumeRecord Unchanged() => this with { NewMembers = null, ConfigGeneration = ConfigGeneration + 1 };
+    public VolumeRecord Unchanged() => this with { NewMembers = null, IsAutomatic = false, ConfigGeneration = ConfigGeneration + 1 };
 
     /// <summary>The record that names another copy on a member's node (quorum-protocol.md §9.1).</summary>
     public VolumeRecord WithIncarnation(string nodeId, ulong incarnation) => this with

@@ -9,6 +9,9 @@ internal static class StoreKeys
 {
     private const byte Prefix = 0;
 
+    /// <summary>A copy of the control plane. It sorts first, so it is in the first slice of a checkpoint.</summary>
+    public static ReadOnlySpan<byte> Records => [Prefix, (byte)'a'];
+
     /// <summary>The last step back of the record clock.</summary>
     public static ReadOnlySpan<byte> ClockStep => [Prefix, (byte)'b'];
 

@@ -6,7 +6,7 @@ namespace Gateway.Replication.Standby;
 /// Keeps a presence in the control plane as long as this object exists. Creates it when the key is free, and again when it was
 /// lost. First removes an outdated value under the key. All of this happens in the background.
 /// </summary>
-internal sealed class Announcement : IAsyncDisposable
+public sealed class Announcement : IAsyncDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
 

@@ -15,15 +15,21 @@ internal sealed class OwnerRole(
 {
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>After a failed hand-over that no administrator asked for, the pause before the next. Clients wait during each.</summary>
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(30);
+
     private readonly GuardedServer _server =
         new(server, site.Options.Volume, options.ServerStopTimeout, site.Time, logger);
 
     private volatile bool _abandons;
     private long _refusedWish;
     private long _wish;
+    private long? _tookBackAt;
 
     /// <inheritdoc cref="GuardedServer.Problem"/>
     public string? Problem => _server.Problem;
+
+    private bool HasJustTakenBack => _tookBackAt is { } then && site.Time.GetElapsedTime(then) < RetryAfter;
 
     /// <summary>
     /// Returns when the server has stopped, and the volume has been given up or is known to be lost. The caller must dispose
@@ -49,10 +55,10 @@ internal sealed class OwnerRole(
     }
 
     /// <summary>
-    /// Called when this gateway has taken the volume back although another gateway is wanted. That request has failed and is
-    /// not tried again.
+    /// Called when this gateway has taken the volume back although another gateway is wanted. That request has failed. It is
+    /// not tried again, unless it comes from the leading volume.
     /// </summary>
-    public void TookBack() => _refusedWish = _wish;
+    public void TookBack() => (_refusedWish, _tookBackAt) = (_wish, site.Time.GetTimestamp());
 
     /// <summary>Leaves the volume as a crash would: nothing is flushed or released. For drills.</summary>
     public void Abandon()
@@ -86,7 +92,7 @@ internal sealed class OwnerRole(
             if (stop.IsCancellationRequested) return ServerStop.Shutdown;
             if (_abandons) return ServerStop.Abandoned;
             if (await lease.CheckAsync(owned) is { } lost) return lost;
-            if (Successor() is not null) return ServerStop.HandOver;
+            if (Successor() is not null || IsBetterElsewhere()) return ServerStop.HandOver;
             await signal.WaitAsync();
         }
     }
@@ -95,10 +101,15 @@ internal sealed class OwnerRole(
     private string? Successor()
     {
         if (news.Placement is not { } wanted || wanted.Gateway == options.Gateway) return null;
-        if (wanted.Version == _refusedWish || !news.Standbys.Contains(new StandbyPresence(wanted.Gateway, Ready: true))) return null;
+        var isRefused = wanted.Version == _refusedWish && (news.Leader is null || HasJustTakenBack);
+        if (isRefused || !news.Standbys.Contains(new StandbyPresence(wanted.Gateway, Ready: true))) return null;
         _wish = wanted.Version;
         return wanted.Gateway;
     }
+
+    // A gateway that is ready is not reluctant. A volume that follows another leaves with that one.
+    private bool IsBetterElsewhere() => news.Leader is null && options.IsReluctant() && !HasJustTakenBack
+        && news.Standbys.Any(standby => standby.Ready && standby.Gateway != options.Gateway);
 
     private async Task<ServerStop> EndAsync(OwnedVolume owned, ServerStop reason)
     {

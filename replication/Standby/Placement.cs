@@ -9,4 +9,5 @@ internal sealed record OwnerPresence(string Gateway, ulong Epoch, IReadOnlyList<
 /// <summary>A gateway that stands by for a volume.</summary>
 /// <param name="Gateway">Name of the gateway.</param>
 /// <param name="Ready">Its rows are nearly caught up with the journal, so it can take the volume over at once.</param>
-internal sealed record StandbyPresence(string Gateway, bool Ready);
+/// <param name="Reluctant">It takes the volume only if no other gateway does. It is not ready then.</param>
+internal sealed record StandbyPresence(string Gateway, bool Ready, bool Reluctant = false);

@@ -26,6 +26,7 @@ internal sealed class StandbyRole : IAsyncDisposable
     private readonly VolumeSite _site;
     private readonly VolumeNews _news;
     private readonly string _gateway;
+    private readonly Func<bool> _isReluctant;
     private readonly Signal _signal;
     private readonly Random _random;
     private readonly Announcement _presence;
@@ -38,6 +39,7 @@ internal sealed class StandbyRole : IAsyncDisposable
         VolumeSite site, VolumeNews news, IControlPlane control, VolumeLifecycleOptions options, Signal signal, Random random)
     {
         (_site, _news, _gateway, _signal, _random) = (site, news, options.Gateway, signal, random);
+        _isReluctant = options.IsReluctant;
         Tail = new VolumeTail(site, news, signal.Raise);
 
         // A value under this key was left by an earlier process of this gateway, so it may always be removed.
@@ -91,12 +93,18 @@ internal sealed class StandbyRole : IAsyncDisposable
 
     private bool IsReady => Tail.Accounts.Any(account => account is not null) && Tail.BehindEntries <= ReadyBehindMax;
 
-    private string PresenceJson(bool isReady) => ControlJson.Write(new StandbyPresence(_gateway, isReady));
+    // A volume that follows another belongs with it, wherever that one is.
+    private bool IsReluctant => _isReluctant() && (_news.Leader is null || _news.Placement?.Gateway != _gateway);
+
+    private string PresenceJson(bool isReady) =>
+        ControlJson.Write(IsReluctant ? new StandbyPresence(_gateway, Ready: false, Reluctant: true) : new(_gateway, isReady));
 
     private TakeoverView View() => new()
     {
         Gateway = _gateway,
         Volume = _site.Options.Volume,
+        Leader = _news.Leader,
+        IsReluctant = IsReluctant,
         Record = _news.Record,
         EpochAge = _news.EpochAge,
         Accounts =
@@ -104,7 +112,7 @@ internal sealed class StandbyRole : IAsyncDisposable
             .. Tail.Accounts.OfType<NodeAccount>()
                 .Select(account => (_site.Time.GetElapsedTime(account.ReceivedAt), account)),
         ],
-        Placement = _news.Placement?.Gateway,
+        Placement = _news.FirstChoice,
         Standbys = _news.Standbys,
         VolumesOwned = _news.VolumesOwned,
     };
@@ -133,7 +141,7 @@ internal sealed class StandbyRole : IAsyncDisposable
     {
         if (_cause != TakeoverCause.Silent) return _site.Time.GetElapsedTime(_causeSince);
 
-        var silence = TakeoverRule.SilenceOf(view.Record.LeaseMilliseconds);
-        return view.Accounts.Select(report => report.Account.SinceHeartbeat).Where(since => since >= silence).Min();
+        return view.Accounts.Where(report => TakeoverRule.ReportsSilence(report.Account, view.Record))
+            .Min(report => report.Account.SinceHeartbeat);
     }
 }

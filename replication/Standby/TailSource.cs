@@ -2,7 +2,7 @@ namespace Gateway.Replication.Standby;
 
 /// <summary>
 /// Chooses the node from which a standby reads the journal: a near one that knows as many committed entries as the others.
-/// Keeps this node as long as that is true.
+/// Keeps this node as long as that is true. A node in the standby's process is preferred, because it costs the others nothing.
 /// </summary>
 internal sealed class TailSource(TimeProvider time)
 {
@@ -28,10 +28,12 @@ internal sealed class TailSource(TimeProvider time)
 
     /// <param name="accounts">Reports by slot; null while the node does not answer.</param>
     /// <param name="roundTrips">Round-trip times by slot, measured with requests that the node answers at once.</param>
-    public void Choose(IReadOnlyList<NodeAccount?> accounts, IReadOnlyList<TimeSpan> roundTrips)
+    /// <param name="own">The slot of a node in this process, or <see cref="None"/>.</param>
+    public void Choose(IReadOnlyList<NodeAccount?> accounts, IReadOnlyList<TimeSpan> roundTrips, int own = None)
     {
         ulong known = 0;
         foreach (var account in accounts) known = Math.Max(known, account?.CommitHint ?? 0);
+        if (own != None && accounts[own]?.CommitHint >= known && !IsAvoided(own)) Current = own;
         if (Current != None && Stays(accounts[Current], known)) return;
 
         _behindSince = null;

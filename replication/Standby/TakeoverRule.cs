@@ -16,7 +16,7 @@ public enum TakeoverCause
     /// <summary>The owner gave up in good order: it has stopped, or it hands the volume over.</summary>
     Released,
 
-    /// <summary>A majority of the nodes has not heard an owner for ¾ of the length of an owner lease.</summary>
+    /// <summary>A majority of the nodes has not heard an owner for ¾ of the full owner lease, or a short lease has expired.</summary>
     Silent,
 }
 
@@ -27,6 +27,12 @@ internal sealed record TakeoverView
     public required string Gateway { get; init; }
 
     public required string Volume { get; init; }
+
+    /// <summary>The volume that this one follows; null for none.</summary>
+    public string? Leader { get; init; }
+
+    /// <summary>This gateway takes the volume only if no other one does.</summary>
+    public bool IsReluctant { get; init; }
 
     public required VolumeRecord Record { get; init; }
 
@@ -51,13 +57,16 @@ internal sealed record TakeoverView
 /// </summary>
 /// <remarks>
 /// The rule uses what the nodes hear, not what the control plane says. An owner that is cut off from the control plane
-/// continues as long as the nodes renew its owner lease. The takeover begins before the old owner lease ends, so that the first
-/// steps take place while the rest of it passes.
+/// continues as long as the nodes renew its owner lease. The takeover begins before a full lease ends, so that the first
+/// steps take place while the rest of it passes. A short lease leaves no time to spare, so it must have expired (ADR 35).
 /// </remarks>
 internal static class TakeoverRule
 {
     /// <summary>Older reports are ignored.</summary>
     private static readonly TimeSpan FreshFor = TimeSpan.FromMilliseconds(700);
+
+    /// <summary>How long a node must keep reporting that a short lease has expired: three more punctual reports.</summary>
+    private static readonly TimeSpan OverdueMin = TimeSpan.FromMilliseconds(120);
 
     private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(150);
     private static readonly TimeSpan FirstOwnerPatience = TimeSpan.FromSeconds(2);
@@ -70,6 +79,9 @@ internal static class TakeoverRule
 
     /// <summary>After a hand-over, how long others wait for the gateway that is to own the volume next.</summary>
     public static readonly TimeSpan HandOverPatience = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long a reluctant gateway waits for the others. Older ones may wait for it as the wanted one.</summary>
+    private static readonly TimeSpan LastResortPatience = 2 * HandOverPatience;
 
     public static TakeoverCause CauseOf(TakeoverView view)
     {
@@ -92,9 +104,9 @@ internal static class TakeoverRule
         var isWanted = view.Placement == view.Gateway;
         var othersTurn = !isWanted && view.Standbys.Any(standby => standby.Gateway == view.Placement);
         if (cause == TakeoverCause.Released && othersTurn) patience += HandOverPatience;
-        if (cause == TakeoverCause.FirstOwner && rank > 0) patience += FirstOwnerPatience;
-        if (cause == TakeoverCause.FirstOwner && !isWanted && IsAloneSoFar(view)) patience = AnnouncementPatience;
-        return patience;
+        if (cause == TakeoverCause.FirstOwner) patience = FirstPatienceOf(view, rank, patience);
+        var isLastResort = view.IsReluctant && view.Standbys.Any(standby => standby.Ready && standby.Gateway != view.Gateway);
+        return isLastResort ? patience + LastResortPatience : patience;
     }
 
     /// <summary>
@@ -115,8 +127,18 @@ internal static class TakeoverRule
             && view.EpochAge.TotalMilliseconds < view.Record.LeaseMilliseconds * (1 + random / 2);
     }
 
-    /// <summary>How long an owner may be silent before a takeover begins, for an owner lease of the given length.</summary>
-    public static TimeSpan SilenceOf(int leaseMilliseconds) => TimeSpan.FromMilliseconds(leaseMilliseconds * 0.75);
+    /// <summary>True when the node has missed the owner for long enough to begin a takeover.</summary>
+    public static bool ReportsSilence(NodeAccount account, VolumeRecord record) =>
+        account.SinceHeartbeat.TotalMilliseconds >= record.LeaseMilliseconds * 0.75 || account.Overdue >= OverdueMin;
+
+    // The owner of the leading volume is running, even if it has not announced itself for the new volume yet.
+    private static TimeSpan FirstPatienceOf(TakeoverView view, int rank, TimeSpan patience)
+    {
+        var isWanted = view.Placement == view.Gateway;
+        if (!isWanted && view is { Leader: not null, Placement: not null }) return patience + FirstOwnerPatience;
+        if (!isWanted && IsAloneSoFar(view)) return AnnouncementPatience;
+        return rank > 0 ? patience + FirstOwnerPatience : patience;
+    }
 
     private static bool IsAloneSoFar(TakeoverView view) =>
         view.VolumesOwned.GetValueOrDefault(view.Gateway) > 0 && view.Standbys.All(standby => standby.Gateway == view.Gateway);
@@ -127,9 +149,8 @@ internal static class TakeoverRule
 
     private static bool IsSilent(TakeoverView view, IReadOnlyList<VolumeMember> members)
     {
-        var silence = SilenceOf(view.Record.LeaseMilliseconds);
         var silent = members.Count(member => view.Accounts.Any(report =>
-            report.Account.Node == member.NodeId && report.Age <= FreshFor && report.Account.SinceHeartbeat >= silence));
+            report.Account.Node == member.NodeId && report.Age <= FreshFor && ReportsSilence(report.Account, view.Record)));
         return silent >= QuorumRule.Majority(members.Count);
     }
 
@@ -146,5 +167,5 @@ internal static class TakeoverRule
         standby.Gateway == view.Placement ? 0 : 1,
         standby.Ready ? 0 : 1,
         view.VolumesOwned.GetValueOrDefault(standby.Gateway),
-        RowHash.OfKey(Encoding.UTF8.GetBytes($"{view.Volume}/{standby.Gateway}")));
+        RowHash.OfKey(Encoding.UTF8.GetBytes($"{view.Leader ?? view.Volume}/{standby.Gateway}")));
 }

@@ -81,10 +81,20 @@ public sealed class VolumeLifecycle : IAsyncDisposable
             _options.Replication.Volume, () => Waits() is { } waits && waits != _awaited ? waits : null, _time, _logger);
     }
 
-    /// <summary>Requests a move of the volume to a gateway that stands by, and waits until that gateway serves it.</summary>
+    /// <summary>
+    /// Requests a move of the volume to a gateway that stands by, and waits until that gateway serves it. For a volume that follows
+    /// another, that one is moved, with all that follow it.
+    /// </summary>
     /// <exception cref="ControlPlaneException">The control plane does not answer. The volume may move nevertheless.</exception>
     public Task<MoveOutcome> MoveAsync(string gateway, CancellationToken cancellation) =>
-        new VolumeMove(_control, _options.Replication.Volume, _time).RunAsync(gateway, cancellation);
+        NewMove().RunAsync(gateway, cancellation);
+
+    /// <summary>
+    /// Moves the volume without making the gateway its preferred one. The outcome is <see cref="MoveOutcome.Overtaken"/> if it has one.
+    /// </summary>
+    /// <inheritdoc cref="MoveAsync" path="/exception"/>
+    public Task<MoveOutcome> MoveOnceAsync(string gateway, CancellationToken cancellation) =>
+        NewMove(isOnce: true).RunAsync(gateway, cancellation);
 
     /// <summary>
     /// For a drill: leaves the volume as if this process had crashed. Nothing is flushed, released or announced, and this
@@ -127,6 +137,9 @@ public sealed class VolumeLifecycle : IAsyncDisposable
         await _site.DisposeAsync();
         _stop.Dispose();
     }
+
+    private VolumeMove NewMove(bool isOnce = false) =>
+        new(_control, _options.Replication.Volume, _time) { Leader = _options.LeaderOf(_options.Replication.Volume), IsOnce = isOnce };
 
     private async Task RunAsync()
     {
@@ -206,7 +219,7 @@ public sealed class VolumeLifecycle : IAsyncDisposable
             try
             {
                 _owned = owned;
-                if (owned.Epoch == _gaveUpEpoch + 1) _ownerRole!.TookBack();
+                if (_gaveUpEpoch != 0 && owned.Epoch == _gaveUpEpoch + 1) _ownerRole!.TookBack();
                 var reason = await _ownerRole!.RunAsync(
                     owned, () => _lastTakeover = takeover.Report(owned), _stop.Token);
                 _gaveUpEpoch = reason == ServerStop.HandOver ? owned.Epoch : 0;
@@ -231,7 +244,7 @@ public sealed class VolumeLifecycle : IAsyncDisposable
         if (_news is not null) return;
 
         var volume = _options.Replication.Volume;
-        _news = new VolumeNews(_control, volume, _site.Record, _time, _logger, _signal.Raise);
+        _news = new VolumeNews(_control, volume, _site.Record, _time, _logger, _signal.Raise) { LeaderOf = _options.LeaderOf };
         _ownerRole = new OwnerRole(_site, _news, _control, _server, _options, _signal, _logger);
     }
 

@@ -18,6 +18,18 @@ public sealed record VolumeLifecycleOptions
     /// </summary>
     public IReadOnlyList<string> Addresses { get; init; } = [];
 
+    /// <summary>
+    /// Returns the leading volume of a volume: its owner is wanted to own that volume too. Null for a volume that leads or is
+    /// independent. The answer may change at any time. Must not block.
+    /// </summary>
+    public Func<string, string?> LeaderOf { get; init; } = _ => null;
+
+    /// <summary>
+    /// Returns true if this gateway should own the volume only while no other one is ready, as when clients could not reach it here.
+    /// The gateway then announces that it is not ready, takes over last, and hands the volume over. Must not block.
+    /// </summary>
+    public Func<bool> IsReluctant { get; init; } = () => false;
+
     /// <summary>How long the control plane keeps this gateway's presences after its end, in whole seconds.</summary>
     public TimeSpan PresenceTimeToLive { get; init; } = TimeSpan.FromSeconds(4);
 

@@ -22,6 +22,9 @@ public enum MoveOutcome
     /// back.
     /// </summary>
     NotTaken,
+
+    /// <summary>The gateway serves the volume only if no other one can.</summary>
+    Reluctant,
 }
 
 /// <summary>
@@ -32,24 +35,42 @@ internal sealed class VolumeMove(IControlPlane control, string volume, TimeProvi
 {
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(15);
 
+    /// <summary>The volume that this one follows; null for none.</summary>
+    public string? Leader { get; init; }
+
+    /// <summary>The request is withdrawn after the move, and replaces no other one.</summary>
+    public bool IsOnce { get; init; }
+
     public async Task<MoveOutcome> RunAsync(string gateway, CancellationToken cancellation)
     {
         var before = await control.ReadAsync(VolumeKeys.PlacementOf(volume), cancellation);
         var owner = await ReadAsync<OwnerPresence>(VolumeKeys.OwnerOf(volume), cancellation);
-        if (owner?.Gateway != gateway)
-        {
-            var standby = await ReadAsync<StandbyPresence>(VolumeKeys.StandbyOf(volume, gateway), cancellation);
-            if (standby is null) return MoveOutcome.NotThere;
-            if (!standby.Ready) return MoveOutcome.NotReady;
-        }
+        if (owner?.Gateway != gateway && await FindObstacleAsync(gateway, cancellation) is { } obstacle) return obstacle;
+
+        if (Leader is not null) return await FollowAsync(Leader, gateway, cancellation);
+        if (IsOnce && before is not null) return MoveOutcome.Overtaken;
 
         var wish = await control.CompareAndSetAsync(
             VolumeKeys.PlacementOf(volume), before?.Version ?? 0, ControlJson.Write(new Placement(gateway)), cancellation);
         if (wish is null) return MoveOutcome.Overtaken;
-        if (owner?.Gateway == gateway || await IsServedByAsync(gateway, cancellation)) return MoveOutcome.Moved;
 
-        await WithdrawAsync(wish.Version, before, cancellation);
-        return MoveOutcome.NotTaken;
+        var isMoved = owner?.Gateway == gateway || await IsServedByAsync(gateway, cancellation);
+        if (!isMoved || IsOnce) await WithdrawAsync(wish.Version, before, cancellation);
+        return isMoved ? MoveOutcome.Moved : MoveOutcome.NotTaken;
+    }
+
+    private async Task<MoveOutcome?> FindObstacleAsync(string gateway, CancellationToken cancellation)
+    {
+        var standby = await ReadAsync<StandbyPresence>(VolumeKeys.StandbyOf(volume, gateway), cancellation);
+        if (standby is null) return MoveOutcome.NotThere;
+        if (standby.Ready) return null;
+        return standby.Reluctant ? MoveOutcome.Reluctant : MoveOutcome.NotReady;
+    }
+
+    private async Task<MoveOutcome> FollowAsync(string leader, string gateway, CancellationToken cancellation)
+    {
+        var outcome = await new VolumeMove(control, leader, time) { IsOnce = IsOnce }.RunAsync(gateway, cancellation);
+        return outcome != MoveOutcome.Moved || await IsServedByAsync(gateway, cancellation) ? outcome : MoveOutcome.NotTaken;
     }
 
     private async Task<TValue?> ReadAsync<TValue>(string key, CancellationToken cancellation)

@@ -8,16 +8,12 @@ namespace Gateway.Replication.Standby;
 /// <remarks>Any thread. The content may be outdated, so it is only used to decide when to try a takeover.</remarks>
 internal sealed class VolumeNews : IAsyncDisposable
 {
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
-
-    private readonly IControlPlane _control;
     private readonly string _volume;
     private readonly TimeProvider _time;
-    private readonly ILogger _logger;
     private readonly Action _changed;
     private readonly CancellationTokenSource _closing = new();
     private readonly Task _watching;
-    private volatile Known _known;
+    private volatile VolumeFacts _known;
     private long _epochSince;
 
     /// <param name="control">The control plane, which is watched until disposal.</param>
@@ -26,30 +22,57 @@ internal sealed class VolumeNews : IAsyncDisposable
     public VolumeNews(
         IControlPlane control, string volume, VolumeRecord record, TimeProvider time, ILogger logger, Action changed)
     {
-        (_control, _volume, _time, _logger, _changed) = (control, volume, time, logger, changed);
-        _known = new Known(record, null, 0, null, [], new Dictionary<string, int>());
+        (_volume, _time, _changed) = (volume, time, changed);
+        _known = VolumeFacts.Of(record);
         _epochSince = time.GetTimestamp();
+        var watch = new NewsWatch(control, time, logger, _closing.Token);
         _watching = Task.WhenAll(
-            WatchAsync(VolumeRecords.Key(volume), NoteRecord),
-            WatchAsync(VolumeKeys.PlacementOf(volume), NotePlacement),
-            WatchAsync(VolumeKeys.Alive, NoteAlive));
+            WatchAsync(watch, VolumeRecords.Key(volume), (known, view) => known.WithRecord(volume, view)),
+            WatchAsync(watch, VolumeKeys.Placements, (known, view) => known with { Placements = view }),
+            WatchAsync(watch, VolumeKeys.Alive, (known, view) => known.WithAlive(volume, view)));
     }
+
+    /// <inheritdoc cref="VolumeLifecycleOptions.LeaderOf"/>
+    public Func<string, string?> LeaderOf { private get; init; } = _ => null;
+
+    /// <summary>The volume that this one follows; null for none.</summary>
+    public string? Leader => LeaderOf(_volume);
 
     public VolumeRecord Record => _known.Record;
 
     /// <summary>How long ago this gateway learned of the epoch in the record.</summary>
     public TimeSpan EpochAge => _time.GetElapsedTime(Volatile.Read(ref _epochSince));
 
-    /// <summary>The wanted gateway, and the version of this request; null when there is none.</summary>
-    public (string Gateway, long Version)? Placement =>
-        _known is { Placement: { } wanted } known ? (wanted.Gateway, known.PlacementVersion) : null;
+    /// <summary>
+    /// The wanted gateway, and the version of this request; null when there is none. For a volume that follows another, it is the owner
+    /// of that one, and the version is its negated epoch.
+    /// </summary>
+    public (string Gateway, long Version)? Placement => Leader is not { } leader ? _known.PreferenceOf(_volume)
+        : _known.Owners.GetValueOrDefault(leader) is { } owner ? (owner.Gateway, -(long)owner.Epoch)
+        : null;
 
-    public OwnerPresence? Owner => _known.Owner;
+    /// <summary>
+    /// The gateway that goes first when the volume has no owner. If the owner of the leading volume is gone too, both volumes choose alike.
+    /// </summary>
+    public string? FirstChoice
+    {
+        get
+        {
+            var wanted = Placement?.Gateway;
+            var isThere = wanted is not null && (Record.Epoch == 0 || Standbys.Any(standby => standby.Gateway == wanted));
+            if (Leader is { } leader && !isThere) wanted = _known.PreferenceOf(leader)?.Gateway;
+            return Standbys.Any(standby => standby.Gateway == wanted && standby.Reluctant) ? null : wanted;
+        }
+    }
+
+    public OwnerPresence? Owner => _known.Owners.GetValueOrDefault(_volume);
 
     public IReadOnlyList<StandbyPresence> Standbys => _known.Standbys;
 
-    /// <summary>How many volumes each gateway serves.</summary>
-    public IReadOnlyDictionary<string, int> VolumesOwned => _known.VolumesOwned;
+    /// <summary>How many volumes each gateway serves, apart from those that belong with this one.</summary>
+    public IReadOnlyDictionary<string, int> VolumesOwned => _known.Owners
+        .Where(owner => owner.Key == _volume || (LeaderOf(owner.Key) ?? owner.Key) != (Leader ?? _volume))
+        .CountBy(owner => owner.Value.Gateway).ToDictionary();
 
     public async ValueTask DisposeAsync()
     {
@@ -58,38 +81,14 @@ internal sealed class VolumeNews : IAsyncDisposable
         _closing.Dispose();
     }
 
-    private async Task WatchAsync(string prefix, Func<Known, ControlView, Known> note)
-    {
-        await Task.Yield();
-        var isAway = false;
-        while (!_closing.IsCancellationRequested)
-        {
-            try
-            {
-                await foreach (var view in _control.WatchAsync(prefix, _closing.Token))
-                {
-                    isAway = false;
-                    Change(known => note(known, view));
-                }
-            }
-            catch (OperationCanceledException)
-            {
-                // Closing; the loop ends.
-            }
-            catch (ControlPlaneException failure)
-            {
-                if (!isAway) StandbyLog.ControlAway(_logger, failure.Message);
-                isAway = true;
-                await PauseAsync();
-            }
-        }
-    }
+    private Task WatchAsync(NewsWatch watch, string prefix, Func<VolumeFacts, ControlView, VolumeFacts> note) =>
+        watch.RunAsync(prefix, view => Change(known => note(known, view)));
 
     // Compares references: two records can be equal and still be different objects. A comparison of their values could overlook
     // another thread's change and lose this one.
-    private void Change(Func<Known, Known> change)
+    private void Change(Func<VolumeFacts, VolumeFacts> change)
     {
-        Known before, after;
+        VolumeFacts before, after;
         do
         {
             before = _known;
@@ -100,58 +99,4 @@ internal sealed class VolumeNews : IAsyncDisposable
         if (after.Record.Epoch != before.Record.Epoch) Volatile.Write(ref _epochSince, _time.GetTimestamp());
         _changed();
     }
-
-    private Known NoteRecord(Known known, ControlView view) =>
-        view.Values.TryGetValue(VolumeRecords.Key(_volume), out var value)
-        && ControlJson.Read<VolumeRecord>(value.Json) is { } record && record.IsOfSameVolume(known.Record)
-            ? known with { Record = record }
-            : known;
-
-    private Known NotePlacement(Known known, ControlView view)
-    {
-        var value = view.Values.GetValueOrDefault(VolumeKeys.PlacementOf(_volume));
-        return known with
-        {
-            Placement = value is null ? null : ControlJson.Read<Placement>(value.Json),
-            PlacementVersion = value?.Version ?? 0,
-        };
-    }
-
-    private Known NoteAlive(Known known, ControlView view)
-    {
-        OwnerPresence? owner = null;
-        var standbys = new List<StandbyPresence>();
-        var owned = new Dictionary<string, int>(StringComparer.Ordinal);
-        foreach (var (key, value) in view.Values)
-        {
-            if (VolumeKeys.IsOwner(key) && ControlJson.Read<OwnerPresence>(value.Json) is { } serving)
-            {
-                if (key == VolumeKeys.OwnerOf(_volume)) owner = serving;
-                owned[serving.Gateway] = owned.GetValueOrDefault(serving.Gateway) + 1;
-            }
-            else if (key.StartsWith(VolumeKeys.StandbysOf(_volume), StringComparison.Ordinal)
-                && ControlJson.Read<StandbyPresence>(value.Json) is { } standby)
-            {
-                standbys.Add(standby);
-            }
-        }
-
-        return known with { Owner = owner, Standbys = standbys, VolumesOwned = owned };
-    }
-
-    private async Task PauseAsync()
-    {
-        try
-        {
-            await Task.Delay(RetryPause, _time, _closing.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            // Closing; the loop ends.
-        }
-    }
-
-    private sealed record Known(
-        VolumeRecord Record, Placement? Placement, long PlacementVersion, OwnerPresence? Owner,
-        IReadOnlyList<StandbyPresence> Standbys, IReadOnlyDictionary<string, int> VolumesOwned);
 }

@@ -18,6 +18,12 @@ namespace Gateway.Replication.Standby;
 internal sealed class VolumeTail : IAsyncDisposable
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>
+    /// A standby that has caught up asks at most this often. Following every commit would cost its machine as much as owning the volume.
+    /// </summary>
+    private static readonly TimeSpan CaughtUpPause = TimeSpan.FromMilliseconds(20);
+
     private static readonly TimeSpan EmptyPause = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromMilliseconds(500);
     private const int WaitMilliseconds = 250;
@@ -140,8 +146,14 @@ internal sealed class VolumeTail : IAsyncDisposable
 
         if (request.FromIndex != TailRequest.NoEntries) await _copy.TakeAsync(reply, _closing.Token);
         if (reply.Next == EntryPresence.Damaged) Avoid(place);
-        if (reply.Entries.IsEmpty && time.GetElapsedTime(began) < EmptyPause)
-            await Task.Delay(EmptyPause, time, _closing.Token);
+        var pause = PauseAfter(reply);
+        if (time.GetElapsedTime(began) < pause) await Task.Delay(pause, time, _closing.Token);
+    }
+
+    private TimeSpan PauseAfter(TailReply reply)
+    {
+        if (reply.Entries.IsEmpty) return EmptyPause;
+        return _copy.AppliedIndex >= reply.CommitHint ? CaughtUpPause : TimeSpan.Zero;
     }
 
     private TailRequest NextQuestion(NodePeer peer, int place, bool measured)
@@ -150,25 +162,35 @@ internal sealed class VolumeTail : IAsyncDisposable
         bool isSource;
         lock (_gate) (account, isSource) = (_accounts[place], _source.Current == place);
 
-        // After half an owner lease of silence, ask more often, so that a takeover can begin in time.
-        var isSilent = account?.SinceHeartbeat.TotalMilliseconds > _news.Record.LeaseMilliseconds / 2;
         return new TailRequest
         {
             Header = TailReading.HeaderFor(_news.Record, peer, _site.Time),
             FromIndex = isSource ? _copy.AppliedIndex + 1 : TailRequest.NoEntries,
             BytesMax = TailRequest.BytesMaxLimit,
-            WaitMilliseconds = measured ? 0 : isSilent ? SilentWaitMilliseconds : WaitMilliseconds,
+            WaitMilliseconds = measured ? 0 : WaitAfter(account),
             KnownReleasedEpoch = account?.ReleasedEpoch ?? 0,
+            WantsLeaseAge = true,
         };
+    }
+
+    // Asks more often after half an owner lease of silence, and from the end of a short lease, so that a takeover can begin in time.
+    private int WaitAfter(NodeAccount? account)
+    {
+        if (account?.SinceHeartbeat.TotalMilliseconds > _news.Record.LeaseMilliseconds / 2) return SilentWaitMilliseconds;
+        if (account?.LeaseLeft is not { } left) return WaitMilliseconds;
+        return left <= TimeSpan.Zero ? SilentWaitMilliseconds : (int)Math.Min(Math.Ceiling(left.TotalMilliseconds), WaitMilliseconds);
     }
 
     private void Note(NodePeer peer, int place, TailReply? reply, TimeSpan? roundTrip)
     {
         lock (_gate)
         {
-            _accounts[place] = reply is null ? null : NodeAccount.Of(peer.Node, reply, _site.Time.GetTimestamp());
+            var now = _site.Time.GetTimestamp();
+            var account = reply is null ? null : NodeAccount.Of(peer.Node, reply, now, _news.Record.LeaseMilliseconds);
+            if (_accounts[place] is { } before) account = account?.After(before, _site.Time.GetElapsedTime(before.ReceivedAt, now));
+            _accounts[place] = account;
             if (roundTrip is { } measured) _roundTrips[place] = measured;
-            _source.Choose(_accounts, _roundTrips);
+            _source.Choose(_accounts, _roundTrips, peer.IsLocal ? place : TailSource.None);
         }
 
         _heard();

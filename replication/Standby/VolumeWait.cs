@@ -10,7 +10,7 @@ internal static class VolumeWait
     {
         var record = peers.Record;
         var members = record.AllMembers().Select(member => member.NodeId).ToList();
-        var missing = members.Where(node => peers.Find(node) is not { JournalUp: true }).ToList();
+        var missing = members.Where(node => peers.Find(node) is not { JournalUp: true } peer || peers.HasOtherCopy(peer)).ToList();
         if (missing.Count == 0) return null;
 
         // An empty node is a new one only if the volume never had an owner.
@@ -18,7 +18,13 @@ internal static class VolumeWait
         if (!isNew && record.IsHeldByMajorities(node => !missing.Contains(node))) return null;
 
         var wanted = isNew ? $"all {members.Count} nodes, which a new volume needs" : $"a majority of its {members.Count} nodes";
-        var reasons = missing.Select(node => $"{node} is unreachable ({peers.Find(node)?.Problem ?? "not tried yet"})");
-        return $"{wanted}: {string.Join("; ", reasons)}";
+        var emptied = missing.FindAll(node => peers.Find(node) is { JournalUp: true });
+        var reasons = missing.Select(node => emptied.Contains(node)
+            ? $"{node} has lost its copy"
+            : $"{node} is unreachable ({peers.Find(node)?.Problem ?? "not tried yet"})");
+        var advice = record.IsHeldByMajorities(node => !emptied.Contains(node))
+            ? ""
+            : "; if the copies are gone for good, see nasgate recover";
+        return $"{wanted}: {string.Join("; ", reasons)}{advice}";
     }
 }

@@ -67,6 +67,7 @@ public sealed class MemoryVolumeStore : IVolumeStore
         if (interference is { AfterEffect: false, Outcome: not StoreOutcome.Ok }) return interference.Outcome;
         cancellation.ThrowIfCancellationRequested();
         var outcome = _sequencer.Execute(mutation);
+        if (interference is { AnswerDelay.Ticks: > 0 }) await Task.Delay(interference.AnswerDelay, _time, CancellationToken.None);
         return outcome == StoreOutcome.Ok && interference is not null ? interference.Outcome : outcome;
     }
 
@@ -131,5 +132,6 @@ public enum StoreCall
 /// <param name="Delay">Waited before anything happens.</param>
 /// <param name="AfterEffect">True: a mutation takes effect, and only then is the outcome answered (unknown to the
 /// caller).</param>
+/// <param name="AnswerDelay">Waited after a mutation has run, as for its commit.</param>
 public sealed record StoreInterference(
-    StoreOutcome Outcome = StoreOutcome.Ok, TimeSpan Delay = default, bool AfterEffect = false);
+    StoreOutcome Outcome = StoreOutcome.Ok, TimeSpan Delay = default, bool AfterEffect = false, TimeSpan AnswerDelay = default);

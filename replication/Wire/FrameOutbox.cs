@@ -1,20 +1,26 @@
-using System.Threading.Channels;
-
 namespace Gateway.Replication.Wire;
 
 /// <summary>Frames on their way out over a stream: encoded at once, written together by one loop.</summary>
 /// <remarks>
 /// Threading: <see cref="TryPost"/> from any thread; one caller runs <see cref="RunAsync"/>. What is posted while a
 /// write is in progress leaves with the next one, so a busy link does few, large writes. Payloads are not
-/// copied: their lender keeps them until notified.
+/// copied: their lender keeps them until notified. A loop that waits runs on the thread that posts a short frame, for one write. So the
+/// stream must never block.
 /// </remarks>
 public sealed class FrameOutbox(Stream output, int headBytesMax) : IFrameOutput
 {
-    private readonly Lock _gate = new();
+    /// <summary>Encrypting and sending more than this is worth another thread, so that the poster can serve the next node.</summary>
+    internal const int ShortBytesMax = 256 << 10;
 
-    // One token says that there is something to write.
-    private readonly Channel<bool> _posted = Channel.CreateBounded<bool>(1);
+    private readonly Waiter _writer = new();
+
+    // _gate guards the following fields.
+    private readonly Lock _gate = new();
     private Batch _filling = new();
+    private bool _writerWaits;
+
+    /// <summary>The loop runs on the thread of a poster.</summary>
+    private bool _isOnLoan;
     private bool _closed;
     private string? _failure;
 
@@ -24,6 +30,7 @@ public sealed class FrameOutbox(Stream output, int headBytesMax) : IFrameOutput
         FrameKind kind, ulong requestId, in TMessage message, LentPayload payload = default, uint payloadCrc = 0)
         where TMessage : IWireMessage<TMessage>
     {
+        bool wakes, isShort;
         lock (_gate)
         {
             if (_closed) return false;
@@ -43,9 +50,13 @@ public sealed class FrameOutbox(Stream output, int headBytesMax) : IFrameOutput
             FrameHeader.Seal(heads.Written[start..], requestId, kind, payload.Length, payloadCrc);
             if (!payload.IsEmpty) _filling.Payloads.Add((heads.Bytes, payload));
             else payload.Release();
+            (wakes, _writerWaits) = (_writerWaits, false);
+            isShort = heads.Bytes + payload.Length <= ShortBytesMax;
+            if (wakes) _isOnLoan = isShort;
         }
 
-        _posted.Writer.TryWrite(true);
+        if (wakes && isShort) _writer.Resume();
+        else if (wakes) Workers.Run(_writer);
         return true;
     }
 
@@ -68,11 +79,13 @@ public sealed class FrameOutbox(Stream output, int headBytesMax) : IFrameOutput
     public async Task RunAsync(CancellationToken cancellation)
     {
         var writing = new Batch();
+        await using var registration = cancellation.UnsafeRegister(static outbox => ((FrameOutbox)outbox!).Wake(), this);
         try
         {
             while (true)
             {
-                await _posted.Reader.ReadAsync(cancellation);
+                await WaitForWorkAsync(cancellation);
+                cancellation.ThrowIfCancellationRequested();
                 bool last;
                 lock (_gate)
                 {
@@ -96,13 +109,16 @@ public sealed class FrameOutbox(Stream output, int headBytesMax) : IFrameOutput
                 _filling.Release();
                 _filling.Heads.Dispose();
             }
+
+            // The caller goes on to close the link, which may wait for the poster.
+            await ReturnThreadAsync();
         }
     }
 
     public void Close()
     {
         lock (_gate) _closed = true;
-        _posted.Writer.TryWrite(true);
+        Wake();
     }
 
     public void Fail(string cause)
@@ -114,7 +130,38 @@ public sealed class FrameOutbox(Stream output, int headBytesMax) : IFrameOutput
             _failure = cause;
         }
 
-        _posted.Writer.TryWrite(true);
+        Wake();
+    }
+
+    private void Wake()
+    {
+        lock (_gate)
+        {
+            if (!_writerWaits) return;
+            (_writerWaits, _isOnLoan) = (false, false);
+        }
+
+        _writer.ResumeInPool();
+    }
+
+    // Completes when there is something to do. If there is already, a poster gets its thread back.
+    private ValueTask WaitForWorkAsync(CancellationToken cancellation)
+    {
+        lock (_gate)
+        {
+            _writerWaits = _filling.Heads.Bytes == 0 && !_closed && !cancellation.IsCancellationRequested;
+            if (_writerWaits) return _writer.WaitAsync();
+        }
+
+        return ReturnThreadAsync();
+    }
+
+    private async ValueTask ReturnThreadAsync()
+    {
+        if (!_isOnLoan) return;
+
+        _isOnLoan = false;
+        await Task.Yield();
     }
 
     private async ValueTask WriteAsync(Batch batch, CancellationToken cancellation)

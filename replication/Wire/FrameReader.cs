@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Gateway.Replication.Checksums;
 
 namespace Gateway.Replication.Wire;
@@ -23,6 +24,7 @@ public sealed class FrameReader(Stream input, int headBytesMax) : IFrameInput
 
     public ReadOnlyMemory<byte> Head { get; private set; }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<bool> ReadHeadAsync(CancellationToken cancellation)
     {
         if (_payloadLeft != 0) await SkipPayloadAsync(cancellation);
@@ -92,11 +94,13 @@ public sealed class FrameReader(Stream input, int headBytesMax) : IFrameInput
         return _head.AsMemory(0, header.HeadBytes);
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     private async ValueTask ReadExactlyAsync(Memory<byte> destination, CancellationToken cancellation)
     {
         while (!destination.IsEmpty) destination = destination[await ReadSomeAsync(destination, cancellation)..];
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<int> ReadSomeAsync(Memory<byte> destination, CancellationToken cancellation)
     {
         if (_start == _end && destination.Length >= BufferBytes)
@@ -112,6 +116,7 @@ public sealed class FrameReader(Stream input, int headBytesMax) : IFrameInput
         return copied;
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<bool> FillAsync(CancellationToken cancellation)
     {
         _start = 0;

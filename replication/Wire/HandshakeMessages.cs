@@ -2,7 +2,7 @@ namespace Gateway.Replication.Wire;
 
 /// <summary>First frame of a link, from the side that connects.</summary>
 /// <param name="Version">
-/// Of the protocol, <see cref="CurrentVersion"/>; <see cref="OldestVersion"/> for a node that refuses that. A version adds
+/// Of the protocol, <see cref="CurrentVersion"/>; the next lower one for a node that refuses that. A version adds
 /// kinds of requests, and changes no existing ones.
 /// </param>
 /// <param name="Cluster">The cluster it belongs to.</param>
@@ -10,9 +10,12 @@ namespace Gateway.Replication.Wire;
 /// <param name="Nonce">32 random bytes the node's proof must cover.</param>
 public readonly record struct Hello(uint Version, Guid Cluster, Guid Volume, ReadOnlyMemory<byte> Nonce) : IWireMessage<Hello>
 {
-    public const uint CurrentVersion = 3;
+    public const uint CurrentVersion = 4;
 
-    /// <summary>What a peer from before a rolling upgrade speaks.</summary>
+    /// <summary>The first version with short leases and renewals.</summary>
+    public const uint ShortLeaseVersion = 4;
+
+    /// <summary>The oldest that a peer may speak during a rolling upgrade.</summary>
     public const uint OldestVersion = 2;
 
     public const int NonceBytes = 32;

@@ -13,6 +13,11 @@ public interface IFrameTransport : IAsyncDisposable
 
     /// <summary>Null unless both ends are in one process.</summary>
     InPlaceReads? InPlace => null;
+
+    /// <summary>The handshake has succeeded, so the link may use the threads and the memory that are for trusted peers.</summary>
+    void Establish()
+    {
+    }
 }
 
 /// <summary>A link over a connected stream in each direction.</summary>
@@ -26,6 +31,11 @@ public sealed class StreamTransport(Stream input, Stream output, int outboxBytes
     public IFrameInput Input { get; } = new FrameReader(input, FrameLimits.HandshakeHeadBytesMax);
 
     public IFrameOutput Output { get; } = new FrameOutbox(output, outboxBytesMax);
+
+    /// <summary>Called by <see cref="Establish"/>.</summary>
+    public Action? Established { private get; init; }
+
+    public void Establish() => Established?.Invoke();
 
     public ValueTask DisposeAsync()
     {

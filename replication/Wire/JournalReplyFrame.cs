@@ -23,6 +23,10 @@ public readonly record struct JournalReplyFrame(NodeReply Reply) : IWireMessage<
         Append = 3,
         Fetch = 4,
         Tail = 5,
+
+        // Since version 4, and only in reply to requests of that version.
+        Renew = 6,
+        TailWithLeaseAge = 7,
     }
 
     public void Write(WireWriter writer)
@@ -60,7 +64,9 @@ public readonly record struct JournalReplyFrame(NodeReply Reply) : IWireMessage<
             ReplyKind.NewEpoch => ReadTestimony(ref reader),
             ReplyKind.Append => new AppendReply { Matched = reader.ReadBool(), Position = reader.ReadEntryId() },
             ReplyKind.Fetch => ReadFetch(ref reader),
-            ReplyKind.Tail => ReadTail(ref reader),
+            ReplyKind.Tail => ReadTail(ref reader, null),
+            ReplyKind.TailWithLeaseAge => ReadTail(ref reader, reader.ReadInt64()),
+            ReplyKind.Renew => new RenewReply(),
             _ => throw new WireViolationException($"an unknown journal reply {(byte)kind}"),
         };
         reply.Header = header;
@@ -73,7 +79,8 @@ public readonly record struct JournalReplyFrame(NodeReply Reply) : IWireMessage<
         NewEpochReply => ReplyKind.NewEpoch,
         AppendReply => ReplyKind.Append,
         FetchReply => ReplyKind.Fetch,
-        TailReply => ReplyKind.Tail,
+        TailReply tail => tail.LeaseAgeNanoseconds is null ? ReplyKind.Tail : ReplyKind.TailWithLeaseAge,
+        RenewReply => ReplyKind.Renew,
         _ => throw new ArgumentException($"{reply.GetType().Name} has no wire form.", nameof(reply)),
     };
 
@@ -116,7 +123,7 @@ public readonly record struct JournalReplyFrame(NodeReply Reply) : IWireMessage<
         writer.WriteEntryId(testimony.Last);
         writer.WriteLogBase(testimony.Base);
         writer.WriteUInt64(testimony.CommitHint);
-        writer.WriteInt64(testimony.SinceHeartbeatNanoseconds);
+        writer.WriteInt64(testimony.LeaseAgeNanoseconds);
         writer.WriteUInt64(testimony.HeartbeatEpoch);
         writer.WriteUInt64(testimony.ReleasedEpoch);
         var damaged = Math.Min(testimony.Damaged.Count, DamagedMax);
@@ -129,7 +136,7 @@ public readonly record struct JournalReplyFrame(NodeReply Reply) : IWireMessage<
         var last = reader.ReadEntryId();
         var logBase = reader.ReadLogBase();
         var commitHint = reader.ReadUInt64();
-        var sinceHeartbeat = reader.ReadInt64();
+        var leaseAge = reader.ReadInt64();
         var heartbeatEpoch = reader.ReadUInt64();
         var releasedEpoch = reader.ReadUInt64();
         var damaged = new EntryId[reader.ReadCount(DamagedMax, EntryIdBytes)];
@@ -140,7 +147,7 @@ public readonly record struct JournalReplyFrame(NodeReply Reply) : IWireMessage<
             Base = logBase,
             CommitHint = commitHint,
             Damaged = damaged,
-            SinceHeartbeatNanoseconds = sinceHeartbeat,
+            LeaseAgeNanoseconds = leaseAge,
             HeartbeatEpoch = heartbeatEpoch,
             ReleasedEpoch = releasedEpoch,
         };
@@ -175,6 +182,7 @@ public readonly record struct JournalReplyFrame(NodeReply Reply) : IWireMessage<
 
     private static void WriteTail(WireWriter writer, TailReply tail)
     {
+        if (tail.LeaseAgeNanoseconds is { } leaseAge) writer.WriteInt64(leaseAge);
         writer.WriteUInt64(tail.FromIndex);
         writer.WriteByte((byte)tail.Next);
         writer.WriteLogBase(tail.Base);
@@ -185,10 +193,11 @@ public readonly record struct JournalReplyFrame(NodeReply Reply) : IWireMessage<
         writer.WriteEntries(tail.Entries.Span);
     }
 
-    private static TailReply ReadTail(ref WireReader reader)
+    private static TailReply ReadTail(ref WireReader reader, long? leaseAge)
     {
         var tail = new TailReply
         {
+            LeaseAgeNanoseconds = leaseAge,
             FromIndex = reader.ReadUInt64(),
             Next = (EntryPresence)reader.ReadByte(),
             Base = reader.ReadLogBase(),

@@ -19,14 +19,27 @@ public readonly record struct JournalRequestFrame(NodeRequest Request) : IWireMe
         Fetch = 7,
         Tail = 8,
         Retire = 9,
+
+        // Since version 4. The cut of the lease (4) follows the header of the first two.
+        Renew = 10,
+        ShortAppend = 11,
+        TailWithLeaseAge = 12,
     }
 
+    /// <summary>
+    /// The node does not know short leases, so the request is written without them. An append then asks for the full lease, which is safe:
+    /// the node reports a longer lease than the owner uses.
+    /// </summary>
+    public bool OmitsShortLease { get; init; }
+
     /// <summary>The length of an append on the wire.</summary>
-    public static int BytesOf(AppendRequest append) => AppendHeadBytes + EntryWire.BytesOf(append.Entries.Span);
+    public static int BytesOf(AppendRequest append) =>
+        AppendHeadBytes + (append.LeaseCutMilliseconds == 0 ? 0 : sizeof(int)) + EntryWire.BytesOf(append.Entries.Span);
 
     public void Write(WireWriter writer)
     {
-        writer.WriteByte((byte)KindOf(Request));
+        var kind = OmitsShortLease ? PlainKindOf(Request) : KindOf(Request);
+        writer.WriteByte((byte)kind);
         WriteHeader(writer, Request.Header);
         switch (Request)
         {
@@ -37,7 +50,11 @@ public readonly record struct JournalRequestFrame(NodeRequest Request) : IWireMe
             case InstallBaseRequest install:
                 writer.WriteLogBase(install.Base);
                 break;
+            case RenewRequest renew:
+                writer.WriteInt32(renew.LeaseCutMilliseconds);
+                break;
             case AppendRequest append:
+                if (kind == RequestKind.ShortAppend) writer.WriteInt32(append.LeaseCutMilliseconds);
                 WriteAppend(writer, append);
                 break;
             case FetchRequest fetch:
@@ -74,7 +91,9 @@ public readonly record struct JournalRequestFrame(NodeRequest Request) : IWireMe
             RequestKind.Retire => new RetireRequest { Header = header },
             RequestKind.InstallBase => new InstallBaseRequest { Header = header, Base = reader.ReadLogBase() },
             RequestKind.NewEpoch => new NewEpochRequest { Header = header },
-            RequestKind.Append => ReadAppend(ref reader, header),
+            RequestKind.Append => ReadAppend(ref reader, header, 0),
+            RequestKind.ShortAppend => ReadAppend(ref reader, header, ReadCut(ref reader)),
+            RequestKind.Renew => new RenewRequest { Header = header, LeaseCutMilliseconds = ReadCut(ref reader) },
             RequestKind.Fetch => new FetchRequest
             {
                 Header = header,
@@ -82,9 +101,10 @@ public readonly record struct JournalRequestFrame(NodeRequest Request) : IWireMe
                 ToIndex = reader.ReadUInt64(),
                 BytesMax = reader.ReadInt32(),
             },
-            RequestKind.Tail => new TailRequest
+            RequestKind.Tail or RequestKind.TailWithLeaseAge => new TailRequest
             {
                 Header = header,
+                WantsLeaseAge = kind == RequestKind.TailWithLeaseAge,
                 FromIndex = reader.ReadUInt64(),
                 BytesMax = reader.ReadInt32(),
                 WaitMilliseconds = reader.ReadInt32(),
@@ -95,6 +115,14 @@ public readonly record struct JournalRequestFrame(NodeRequest Request) : IWireMe
     }
 
     private static RequestKind KindOf(NodeRequest request) => request switch
+    {
+        AppendRequest { LeaseCutMilliseconds: not 0 } => RequestKind.ShortAppend,
+        TailRequest { WantsLeaseAge: true } => RequestKind.TailWithLeaseAge,
+        RenewRequest => RequestKind.Renew,
+        _ => PlainKindOf(request),
+    };
+
+    private static RequestKind PlainKindOf(NodeRequest request) => request switch
     {
         AdmitRequest => RequestKind.Admit,
         TrimRequest => RequestKind.Trim,
@@ -131,9 +159,17 @@ public readonly record struct JournalRequestFrame(NodeRequest Request) : IWireMe
         writer.WriteEntries(append.Entries.Span);
     }
 
-    private static AppendRequest ReadAppend(ref WireReader reader, in RequestHeader header) => new()
+    private static int ReadCut(ref WireReader reader)
+    {
+        var milliseconds = reader.ReadInt32();
+        if (milliseconds < 0) reader.Fail();
+        return milliseconds;
+    }
+
+    private static AppendRequest ReadAppend(ref WireReader reader, in RequestHeader header, int cutMilliseconds) => new()
     {
         Header = header,
+        LeaseCutMilliseconds = cutMilliseconds,
         Previous = reader.ReadEntryId(),
         CommitIndex = reader.ReadUInt64(),
         EpochStartIndex = reader.ReadUInt64(),

@@ -41,11 +41,22 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, b
         return xid;
     }
 
-    /// <summary>Prints the table; returns how many targets were missed.</summary>
+    /// <summary>Prints the table, after one for the cluster if there is one. Returns how many targets were missed.</summary>
     public int Print(TextWriter output)
     {
-        var product = targets[0].Name;
-        var peers = targets.Skip(1).Select(target => target.Name).ToList();
+        var names = targets.Select(target => target.Name).ToList();
+        var missed = 0;
+        if (names.Count > 1 && names.Remove(TargetRatio.ClusterName))
+        {
+            missed = Print(output, TargetRatio.ClusterName, names);
+            output.WriteLine();
+        }
+
+        return missed + Print(output, names[0], names[1..]);
+    }
+
+    private int Print(TextWriter output, string product, List<string> peers)
+    {
         var missed = 0;
         var header = $"| {"phase",-22} | {product,18} |";
         foreach (var peer in peers)
@@ -60,7 +71,7 @@ internal sealed class Comparison(IReadOnlyList<Target> targets, LoadSize size, b
             foreach (var peer in peers)
             {
                 var ratio = own / Median(peer, phase);
-                var least = TargetRatio.Of(peer, phase, isInMemory);
+                var least = TargetRatio.Of(product, peer, phase, isInMemory);
                 var met = least is null ? "" : ratio >= least ? "met" : "MISSED";
                 missed += met == "MISSED" ? 1 : 0;
                 var verdict = least is null ? "" : string.Create(CultureInfo.InvariantCulture, $"{least:0.0#}x {met}");

@@ -6,6 +6,9 @@ internal static class TargetRatio
     public const string GlusterName = "gluster3";
     public const string GaneshaName = "ganesha";
 
+    /// <summary>Three machines that were joined, each a process.</summary>
+    public const string ClusterName = "cluster";
+
     /// <summary>The product without a history, beside one with it.</summary>
     public const string PresentOnlyName = "no history";
 
@@ -14,8 +17,19 @@ internal static class TargetRatio
 
     /// <summary>Least ratio to <paramref name="peer"/>, or null if there is no target.</summary>
     /// <param name="isInMemory">The servers write to tmpfs. Only sequential writes have a target there.</param>
-    public static double? Of(string peer, Phase phase, bool isInMemory) =>
-        !isInMemory ? OnDisk(peer, phase) : (peer, phase) is (GaneshaName, Phase.SequentialWrite) ? 0.6 : null;
+    public static double? Of(string product, string peer, Phase phase, bool isInMemory)
+    {
+        if (!isInMemory) return product == ClusterName ? OfCluster(peer, phase) : OnDisk(peer, phase);
+        return (product, peer, phase) is (not ClusterName, GaneshaName, Phase.SequentialWrite) ? 0.6 : null;
+    }
+
+    private static double? OfCluster(string peer, Phase phase) => (peer, phase) switch
+    {
+        (GlusterName, _) => 1,
+        (GaneshaName, Phase.SequentialRead or Phase.RandomRead or Phase.SmallRead) => 1,
+        (GaneshaName, Phase.RandomWriteSync or Phase.SmallWriteSync or Phase.Create or Phase.Remove) => 0.8,
+        _ => null,
+    };
 
     private static double? OnDisk(string peer, Phase phase) => (peer, phase) switch
     {

@@ -3,7 +3,7 @@
 # network namespace). Prints the lines of results: phase, server, amount per second, unit.
 set -euo pipefail
 work=$1
-mkdir -p "$work"/guest/{nasgate,samba}
+mkdir -p "$work"/guest/{cluster,nasgate,samba}
 cat >"$work/guest/init" <<'INIT'
 #!/bin/bash
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LC_ALL=C
@@ -32,10 +32,11 @@ create() { local i; for ((i = 0; i < LAB_FILES; i++)); do echo data > "$1/small/
 read_all() { cat "$1"/small/* > /dev/null; }
 for mode in plain sign seal; do
   option=; [ $mode = plain ] || option=,$mode
+  [ -z "$LAB_CLUSTER" ] || attach cluster $LAB_CLUSTER
   attach nasgate $LAB_PRODUCT
   attach samba $LAB_SAMBA
   for ((round = 0; round < LAB_ROUNDS; round++)); do
-    for server in nasgate samba; do
+    for server in ${LAB_CLUSTER:+cluster} nasgate samba; do
       share=$LAB_WORK/guest/$server
       timed $server cifs-write-$mode $LAB_MB MiB/s dd if=/dev/zero of=$share/large-g bs=1M count=$LAB_MB conv=fsync
       echo 3 > /proc/sys/vm/drop_caches
@@ -49,7 +50,7 @@ for mode in plain sign seal; do
       timed $server cifs-small-delete $LAB_FILES files/s rm -r $share/small
     done
   done
-  umount "$LAB_WORK"/guest/{nasgate,samba}
+  umount -a -t cifs
 done >>"$LAB_WORK/guest/log" 2>&1
 sync
 halt -f -p
@@ -58,5 +59,6 @@ chmod +x "$work/guest/init"
 rm -f "$work/guest/results"
 TMPDIR=/var/tmp timeout -k 5 900 linux.uml mem=1G root=/dev/root rootfstype=hostfs rootflags=/ rw "init=$work/guest/init" \
   eth0=tuntap,tap0 con=null con0=fd:0,fd:1 quiet "LAB_WORK=$work" "LAB_HOST=$ADDRESS" "LAB_PRODUCT=$PRODUCT_PORT" \
-  "LAB_SAMBA=$SAMBA_PORT" "LAB_ROUNDS=$2" "LAB_MB=$3" "LAB_FILES=$4" </dev/null >"$work/guest/console" 2>&1 || true
+  "LAB_CLUSTER=${CLUSTER_PORT:-}" "LAB_SAMBA=$SAMBA_PORT" "LAB_ROUNDS=$2" "LAB_MB=$3" "LAB_FILES=$4" \
+  </dev/null >"$work/guest/console" 2>&1 || true
 cat "$work/guest/results" || { tail -n 20 "$work/guest/console" "$work/guest/log" >&2; exit 1; }

@@ -3,7 +3,7 @@
 #
 # Samba on a local directory, unreplicated, against the product; the same client, alternating, medians and ratios.
 # From the environment: PRODUCT_PORT, SAMBA_PORT, SAMBA_SHARE (its directory), ADDRESS, SMB_USER, SMB_PASSWORD, BENCH_PROGRAM.
-# GUEST=yes adds the kernel client.
+# CLUSTER_PORT adds a cluster of the product, and GUEST=yes the kernel client.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
 work=$1 rounds=$2 megabytes=$3 files=$4
@@ -16,7 +16,15 @@ head -c "${megabytes}M" /dev/urandom >"$local/large"
 for ((i = 0; i < files; i++)); do printf 'small file %d %4000d\n' "$i" 0 >"$local/small/f$i"; done
 printf 'username=%s\npassword=%s\n' "$SMB_USER" "$SMB_PASSWORD" >"$work/credentials"
 
-port_of() { if [ "$1" = nasgate ]; then echo "$PRODUCT_PORT"; else echo "$SAMBA_PORT"; fi; }
+cluster=${CLUSTER_PORT:+cluster}
+
+port_of() {
+  case $1 in
+  nasgate) echo "$PRODUCT_PORT" ;;
+  cluster) echo "$CLUSTER_PORT" ;;
+  *) echo "$SAMBA_PORT" ;;
+  esac
+}
 
 protection_of() { # as smbclient says it
   case $1 in
@@ -98,7 +106,7 @@ smbclient_round() {
 
 for ((round = 0; round <= rounds; round++)); do
   [ "$round" != 1 ] || : >"$results" # the first was to warm up
-  if ((round % 2)); then smbclient_round samba nasgate; else smbclient_round nasgate samba; fi
+  if ((round % 2)); then smbclient_round samba nasgate $cluster; else smbclient_round $cluster nasgate samba; fi
 done
 
 if [ "${GUEST:-no}" = yes ]; then
@@ -106,7 +114,7 @@ if [ "${GUEST:-no}" = yes ]; then
 fi
 
 # "durable" is Samba with the work of three durable copies added, against Samba alone. Targets: docs/reference/performance.md.
-awk -F'\t' -v type="$type" '
+report() { awk -F'\t' -v type="$type" -v product="$1" '
   function quantile(list, share, n, sorted, i, j, t, at) {
     n = split(list, sorted, " ")
     for (i = 2; i <= n; i++) { t = sorted[i] + 0; for (j = i - 1; j > 0 && sorted[j] + 0 > t; j--) sorted[j + 1] = sorted[j]; sorted[j + 1] = t }
@@ -116,15 +124,19 @@ awk -F'\t' -v type="$type" '
   function spread(list) { return 50 * (quantile(list, 0.75) - quantile(list, 0.25)) / quantile(list, 0.5) }
   { value[$1, $2] = value[$1, $2] " " $3; unit[$1] = $4; if (!seen[$1]++) order[++count] = $1 }
   END {
-    printf "%-22s %8s %13s %13s %6s %7s %6s\n", "phase", "unit", "nasgate", "samba", "ratio", "durable", "target"
+    printf "%-22s %8s %13s %13s %6s %7s %6s\n", "phase", "unit", product, "samba", "ratio", "durable", "target"
     for (i = 1; i <= count; i++) {
       phase = order[i]
-      ours = quantile(value[phase, "nasgate"], 0.5); theirs = quantile(value[phase, "samba"], 0.5)
+      ours = quantile(value[phase, product], 0.5); theirs = quantile(value[phase, "samba"], 0.5)
       target = phase ~ /get|read/ && phase !~ /small/ ? 0.8 : 0.5
       if (phase ~ /^put/ && type == "tmpfs") target = 0.8
       if (phase ~ /^small/) target = 1
       durable = (phase, "durable") in value ? sprintf("%.2f", quantile(value[phase, "durable"], 0.5) / theirs) : ""
-      printf "%-22s %8s %8.0f ±%2.0f%% %8.0f ±%2.0f%% %6.2f %7s %6.1f %s\n", phase, unit[phase], ours, spread(value[phase, "nasgate"]),
-        theirs, spread(value[phase, "samba"]), ours / theirs, durable, target, (ours / theirs >= target ? "met" : "MISSED")
+      verdict = product == "cluster" ? "" : sprintf("%6.1f %s", target, ours / theirs >= target ? "met" : "MISSED")
+      printf "%-22s %8s %8.0f ±%2.0f%% %8.0f ±%2.0f%% %6.2f %7s %s\n", phase, unit[phase], ours, spread(value[phase, product]),
+        theirs, spread(value[phase, "samba"]), ours / theirs, durable, verdict
     }
-  }' "$results"
+  }' "$results"; }
+
+[ -z "$cluster" ] || { report cluster; echo; }
+report nasgate

@@ -25,6 +25,9 @@ internal sealed class LabGateways : IDisposable
 
     public Nasgate Nasgate { get; }
 
+    /// <summary>The program of the nodes and gateways that are started from now on.</summary>
+    public string Program { get; set; } = LabRun.Program;
+
     public HostProcess this[int gateway] => _gateways[gateway]!;
 
     /// <summary>The last words of all gateways.</summary>
@@ -54,9 +57,20 @@ internal sealed class LabGateways : IDisposable
     public async Task StartNodeAsync(int node, string? address = null)
     {
         string[] role = _withWitness && node == LabCluster.NodeCount - 1 ? ["--witness"] : [];
-        _nodes[node] = await Nasgate.NodeAtAsync(
+        _nodes[node] = await Nasgate.Of(Program).NodeAtAsync(
             LabCluster.IdOf(node), DataOf(node), address ?? $"127.0.0.1:{LabCluster.PortOf(node)}", [.. LabEtcd.Options, .. role]);
     }
+
+    /// <summary>Stops a node in good order.</summary>
+    public async Task StopNodeAsync(int node)
+    {
+        await StopAsync(_nodes[node]!);
+        _nodes[node]!.Dispose();
+        _nodes[node] = null;
+    }
+
+    /// <summary>Stops a gateway in good order.</summary>
+    public Task StopAsync(int gateway) => StopAsync(this[gateway]);
 
     /// <summary>Kills a node.</summary>
     /// <param name="node">Its number, from 0.</param>
@@ -94,7 +108,7 @@ internal sealed class LabGateways : IDisposable
     public void Serve(int gateway)
     {
         _gateways[gateway]?.Dispose();
-        _gateways[gateway] = Nasgate.Start(
+        _gateways[gateway] = Nasgate.Of(Program).Start(
         [
             "serve", "--id", $"gw{gateway}", "--data", _directory[$"gw{gateway}"], "--listen", LabNetwork.HostAddress,
             "--nfs-port", $"{PortOf(gateway)}", "--http-port", HttpPortOf(gateway), "--https-port", $"{8443 + gateway}", "--smb-port",
@@ -136,6 +150,12 @@ internal sealed class LabGateways : IDisposable
         await VolumeAsync(gateway, volume) is { } found
             ? (found.GetProperty("role").GetString(), found.GetProperty("state").GetString())
             : default;
+
+    private static async Task StopAsync(HostProcess process)
+    {
+        process.Signal(Signals.Terminate);
+        Assert.That(await process.EndAsync(TimeSpan.FromSeconds(30)), Is.Zero, process.Tail);
+    }
 
     private static IReadOnlyList<string> Below(string directory) =>
         [.. Directory.GetDirectories(directory).Select(path => Path.GetFileName(path))];

@@ -45,6 +45,23 @@ internal sealed class LabNetwork : IDisposable
         return (guest, tap);
     }
 
+    /// <summary>Turns <paramref name="machine"/> into a computer whose <c>eth0</c> is connected to the bridge of this network.</summary>
+    /// <param name="port">The name of the cable's end at the bridge.</param>
+    public void Plug(LabNetwork machine, string port, string address, string? hardwareAddress = null)
+    {
+        machine.Inside("ip", "link", "delete", "br0");
+        Inside("ip", "link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", machine._name);
+        Inside("ip", "link", "set", port, "master", "br0", "up");
+        if (hardwareAddress is not null) machine.Inside("ip", "link", "set", "eth0", "address", hardwareAddress);
+        machine.Inside("ip", "address", "add", address + "/24", "dev", "eth0");
+        machine.Inside("ip", "link", "set", "eth0", "up");
+
+        // The kernel may report the carrier a second later. A service starts only when the network is online.
+        var isOnline = SpinWait.SpinUntil(
+            () => HostCommand.Run("ip", "-n", machine._name, "link", "show", "eth0").Contains("state UP", StringComparison.Ordinal), TimeSpan.FromMinutes(1));
+        Assert.That(isOnline, $"{address} has no carrier");
+    }
+
     /// <summary>
     /// One more address of the host itself. When it is taken away again, whoever is connected to it is neither acknowledged
     /// nor told so, as by a machine that has lost its power.

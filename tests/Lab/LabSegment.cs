@@ -78,6 +78,20 @@ internal sealed class LabSegment : IDisposable
             }
         });
 
+    /// <summary>A socket on a host that has sent its SYN, and does not wait for the reply.</summary>
+    public Socket BeginConnect(int host, string address, int port) => NetworkNamespace.Enter("/var/run/netns/" + _namespaces[host], () =>
+    {
+        var endPoint = new IPEndPoint(IPAddress.Parse(address), port);
+        var socket = new Socket(endPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { Blocking = false };
+        Assert.That(
+            () => socket.Connect(endPoint),
+            Throws.InstanceOf<SocketException>().With.Property("SocketErrorCode").EqualTo(SocketError.WouldBlock));
+        return socket;
+    });
+
+    /// <summary>Runs a command on a host, and returns its output.</summary>
+    public string Run(int host, params string[] command) => HostCommand.Run("ip", ["netns", "exec", _namespaces[host], .. command]);
+
     public void Dispose()
     {
         foreach (var name in _namespaces)

@@ -13,8 +13,13 @@ internal sealed class Nasgate(LabNetwork network, LabDirectory directory)
     private readonly Dictionary<string, string> _environment =
         new() { ["NASGATE_SECRET_FILE"] = directory["secret"], ["NASGATE_LOGIN"] = directory["login.json"] };
 
+    private string Program { get; init; } = LabRun.Program;
+
+    /// <summary>Starts and runs another version in the same lab.</summary>
+    public Nasgate Of(string program) => new(network, directory) { Program = program };
+
     public HostProcess Start(params ReadOnlySpan<string> arguments) =>
-        new([.. network.Prefix, LabRun.Program, .. arguments], _environment);
+        new([.. network.Prefix, Program, .. arguments], _environment);
 
     public async Task<HostProcess> UpAsync(string data, params string[] more)
     {

@@ -99,6 +99,39 @@ all_have_notified() {
   grep -x STOPPING=1 "$debian/run/notified.nasgate.service"
 }
 
+# The only etcd is the service's child, and has no capabilities.
+etcd_is_kept() {
+  local process
+  process=$(grep -lsx etcd /proc/[0-9]*/comm) && [ ! -e "$debian/lib/systemd/system/etcd.service" ] || return
+  process=${process%/comm}
+  grep -x "PPid:.$(<"$debian/run/units/nasgate.service.pid")" "$process/status" && grep -x 'CapPrm:.0*' "$process/status"
+}
+
+has_no_etcd() { ! grep -lsx etcd /proc/[0-9]*/comm | sed 's/comm$/status/' | xargs -r grep -s '^State:.[^Z]'; }
+
+invites() {
+  inside systemctl stop nasgate-gateway nasgate-node && inside systemctl start nasgate && inside nasgate setting network on &&
+    inside nasgate invite --name first --address 127.0.0.1 | tee "$work/invitation" && etcd_is_kept &&
+    inside nasgate cluster export - | grep machines/first || return
+  kill -KILL "$(<"$debian/run/units/nasgate.service.pid")" && within 10 has_no_etcd
+}
+
+# The first machine runs from another directory, while the service joins it with an empty one.
+joins() {
+  local first code token
+  token=$(grep -o 'nasgate1-[^ ]*' "$work/invitation")
+  mount --bind "$work/deb-data" "$debian/srv" && mount -t tmpfs -o size=1g,mode=700 tmpfs "$debian/var/lib/nasgate" || return
+  nsenter --net="/proc/$network/ns/net" chroot "$debian" nasgate up --data /srv >"$work/first.log" 2>&1 &
+  first=$!
+  within 60 has_served "$work/first.log" 1 && inside nasgate join 127.0.0.1 "$token" --witness --name second --address 127.0.0.2 &&
+    within 60 test -d "$debian/var/lib/nasgate/machine/etcd/data/member/wal"
+  code=$?
+  inside systemctl stop nasgate
+  kill "$first" && wait "$first"
+  cat "$work/first.log"
+  umount "$debian/var/lib/nasgate" "$debian/srv" && has_no_etcd && return $code
+}
+
 # page_names COMMAND WORD: in the part of the manual page that is about the command.
 page_names() {
   awk -v heading="   nasgate $1 " -v word="$2" '/^   [^ ]/ { on = index($0, heading) == 1 && substr($0, length(heading) + 1) ~ /^[[<]/ }
@@ -158,5 +191,6 @@ test_deb() { # test_deb OLD_OR_NEW: what is installed first
   check 'deb: completes' completes
   check 'deb: runs a node and a gateway' start_roles
   check 'deb: notifies systemd' all_have_notified
+  check 'deb: invites' invites && check 'deb: joins' joins
   check 'deb: goes and leaves the data' purge_deb
 }

@@ -4,8 +4,8 @@ public sealed partial class LayeringTests
 {
     private static readonly FolderOrder ReplicationOrder = new(
         "replication", "Gateway.Replication",
-        "Timers", FolderOrder.Root, "Checksums", "Disks", "Slices", "Rows", "Journal", "Quorum", "Wire", "Links", "Nodes", "Store", "Control",
-        "Offline",
+        "Timers", FolderOrder.Root, "Checksums", "Coding", "Disks", "Slices", "Rows", "Journal", "Quorum", "Wire", "Links", "Nodes", "Store", "Control",
+        "Offline", "Salvage",
         "Owner", "Standby");
 
     /// <summary>The files in <c>Owner</c> itself have no place in it: they are both the options of these parts and their composition.</summary>

@@ -54,7 +54,7 @@ internal static class LinkRates
 
     private static async Task MeasureAsync(string? what, LinkTrust nodeTrust, LinkTrust gatewayTrust, int mebibytes)
     {
-        await using var node = await LoopbackListener.StartAsync(new SinkNode("n1"), nodeTrust);
+        await using var node = LoopbackListener.Start(new SinkNode("n1"), nodeTrust);
         var up = new Up();
         var options = new NodeLinkOptions
         {

@@ -50,7 +50,7 @@ internal sealed class LoopbackVolume(string directory) : IAsyncDisposable
             Failed = error => Console.Error.WriteLine($"{name}: {error}"),
         };
         var node = Keep(await NodeVolumes.OpenAsync(options, BootTimeProvider.Instance, NullLoggerFactory.Instance));
-        return new NodeAddress(name, Keep(await LoopbackListener.StartAsync(node, Trust)).Connector);
+        return new NodeAddress(name, Keep(LoopbackListener.Start(node, Trust)).Connector);
     }
 
     private T Keep<T>(T part)

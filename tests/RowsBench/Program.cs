@@ -9,8 +9,11 @@ using Gateway.RowsBench;
 // slices [count]            what the rows of live slices cost
 // volume                    commits, slice writes and slice reads on three nodes, on the disk of TMPDIR
 // reads                     reads confirmed by a majority beside reads under the owner lease
+// coding [KiB]              erasure coding of columns of that size, beside libisal2
 var what = args.Length > 0 ? args[0] : "all";
 var count = args.Length > 1 ? int.Parse(args[1], CultureInfo.InvariantCulture) : 1_000_000;
+if (what == "coding") return CodingRates.Run((args.Length > 1 ? count : 256) << 10) ? 0 : 1;
+
 var directory = Directory.CreateTempSubdirectory("rowsbench-").FullName;
 try
 {

@@ -9,7 +9,7 @@ packages_smbtorture=(samba-testsuite smbclient iproute2 iptables procps)
 packages_model=(spin gcc libc6-dev)
 packages_containers=(etcd-server docker.io docker-compose debootstrap iptables user-mode-linux kmod iproute2 util-linux nfs-common rpcbind
   netbase)
-packages_packages=(debootstrap git iproute2 liblmdb0 man-db smbclient systemd util-linux)
+packages_packages=(debootstrap etcd-server git iproute2 liblmdb0 man-db smbclient systemd util-linux)
 
 is_root() { [ "$(id -u)" = 0 ]; }
 

@@ -47,7 +47,7 @@ public sealed class SimulationTest
     [TestCase(3249)]
     public void What_was_found_stays_fixed(int seed) => Assert.That(new SimulatedCluster(seed).Run(), Is.Null);
 
-    // Not among them, because no budget of seeds finds them reliably: RestartForgetsHeartbeat, WipedNotFenced,
+    // Not among them, because no budget of seeds finds them reliably: WipedNotFenced,
     // AckBehindDamage, LeaseByOne and RecoverByOne. Scenarios in Replication.Tests/Quorum cover their rules.
     // The number is what one in how many seeds finds, roughly, with a margin of ten.
     [TestCase(Mutations.NoFence, 60)]
@@ -57,6 +57,10 @@ public sealed class SimulationTest
     [TestCase(Mutations.SlicesLate, 40)]
     [TestCase(Mutations.ConfigReadBeforeCas, 60)]
     [TestCase(Mutations.LeaverCounts, 80)]
+    [TestCase(Mutations.RenewalPassesPromise, 40)]
+    [TestCase(Mutations.RestartForgetsHeartbeat, 200)]
+    [TestCase(Mutations.ShortLeaseCountedFull, 200)]
+    [TestCase(Mutations.LatestLeaseReported, 400)]
     [TestCase(Mutations.WipedNotInLimbo, 400)]
     [TestCase(Mutations.LimboVotesComplete, 400)]
     [TestCase(Mutations.SegmentLeftUnflushed, 400)]

@@ -92,6 +92,17 @@ const setReads = (settings: Settings) =>
     run: ({ on }) => ask("PUT settings/audit-reads", { on: !!on }),
   });
 
+const setBalance = (settings: Settings) =>
+  action({
+    title: "Volume balancing",
+    verb: "Save",
+    fields: {
+      on: { label: "Move volumes that have their own address between gateways, by load", type: "checkbox", value: settings.balances },
+    },
+    command: ({ on }) => command("setting set balance", [on || "off"]),
+    run: ({ on }) => ask("PUT settings/balance", { on: !!on }),
+  });
+
 const setNetwork = (settings: Settings) =>
   action({
     title: "Network access",
@@ -120,6 +131,7 @@ const rowsOf = (all: Settings): { change: Action; value?: string | null; name?: 
   { change: setWebhook, value: all.webhookHost, name: "webhook" },
   { change: setSyslog(all), value: all.syslog?.server, name: "syslog" },
   { change: setReads(all), value: all.auditsReads ? "enabled" : null },
+  { change: setBalance(all), value: all.balances ? "enabled" : null },
 ];
 
 export function ClusterSettings() {

@@ -32,6 +32,27 @@ const remove = (volume: string) =>
     },
   });
 
+const stop = (volume: string) =>
+  action({
+    title: `Stop volume ${volume}`,
+    intro: "Clients lose access until you start it again, and their open files are closed. Its files and history stay.",
+    verb: "Stop",
+    grave: true,
+    fields: { force: { label: "Force (even if clients are connected)", type: "checkbox" } },
+    command: ({ force }) => command("volume stop", [volume], { force: !!force }),
+    run: ({ force }) => ask(url`POST volumes/${volume}/stop?force=${!!force}`),
+  });
+
+const start = (volume: string) =>
+  action({
+    title: `Start volume ${volume}`,
+    intro: "Clients can use its shares and exports again.",
+    verb: "Start",
+    fields: {},
+    command: () => command("volume start", [volume]),
+    run: () => ask(url`POST volumes/${volume}/start`),
+  });
+
 export const Volumes = ({ cluster }: { cluster: Api["Overview"] }) => (
   <Card title="Volumes" tools={<Do needs="administrator" label="Add volume" icon={Plus} action={create} />}>
     <Table
@@ -40,10 +61,21 @@ export const Volumes = ({ cluster }: { cluster: Api["Overview"] }) => (
       empty=""
       columns={{
         Volume: (volume) => volume.name,
-        State: ({ state }) => <Badge tone={state === "serving" ? "good" : "warning"} text={state} />,
+        State: ({ state, isStopped }) => (
+          <Badge tone={state === "serving" && !isStopped ? "good" : "warning"} text={isStopped ? "stopped" : state} />
+        ),
         Free: (volume) => volume.waits || `${size(volume.availableBytes)} of ${size(volume.totalBytes)}`,
       }}
-      actions={({ name }) => cluster.volumes.length > 1 && <Do needs="administrator" label="Delete" action={remove(name)} />}
+      actions={({ name, isStopped }) => (
+        <>
+          {isStopped ? (
+            <Do needs="administrator" label="Start" action={start(name)} />
+          ) : (
+            <Do needs="administrator" label="Stop" action={stop(name)} />
+          )}
+          {cluster.volumes.length > 1 && <Do needs="administrator" label="Delete" action={remove(name)} />}
+        </>
+      )}
     />
   </Card>
 );

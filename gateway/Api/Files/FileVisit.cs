@@ -20,7 +20,10 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     /// <summary>The owner of files that an administrator creates. If null, the owner of the directory.</summary>
     private uint? Maker { get; init; }
 
-    public static FileVisit Of(ApiCall call) => new(call.Tree, CallerOf(call), call.Aborted) { Maker = UserOf(call)?.Uid };
+    /// <summary>Only administrators reach the files of a stopped volume.</summary>
+    public static FileVisit Of(ApiCall call) => call.Identity.Role < Role.Administrator && call.Gateway.Server.IsStopped(call["volume"])
+        ? throw OperationException.Conflict($"volume {call["volume"]} is stopped")
+        : new(call.Tree, CallerOf(call), call.Aborted) { Maker = UserOf(call)?.Uid };
 
     public static Caller CallerOf(ApiCall call)
     {

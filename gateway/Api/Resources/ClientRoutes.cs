@@ -57,7 +57,8 @@ internal sealed record ClientReport(
     string Id, string Protocol, string User, string From, string Protection, DateTimeOffset Since, int Opens, long Requests);
 
 /// <param name="IsAway">The client has lost its connection, and may reclaim the open.</param>
-internal sealed record OpenReport(string Id, string User, string From, string Volume, string Path, bool Writes, bool IsAway);
+internal sealed record OpenReport(
+    string Id, string User, string From, string Volume, string Path, bool Writes, bool IsAway, bool SurvivesFailover = false);
 
 /// <param name="Holder">The id of an SMB open or of an NFS host.</param>
 /// <param name="Range">The first and the last byte, or "end". As text, because JSON numbers lose digits of 64 bits.</param>

@@ -19,8 +19,10 @@ internal static class ClusterRoutes
             .Answers(ProbeAsync),
         new Route("GET overview", Role.Viewer, "top", "Get health, gateways, alerts, and each volume as its owner sees it")
             .Answers(SurveyAsync),
-        new Route("GET status", Role.Viewer, "status", "Get the status of this gateway").Shows(call => call.Operations.Status.Get()),
+        new Route("GET status?machines", Role.Viewer, "status", "Get the status of this gateway").Answers(GetStatusAsync),
         new Route("GET gateways", Role.Viewer, "gateway list", "List the gateways, with their certificates").Answers(ListAsync),
+        new Route("DELETE gateways/{name}", Role.Administrator, "gateway remove", "Forget a gateway that will not be started again")
+            .Does(call => call.Operations.Status.RemoveGatewayAsync(call["name"], call.Aborted)),
         new Route("GET load?after&day", Role.Viewer, "top", "Get rates and latency: ten minutes by second, or a day by minute")
             .Answers(SumLoadAsync),
     ];
@@ -37,8 +39,12 @@ internal static class ClusterRoutes
         List<Alert> alerts = [.. gateways.SelectMany(gateway => gateway.Alerts).DistinctBy(alert => alert.Id).OrderBy(AlertRule.RankOf)];
         var running = call.Gateway.Gateways.Others.Where(other => other.GoneSince is null).Select(other => other.Record.Console);
         List<string?> hosts = [.. running.Append(call.Api.SharedAddress).Select(console => console is null ? null : new Uri(console).Host)];
-        return new Overview(Health.Of(volumes, alerts, hosts), volumes, alerts, gateways, silent);
+        var tolerance = call.Gateway.Machines.View.Machines.Count > 0 ? call.Operations.Machines.List(volumes).Summary : null;
+        return new Overview(Health.Of(volumes, alerts, hosts, tolerance), volumes, alerts, gateways, silent);
     }
+
+    private static async Task<StatusReport> GetStatusAsync(ApiCall call) =>
+        call.Operations.Status.Get() with { Machines = call.Read("machines", false) ? await MachineRoutes.ListAsync(call) : null };
 
     private static async Task<Health> JudgeAsync(ApiCall call)
     {

@@ -15,7 +15,7 @@ internal static class MountLines
         if (server.Protocols is not { } protocols || server.Find(volume.Name) is null) return [];
         if (!HostPort.TryParse(volume.Address ?? "", out var place)) return [];
 
-        place = place with { Host = HostOfVisitor(call) ?? place.Host };
+        place = place with { Host = HostOfVisitor(call, volume.Name) ?? place.Host };
         var nfs = volume.Exports.Select(path => new MountLine(
             "Linux", "NFS", path, protocols.IsInPortmap ? MountCommand.NfsWithLocks(place, path) : MountCommand.Nfs(place, path)));
         if (protocols.SmbAddress is not { Port: var port }) return [.. nfs];
@@ -37,11 +37,12 @@ internal static class MountLines
         UserName.IsValid(call["user"]) ? call["user"] : call.Identity.Kind == IdentityKind.Person ? call.Identity.Name : FirstUser.Name;
 
     // A single gateway on all addresses can only guess which one a client can reach, so the caller's value wins.
-    private static string? HostOfVisitor(ApiCall call)
+    private static string? HostOfVisitor(ApiCall call, string volume)
     {
         var (options, host) = (call.Gateway.Options, call["host"].Trim('[', ']'));
         var isLocal = host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
-        var guesses = options is { Id: null, Advertise: null, Addresses.Addresses.Count: 0 } && options.Listen.IsAny;
+        var guesses = options is { Id: null, Advertise: null, Addresses.Addresses.Count: 0 } && options.Listen.IsAny
+            && !call.Gateway.Addresses.Plan.AddressesOf(volume).Any();
         return guesses && !isLocal && Uri.CheckHostName(host) != UriHostNameType.Unknown ? host : null;
     }
 }

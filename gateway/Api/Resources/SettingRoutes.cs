@@ -1,11 +1,9 @@
 using System.Net;
-using System.Net.Mail;
 using System.Text.Json.Serialization;
 using Gateway.Admin;
 using Gateway.Alerts;
 using Gateway.Audit;
 using Gateway.Cluster;
-using Gateway.Sockets;
 using Gateway.Users;
 
 namespace Gateway.Api.Resources;
@@ -16,9 +14,10 @@ internal static class SettingRoutes
     public static IEnumerable<Route> All =>
     [
         new Route("GET settings", Role.Administrator, "setting list", "Get the settings, without their secrets").Answers(ShowAsync),
-        new Route("PUT settings/mail", Role.Administrator, "setting set mail", "Send alerts by mail").Does<MailSettings>(SetMailAsync),
+        new Route("PUT settings/mail", Role.Administrator, "setting set mail", "Send alerts by mail")
+            .Does<MailSettings>(MailSetting.ReplaceAsync),
         new Route("PATCH settings/mail", Role.Administrator, "setting set mail", "Change some of the mail settings")
-            .Does<MailChange>(async (call, change) => await SetMailAsync(
+            .Does<MailChange>(async (call, change) => await MailSetting.ReplaceAsync(
                 call, change.ApplyTo((await call.Gateway.Administration.ReadAsync(call.Aborted)).Mail, SealOf(call)))),
         new Route("PUT settings/webhook", Role.Administrator, "setting set webhook", "Post alerts to a URL").Does<Webhook>(SetWebhookAsync),
         new Route("PUT settings/syslog", Role.Administrator, "setting set syslog", "Send the audit trail over TLS")
@@ -29,6 +28,8 @@ internal static class SettingRoutes
             .Does<Switch>((call, reads) => call.ChangeAsync(known => known with { AuditsReads = reads.On })),
         new Route("PUT settings/network", Role.Administrator, "setting set network", "Serve the network, or only the gateway's machine")
             .Does<Switch>(SetNetworkAsync),
+        new Route("PUT settings/balance", Role.Administrator, "setting set balance", "Enable or disable moves of volumes by load")
+            .Does<Switch>((call, balance) => call.Operations.Balance.SetAsync(balance.On, call.Aborted)),
         new Route("DELETE settings/{name}", Role.Administrator, "setting remove", "Turn mail, webhook or syslog off")
             .Does(call => call.ChangeAsync(known => call["name"] switch
             {
@@ -50,23 +51,8 @@ internal static class SettingRoutes
             webhook?.Host,
             known.Syslog is null ? null : known.Syslog with { Key = null },
             known.AuditsReads, !IPAddress.IsLoopback(options.Listen), options.MayChooseNetwork,
-            webhook is null ? null : known.WebhookFormat ?? WebhookBody.FormatOf(webhook));
-    }
-
-    private static void RequireServer(string server)
-    {
-        if (!HostPort.TryParse(server, portMissing: 1, out _)) throw ApiException.Invalid($"'{server}' is not a valid host or host:port");
-    }
-
-    private static Task SetMailAsync(ApiCall call, MailSettings mail)
-    {
-        RequireServer(mail.Server);
-        var addresses = mail.To.Split(',').Append(mail.From);
-        if (addresses.FirstOrDefault(one => one.Any(char.IsControl) || !MailAddress.TryCreate(one, out _)) is { } wrong)
-            throw ApiException.Invalid($"'{wrong}' is not a valid mail address");
-        if (mail is { StartTls: false, User.Length: > 0 }) throw ApiException.Invalid("a password is only sent after STARTTLS");
-
-        return call.ChangeAsync(known => known with { Mail = mail with { Password = SealOf(call).SealSetting(mail.Password) } });
+            webhook is null ? null : known.WebhookFormat ?? WebhookBody.FormatOf(webhook),
+            await call.Operations.Balance.IsOnAsync(call.Aborted));
     }
 
     private static Task SetWebhookAsync(ApiCall call, Webhook webhook) =>
@@ -76,6 +62,8 @@ internal static class SettingRoutes
 
     private static Task SetNetworkAsync(ApiCall call, Switch network)
     {
+        if (call.Gateway.Options.IsMember)
+            throw new ApiException(409, "a machine of a cluster always serves the network", "limit its clients in the exports and shares");
         if (!call.Gateway.Options.MayChooseNetwork)
         {
             throw new ApiException(
@@ -92,7 +80,7 @@ internal static class SettingRoutes
 /// <param name="MayChooseNetwork">False if <c>--listen</c> decides.</param>
 internal sealed record SettingsReport(
     MailSettings? Mail, string? WebhookHost, SyslogTarget? Syslog, bool AuditsReads, bool ServesNetwork, bool MayChooseNetwork,
-    WebhookFormat? WebhookFormat = null);
+    WebhookFormat? WebhookFormat = null, bool Balances = false);
 
 /// <param name="Format">Null lets the host of the URL decide.</param>
 internal sealed record Webhook(

@@ -64,6 +64,7 @@ internal sealed class SharingList<T>(string key, string noun)
             var list = List(call, value).ToList();
             var result = change(list);
             var json = Check(call, list);
+            await call.Gateway.Formats.RequireAsync(key, value, json, call.Aborted);
             if (await call.Gateway.Control.CompareAndSetAsync(key, value?.Version ?? 0, json, call.Aborted) is not null) return result;
         }
     }

@@ -32,5 +32,6 @@ internal static class SmbOpens
     private static OpenReport Describe(GatewayParts gateway, SmbOpen open, Open file) => new(
         SmbClients.IdOf(gateway, open.Id.Persistent), gateway.Users.Known.Newest.NameOf(file.Caller.Uid), file.Caller.Origin?.Address ?? "",
         gateway.Trees.FirstOrDefault(one => one.Tree == file.Tree).Volume ?? "", file.Tree.Paths.TextOf(file.File.Number),
-        (file.Access & (AccessMask.WriteData | AccessMask.AppendData)) != 0, open.Session is null);
+        (file.Access & (AccessMask.WriteData | AccessMask.AppendData)) != 0, open.Session is null,
+        file.IsPersistent || (file.IsRecorded && file.Caching.CachesHandle));
 }

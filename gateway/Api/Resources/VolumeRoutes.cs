@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Gateway.Admin;
 using Gateway.Operations;
 using Gateway.Settings;
@@ -23,6 +24,10 @@ internal static class VolumeRoutes
             .AtOwner().Shows(MountLines.Of),
         new Route("POST volumes/{volume}/move", Role.Operator, "volume move", "Move the volume to another gateway")
             .Does<Move>((call, move) => call.Operations.Volumes.MoveAsync(call["volume"], move.To, call.Aborted)).FailsWith409(),
+        new Route("POST volumes/{volume}/stop?force", Role.Administrator, "volume stop", "Close the volume to all clients").AtOwner()
+            .Does(call => call.Operations.VolumeStops.StopAsync(call["volume"], call.Read("force", false), call.Aborted)),
+        new Route("POST volumes/{volume}/start", Role.Administrator, "volume start", "Open a stopped volume to its clients again").AtOwner()
+            .Does(call => call.Operations.VolumeStops.StartAsync(call["volume"], call.Aborted)),
         new Route("POST volumes/{volume}/abandon", Role.Operator, "drill failover", "Drop the volume as if this gateway had crashed")
             .Does(call => call.Operations.Volumes.AbandonAsync(call["volume"], call.Aborted)).FailsWith409(),
         new Route("POST volumes/{volume}/members", Role.Administrator, "node add", "Add, replace or drain a node, or cancel that")
@@ -37,7 +42,7 @@ internal static class VolumeRoutes
     {
         UserDirectory.RequireId(volume.Owner ?? 0, "uid");
         call.Subject = volume.Name;
-        return call.Operations.Volumes.AddAsync(volume.Name, volume.Owner, call.Aborted);
+        return call.Operations.Volumes.AddAsync(volume.Name, volume.Owner, call.Aborted, volume.Force);
     }
 
     private static Task ChangeMembersAsync(ApiCall call, MemberChange change)
@@ -52,7 +57,9 @@ internal static class VolumeRoutes
 }
 
 /// <param name="Owner">The uid of the root directory; null for the gateway's default.</param>
-internal sealed record NewVolume(string Name, uint? Owner = null);
+/// <param name="Force">Left out unless it is set, because older gateways do not know it.</param>
+internal sealed record NewVolume(
+    string Name, uint? Owner = null, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool Force = false);
 
 /// <param name="To">The name of a gateway.</param>
 internal sealed record Move(string To);

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using Gateway.Cluster;
+using Gateway.Machines;
+using Gateway.Machines.Etcd;
 using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Settings;
@@ -7,7 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Cli.Calls;
 
-/// <summary>The control plane that a command works on: in a data directory, or in etcd.</summary>
+/// <summary>The control plane that a command works on: in a data directory, in its cluster's managed etcd, or in another etcd.</summary>
 internal sealed class ControlPlace(CommonSettings common, Func<string, string?> environment)
 {
     private readonly ControlSettings _control = new();
@@ -23,12 +25,20 @@ internal sealed class ControlPlace(CommonSettings common, Func<string, string?> 
         var sources = SettingSources.Open(parse.GetValue(common.Config), environment);
         var data = Path.GetFullPath(common.Data.Read(parse, sources));
         var options = _control.Read(parse, sources);
-        if (options.Etcd is null && mustExist && !Directory.Exists(ClusterControl.DirectoryIn(data)))
-            throw new StartException($"no gateway has run in {data}; specify --data or --control etcd=…");
-
-        var cluster = GatewayPlace.FindSecret(common, parse, sources, data).Cluster;
         try
         {
+            var machine = new MachineDirectory(data);
+            if (options.Etcd is null && machine.ReadIdentity() is { } identity)
+            {
+                using var etcd = ManagedEtcd.Connect(machine, identity, BootTimeProvider.Instance);
+                await run(etcd, identity.Cluster);
+                return ExitCode.Success;
+            }
+
+            if (options.Etcd is null && mustExist && !Directory.Exists(ClusterControl.DirectoryIn(data)))
+                throw new StartException($"no gateway has run in {data}; specify --data or --control etcd=…");
+
+            var cluster = GatewayPlace.FindSecret(common, parse, sources, data).Cluster;
             using var control = ClusterControl.Open(options, data, cluster, BootTimeProvider.Instance, NullLoggerFactory.Instance);
             await run(control.Plane, cluster);
             return ExitCode.Success;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Machines;
 using Gateway.Replication.Links;
 using Gateway.Settings;
 
@@ -52,6 +53,12 @@ internal sealed record GatewayPlace(string Data, int HttpPort, ClusterSecret Sec
         var file = Path.GetFullPath(common.SecretFile.Read(parse, sources));
         var ownFile = CommonSettings.OwnSecretFile(data);
         if (!common.SecretFile.IsSet(parse, sources) && File.Exists(ownFile)) file = ownFile;
+
+        if (new MachineDirectory(data).ReadIdentity() is { Own.Witness: true } witness)
+        {
+            var others = string.Join(" or ", witness.Peers.Where(peer => !peer.Witness).Select(peer => peer.Name));
+            throw new StartException($"this machine is a witness and has no gateway: run the command on {others}");
+        }
 
         if (File.Exists(file)) return file;
 

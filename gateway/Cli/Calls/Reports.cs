@@ -15,6 +15,14 @@ internal static class Reports
     public static async Task<StatusReport> GetStatusAsync(Invocation run) =>
         await TryGetStatusAsync(run) ?? await UnversionedClient.GetStatusAsync(await FindPortAsync(run), run.Stop);
 
+    /// <summary>The same, with the machines if the cluster has any and the caller has credentials.</summary>
+    public static async Task<StatusReport> GetWholeStatusAsync(Invocation run) => await TryGetStatusAsync(run) switch
+    {
+        null => await UnversionedClient.GetStatusAsync(await FindPortAsync(run), run.Stop),
+        { Machine: null } status => status,
+        var status => status with { Machines = (await run.AskAsync<StatusReport>($"GET status?machines=true")).Machines },
+    };
+
     public static async Task<VerifyReport> VerifyAsync(Invocation run, string? path)
     {
         if (await TryGetStatusAsync(run) is not { } status)

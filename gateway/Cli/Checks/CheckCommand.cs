@@ -1,7 +1,6 @@
 using System.CommandLine;
-using Gateway.Alerts;
-using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
+using Gateway.Machines;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Checks;
@@ -23,30 +22,21 @@ internal sealed class CheckCommand(
     private async Task<int> RunAsync(ParseResult parse, CancellationToken stop)
     {
         var options = settings.ReadForUp(parse, sources(parse));
-        List<Finding> findings = [.. MachineChecks.Run(options), PortChecks.CheckPortmap(options)];
-        findings.AddRange(SecretCheck.Run(options.Process, common.SecretFile.IsSet(parse, sources(parse))));
-        findings.AddRange(await RunningGateway.IsAtAsync(options.HttpPort, stop) ? await AskAsync(parse, stop) : PortChecks.Run(options));
+        var machine = new MachineDirectory(options.Process.DataDirectory);
+        List<Finding> findings = [.. MachineChecks.Run(options), .. MemberCheck.Run(machine)];
+        if (machine.ReadIdentity() is not { Own.Witness: true }) findings.AddRange(await CheckGatewayAsync(options, parse, stop));
 
         using var run = new Invocation(verbs, parse, stop);
         run.Print(findings, "verdict,topic,finding", findings.Select(Row));
         return findings.Exists(finding => finding.Verdict == Verdict.Problem) ? ExitCode.Failure : ExitCode.Success;
     }
 
-    private async Task<IEnumerable<Finding>> AskAsync(ParseResult parse, CancellationToken stop)
-    {
-        try
-        {
-            using var api = verbs.Access.OpenLocal(parse);
-            var (health, _, alerts, _, _) = await api.AskAsync<Overview>($"GET overview", null, stop);
-            var first = health.State == HealthState.Well
-                ? new Finding(Verdict.Ok, "health", $"{health.Summary}. {health.Reason}")
-                : new Finding(Verdict.Problem, "health", health.Summary, health.Reason);
-            return alerts.Select(alert => new Finding(Verdict.Warning, "alert", alert.Summary, alert.Advice)).Prepend(first)
-                .DistinctBy(one => one.Text);
-        }
-        catch (Exception error) when (Failure.IsOfCall(error))
-        {
-            return [new Finding(Verdict.Problem, "health", error.Message)];
-        }
-    }
+    private async Task<IEnumerable<Finding>> CheckGatewayAsync(GatewayOptions options, ParseResult parse, CancellationToken stop) =>
+    [
+        PortChecks.CheckPortmap(options),
+        .. SecretCheck.Run(options.Process, common.SecretFile.IsSet(parse, sources(parse))),
+        .. await RunningGateway.IsAtAsync(options.HttpPort, stop)
+            ? await HealthCheck.RunAsync(verbs, parse, stop)
+            : PortChecks.Run(options),
+    ];
 }

@@ -65,6 +65,7 @@ internal sealed class ClusterCommands(CommonSettings common, Func<string, string
             var sharing = SharingRecords.Read(SettingSources.Open(parse.GetRequiredValue(_settings), _ => null), parse);
             return _place.UseAsync(parse, mustExist: true, async (control, _) =>
             {
+                await SharingRecords.RequireFormatsAsync(control, sharing, stop);
                 var removed = new List<string>();
                 foreach (var (key, json) in sharing)
                 {

@@ -15,6 +15,8 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
     private readonly ControlSettings _control = new();
     private readonly LinkSettings _links = new();
 
+    private UpSettings UpSettings => new(common, _gateway, environment);
+
     public Command Up()
     {
         var command = GatewayCommand("up", "Start a gateway and its backend nodes in this process");
@@ -22,9 +24,9 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
         command.SetAction((parse, stop) =>
         {
             var sources = Sources(parse);
-            var options = _gateway.ReadForUp(parse, sources);
+            var options = UpSettings.Read(parse, sources);
             var (count, witness) = _nodes.ReadOwn(parse, sources);
-            return UpProcess.RunAsync(WithPlace(WithOwnSecret(options, parse, sources)), count, witness, stop);
+            return UpProcess.RunAsync(options, count, witness, stop);
         });
         return command;
     }
@@ -48,10 +50,12 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
             if (options.Control.Etcd is null && options.Nodes.Count == 0)
                 throw new SettingException("--nodes is required: id=address:port,…");
 
-            return GatewayProcess.RunAsync(WithPlace(options), stop);
+            return GatewayProcess.RunAsync(UpSettings.WithPlace(options), stop);
         });
         return command;
     }
+
+    public Command Join() => new JoinCommand(common, UpSettings, environment).Join();
 
     public Command Check(Verbs verbs) => new CheckCommand(verbs, common, _gateway, Sources).Check();
 
@@ -61,22 +65,6 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
         foreach (var option in _gateway.Options.Append(common.StartJson)) command.Options.Add(option);
         return command;
     }
-
-    // Everything that `up` creates is in one directory, so that it can be moved as a whole. The secret is there too, unless the
-    // user names another file.
-    private GatewayOptions WithOwnSecret(GatewayOptions options, ParseResult parse, SettingSources sources) =>
-        common.SecretFile.IsSet(parse, sources)
-            ? options
-            : options with
-            {
-                Process = options.Process with { SecretFile = CommonSettings.OwnSecretFile(options.Process.DataDirectory) },
-            };
-
-    private GatewayOptions WithPlace(GatewayOptions options) => options with
-    {
-        Program = environment("NASGATE_COMMAND") ?? options.Program,
-        PlaceArguments = GatewayPlace.ArgumentsOf(options.Process, options.HttpPort),
-    };
 
     private SettingSources Sources(ParseResult parse) => SettingSources.Open(parse.GetValue(common.Config), environment);
 }

@@ -13,15 +13,18 @@ internal sealed class VolumeAddCommand(Verbs verbs, CommonSettings common, Func<
 {
     private readonly Argument<string> _volume = Verbs.Argument("NAME", "the volume's name");
 
+    private readonly Option<bool> _force =
+        new("--force") { Description = "create it even if the control plane has lost the nodes' volumes" };
+
     public Command Add() => verbs.Make(
         "add", "Create a volume; it gets an export if all exports are still the defaults, and likewise a share",
-        [_volume, common.Owner.Option, verbs.Json], AddAsync);
+        [_volume, common.Owner.Option, _force, verbs.Json], AddAsync);
 
     private async Task AddAsync(Invocation run)
     {
         var volume = run.Get(_volume);
         var owner = common.ReadOwner(run.Parse, SettingSources.Open(run.Get(common.Config), environment), environment);
-        await run.SendAsync($"POST volumes", new NewVolume(volume, owner));
+        await run.SendAsync($"POST volumes", new NewVolume(volume, owner, run.Get(_force)));
         if (!run.IsJson) Console.Out.WriteLine($"Created volume {volume}. {ReadyNote.WritersOf(owner, TeamGroup.Gid)} may write there.");
         var report = await NewVolumeWatch.FollowNewAsync(run, volume);
         var access = run.IsJson || report is null ? [] : await VolumeAccess.DescribeAsync(run, volume);

@@ -16,6 +16,8 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
     private readonly Option<bool> _yes = new("--yes") { Description = "do not ask for confirmation" };
     private readonly Option<bool> _force = new("--force") { Description = "delete it even if clients use it or its owner is unreachable" };
 
+    private readonly Option<bool> _forceStop = new("--force") { Description = "stop it even if clients use it" };
+
     public Command Volume() => new("volume", "Manage volumes")
     {
         new VolumeAddCommand(verbs, common, environment).Add(),
@@ -23,6 +25,8 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
         verbs.Make("show", "Show a volume and its nodes", [_volume, verbs.Json], ShowAsync),
         verbs.Make("remove", "Delete a volume and all its files, on all nodes", [_volume, _yes, _force, verbs.Json], RemoveAsync),
         verbs.Make("move", "Move a volume to another gateway while clients keep working", [_volume, _to, verbs.Json], MoveAsync),
+        verbs.Make("stop", "Close a volume to all clients, and keep its files", [_volume, _forceStop, verbs.Json], StopAsync),
+        verbs.Make("start", "Open a stopped volume to its clients again", [_volume, verbs.Json], StartAsync),
         verbs.Make("mounts", "Show how to mount a volume on each operating system", [_volume, verbs.Json], run =>
             VolumeAccess.ListMountsAsync(run, run.Get(_volume))),
     };
@@ -48,6 +52,19 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
         run.Report(
             new { Gateway = gateway, Seconds = seconds },
             string.Create(CultureInfo.InvariantCulture, $"{gateway} serves {volume} after {seconds:0.00} s"));
+    }
+
+    private async Task StopAsync(Invocation run)
+    {
+        var volume = run.Get(_volume);
+        await run.SendAsync($"POST volumes/{volume}/stop?force={run.Get(_forceStop)}");
+        run.Report(new { Done = true }, $"Stopped volume {volume}. To open it again: {run.FormatCommand($"volume start {volume}")}");
+    }
+
+    private async Task StartAsync(Invocation run)
+    {
+        await run.SendAsync($"POST volumes/{run.Get(_volume)}/start");
+        run.Report(new { Done = true }, $"Started volume {run.Get(_volume)}.");
     }
 
     private async Task RemoveAsync(Invocation run)

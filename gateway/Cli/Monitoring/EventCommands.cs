@@ -34,11 +34,18 @@ internal static class EventCommands
         };
     }
 
-    public static Command Gateways(Verbs verbs) => new("gateway", "Show the gateways of the cluster")
+    public static Command Gateways(Verbs verbs)
     {
-        verbs.Make("list", "List the gateways, their consoles and their volumes", [verbs.Json], run => run.GatherAsync<GatewayReport>(
-            $"GET gateways", "name,console,volumes", one => [one.Name, one.Console, VolumesOf(one)])),
-    };
+        var name = Verbs.Argument("NAME", "a stopped gateway");
+        return new Command("gateway", "Show the gateways of the cluster")
+        {
+            verbs.Make("list", "List the gateways, their consoles and their volumes", [verbs.Json], run => run.GatherAsync<GatewayReport>(
+                $"GET gateways", "name,console,volumes", one => [one.Name, one.Console, VolumesOf(one)])),
+            verbs.Change(
+                "remove", "Forget a gateway that will not be started again", [name],
+                run => run.SendAsync($"DELETE gateways/{run.Get(name)}"), run => $"removed gateway {run.Get(name)}"),
+        };
+    }
 
     private static string VolumesOf(GatewayReport gateway) =>
         string.Join(", ", gateway.Status.Volumes.Where(volume => volume.Role == "owner").Select(volume => volume.Name));

@@ -9,7 +9,7 @@ internal sealed class SettingCommands(Verbs verbs)
 {
     public Command Setting()
     {
-        var any = Verbs.Argument("NAME", "mail, webhook, syslog, audit-reads or network");
+        var any = Verbs.Argument("NAME", "mail, webhook, syslog, audit-reads, network or balance");
         var name = Verbs.Argument("NAME", "mail, webhook or syslog");
         return new Command("setting", "Manage the settings that change at run time")
         {
@@ -22,6 +22,7 @@ internal sealed class SettingCommands(Verbs verbs)
                 new SyslogCommand(verbs).Make(),
                 Switch("audit-reads", "Record reads in the audit trail too"),
                 Switch("network", "Make nasgate up serve the network (on) or only this machine (off)"),
+                Switch("balance", "Move volumes that have their own address between gateways, by load"),
             },
             verbs.Change(
                 "remove", "Turn mail, the webhook or syslog off", [name], run => run.SendAsync($"DELETE settings/{run.Get(name)}"),
@@ -40,6 +41,7 @@ internal sealed class SettingCommands(Verbs verbs)
                 ["syslog", all.Syslog?.Server ?? "off"],
                 ["audit-reads", all.AuditsReads ? "on" : "off"],
                 ["network", all.ServesNetwork ? "on" : "off"],
+                ["balance", all.Balances ? "on" : "off"],
             ]);
     }
 
@@ -55,6 +57,7 @@ internal sealed class SettingCommands(Verbs verbs)
             "webhook" => Plain(false),
             "audit-reads" => Plain(all.AuditsReads),
             "network" => Plain(all.ServesNetwork),
+            "balance" => Plain(all.Balances),
             _ => throw OperationException.NotFound("setting", name),
         };
         run.Report(new { Name = name, On = isOn, Value = value }, lines.Prepend($"{name} is {(isOn ? "on" : "off")}"));

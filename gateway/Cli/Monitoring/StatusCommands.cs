@@ -17,7 +17,7 @@ internal sealed class StatusCommands(Verbs verbs)
 
     public Command Status() => verbs.Make("status", "Show the state of volumes and nodes, clients and rates", [verbs.Json], async run =>
     {
-        var report = await Reports.GetStatusAsync(run);
+        var report = await Reports.GetWholeStatusAsync(run);
         run.Show(report, console => StatusTables.Write(console, report));
     });
 

@@ -15,6 +15,8 @@ internal static class StatusTables
     public static void Write(IAnsiConsole console, StatusReport report)
     {
         console.MarkupLineInterpolated($"cluster {report.ClusterId}, up {TimeSpan.FromSeconds((long)report.UptimeSeconds):g}");
+        foreach (var line in VersionText.Lines(report.Processes ?? [])) console.WriteLine(line);
+        if (report.Machines is { } machines) MachineTables.WriteSummary(console, machines);
         foreach (var certificate in report.Certificates) Write(console, certificate);
         foreach (var volume in report.Volumes) Write(console, volume);
         console.MarkupLineInterpolated(
@@ -67,12 +69,13 @@ internal static class StatusTables
     public static void Write(IAnsiConsole console, VolumeReport volume)
     {
         console.MarkupLineInterpolated(
-            $"volume {volume.Name}: {volume.State}, epoch {volume.Epoch}");
+            $"volume {volume.Name}: {(volume.IsStopped ? "stopped" : volume.State)}, epoch {volume.Epoch}");
         var isHere = volume.Role == "owner";
         if (!isHere && volume.Owner is { } owner)
             console.MarkupLineInterpolated($"  gateway {owner} serves it; this one is a standby, {volume.BehindEntries} entries behind");
         if (volume.Waits.Length > 0) console.MarkupLineInterpolated($"  [red]not served[/], waiting for {volume.Waits}");
-        foreach (var command in MountCommands(volume)) console.MarkupLineInterpolated($"  {command}");
+        var access = volume.IsStopped ? [$"closed to clients; to open it: nasgate volume start {volume.Name}"] : MountCommands(volume);
+        foreach (var line in access) console.MarkupLineInterpolated($"  {line}");
         if (volume.LastTakeover is { } takeover)
         {
             console.MarkupLineInterpolated(CultureInfo.InvariantCulture,

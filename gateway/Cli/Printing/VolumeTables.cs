@@ -18,7 +18,7 @@ internal static class VolumeTables
             table.AddRow(
                 Markup.Escape(volume.Name),
                 Markup.Escape((isHere ? volume.Gateway : volume.Owner) ?? "none"),
-                Markup.Escape(isHere ? volume.State : volume.Owner is null ? volume.State : "served"),
+                Markup.Escape(volume.IsStopped ? "stopped" : isHere || volume.Owner is null ? volume.State : "served"),
                 isHere ? StatusTables.Size(volume.AvailableBytes) : "",
                 isHere ? StatusTables.Size(volume.TotalBytes) : "",
                 Markup.Escape(StatusTables.MountPlace(volume) ?? ""));

@@ -19,6 +19,7 @@ internal sealed class BreakList
         _ended ??= [];
         foreach (var open in opens)
         {
+            open.IsDoomed = true;
             if (!_ended.Contains(open)) _ended.Add(open);
         }
     }
@@ -58,7 +59,24 @@ internal sealed class BreakList
         foreach (var open in ended ?? [])
         {
             await open.CloseAsync();
+            await WaitUntilDetachedAsync(open);
             open.Holder.Closed(open);
+        }
+    }
+
+    // Another request may be closing the open. A change that its client has not seen must not enter the journal before that close.
+    private static async ValueTask WaitUntilDetachedAsync(Open open)
+    {
+        while (true)
+        {
+            Task changed;
+            lock (open.Content.Sync)
+            {
+                if (!open.Content.Opens.Contains(open)) return;
+                changed = open.Content.WhenChanged();
+            }
+
+            await changed;
         }
     }
 }

@@ -122,7 +122,7 @@ internal sealed class HeldLocks
 /// <summary>A lock of an open. A length of zero locks the position between two bytes.</summary>
 internal readonly record struct OpenLock(Open Owner, ulong Offset, ulong Length, bool Exclusive)
 {
-    /// <summary>Identifies the row of the lock within a persistent open; 0 without a row.</summary>
+    /// <summary>Identifies the row of the lock within its open.</summary>
     public ulong Id { get; init; }
 
     /// <summary>The range as other protocols see it, which have no zero-length locks.</summary>

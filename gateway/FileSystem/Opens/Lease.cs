@@ -74,32 +74,27 @@ public sealed class Lease
 
     internal OpenedContent Content { get; }
 
-    /// <summary>A persistent open has the lease, so its state is a row.</summary>
+    /// <summary>A persistent or saved open has the lease, so its state is a row.</summary>
     internal bool IsRecorded => _persistentOpens != 0;
 
     internal bool IsUnused => _opens.Count == 0;
 
     /// <summary>
     /// Takes the client's acknowledgement of a break (MS-SMB2 3.3.5.22.2). NotBreaking when none is expected, BreakRefused when the client
-    /// keeps more than the break allows.
+    /// keeps more than the break allows. When the lease has a row, the change is durable before the status is Ok.
     /// </summary>
-    public FileStatus Acknowledge(LeaseState state)
-    {
-        var breaks = new BreakList();
-        FileStatus status;
-        lock (Content.Sync) status = Acknowledge(state, breaks);
-        breaks.Send();
-        return status;
-    }
-
-    /// <summary>The same. When a persistent open has the lease, the change is durable before the status is Ok.</summary>
     public async ValueTask<FileStatus> AcknowledgeAsync(LeaseState state)
     {
-        if (!IsRecorded) return Acknowledge(state);
-
         var breaks = new BreakList();
-        var status = FileStatus.Unavailable;
-        var outcome = await Content.Table.RecordAsync(Content.File, _ => status = Acknowledge(state, breaks));
+        var (status, outcome) = (FileStatus.Unavailable, StoreOutcome.Ok);
+        bool hasRow;
+        lock (Content.Sync)
+        {
+            hasRow = IsRecorded;
+            if (!hasRow) status = Acknowledge(state, breaks);
+        }
+
+        if (hasRow) outcome = await Content.Table.RecordAsync(Content.File, _ => status = Acknowledge(state, breaks));
         breaks.Send();
         return outcome == StoreOutcome.Ok ? status : StoreStatus.Of(outcome);
     }
@@ -107,11 +102,17 @@ public sealed class Lease
     internal void Add(Open open)
     {
         _opens.Add(open);
-        if (!open.IsPersistent) return;
+        if (open.IsRecorded) AddRecorded();
+    }
 
+    /// <summary>One more of its opens has rows.</summary>
+    internal void AddRecorded()
+    {
         _persistentOpens++;
         NoteChange();
     }
+
+    internal void RemoveRecorded() => _persistentOpens--;
 
     /// <summary>
     /// The client of an open is disconnected. If no other open of the lease has a connected client, the break in progress cannot be
@@ -119,7 +120,11 @@ public sealed class Lease
     /// </summary>
     internal void Suspend()
     {
-        if (!IsConnected) EndBreak();
+        if (IsConnected) return;
+
+        // No request waits for the end of read caching, so none would send that break again.
+        if (IsStale) State = LeaseState.None;
+        EndBreak();
     }
 
     /// <summary>Writes the row of the lease if it has changed. Call under the lock, in a mutation.</summary>
@@ -127,12 +132,13 @@ public sealed class Lease
     {
         if (!_changed) return;
         _changed = false;
-        if (IsRecorded) OpenRows.PutLease(rows, Client, Key, new LeaseRecord((byte)Version, State, Epoch, ParentKey));
+        var state = IsStale ? LeaseState.None : State;
+        if (IsRecorded) OpenRows.PutLease(rows, Client, Key, new LeaseRecord((byte)Version, state, Epoch, ParentKey));
     }
 
     internal void Remove(Open open)
     {
-        if (_opens.Remove(open) && open.IsPersistent) _persistentOpens--;
+        if (_opens.Remove(open) && open.IsRecorded) RemoveRecorded();
         if (_opens.Count > 0) return;
 
         State = LeaseState.None;
@@ -158,14 +164,17 @@ public sealed class Lease
         to &= State;
         if (Breaking)
         {
+            var wasStale = IsStale;
             _required &= to;
+            if (!wasStale && IsStale) NoteChange();
+            if (IsStale) breaks.AddRecord(Content.File);
             return;
         }
 
         if (State == to) return;
-        if (!IsConnected && (IsRecorded || !_opens.Exists(open => open.Caching.IsResilient)))
+        if (!IsConnected && (IsPersistent || !_opens.Exists(open => open.Caching.IsResilient)))
         {
-            if (IsRecorded) LoseReading(to, breaks);
+            if (IsPersistent) LoseReading(to, breaks);
             else breaks.AddEnds(_opens);
             return;
         }
@@ -186,10 +195,24 @@ public sealed class Lease
         Breaking = true;
         _requested = _required = to;
         Expect();
+        if (IsStale)
+        {
+            NoteChange();
+            breaks.AddRecord(Content.File);
+        }
+
         Notify(from, to, acknowledge: true, breaks);
     }
 
     private bool IsConnected => _opens.Exists(open => open.Holder.IsConnected);
+
+    private bool IsPersistent => _opens.Exists(open => open.IsPersistent);
+
+    /// <summary>
+    /// The content may change although the client has not acknowledged the break: writers wait only for write caching. The row must say so
+    /// first, because a failover may lose the break.
+    /// </summary>
+    private bool IsStale => Breaking && (_required & LeaseState.Read) == 0 && (State & LeaseState.Write) == 0;
 
     private void Notify(LeaseState from, LeaseState to, bool acknowledge, BreakList breaks) =>
         breaks.Add(new CachingRecall(_opens.Find(open => open.Holder.IsConnected) ?? _opens[0], from, to, acknowledge) { Epoch = Epoch });

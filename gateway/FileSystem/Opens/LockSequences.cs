@@ -57,6 +57,12 @@ public sealed class LockSequences
         }
     }
 
+    /// <summary>The array as it is; null if no request had a number.</summary>
+    internal byte[]? Copy()
+    {
+        lock (_gate) return _last?.ToArray();
+    }
+
     /// <summary>Restores what <see cref="After"/> returned in an earlier epoch.</summary>
     internal void Restore(byte[] last)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Services;
 
@@ -13,6 +14,7 @@ namespace Gateway.FileSystem.Opens;
 /// All members of all parts may be called from any thread. The lock of the opened file guards mutable state. Reads and writes take it
 /// only when other clients cache or lock. Parts without state are structs, and cost no allocation.
 /// </remarks>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the parts that provide the operations.")]
 public sealed class Open
 {
     private OpenLocks? _locks;
@@ -103,10 +105,23 @@ public sealed class Open
     /// <summary>Created on first use: most opens never lock.</summary>
     public OpenLocks Locks => _locks ?? Interlocked.CompareExchange(ref _locks, new OpenLocks(this), null) ?? _locks;
 
-    /// <summary>Null unless the open outlives its connection and its gateway. Does not change after the open was admitted.</summary>
+    /// <summary>
+    /// Null unless the open has rows. That of a persistent open is set when it is admitted. That of a durable open comes and goes, in the
+    /// sequencer and under the lock of the file, but not after the open was closed.
+    /// </summary>
     public OpenPersistence? Persistence { get; internal set; }
 
-    public bool IsPersistent => Persistence is not null;
+    /// <summary>The client was promised that the open outlives its gateway. Other clients wait for it while it is disconnected.</summary>
+    public bool IsPersistent => Persistence is { Grant.IsSaved: false };
+
+    /// <summary>The open is persistent or saved: its changes are durable before they are acknowledged.</summary>
+    public bool IsRecorded => Persistence is not null;
+
+    /// <summary>The terms under which a durable open is saved; null for other opens.</summary>
+    internal PersistentGrant? SavedGrant { get; set; }
+
+    /// <summary>A break has found its client disconnected, and will close it. Under the lock.</summary>
+    internal bool IsDoomed { get; set; }
 
     /// <summary>The symbolic link that was followed at the end of the path, if any. Set before the open is handed out.</summary>
     internal OpenedLink? Link { get; set; }
@@ -124,7 +139,7 @@ public sealed class Open
 
     /// <summary>
     /// Closes the open and releases its locks. If it is the last open of a name or stream that is marked for deletion, that is removed
-    /// before this completes. Further calls do nothing. The status is Unavailable when the open is persistent and the next owner of the
+    /// before this completes. Further calls do nothing. The status is Unavailable when the open has rows and the next owner of the
     /// volume may restore it.
     /// </summary>
     public async ValueTask<FileStatus> CloseAsync()
@@ -138,7 +153,26 @@ public sealed class Open
 
         // Another protocol may have removed the last name of the file meanwhile.
         await Tree.Mutations.EndUnnamedAsync(File);
-        return IsPersistent && status == FileStatus.Unavailable ? FileStatus.Unavailable : FileStatus.Ok;
+        return IsRecorded && status == FileStatus.Unavailable ? FileStatus.Unavailable : FileStatus.Ok;
+    }
+
+    /// <summary>
+    /// Has a durable open saved once it has lasted a while (ADR 36). Earlier versions of files cannot be, nor can an open that could delete
+    /// the link by which it was opened: the row does not record the link.
+    /// </summary>
+    public void SaveLater(PersistentGrant grant)
+    {
+        if (Tree.IsHistorical || (Link is not null && (Access & AccessMask.Delete) != 0)) return;
+        if (Encoding.UTF8.GetByteCount(grant.Share) > PersistentGrant.ShareBytesMax) return;
+
+        SavedGrant = grant;
+        Table.Saver.Add(this);
+    }
+
+    /// <summary>False when the open is being closed. Ask once its holder is connected again: no later break closes it.</summary>
+    public bool MayReconnect()
+    {
+        lock (Content.Sync) return !IsDoomed && !IsClosed;
     }
 
     /// <summary>The content was changed through this open, so closing it breaks the leases on its directory.</summary>

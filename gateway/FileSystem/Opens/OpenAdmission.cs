@@ -49,9 +49,8 @@ internal sealed class OpenAdmission(OpenTable table, OpenRequest request, bool w
         if (name is { DeletePending: true } || present is { DeletePending: true })
         {
             // If the last open is already closed, wait for the removal instead of reporting a pending deletion.
-            return (name?.Removal ?? present?.Removal) is { } removal
-                ? new Admission(null, null, removal)
-                : Admission.Refused(FileStatus.DeletePending);
+            var removal = (name is null ? null : entry.FindRemoval(name)) ?? (present is null ? null : OpenedFile.FindRemoval(present));
+            return removal is null ? Admission.Refused(FileStatus.DeletePending) : new Admission(null, null, removal);
         }
 
         // Check this first, so that a refused request breaks nothing.

@@ -112,13 +112,20 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
             return new OpenResult(FileStatus.StoppedOnSymbolicLink) { Attributes = file };
 
         var status = RemovesServedRoot(file) ? FileStatus.AccessDenied : Suits(file);
-        if (status != FileStatus.Ok) return new OpenResult(status);
+        if (status is not (FileStatus.Ok or FileStatus.Exists)) return new OpenResult(status);
 
         var place = PlaceOf(walk);
+        if (status == FileStatus.Exists) return RefuseTakenName(file.Inode, place);
         return WantsStream
             ? await MeetStreamAsync(walk, place, cancellation)
             : await TakeAsync(file, file, place, cancellation);
     }
+
+    // A client may create a file again as soon as it has deleted it, while an earlier close is still removing the name.
+    private Step RefuseTakenName(InodeId file, Place place) =>
+        table.FindRemoval(file, place) is { } removal ? Step.After(removal)
+        : place.Name.Length == 0 || table.Names.IsNamed(place.Directory, place.Name, file) ? new OpenResult(FileStatus.Exists)
+        : Step.Again;
 
     private async ValueTask<Step> MeetStreamAsync(WalkResult walk, Place place, CancellationToken cancellation)
     {

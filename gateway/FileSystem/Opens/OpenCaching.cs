@@ -24,6 +24,12 @@ public sealed class OpenCaching
     /// <summary>While the client is disconnected, a break takes only the caching. It would close a durable open.</summary>
     public bool IsResilient { get; set; }
 
+    /// <summary>The client has yet to acknowledge a break of the oplock or the lease.</summary>
+    public bool IsBreaking => OplockBreaking || Lease is { Breaking: true };
+
+    /// <summary>Only with handle caching may an open be, or stay, durable (MS-SMB2 3.3.5.9.6).</summary>
+    public bool CachesHandle => (State & LeaseState.Handle) != 0;
+
     internal LeaseState State => Lease?.State ?? CachingRules.StateOf(Oplock);
 
     /// <summary>True when no other client caches the content. None can start before this client's caching is broken.</summary>
@@ -34,16 +40,14 @@ public sealed class OpenCaching
     /// <summary>
     /// Takes the client's acknowledgement of an oplock break (MS-SMB2 3.3.5.22.1). NotBreaking when there is no break. BreakRefused after
     /// a break from level II, which needs none, and for a level that the oplock cannot fall to: the open then loses its oplock.
+    /// For an open with rows, the change is durable before the status is Ok.
     /// </summary>
-    public FileStatus AcknowledgeOplock(OplockLevel level)
-    {
-        lock (Content.Sync) return Acknowledge(level);
-    }
-
-    /// <summary>The same. For a persistent open, the change is durable before the status is Ok.</summary>
     public async ValueTask<FileStatus> AcknowledgeOplockAsync(OplockLevel level)
     {
-        if (!_open.IsPersistent) return AcknowledgeOplock(level);
+        lock (Content.Sync)
+        {
+            if (!_open.IsRecorded) return Acknowledge(level);
+        }
 
         var status = FileStatus.Unavailable;
         var outcome = await Content.Table.RecordAsync(Content.File, _ => status = Acknowledge(level));
@@ -171,7 +175,8 @@ public sealed class OpenCaching
     /// <summary>The client did not acknowledge in time (MS-SMB2 3.3.6.1).</summary>
     private void Expire()
     {
-        if (_open.IsPersistent)
+        // No open is saved during a break.
+        if (_open.IsRecorded)
         {
             _ = Content.Table.RecordAsync(Content.File, _ => LoseOplock()).AsTask();
             return;

@@ -14,7 +14,20 @@ internal readonly struct OpenClosing(Open open)
     /// <summary>Undoes an open whose request has failed.</summary>
     public void Revoke()
     {
-        lock (Content.Sync) Detach();
+        bool isMarked;
+        lock (Content.Sync)
+        {
+            isMarked = Name.DeletePending || Content.DeletePending;
+            if (!isMarked) Detach();
+        }
+
+        // Another open has left the removal to the last one, which may be this one.
+        if (isMarked)
+        {
+            _ = open.CloseAsync().AsTask();
+            return;
+        }
+
         if (Deletion.Erase is { } erase) _ = open.Table.RecordAsync(Content.File, erase).AsTask();
         open.Table.Left(open);
     }
@@ -35,8 +48,8 @@ internal readonly struct OpenClosing(Open open)
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<FileStatus> DetachAndRemoveAsync(bool isModified)
     {
-        var marks = Deletion.OnClose && !Deletion.IsNonEmptyDirectory;
-        var (removal, status) = Content.File.PersistentOpens == 0 ? (DetachLocked(marks), FileStatus.Ok) : await DetachDurablyAsync(marks);
+        var marks = Deletion.OnClose && !await Deletion.IsNonEmptyDirectoryAsync();
+        var (removal, status) = TryDetachInMemory(marks) is { } found ? (found, FileStatus.Ok) : await DetachDurablyAsync(marks);
         if (marks && open.IsDirectory) open.Tree.Watches.NoteDeleted(open.File);
 
         if (removal is { OfStream: true, OfName: false }) status = await Deletion.RemoveStreamAsync(removal.IsKept);
@@ -48,26 +61,30 @@ internal readonly struct OpenClosing(Open open)
         return status;
     }
 
-    private Removal DetachLocked(bool marks)
+    /// <summary>Null when the close changes rows: those of this open, or the mark for deletion in those of others.</summary>
+    private Removal? TryDetachInMemory(bool marks)
     {
-        lock (Content.Sync) return Detach(marks);
+        lock (Content.Sync) return open.IsRecorded || (marks && Content.File.PersistentOpens > 0) ? null : Detach(marks);
     }
 
     /// <summary>
     /// For a file with persistent opens: the effect on them is durable, and the rows of this open are deleted. If a name or stream is
-    /// removed with the open, that mutation deletes the rows instead.
+    /// removed with the open, that mutation deletes the rows of a persistent open instead. Those of a saved one cannot wait: other clients
+    /// no longer break its lease.
     /// </summary>
     private async ValueTask<(Removal Removal, FileStatus Status)> DetachDurablyAsync(bool marks)
     {
-        var self = this;
+        var (self, isPersistent) = (this, open.IsPersistent);
         Removal? removal = null;
         var outcome = await open.Table.RecordAsync(Content.File, rows =>
         {
             var found = self.Detach(marks);
-            if (found is { OfStream: false, OfName: false }) self.Deletion.Erase?.Invoke(rows);
+            if (!isPersistent || found is { OfStream: false, OfName: false }) self.Deletion.Erase?.Invoke(rows);
             removal = found;
         });
+        var hasRun = removal is not null;
         lock (Content.Sync) removal ??= Detach(marks);
+        if (!hasRun && !isPersistent && open.IsRecorded) open.Table.Saver.EraseLater(open);
         return (removal.Value, StoreStatus.Of(outcome));
     }
 
@@ -83,7 +100,7 @@ internal readonly struct OpenClosing(Open open)
         var ofStream = isLast && Content.DeletePending;
         var ofName = Name.DeletePending && Name.Opens == 0;
         Content.Uses++;
-        Name.Opens++;
+        Name.Uses++;
         if (!ofStream && !ofName) return default;
 
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -95,7 +112,7 @@ internal readonly struct OpenClosing(Open open)
     private void Finish(in Removal removal)
     {
         Content.Uses--;
-        Name.Opens--;
+        Name.Uses--;
         if (removal.OfStream) (Content.DeletePending, Content.Removal) = (false, null);
         if (removal.OfName) (Name.DeletePending, Name.Removal) = (false, null);
     }

@@ -24,8 +24,6 @@ public readonly struct OpenDeletion(Open open)
 
     private OpenedName Name => open.OpenedName;
 
-    internal bool IsNonEmptyDirectory => open.IsDirectory && !open.Table.Names.IsEmptyDirectory(open.File);
-
     internal Action<MutationContext>? Erase => open.Persistence is { } persistence ? persistence.Erase : null;
 
     /// <summary>
@@ -43,7 +41,7 @@ public readonly struct OpenDeletion(Open open)
         var attributes = await open.Tree.Attributes.GetAsync(open.File, cancellation);
         if (attributes.Status != FileStatus.Ok) return attributes.Status;
         if ((attributes.Attributes.Dos & DosAttributes.ReadOnly) != 0) return FileStatus.CannotDelete;
-        if (IsNonEmptyDirectory) return FileStatus.NotEmpty;
+        if (await IsNonEmptyDirectoryAsync()) return FileStatus.NotEmpty;
 
         var status = await open.Table.YieldHandlesAsync(open, pending, cancellation);
         return status == FileStatus.Ok ? await MarkAsync(true) : status;
@@ -60,6 +58,18 @@ public readonly struct OpenDeletion(Open open)
         lock (Content.Sync) Content.IsKept = isKept;
     }
 
+    /// <summary>
+    /// Waits for removals in the directory. The Linux client closes files in the background, and does not wait for those closes before it
+    /// removes their directory.
+    /// </summary>
+    internal async ValueTask<bool> IsNonEmptyDirectoryAsync()
+    {
+        if (!open.IsDirectory || open.Table.Names.IsEmptyDirectory(open.File)) return false;
+
+        await open.Table.WaitForRemovalsAsync(open.File);
+        return !open.Table.Names.IsEmptyDirectory(open.File);
+    }
+
     internal async ValueTask<FileStatus> RemoveStreamAsync(Func<Open, ValueTask<bool>>? isKept)
     {
         if (isKept is null || !await isKept(open))
@@ -72,11 +82,14 @@ public readonly struct OpenDeletion(Open open)
     private async ValueTask<FileStatus> MarkAsync(bool deletes)
     {
         var status = FileStatus.Unavailable;
-        if (Content.File.PersistentOpens == 0)
+        bool hasRows;
+        lock (Content.Sync)
         {
-            lock (Content.Sync) status = TryMark(deletes);
+            hasRows = Content.File.PersistentOpens > 0;
+            if (!hasRows) status = TryMark(deletes);
         }
-        else
+
+        if (hasRows)
         {
             var self = this;
             var outcome = await open.Table.RecordAsync(Content.File, _ => status = self.TryMark(deletes));

@@ -28,9 +28,10 @@ public readonly struct OpenIo(Open open)
 
         open.NoteModified();
         open.Times.HoldWriteTime();
-        return open.Caching.IsExclusive
+        var writing = open.Caching.IsExclusive
             ? Tree.Writer.WriteAsync(open.Inode, offset, bytes, stability, open.Caller, DataAccess.CheckedAtOpen, source, cancellation)
             : WriteSharedAsync(offset, bytes, stability, source, cancellation);
+        return stability == WriteStability.Unstable ? NoteBufferedAsync(writing) : writing;
     }
 
     /// <summary>Makes everything durable that was written through any open of the content.</summary>
@@ -118,6 +119,13 @@ public readonly struct OpenIo(Open open)
             open.Inode, offset, bytes, stability, open.Caller, DataAccess.CheckedAtOpen, source, cancellation);
         await open.Caching.BreakReadersAsync();
         return result;
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<WriteResult> NoteBufferedAsync(ValueTask<WriteResult> writing)
+    {
+        var result = await writing;
+        return result.Status == FileStatus.Ok ? result with { Status = await BufferedWrites.NoteAsync(open.Content) } : result;
     }
 
     private bool MayAccess(long offset, long length, bool writes)

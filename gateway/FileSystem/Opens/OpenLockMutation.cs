@@ -6,7 +6,7 @@ namespace Gateway.FileSystem.Opens;
 
 /// <summary>
 /// Takes locks for an open, all or none. It runs in the sequencer like the locks of the other protocols, so conflicting locks cannot be
-/// granted concurrently. For a persistent open it also writes the rows of the locks and the number of the request.
+/// granted concurrently. For an open with rows it also writes the rows of the locks and the number of the request.
 /// </summary>
 internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wanted, LockNumber number) : Mutation
 {
@@ -35,7 +35,13 @@ internal sealed class OpenLockMutation(Open owner, IReadOnlyList<OpenLock> wante
         lock (Content.Sync)
         {
             Status = GrantAll();
-            if (Status == FileStatus.Ok && owner.Persistence?.Grant is { } persistent) Record(context, persistent.Id);
+            if (Status != FileStatus.Ok || owner.Persistence is not { } persistence) return;
+
+            // The client of a saved open must not meet the lower limit, nor pay a commit for each lock when no failover would keep it.
+            if (owner.IsPersistent || (owner.Caching.CachesHandle && Content.Locks.CountOf(owner) <= OpenRows.LocksPerOpenMax))
+                Record(context, persistence.Grant.Id);
+            else
+                persistence.Withdraw(context);
         }
     }
 

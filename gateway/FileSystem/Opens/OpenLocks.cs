@@ -59,17 +59,20 @@ public sealed class OpenLocks
         IReadOnlyList<(ulong Offset, ulong Length)> ranges, LockNumber number = default)
     {
         var status = FileStatus.Ok;
-        if (_open.Persistence?.Grant is { } persistent)
+        bool hasRows;
+        lock (Content.Sync)
+        {
+            hasRows = _open.IsRecorded;
+            for (var index = 0; !hasRows && index < ranges.Count && status == FileStatus.Ok; index++)
+                status = Release(ranges[index].Offset, ranges[index].Length);
+        }
+
+        if (hasRows)
         {
             var mutation = new OpenUnlockMutation(
-                _open, persistent.Id, [.. ranges.Select(range => new OpenLock(_open, range.Offset, range.Length, false))], number);
+                _open, [.. ranges.Select(range => new OpenLock(_open, range.Offset, range.Length, false))], number);
             var outcome = await Content.Table.Store.ExecuteAsync(mutation);
             status = outcome == StoreOutcome.Ok ? mutation.Status : StoreStatus.Of(outcome);
-        }
-        else
-        {
-            for (var index = 0; index < ranges.Count && status == FileStatus.Ok; index++)
-                status = Release(ranges[index].Offset, ranges[index].Length);
         }
 
         _open.Tree.Locks.Wake(_open.Inode.Number);
@@ -90,6 +93,13 @@ public sealed class OpenLocks
         return _open.Tree.Locks.Inodes.Blocks(_open.Inode, (long)offset, (long)Math.Max(1, length), exclusive);
     }
 
+    /// <summary>Writes the rows of all locks of an open that is being saved. Under the lock.</summary>
+    internal void Record(MutationContext rows, ulong open)
+    {
+        foreach (var held in Content.Locks.ListOf(_open)) OpenRows.PutLock(rows, open, held.Id, held.Offset, held.Length, held.Exclusive);
+        if (Sequences.Copy() is { } sequences) OpenRows.PutSequences(rows, open, sequences);
+    }
+
     /// <summary>Restores the locks of an earlier epoch. Under the lock.</summary>
     internal void Restore(IEnumerable<LockRecord> locks, byte[] sequences)
     {
@@ -105,7 +115,7 @@ public sealed class OpenLocks
     private static bool IsLockable(ulong offset, ulong length) => length == 0 || offset <= ulong.MaxValue - (length - 1);
 
     private OpenLock NewLock(ulong offset, ulong length, bool exclusive) =>
-        new(_open, offset, length, exclusive) { Id = _open.IsPersistent ? (ulong)Interlocked.Increment(ref _lockIds) : 0 };
+        new(_open, offset, length, exclusive) { Id = (ulong)Interlocked.Increment(ref _lockIds) };
 
     private FileStatus Release(ulong offset, ulong length)
     {

@@ -4,12 +4,16 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Opens;
 
-/// <summary>Keeps the row of a persistent open current, and waits for its client after a disconnect or a takeover.</summary>
+/// <summary>Keeps the row of a persistent or saved open current, and waits for its client after a disconnect or a takeover.</summary>
 /// <remarks>The state changes under the lock of the opened file.</remarks>
 public sealed class OpenPersistence
 {
+    /// <summary>Other clients cannot end the wait for a name that is being deleted, and the client was not promised any.</summary>
+    private static readonly TimeSpan SavedDeletionWaitMax = TimeSpan.FromMinutes(1);
+
     private readonly Open _open;
     private bool _isChanged;
+    private bool _isErased;
     private bool _isWaiting;
     private ITimer? _timeout;
 
@@ -49,7 +53,7 @@ public sealed class OpenPersistence
         lease = null;
         lock (Content.Sync)
         {
-            if (!_isWaiting) return false;
+            if (!_isWaiting || !_open.MayReconnect()) return false;
 
             StopWaiting();
             _open.Bind(holder, token);
@@ -68,24 +72,41 @@ public sealed class OpenPersistence
         open.Persistence.NoteChange();
     }
 
+    /// <summary>Writes the rows of a durable open that has none. Under the lock, in a mutation.</summary>
+    internal static void Save(Open open, MutationContext rows)
+    {
+        open.Persistence = new OpenPersistence(open, open.SavedGrant!);
+        open.Persistence.NoteChange();
+        open.Caching.Lease?.AddRecorded();
+        open.Locks.Record(rows, open.SavedGrant!.Id);
+        open.Content.File.Record(rows);
+    }
+
+    /// <summary>Deletes the rows of a saved open, which stays open and may be saved again. Under the lock, in a mutation.</summary>
+    internal void Withdraw(MutationContext rows)
+    {
+        if (!Grant.IsSaved) return;
+
+        // A close that has begun does the rest.
+        if (!_open.IsClosed)
+        {
+            _open.Persistence = null;
+            Content.File.PersistentOpens--;
+            _open.Caching.Lease?.RemoveRecorded();
+            _open.Table.Saver.Counts.Remove(_open.Token.Caller.Uid);
+            _open.Table.Saver.Add(_open);
+        }
+
+        Erase(rows);
+    }
+
     /// <summary>Recreates an open of an earlier epoch from its row, without its locks and caching. Under the lock.</summary>
     internal static Open Restore(OpenedContent content, OpenedName name, OpenRecord record, SecurityToken token)
     {
-        var request = new OpenRequest
-        {
-            Root = record.Root,
-            Path = [],
-            Stream = record.Stream,
-            Access = record.Access,
-            Share = record.Share,
-            Disposition = OpenDisposition.Open,
-            Options = record.Options,
-            Token = token,
-            Client = record.Client,
-            Holder = AbsentHolder.Instance,
-        };
+        var request = OpenRecords.RequestOf(record, token);
         var open = new Open(content, name, request, record.Type, record.Access) { Action = record.Action };
         open.Persistence = new OpenPersistence(open, record.Grant);
+        if (record.Grant.IsSaved) (open.SavedGrant, content.MayHaveSavedRows) = (record.Grant, true);
         return open;
     }
 
@@ -93,7 +114,8 @@ public sealed class OpenPersistence
     internal void StartWaiting()
     {
         _isWaiting = true;
-        _timeout = Content.Table.StartTimer(Grant.Timeout, () => _ = ExpireAsync());
+        var isCut = Grant.IsSaved && Grant.Timeout > SavedDeletionWaitMax && (_open.Deletion.OnClose || _open.Deletion.IsPending);
+        _timeout = Content.Table.StartTimer(isCut ? SavedDeletionWaitMax : Grant.Timeout, () => _ = ExpireAsync());
     }
 
     /// <summary>Under the lock. If the volume is being closed, its next owner gives the client the full time again.</summary>
@@ -121,41 +143,21 @@ public sealed class OpenPersistence
     /// <summary>Writes the row if it is outdated. Under the lock, in a mutation.</summary>
     internal void RecordChange(MutationContext rows)
     {
-        if (!_isChanged) return;
+        // The row of a saved open that is being closed may have been withdrawn.
+        if (!_isChanged || _isErased) return;
 
         _isChanged = false;
-        OpenRows.Put(rows, Describe());
+        OpenRows.Put(rows, OpenRecords.Of(_open, Grant));
     }
 
-    /// <summary>Deletes the rows of a detached open, and that of its lease unless another persistent open has it.</summary>
+    /// <summary>Deletes the rows of the open, and that of its lease unless another open with rows has it. In a mutation.</summary>
     internal void Erase(MutationContext rows)
     {
+        _isErased = true;
         OpenRows.Delete(rows, Grant.Id);
         if (_open.Caching.Lease is { } lease && Content.Table.FindLease(lease.Client, lease.Key) is not { IsRecorded: true })
             OpenRows.DeleteLease(rows, lease.Client, lease.Key);
     }
-
-    private OpenRecord Describe() => new()
-    {
-        Grant = Grant,
-        Type = _open.Type,
-        Action = _open.Action,
-        Oplock = _open.Caching.Oplock,
-        LeaseKey = _open.Caching.Lease?.Key ?? Guid.Empty,
-        Share = _open.Share,
-        Access = _open.Access,
-        Options = _open.Options,
-        DeletePending = _open.Deletion.IsPending,
-        Uid = _open.Token.Caller.Uid,
-        Gid = _open.Token.Caller.Gid,
-        File = _open.File,
-        Content = _open.Inode,
-        Root = _open.Root,
-        Directory = _open.Directory,
-        Name = _open.OpenedName.Place.Name,
-        Stream = _open.StreamName.ToArray(),
-        Client = _open.Client,
-    };
 
     private async Task ExpireAsync()
     {

@@ -14,7 +14,8 @@ internal static class OpenRights
 
     private const AccessMask DataWrites = AccessMask.WriteData | AccessMask.AppendData;
 
-    private const AccessMask Writes = DataWrites | AccessMask.WriteExtendedAttributes | AccessMask.DeleteChild
+    /// <summary>The rights that a read-only share never grants.</summary>
+    public const AccessMask Writes = DataWrites | AccessMask.WriteExtendedAttributes | AccessMask.DeleteChild
         | AccessMask.WriteAttributes | AccessMask.Delete | AccessMask.WriteDacl | AccessMask.WriteOwner;
 
     /// <summary>Ok, or the status for rights that are never granted.</summary>

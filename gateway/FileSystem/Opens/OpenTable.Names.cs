@@ -12,6 +12,31 @@ public sealed partial class OpenTable
         lock (entry.Sync) return entry.Names.Exists(name => name.DeletePending);
     }
 
+    /// <inheritdoc cref="OpenedFile.FindRemoval(OpenedName)"/>
+    internal Task? FindRemoval(InodeId file, Place place)
+    {
+        if (Find(file) is not { } entry) return null;
+        lock (entry.Sync) return entry.FindName(place.Directory, place.Name) is { } name ? entry.FindRemoval(name) : null;
+    }
+
+    /// <summary>Waits for the closes in progress that remove names from the directory. Checks all files that are open.</summary>
+    internal async ValueTask WaitForRemovalsAsync(InodeId directory)
+    {
+        foreach (var entry in _files.Values)
+        {
+            while (FindAny(entry) is { } removal) await removal;
+        }
+
+        Task? FindAny(OpenedFile entry)
+        {
+            lock (entry.Sync)
+            {
+                return entry.Names.Where(name => name.Place.Directory == directory).Select(entry.FindRemoval)
+                    .FirstOrDefault(removal => removal is not null);
+            }
+        }
+    }
+
     /// <summary>True while another open may delete the directory: names in it must not change then.</summary>
     internal bool IsOpenToDelete(InodeId directory, Open by)
     {

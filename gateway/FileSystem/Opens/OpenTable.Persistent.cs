@@ -5,22 +5,16 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Opens;
 
-// Persistent opens: their rows, and how the next epoch restores them.
+// Persistent and saved opens: their rows, and how the next epoch restores them.
 public sealed partial class OpenTable
 {
     private readonly PersistentIds _persistentIds;
-    private readonly Lock _persistentSync = new();
-    private readonly Dictionary<uint, int> _persistentOfUsers = [];
-    private int _persistentCount;
+    private readonly PersistentCounts _persistentCounts;
 
     /// <summary>The number of persistent opens, including those that wait for their clients.</summary>
-    public int PersistentCount
-    {
-        get
-        {
-            lock (_persistentSync) return _persistentCount;
-        }
-    }
+    public int PersistentCount => _persistentCounts.Total;
+
+    internal OpenSaver Saver { get; }
 
     /// <summary>Restored opens that no protocol has taken over yet; see <see cref="Open.Holder"/>.</summary>
     public IReadOnlyList<Open> Absent => [.. All().Where(open => open.Holder is AbsentHolder)];
@@ -36,18 +30,7 @@ public sealed partial class OpenTable
         Store.ExecuteAsync(new RecordMutation(file, change));
 
     /// <summary>Counts a new persistent open. False when there are too many, in total or of the user.</summary>
-    internal bool TryCountPersistent(Open open)
-    {
-        lock (_persistentSync)
-        {
-            var uid = open.Token.Caller.Uid;
-            var ofUser = _persistentOfUsers.GetValueOrDefault(uid);
-            if (_persistentCount >= _options.PersistentOpensMax || ofUser >= _options.PersistentOpensOfUserMax) return false;
-
-            CountPersistent(uid);
-            return true;
-        }
-    }
+    internal bool TryCountPersistent(Open open) => _persistentCounts.TryAdd(open.Token.Caller.Uid);
 
     /// <summary>
     /// Restores the persistent opens of earlier epochs. Call before any other operation: the opens affect all clients from then on. Their
@@ -67,13 +50,14 @@ public sealed partial class OpenTable
         // Clients may see the new epochs of their leases only when those are durable.
         await Task.WhenAll(_files.Values.Where(file => file.IsChanged).Select(file => RecordAsync(file).AsTask()));
 
-        // These belong to files that no longer exist, which happens only in a damaged volume.
-        foreach (var record in lost) await Store.ExecuteAsync(new ForgetMutation(this, record));
+        // These are durable opens that no client can reconnect, or belong to files that no longer exist in a damaged volume.
+        await Task.WhenAll(lost.Select(record => Store.ExecuteAsync(new ForgetMutation(this, record)).AsTask()));
     }
 
     /// <summary>Stops waiting for disconnected clients, because the volume is being closed.</summary>
     internal void StopWaiting()
     {
+        Saver.Stop();
         foreach (var open in All())
         {
             lock (open.Content.Sync) open.Persistence?.StopWaiting();
@@ -83,26 +67,16 @@ public sealed partial class OpenTable
     internal ITimer StartTimer(TimeSpan after, Action expired) =>
         _clock.CreateTimer(_ => expired(), null, after + TimerSlack, Timeout.InfiniteTimeSpan);
 
-    /// <summary>Under <see cref="_persistentSync"/>.</summary>
-    private void CountPersistent(uint uid)
-    {
-        _persistentOfUsers[uid] = _persistentOfUsers.GetValueOrDefault(uid) + 1;
-        _persistentCount++;
-    }
+    // MS-SMB2 3.3.7.1. Without handle caching, no break could close the open, and its share mode and locks would block others.
+    private static bool CachesHandle(IRowReader rows, OpenRecord record) => record.Oplock == OplockLevel.Lease
+        ? OpenRows.GetLease(rows, record.Client, record.LeaseKey) is { } lease && (lease.State & LeaseState.Handle) != 0
+        : record.Oplock == OplockLevel.Batch;
 
-    private void DiscountPersistent(Open open)
-    {
-        lock (_persistentSync)
-        {
-            var uid = open.Token.Caller.Uid;
-            _persistentCount--;
-            if (_persistentOfUsers[uid] == 1) _persistentOfUsers.Remove(uid);
-            else _persistentOfUsers[uid]--;
-        }
-    }
+    private PersistentCounts CountsOf(PersistentGrant grant) => grant.IsSaved ? Saver.Counts : _persistentCounts;
 
     private bool TryRestore(IRowReader rows, OpenRecord record)
     {
+        if (record.Grant.IsSaved && !CachesHandle(rows, record)) return false;
         if (!InodeRows.TryGet(rows, record.File, out _) || !InodeRows.TryGet(rows, record.Content, out _)) return false;
 
         var entry = Take(record.File);
@@ -121,7 +95,7 @@ public sealed partial class OpenTable
             content.Recount();
 
             // There may be more than the limits allow, because an open no longer counts when the removal of its row has failed.
-            lock (_persistentSync) CountPersistent(record.Uid);
+            CountsOf(record.Grant).Add(record.Uid);
         }
 
         Interlocked.Increment(ref _count);

@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Opens;
 
 /// <summary>
 /// The opens of all clients on a volume, and the caching that they were granted. They are in memory and are lost with the process, except
-/// persistent ones.
+/// persistent and saved ones.
 /// </summary>
 /// <remarks>
 /// Thread-safe. Each open file has an entry with its own lock, from its first open to its last. Operations without an open, those of
@@ -31,7 +31,8 @@ public sealed partial class OpenTable : IOpenFiles
     private readonly TimeProvider _clock;
     private int _count;
 
-    internal OpenTable(IVolumeStore store, OpenTableOptions options, VolumeIdentity identity, TimeProvider clock)
+    internal OpenTable(
+        IVolumeStore store, OpenTableOptions options, VolumeIdentity identity, TimeProvider clock, Func<FormatNeed, bool> allows)
     {
         _persistentIds = new PersistentIds(new SipHash(identity.HandleKey), mutation => store.ExecuteAsync(mutation));
         Store = store;
@@ -39,6 +40,8 @@ public sealed partial class OpenTable : IOpenFiles
         Tunnel = new NameTunnel(clock);
         _options = options;
         _clock = clock;
+        _persistentCounts = new PersistentCounts(options.PersistentOpensMax, options.PersistentOpensOfUserMax);
+        Saver = new OpenSaver(this, clock, allows);
     }
 
     public int Count => Volatile.Read(ref _count);
@@ -142,7 +145,8 @@ public sealed partial class OpenTable : IOpenFiles
     internal void Left(Open open)
     {
         Release(open.Content.File);
-        if (open.IsPersistent) DiscountPersistent(open);
+        if (open.Persistence is { } persistence) CountsOf(persistence.Grant).Remove(open.Token.Caller.Uid);
+        if (open.SavedGrant is not null) Saver.Remove(open);
         Interlocked.Decrement(ref _count);
         Tree.Locks.Wake(open.Inode.Number);
     }

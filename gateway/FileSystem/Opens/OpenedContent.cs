@@ -45,6 +45,12 @@ internal sealed class OpenedContent(OpenedFile file, InodeId inode)
     /// <summary>Completes when the stream has been removed. Not null while the last close removes it.</summary>
     public Task? Removal { get; set; }
 
+    /// <summary>The rows of a saved open may be durable. Cleared only when their deletion is.</summary>
+    public bool MayHaveSavedRows { get; set; }
+
+    /// <summary>How often an open was saved.</summary>
+    public int Saves { get; set; }
+
     /// <summary>Operations in progress that keep the entry in the table.</summary>
     public int Uses { get; set; }
 

@@ -44,7 +44,7 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
         set => Volatile.Write(ref _writtenAt, value);
     }
 
-    /// <summary>Persistent opens among those of all contents. Read without the lock, changed under it.</summary>
+    /// <summary>Persistent and saved opens among those of all contents. Read without the lock, changed under it.</summary>
     public int PersistentOpens
     {
         get => _persistentOpens;
@@ -92,11 +92,24 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
         return added;
     }
 
+    /// <summary>
+    /// A task to wait for while a marked name has no opens but those that are being closed; null otherwise. Check again afterwards.
+    /// </summary>
+    public Task? FindRemoval(OpenedName name)
+    {
+        if (!name.DeletePending) return null;
+
+        return name.Removal ?? WhenClosed(Contents.SelectMany(content => content.Opens).Where(open => open.OpenedName == name));
+    }
+
+    /// <summary>The same for a marked stream.</summary>
+    public static Task? FindRemoval(OpenedContent stream) => stream.DeletePending ? stream.Removal ?? WhenClosed(stream.Opens) : null;
+
     /// <summary>Drops the contents and names that have no open.</summary>
     public void Tidy()
     {
         Contents.RemoveAll(content => content.IsUnused);
-        Names.RemoveAll(name => name.Opens == 0);
+        Names.RemoveAll(name => name is { Opens: 0, Uses: 0 });
     }
 
     /// <summary>Marks the rows of the matching opens as outdated. Under the lock.</summary>
@@ -127,4 +140,7 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
     }
 
     public bool IsUnused => Contents.Count == 0 && Names.Count == 0;
+
+    private static Task? WhenClosed(IEnumerable<Open> opens) =>
+        opens.All(open => open.IsClosed) ? opens.FirstOrDefault()?.Content.WhenChanged() : null;
 }

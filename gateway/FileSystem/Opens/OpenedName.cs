@@ -12,6 +12,9 @@ internal sealed class OpenedName(InodeId directory, byte[] name)
     /// <summary>The number of opens by this name, of any stream of the file.</summary>
     public int Opens { get; set; }
 
+    /// <summary>Closes that are in progress. They keep this object in the table, but do not delay the removal of the name.</summary>
+    public int Uses { get; set; }
+
     /// <summary>The name is removed with its last open, and can no longer be opened.</summary>
     public bool DeletePending { get; set; }
 

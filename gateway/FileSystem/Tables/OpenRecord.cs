@@ -24,6 +24,7 @@ internal sealed record OpenRecord
     private const byte DeletePendingFlag = 1;
     private const byte ApplicationFlag = 2;
     private const byte VersionFlag = 4;
+    private const byte SavedFlag = 8;
     private const int VersionBytes = 16;
 
     public required PersistentGrant Grant { get; init; }
@@ -86,6 +87,7 @@ internal sealed record OpenRecord
                 CreateGuid = new Guid(row.Slice(96, 16)),
                 Share = Encoding.UTF8.GetString(row.Slice(HeadBytes, share)),
                 Timeout = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32LittleEndian(row[20..])),
+                IsSaved = (row[5] & SavedFlag) != 0,
                 Application = (row[5] & ApplicationFlag) != 0 ? new Guid(row.Slice(128, 16)) : null,
                 ApplicationVersion = hasVersion ? BinaryPrimitives.ReadUInt128LittleEndian(row[^VersionBytes..]) : null,
             },
@@ -120,6 +122,7 @@ internal sealed record OpenRecord
         row[3] = (byte)Oplock;
         row[4] = (byte)Share;
         row[5] = (byte)((DeletePending ? DeletePendingFlag : 0) | (Grant.Application is null ? 0 : ApplicationFlag));
+        if (Grant.IsSaved) row[5] |= SavedFlag;
         row[6] = (byte)share;
         row[7] = (byte)Name.Length;
         row[8] = (byte)Stream.Length;

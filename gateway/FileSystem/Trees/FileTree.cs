@@ -33,6 +33,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
             new ByteRangeLocks(store, opens), options, clock, logger)
     {
         Origin = origin;
+        Allows = options.Allows;
         Opens = opens;
         opens.Tree = this;
         Changes.Add(new NameFollower(opens));
@@ -51,6 +52,9 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
 
     /// <summary>Opens with share modes, caching and deletion on close. NFS has none.</summary>
     public OpenTable Opens { get; }
+
+    /// <inheritdoc cref="FileTreeOptions.Allows"/>
+    public Func<FormatNeed, bool> Allows { get; }
 
     /// <summary>The history of the volume. Null in a historical tree.</summary>
     internal TreeHistory? History { get; }
@@ -122,7 +126,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         IVolumeStore store, VolumeIdentity identity, HistoryOrigin? origin, FileTreeOptions options, TimeProvider clock, ILogger logger,
         AuditListener? audit)
     {
-        var opens = new OpenTable(store, options.Opens, identity, clock);
+        var opens = new OpenTable(store, options.Opens, identity, clock, options.Allows);
         var dirty = new DirtyFiles(store, clock);
         var access = origin?.Trees.AccessIn(origin.Folder) ?? new InodeAccess(new SidMap(options.SidAuthority ?? identity.VolumeId));
         var volume = new VolumeContext(store, identity, access, opens, dirty, new TreeChanges(), options.LinksMax, origin)

@@ -22,6 +22,7 @@ internal sealed class ExportTable
     private volatile IReadOnlyList<Guid> _expired = [];
 
     private IReadOnlyList<ExportOptions> _said;
+    private HashSet<string> _stopped = [];
     private volatile State _state;
 
     /// <summary>With no volume open yet.</summary>
@@ -116,6 +117,16 @@ internal sealed class ExportTable
         lock (_gate)
         {
             _said = [.. exports];
+            _state = NewState();
+        }
+    }
+
+    /// <summary>Makes the exports of these volumes inactive, also for existing handles, and those of other volumes active again.</summary>
+    public void SetStopped(IEnumerable<string> volumes)
+    {
+        lock (_gate)
+        {
+            _stopped = [.. volumes];
             _state = NewState();
         }
     }
@@ -233,8 +244,11 @@ internal sealed class ExportTable
         return admitted;
     }
 
-    private State NewState() =>
-        new([.. WithDefaults(_said, _declared.Keys).Where(export => !_withdrawn.Contains(export.Volume))], _open, _declared);
+    private State NewState() => new([.. WithDefaults(_said, _declared.Keys).Where(IsActive)], _open, _declared);
+
+    // The exports of a stopped volume stay while it is served elsewhere: they tell this gateway that unknown handles need not be stale.
+    private bool IsActive(ExportOptions export) =>
+        !_withdrawn.Contains(export.Volume) && !(_stopped.Contains(export.Volume) && _open.ContainsKey(export.Volume));
 
     // An immutable snapshot of the open volumes.
     private sealed class State

@@ -1,3 +1,4 @@
+using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.Smb.Opens;
 
@@ -15,10 +16,27 @@ internal static class CreateDurable
         var owner = call.Request.Session.Token.User;
         if (file.Persistence?.Grant is { } persistent)
             return new DurableGrant(2, persistent.Timeout, persistent.CreateGuid, owner, IsPersistent: true);
-        if (file.IsDirectory || !SmbOpen.CachesHandle(file))
+        if (file.IsDirectory || !file.Caching.CachesHandle)
             return null;
         if (call.DurableV2 is not { } durable)
             return call.Contexts.DurableRequest ? new DurableGrant(1, DurableTimeout, Guid.Empty, owner) : null;
         return new DurableGrant(2, CreatePersistent.TimeoutOf(durable), durable.CreateGuid, owner);
+    }
+
+    /// <summary>Lets a durable open survive the gateway too, if it lasts (ADR 36).</summary>
+    public static void SaveLater(SmbOpen open, Open file)
+    {
+        if (open.Durable is not { IsPersistent: false } durable)
+            return;
+        file.SaveLater(new PersistentGrant
+        {
+            Id = open.Id.Persistent,
+            CreateGuid = durable.CreateGuid,
+            Share = open.Share.Name,
+            Timeout = durable.Timeout,
+            IsSaved = true,
+            Application = open.AppInstanceId,
+            ApplicationVersion = open.AppInstanceVersion,
+        });
     }
 }

@@ -51,6 +51,7 @@ internal static class CreateFile
         open.AppInstanceVersion = call.ApplicationVersion;
         open.AppInstanceId = call.Application;
         open.Durable = CreateDurable.Grant(call, file);
+        CreateDurable.SaveLater(open, file);
         if (call.DurableV2 is { } durable && durable.CreateGuid != Guid.Empty)
             open.AwaitReplay(durable.CreateGuid);
         var attributes = await CreateSettings.AllocateAsync(call, result);

@@ -10,6 +10,9 @@ internal static class CreatePersistent
     private static readonly TimeSpan TimeoutDefault = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan TimeoutMax = TimeSpan.FromMinutes(5);
 
+    /// <summary>An older gateway could not open the volume. While there is one, the version is kept only in memory.</summary>
+    private static readonly FormatNeed RecordedVersion = new("an AppInstanceVersion in a persistent open", 3);
+
     /// <summary>True if both the share and the client support persistent opens.</summary>
     public static bool IsOffered(CreateCall call) =>
         call.Request.Tree.Share.IsContinuous
@@ -47,7 +50,7 @@ internal static class CreatePersistent
             Share = call.Request.Tree.Share.Name,
             Timeout = TimeoutOf(durable),
             Application = call.Application,
-            ApplicationVersion = call.ApplicationVersion,
+            ApplicationVersion = call.Request.Tree.Files.Allows(RecordedVersion) ? call.ApplicationVersion : null,
         };
     }
 

@@ -66,13 +66,13 @@ internal sealed partial class SmbOpen : IOpenHolder
     private void GiveUp(Open open)
     {
         if (!IsPersistent)
-            open.Caching.AcknowledgeOplock(OplockLevel.None);
+            _ = open.Caching.AcknowledgeOplockAsync(OplockLevel.None).AsTask();
     }
 
     private void GiveUp(Lease lease)
     {
         if (!IsPersistent)
-            lease.Acknowledge(LeaseState.None);
+            _ = lease.AcknowledgeAsync(LeaseState.None).AsTask();
     }
 
     public void Closed(Open open)

@@ -1,4 +1,3 @@
-using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
 using Gateway.Smb.Trees;
@@ -10,6 +9,9 @@ internal sealed partial class SmbOpen
 {
     private ITimer? _timer;
 
+    /// <summary>Times the wait of an open from an earlier epoch, until its client has reconnected it.</summary>
+    private OpenPersistence? _restored;
+
     /// <summary>Null unless the open is durable.</summary>
     public DurableGrant? Durable { get; internal set; }
 
@@ -20,17 +22,13 @@ internal sealed partial class SmbOpen
     public UInt128? AppInstanceVersion { get; internal set; }
 
     /// <summary>
-    /// The lease of a persistent open at the moment of reconnection. Later breaks are sent after the response, because clients do not
-    /// understand a response that already reflects them.
+    /// The lease of a persistent or restored open at the moment of reconnection. Later breaks are sent after the response, because
+    /// clients do not understand a response that already reflects them.
     /// </summary>
     public LeaseView? LeaseAtReconnect { get; private set; }
 
-    /// <summary>It is a row of the volume.</summary>
+    /// <summary>The client was told that it outlives the gateway.</summary>
     public bool IsPersistent => Durable is { IsPersistent: true };
-
-    /// <summary>The client has handle caching: only then may the open be, or stay, durable (MS-SMB2 3.3.5.9.6).</summary>
-    public static bool CachesHandle(Open file) =>
-        file.Caching.Oplock == OplockLevel.Batch || (file.Caching.Lease is { } lease && (lease.State & LeaseState.Handle) != 0);
 
     /// <summary>
     /// From now on the open waits this long for its client, whatever it caches (MS-SMB2 3.3.5.15.9). A persistent open stays as it is,
@@ -77,22 +75,16 @@ internal sealed partial class SmbOpen
     {
         lock (_sync)
         {
-            if (_state != State.Away)
+            if (_state != State.Away || !MayUse(tree))
                 return false;
-            _timer?.Dispose();
-            _timer = null;
             _tree = tree;
             _session = tree.Session;
             _state = State.Connected;
             Channels.Restart();
-            if (!IsPersistent)
-                return true;
-
-            // Requests that waited for its lease now break it. The break is sent after the response.
-            _breaks.Hold();
-            if (File!.Persistence!.TryResume(this, tree.Token, out var lease))
+            if (TryResume(tree))
             {
-                LeaseAtReconnect = lease;
+                _timer?.Dispose();
+                (_timer, _restored) = (null, null);
                 return true;
             }
 
@@ -102,7 +94,7 @@ internal sealed partial class SmbOpen
         }
     }
 
-    /// <summary>Forgets a persistent open, which remains for the volume's next owner.</summary>
+    /// <summary>Forgets a persistent or saved open, which remains for the volume's next owner.</summary>
     internal void Abandon()
     {
         if (TryEnd())
@@ -110,15 +102,29 @@ internal sealed partial class SmbOpen
     }
 
     /// <summary>
-    /// An open that deletes its file on close does not stay, because the file would appear to still exist. Nor does one with a break in
-    /// progress, which a disconnected client cannot acknowledge.
+    /// An open that deletes its file on close does not stay, because the file would appear to still exist, unless the server has ended
+    /// the connection to hand the volume over. Nor does one with a break in progress, which a disconnected client cannot acknowledge.
     /// </summary>
     private static bool MayStay(Open file) =>
-        !file.Deletion.OnClose
-            && !file.Deletion.IsPending
-            && !file.Caching.OplockBreaking
-            && file.Caching.Lease is not { Breaking: true }
-            && CachesHandle(file);
+        (file.Table.Saver.IsHandingOver || !(file.Deletion.OnClose || file.Deletion.IsPending))
+            && file.Caching is { IsBreaking: false, CachesHandle: true };
+
+    // A share that was changed while no gateway ran has not closed its opens.
+    private bool MayUse(TreeConnect tree) =>
+        _restored is null || (File!.Root == tree.Root && (!Share.IsReadOnly || (File.Access & OpenRights.Writes) == 0));
+
+    private bool TryResume(TreeConnect tree)
+    {
+        LeaseAtReconnect = null;
+        if ((IsPersistent ? File!.Persistence : _restored) is not { } waiting)
+            return File!.MayReconnect();
+
+        // Requests that waited for its lease now break it. The break is sent after the response.
+        _breaks.Hold();
+        var isResumed = waiting.TryResume(this, tree.Token, out var lease);
+        LeaseAtReconnect = lease;
+        return isResumed;
+    }
 
     private async Task ExpireAsync()
     {

@@ -34,7 +34,7 @@ internal sealed partial class SmbOpen
         Queries = new QueryState(this);
     }
 
-    /// <summary>A persistent open of an earlier epoch, which waits for its client.</summary>
+    /// <summary>A persistent or saved open of an earlier epoch, which waits for its client.</summary>
     public SmbOpen(SmbOpenTable table, FileId id, Share share, Open file, PersistentGrant grant)
     {
         _table = table;
@@ -46,7 +46,9 @@ internal sealed partial class SmbOpen
         Action = (CreateAction)file.Action;
         AppInstanceId = grant.Application;
         AppInstanceVersion = grant.ApplicationVersion;
-        Durable = new DurableGrant(2, grant.Timeout, grant.CreateGuid, file.Token.User, IsPersistent: true);
+        Durable = new DurableGrant(
+            grant.CreateGuid == Guid.Empty ? 1 : 2, grant.Timeout, grant.CreateGuid, file.Token.User, IsPersistent: !grant.IsSaved);
+        _restored = file.Persistence;
         Queries = new QueryState(this);
     }
 

@@ -76,7 +76,7 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
         return tree.IsDisconnected ? NtStatus.NetworkNameDeleted : NtStatus.UserSessionDeleted;
     }
 
-    /// <summary>Adopts a persistent open of an earlier epoch, so that its client can reconnect.</summary>
+    /// <summary>Adopts a persistent or saved open of an earlier epoch, so that its client can reconnect.</summary>
     public void Adopt(Open file, PersistentGrant grant, Share share)
     {
         var adopted = new SmbOpen(this, NewId(grant.Id), share, file, grant);
@@ -88,7 +88,8 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
             _byVolatile[adopted.Id.Volatile] = adopted;
         }
 
-        adopted.AwaitReplay(grant.CreateGuid);
+        if (adopted.IsPersistent)
+            adopted.AwaitReplay(grant.CreateGuid);
         file.Holder = adopted;
         if (file.IsClosed)
             adopted.Closed(file);
@@ -125,14 +126,14 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
     public ValueTask EndAsync(SmbSession session, bool keepsDurable) => EndAsync(session, _ => true, keepsDurable);
 
     /// <summary>
-    /// The volume is no longer served here. Disconnected opens are closed too, except persistent ones, which remain for the next owner.
+    /// The volume is no longer served here. Disconnected opens are closed too, except those with rows, which remain for the next owner.
     /// </summary>
     public async ValueTask EndAsync(FileTree volume)
     {
         foreach (var (_, open) in _byVolatile)
         {
             if (open.Share.Files != volume) continue;
-            if (open.IsPersistent) open.Abandon();
+            if (open.File is { IsRecorded: true }) open.Abandon();
             else await open.CloseAsync();
         }
     }
@@ -181,11 +182,15 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
             }
         }
 
-        foreach (var open in ended)
+        // The close of an open with rows waits for a commit. They share one.
+        var closing = new List<Task>();
+        foreach (var open in ended.Where(open => open.Session == session))
         {
-            if (open.Session == session)
-                await open.CloseAsync();
+            if (open.File is { IsRecorded: true }) closing.Add(open.CloseAsync().AsTask());
+            else await open.CloseAsync();
         }
+
+        await Task.WhenAll(closing);
     }
 
     private void RemoveFrom(SmbSession session, SmbOpen open)

@@ -18,7 +18,8 @@ internal static class TreeConnectCommand
         if (!TreeConnectRequest.TryParse(request.Message.Span, out var asked)) return NtStatus.InvalidParameter;
         if (!MayAsk(request)) return NtStatus.AccessDenied;
 
-        if (SharePath.Find(request, asked.Path) is not { } share) return NtStatus.BadNetworkName;
+        var (share, refusal) = await SharePath.FindAsync(request, SharePath.ShareNameOf(asked.Path));
+        if (share is null) return refusal;
         if (session.IsAnonymous && share.Type != ShareType.Pipe) return NtStatus.AccessDenied;
         if (share.EncryptData && session.Encryptor is null) return NtStatus.AccessDenied;
 

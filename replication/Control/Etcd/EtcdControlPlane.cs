@@ -13,6 +13,7 @@ namespace Gateway.Replication.Control.Etcd;
 /// </remarks>
 public sealed class EtcdControlPlane : IControlPlane, IDisposable
 {
+    private readonly EtcdClient _client;
     private readonly EtcdStore _store;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -23,10 +24,24 @@ public sealed class EtcdControlPlane : IControlPlane, IDisposable
     /// <param name="logger">For failures of members, watches and presences.</param>
     /// <exception cref="ControlPlaneException">A certificate or key cannot be read.</exception>
     public EtcdControlPlane(EtcdOptions options, Guid cluster, TimeProvider time, ILogger logger)
+        : this(new EtcdClient(options, time, logger), cluster, time, logger)
     {
-        (_time, _logger) = (time, logger);
-        _store = new EtcdStore(new EtcdClient(options, time, logger), $"/nasgate/{cluster}/");
     }
+
+    internal EtcdControlPlane(EtcdClient client, Guid cluster, TimeProvider time, ILogger logger)
+    {
+        (_client, _time, _logger) = (client, time, logger);
+        _store = new EtcdStore(client, RootOf(cluster));
+    }
+
+    /// <summary>What all keys of a cluster begin with in etcd.</summary>
+    public static string RootOf(Guid cluster) => $"/nasgate/{cluster}/";
+
+    /// <summary>The values of another cluster, over the same connections. It is valid until this object is disposed.</summary>
+    public IControlPlane Beside(Guid cluster) => new EtcdControlPlane(_client, cluster, _time, _logger);
+
+    /// <inheritdoc cref="EtcdClient.Use"/>
+    public void Use(IReadOnlyList<Uri> endpoints) => _client.Use(endpoints);
 
     public async ValueTask<ControlValue?> ReadAsync(string key, CancellationToken cancellation)
     {

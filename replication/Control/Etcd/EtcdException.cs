@@ -29,6 +29,12 @@ internal sealed class EtcdException(Status status) : Exception(Describe(status),
     /// <summary>True while etcd has the alarm NOSPACE. The request that raised the alarm may have had its effect.</summary>
     public bool IsFull => Message == NoSpace;
 
+    /// <summary>True when the revision that the request names has been compacted away.</summary>
+    public bool IsCompacted => Message == "etcdserver: mvcc: required revision has been compacted";
+
+    /// <summary>True when the lease that the request names has expired or was revoked.</summary>
+    public bool IsLeaseGone => Message == "etcdserver: requested lease not found";
+
     /// <summary>True when the token is no longer valid. The request had no effect.</summary>
     public bool IsTokenRefused =>
         status.StatusCode == StatusCode.Unauthenticated

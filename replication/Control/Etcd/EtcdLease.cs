@@ -34,12 +34,19 @@ internal sealed class EtcdLease(EtcdClient client, long id, TimeSpan life)
         return TimeSpan.FromSeconds(lease.TTL);
     }
 
-    public Task RevokeAsync(CancellationToken cancellation)
+    public async Task RevokeAsync(CancellationToken cancellation)
     {
         var request = new LeaseRevokeRequest { ID = id };
-        return client.AskAsync(
-            (calls, options) => new Lease.LeaseClient(calls).LeaseRevokeAsync(request, options).ResponseAsync,
-            repeatable: true,
-            cancellation);
+        try
+        {
+            await client.AskAsync(
+                (calls, options) => new Lease.LeaseClient(calls).LeaseRevokeAsync(request, options).ResponseAsync,
+                repeatable: true,
+                cancellation);
+        }
+        catch (ControlPlaneException error) when (error.InnerException is EtcdException { IsLeaseGone: true })
+        {
+            // It has expired, or another attempt of this call was faster.
+        }
     }
 }

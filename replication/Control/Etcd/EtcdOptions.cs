@@ -15,6 +15,9 @@ public sealed record EtcdOptions
     /// <summary>File with the certificate's private key, PEM.</summary>
     public string? KeyFile { get; init; }
 
+    /// <summary>Every new connection reads certificate and key again, so they can be renewed. No intermediate ones are sent.</summary>
+    public bool RereadsCertificate { get; init; }
+
     /// <summary>Null when etcd needs none.</summary>
     public EtcdCredentials? Credentials { get; init; }
 
@@ -26,6 +29,18 @@ public sealed record EtcdOptions
 
     /// <summary>How long a call is repeated at other members, if that is safe. etcd needs a second or two to elect a new leader.</summary>
     public TimeSpan CallTimeout { get; init; } = TimeSpan.FromSeconds(5);
+
+    /// <summary>
+    /// If set, a call that has waited this long is also sent to the next member, and a change is sent only to a member that has just
+    /// answered a read. Neither a dead member nor a dead leader then costs <see cref="AttemptTimeout"/>.
+    /// </summary>
+    public TimeSpan? HedgeDelay { get; init; }
+
+    /// <summary>Whether a member that fails gets a warning in the log.</summary>
+    public bool LogsSkippedMembers { get; init; } = true;
+
+    /// <summary>A <see cref="HedgeDelay"/> that a healthy member on a local network stays below.</summary>
+    public static TimeSpan UsualHedgeDelay { get; } = TimeSpan.FromMilliseconds(100);
 }
 
 /// <summary>A user that etcd knows.</summary>

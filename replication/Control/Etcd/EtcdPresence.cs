@@ -93,7 +93,6 @@ internal sealed class EtcdPresence : IControlPresence
         }
         catch (Exception error) when (error is ControlPlaneException or OperationCanceledException)
         {
-            // This also happens when the lease has run out: then there is nothing to revoke.
             Log.WithdrawalFailed(logger, key, error.Message);
         }
     }

@@ -31,15 +31,20 @@ internal static class EtcdTransport
     }
 
     /// <summary>Makes a channel to one member. It connects when there is something to send.</summary>
-    public static GrpcChannel Open(Uri address, SslClientAuthenticationOptions tls, TimeSpan connectTimeout) => GrpcChannel.ForAddress(
-        address,
-        new GrpcChannelOptions
-        {
-            // With a handler instead of a client, the channel would connect by itself, and wait up to two minutes between attempts.
-            HttpClient = new HttpClient(Connect(tls, connectTimeout)) { Timeout = Timeout.InfiniteTimeSpan },
-            DisposeHttpClient = true,
-            MaxReceiveMessageSize = AnswerBytesMax,
-        });
+    /// <param name="tls">From <see cref="ReadCertificates"/>.</param>
+    public static GrpcChannel Open(Uri address, SslClientAuthenticationOptions tls, EtcdOptions options)
+    {
+        var handler = Connect(options.RereadsCertificate ? Rereading(tls, options) : tls, options.ConnectTimeout);
+        return GrpcChannel.ForAddress(
+            address,
+            new GrpcChannelOptions
+            {
+                // With a handler instead of a client, the channel would connect by itself, and wait up to two minutes between attempts.
+                HttpClient = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan },
+                DisposeHttpClient = true,
+                MaxReceiveMessageSize = AnswerBytesMax,
+            });
+    }
 
     public static SocketsHttpHandler Connect(SslClientAuthenticationOptions tls, TimeSpan connectTimeout) => new()
     {
@@ -55,6 +60,15 @@ internal static class EtcdTransport
         UseProxy = false,
         UseCookies = false,
         ActivityHeadersPropagator = null,
+    };
+
+    // An exception from the callback fails the connection, like any other error of the handshake.
+    private static SslClientAuthenticationOptions Rereading(SslClientAuthenticationOptions tls, EtcdOptions options) => new()
+    {
+        CertificateChainPolicy = tls.CertificateChainPolicy,
+        LocalCertificateSelectionCallback = (_, _, _, _, _) =>
+            X509Certificate2.CreateFromPemFile(options.CertificateFile!, options.KeyFile),
+        AllowTlsResume = false,
     };
 
     // Neither revocation lists nor missing certificates are downloaded. The control plane must not depend on a web server, least

@@ -83,18 +83,40 @@ public sealed class LinkAuthority : IDisposable
     /// <exception cref="CertificateException">The authority has expired.</exception>
     public IssuedCertificate Issue(LinkRole role, string name, DateTimeOffset now, TimeSpan life)
     {
-        if (role == LinkRole.Authority || !LinkIdentity.IsName(name))
-            throw new ArgumentException($"'{name}' is not a valid name.", nameof(name));
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = Issue(role, name, new PublicKey(key), now, life);
+        return new IssuedCertificate(
+            certificate.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem() + "\n", EndOf(now, life));
+    }
+
+    /// <summary>Issues a certificate for a key that stays with its holder.</summary>
+    /// <inheritdoc cref="Issue(LinkRole, string, DateTimeOffset, TimeSpan)"/>
+    public X509Certificate2 Issue(LinkRole role, string name, PublicKey key, DateTimeOffset now, TimeSpan life) =>
+        role == LinkRole.Authority || !LinkIdentity.IsName(name)
+            ? throw new ArgumentException($"'{name}' is not a valid name.", nameof(name))
+            : Sign(LinkRequest.OfHolder(new LinkIdentity(Cluster, role, name), key), now, life);
+
+    /// <summary>Signs what the request says, unchecked. The certificate expires with the authority at the latest.</summary>
+    /// <exception cref="CertificateException">The authority has expired.</exception>
+    public X509Certificate2 Sign(CertificateRequest request, DateTimeOffset now, TimeSpan life)
+    {
         if (now >= Expires) throw new CertificateException($"the certificate authority expired at {Expires:u}");
 
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = LinkRequest.OfHolder(new LinkIdentity(Cluster, role, name), key, _certificate);
+        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(_certificate, true, false));
         var serial = RandomNumberGenerator.GetBytes(SerialBytes);
         serial[0] = (byte)(serial[0] & 0x7f | 0x40);
         var begin = Later(now - ClockDifferenceMax, _certificate.NotBefore.ToUniversalTime());
-        var end = now + life < Expires ? now + life : Expires;
-        using var certificate = request.Create(_certificate, begin, end, serial);
-        return new IssuedCertificate(certificate.ExportCertificatePem() + "\n", key.ExportPkcs8PrivateKeyPem() + "\n", end);
+        return request.Create(_certificate, begin, EndOf(now, life), serial);
+    }
+
+    /// <summary>Signs a certificate revocation list (RFC 5280 §5), which is valid for as long as the authority.</summary>
+    /// <param name="number">Higher than that of every earlier list.</param>
+    /// <returns>The list in DER.</returns>
+    public byte[] SignRevocations(IEnumerable<byte[]> serials, long number, DateTimeOffset now)
+    {
+        var list = new CertificateRevocationListBuilder();
+        foreach (var serial in serials) list.AddEntry(serial, now);
+        return list.Build(_certificate, number, Later(Expires, now), HashAlgorithmName.SHA256, thisUpdate: now - ClockDifferenceMax);
     }
 
     /// <summary>True for a certificate that this authority, and not one before it, has issued.</summary>
@@ -104,13 +126,7 @@ public sealed class LinkAuthority : IDisposable
         try
         {
             using var certificate = X509Certificate2.CreateFromPem(certificatePem);
-            using var chain = new X509Chain();
-            chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
-            chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
-            chain.ChainPolicy.DisableCertificateDownloads = true;
-            chain.ChainPolicy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
-            chain.ChainPolicy.CustomTrustStore.Add(_certificate);
-            return chain.Build(certificate);
+            return Issuers.HasIssued(_certificate, certificate);
         }
         catch (CryptographicException error)
         {
@@ -119,6 +135,8 @@ public sealed class LinkAuthority : IDisposable
     }
 
     public void Dispose() => _certificate.Dispose();
+
+    private DateTimeOffset EndOf(DateTimeOffset now, TimeSpan life) => now + life < Expires ? now + life : Expires;
 
     private static DateTimeOffset Later(DateTimeOffset one, DateTimeOffset other) => one > other ? one : other;
 }

@@ -62,6 +62,10 @@ public sealed class LinkTls : IAsyncDisposable
             : throw new CertificateException($"{files.Certificate}: it is for {first.Own}, but this process is {expected}");
     }
 
+    /// <summary>Refuses the certificates of these keys from now on, and ends the links that were opened with them.</summary>
+    /// <param name="keys">Every revoked key, as a <see cref="KeyHash"/>.</param>
+    public void Revoke(IReadOnlySet<string> keys) => _peers.Revoke(keys);
+
     public async ValueTask DisposeAsync()
     {
         _timer.Dispose();
@@ -75,20 +79,17 @@ public sealed class LinkTls : IAsyncDisposable
     /// <param name="cancellation">Cancels the attempt.</param>
     /// <exception cref="LinkRefusedException">The node's certificate is not trusted.</exception>
     /// <exception cref="IOException">The TLS handshake failed.</exception>
-    internal Task<IFrameTransport> ConnectAsync(
-        Stream connection, string node, int outboxBytesMax, CancellationToken cancellation) =>
-        OpenAsync(connection, LinkRole.Node, node, connection.Dispose, outboxBytesMax, cancellation);
+    internal Task<IFrameTransport> ConnectAsync(LinkStream connection, string node, int outboxBytesMax, CancellationToken cancellation) =>
+        OpenAsync(connection, LinkRole.Node, node, outboxBytesMax, cancellation);
 
     /// <summary>The node's side: from any gateway.</summary>
     /// <param name="connection">Where a TLS handshake begins.</param>
-    /// <param name="abort">Closes the connection, from any thread.</param>
     /// <param name="outboxBytesMax">Heads that may wait for the gateway.</param>
     /// <param name="cancellation">Cancels the attempt.</param>
     /// <exception cref="LinkRefusedException">The gateway's certificate is not trusted, or it has none.</exception>
     /// <exception cref="IOException">The TLS handshake failed.</exception>
-    internal Task<IFrameTransport> AcceptAsync(
-        Stream connection, Action abort, int outboxBytesMax, CancellationToken cancellation) =>
-        OpenAsync(connection, LinkRole.Gateway, null, abort, outboxBytesMax, cancellation);
+    internal Task<IFrameTransport> AcceptAsync(LinkStream connection, int outboxBytesMax, CancellationToken cancellation) =>
+        OpenAsync(connection, LinkRole.Gateway, null, outboxBytesMax, cancellation);
 
     /// <summary>Looks at the files and at the peers, once.</summary>
     internal void Check()
@@ -106,15 +107,20 @@ public sealed class LinkTls : IAsyncDisposable
     }
 
     private async Task<IFrameTransport> OpenAsync(
-        Stream connection, LinkRole peer, string? name, Action abort, int outboxBytesMax, CancellationToken cancellation)
+        LinkStream connection, LinkRole peer, string? name, int outboxBytesMax, CancellationToken cancellation)
     {
         var certificates = _current;
         var now = _time.GetUtcNow();
         var (stream, credentials) = await new TlsHandshake(certificates, peer, name, now).RunAsync(connection, cancellation);
-        var entry = _peers.Add(credentials, stream, abort);
+        var entry = _peers.Add(credentials, stream, connection.Dispose);
+        if (_peers.IsRevoked(credentials))
+        {
+            entry.Dispose();
+            throw new LinkRefusedException(LinkRefusal.Certificate, TlsPeers.RevokedCause);
+        }
 
         // Certificates that were reloaded meanwhile may no longer trust it.
         if (!ReferenceEquals(_current, certificates)) _peers.EndIfRefused(entry, _current, now);
-        return new StreamTransport(stream, stream, outboxBytesMax, entry);
+        return new StreamTransport(stream, stream, outboxBytesMax, entry) { Established = connection.Trust };
     }
 }

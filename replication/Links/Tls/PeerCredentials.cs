@@ -14,11 +14,15 @@ internal sealed class PeerCredentials
     {
         (_certificate, _others, _role, _name) = (certificate, others, role, name);
         Term = CertificateTerm.Of(LinkIdentity.TryRead(certificate)!, certificate);
+        Key = KeyHash.Of(certificate.PublicKey);
     }
 
     public LinkIdentity Identity => Term.Identity;
 
     public CertificateTerm Term { get; }
+
+    /// <summary>The <see cref="KeyHash"/> of the certificate.</summary>
+    public string Key { get; }
 
     /// <summary>Copies: what TLS was given ends with the stream.</summary>
     public static PeerCredentials Copy(X509Certificate2 peer, X509Certificate2Collection others, LinkRole role, string? name)

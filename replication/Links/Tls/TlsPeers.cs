@@ -6,9 +6,12 @@ namespace Gateway.Replication.Links.Tls;
 /// <remarks>Any thread.</remarks>
 internal sealed class TlsPeers(ILogger logger)
 {
+    public const string RevokedCause = "its machine was removed from the cluster";
+
     private readonly Lock _gate = new();
     private readonly HashSet<Entry> _open = [];
     private long _opened;
+    private volatile IReadOnlySet<string> _revoked = new HashSet<string>();
 
     public int Count
     {
@@ -35,6 +38,25 @@ internal sealed class TlsPeers(ILogger logger)
     public IReadOnlyList<CertificateTerm> Terms()
     {
         lock (_gate) return [.. _open.GroupBy(entry => entry.Peer.Identity).Select(links => links.MaxBy(entry => entry.Number)!.Peer.Term)];
+    }
+
+    public bool IsRevoked(PeerCredentials peer) => _revoked.Contains(peer.Key);
+
+    /// <summary>Replaces the revoked keys, and ends the links with their holders.</summary>
+    public void Revoke(IReadOnlySet<string> keys)
+    {
+        Entry[] entries;
+        lock (_gate)
+        {
+            _revoked = keys;
+            entries = [.. _open.Where(entry => IsRevoked(entry.Peer))];
+        }
+
+        foreach (var entry in entries)
+        {
+            Log.PeerNoLongerBelieved(logger, entry.Peer.Identity, RevokedCause);
+            entry.Abort();
+        }
     }
 
     /// <summary>Ends the links with all peers that are no longer trusted.</summary>

@@ -39,6 +39,7 @@ internal sealed partial class OwnerHost
 
     private void Step(in OwnerEvent next, long now)
     {
+        if (_activity.EndsActivePeriod(now)) _core.NoteActivity(now, _effects);
         switch (next.Kind)
         {
             case OwnerEventKind.Start:

@@ -31,6 +31,7 @@ internal sealed partial class OwnerHost : IJournal, IJournalReceiver, IAsyncDisp
     private readonly ILogger _logger;
     private readonly OwnerQueue _queue;
     private readonly OwnerLease _lease;
+    private readonly ClientActivity _activity;
     private readonly List<OwnerEffect> _effects = [];
     private readonly Queue<OwnerEvent> _early = new();
     private readonly TaskCompletionSource _recovered = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -38,6 +39,7 @@ internal sealed partial class OwnerHost : IJournal, IJournalReceiver, IAsyncDisp
     private readonly TaskCompletionSource<OwnerStopReason> _stopped =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WakeTimer _timer;
+    private readonly long _began;
     private IJournalListener? _listener;
     private ulong _appended;
     private ulong _checkpointIndex;
@@ -47,18 +49,31 @@ internal sealed partial class OwnerHost : IJournal, IJournalReceiver, IAsyncDisp
         OwnerCore core,
         VolumePeers peers,
         IMemberReplacement replacement,
+        GatewayActivity activity,
         TimeProvider time,
         ILogger logger)
     {
         (_core, _peers, _replacement, _time, _logger) = (core, peers, replacement, time, logger);
+        _activity = new ClientActivity(activity);
         _queue = new OwnerQueue(StepGuarded);
         _lease = new OwnerLease(time, _stopped.Task);
         _timer = new WakeTimer(time, Wake);
+        _began = time.GetTimestamp();
     }
 
     public ulong Epoch => _core.Epoch;
 
     public bool LeaseValid => _lease.IsValid;
+
+    // The store asks before each reply that depends on the lease.
+    bool IJournal.LeaseValid
+    {
+        get
+        {
+            _activity.Count();
+            return _lease.IsValid;
+        }
+    }
 
     public TimeSpan LeaseRemaining => _lease.Remaining;
 
@@ -98,9 +113,14 @@ internal sealed partial class OwnerHost : IJournal, IJournalReceiver, IAsyncDisp
     /// <summary>Progress of a member or learner; all zero for other nodes.</summary>
     public MemberProgress ProgressOf(string node) => _core.SlotOf(node) is { } slot ? _core.ProgressOf(slot) : default;
 
-    /// <summary>Time since the last reply of the node; zero if it never replied.</summary>
-    public TimeSpan SinceReply(string node) =>
-        ProgressOf(node).LastReplyAt is var at and not 0 ? _time.GetElapsedTime(at) : TimeSpan.Zero;
+    /// <summary>Time since the last reply of the node. Without any: the age of this owner for a member, otherwise zero.</summary>
+    /// <remarks>The link to a machine that has lost power stays open for a while, also across the takeover that this causes.</remarks>
+    public TimeSpan SinceReply(string node) => ProgressOf(node) switch
+    {
+        { LastReplyAt: not 0 and var at } => _time.GetElapsedTime(at),
+        { Counts: true } => _time.GetElapsedTime(_began),
+        _ => TimeSpan.Zero,
+    };
 
     /// <summary>Uses the members of a record from now on. The record must have the epoch of this owner.</summary>
     public Task AdoptAsync(VolumeRecord record) => PostAsync(new OwnerEvent(OwnerEventKind.Adopt) { Record = record });
@@ -143,6 +163,7 @@ internal sealed partial class OwnerHost : IJournal, IJournalReceiver, IAsyncDisp
     {
         // Only the store's sequencer calls this, after the first entry of the epoch. Nothing else appends until the hand-over.
         if (_appended == 0) _appended = _core.EpochStartIndex;
+        _activity.Count();
         _queue.Post(new OwnerEvent(OwnerEventKind.Append) { EntryType = type, Payload = payload, Index = ++_appended });
         return _appended;
     }

@@ -23,8 +23,8 @@ internal sealed class UnknownVolumes(VolumeRecords records, TimeProvider time)
 
         throw new VolumeLostException(
             $"The nodes have a volume that this gateway does not know, and {volume} would be created empty. "
-            + "To stand by for the gateway that serves it, both need --control etcd=…; to replace that gateway, copy "
-            + $"gateway/control from its data directory; to create a new volume: nasgate volume create {volume}.")
+            + "If the control plane was lost, stop the gateways and run nasgate recover; to stand by for a gateway that serves "
+            + $"the volume, both need --control etcd=…; to create an empty volume all the same: nasgate volume add {volume} --force.")
         {
             NeedsManualAction = true,
         };

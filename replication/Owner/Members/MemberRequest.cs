@@ -5,6 +5,8 @@ namespace Gateway.Replication.Owner.Members;
 /// <summary>A requested change of a volume's members.</summary>
 public sealed record MemberRequest
 {
+    private const int DeclinedMax = 128;
+
     /// <summary>The node that joins; empty for none.</summary>
     public string Joins { get; init; } = "";
 
@@ -20,11 +22,34 @@ public sealed record MemberRequest
     /// <summary>New rate of heal; null to keep the present one.</summary>
     public long? BytesPerSecond { get; init; }
 
+    /// <summary>Keeps automatic changes from undoing this request: see <see cref="VolumeRecord.Declined"/>.</summary>
+    public bool IsBinding { get; init; }
+
+    /// <summary>Makes this an automatic request. Null for that of an administrator.</summary>
+    public AutomaticChange? Automatic { get; init; }
+
+    /// <summary>The nodes that the request would add to the record.</summary>
+    internal IEnumerable<string> JoiningIn(VolumeRecord record) => Automatic is null ? [Joins] : NewIn(record, Automatic.Members);
+
+    /// <summary>False if an automatic request was decided on a record that has changed since.</summary>
+    internal bool Fits(VolumeRecord record) => Automatic is null || (Automatic.Generation == record.ConfigGeneration
+        && (Cancels ? record.IsAutomatic : !JoiningIn(record).Intersect(record.Declined ?? []).Any()));
+
+    /// <summary>Returns <see cref="VolumeRecord.Declined"/> after this request.</summary>
+    internal IReadOnlyList<string>? DeclinedAfter(VolumeRecord record)
+    {
+        if (!IsBinding) return record.Declined;
+
+        var declines = Cancels ? NewIn(record, record.NewMembers ?? record.WantedMembers ?? []) : [Leaves];
+        string[] all = [.. (record.Declined ?? []).Union(declines).Except([Joins, ""]).TakeLast(DeclinedMax)];
+        return all.Length == 0 ? null : all;
+    }
+
     /// <summary>Returns the members after the requested change.</summary>
     /// <returns>Null and the reason when the change is not possible.</returns>
     internal (VolumeMember[]? Members, MemberRefusal? Refusal) ApplyTo(VolumeRecord record)
     {
-        var members = record.Members.ToList();
+        var members = (Automatic?.Members ?? record.Members).ToList();
         if (Leaves.Length != 0 && members.RemoveAll(member => member.NodeId == Leaves) == 0)
             return (null, new($"{Leaves} is not a member", MemberRefusalKind.UnknownNode));
         if (Joins.Length != 0)
@@ -41,4 +66,12 @@ public sealed record MemberRequest
 
         return (members.ToArray(), null);
     }
+
+    private static IEnumerable<string> NewIn(VolumeRecord record, IEnumerable<VolumeMember> members) =>
+        members.Select(member => member.NodeId).Except(record.Members.Select(member => member.NodeId));
 }
+
+/// <summary>A change of members that a gateway has decided on by itself.</summary>
+/// <param name="Generation">The generation of the record on which the decision is based.</param>
+/// <param name="Members">All members after the change. Ignored when the request cancels.</param>
+public sealed record AutomaticChange(ulong Generation, IReadOnlyList<VolumeMember> Members);

@@ -91,8 +91,8 @@ internal sealed class MembershipChange
         var known = await ControlRecord.ChangeMembersAsync(
             record =>
             {
-                (var next, refusal) = Decide(record, request);
-                return next;
+                (var next, refusal) = request.Fits(record) ? Decide(record, request) : (null, new("the members have changed meanwhile"));
+                return next is null ? null : next with { Declined = request.DeclinedAfter(record) };
             },
             cancellation);
         if (known is null) return new("this gateway no longer owns the volume", MemberRefusalKind.NotOwner);
@@ -131,7 +131,7 @@ internal sealed class MembershipChange
         {
             return record.IsJoint ? (record.Unchanged(), null)
                 : record.WantedMembers is null ? (null, new MemberRefusal("the members are not being changed"))
-                : (record with { WantedMembers = null }, null);
+                : (record with { WantedMembers = null, IsAutomatic = false }, null);
         }
 
         if (record.IsJoint || record.WantedMembers is not null) return (null, new("the members are already being changed"));
@@ -140,14 +140,16 @@ internal sealed class MembershipChange
         if (members is null) return (null, refusal);
 
         // The change waits for a joining node before that counts.
-        if (FindLostMajority(members, request.Joins) is not { } lost) return (record with { WantedMembers = members }, null);
+        if (FindLostMajority(members, [.. request.JoiningIn(record)]) is not { } lost)
+            return (record with { WantedMembers = members, IsAutomatic = request.Automatic is not null }, null);
+
         return (null, new($"{lost}. Bring the missing nodes back, or replace them first"));
     }
 
     // Null if enough of the members can commit entries. Otherwise the volume would stop as soon as they count.
-    private string? FindLostMajority(IReadOnlyList<VolumeMember> members, string assumedUp = "")
+    private string? FindLostMajority(IReadOnlyList<VolumeMember> members, params string[] assumedUp)
     {
-        var missing = members.Where(member => member.NodeId != assumedUp)
+        var missing = members.Where(member => !assumedUp.Contains(member.NodeId))
             .Select(member => (member.NodeId, State: StateOf(member.NodeId)))
             .Where(node => node.State is not ("up" or "full")).ToList();
         var needed = QuorumRule.Majority(members.Count);
@@ -215,7 +217,7 @@ internal sealed class MembershipChange
             if (progress.Counts || progress.CaughtUp) continue;
 
             _reason = progress.LastReplyAt == 0
-                ? $"{member.NodeId} does not answer"
+                ? DescribeSilent(member.NodeId)
                 : $"{member.NodeId} has the journal up to {progress.MatchIndex} of {_owner.LastIndex}";
         }
 
@@ -231,6 +233,12 @@ internal sealed class MembershipChange
         Log.MembersChanging(_logger, _site.Options.Volume, string.Join(", ", members.Select(member => member.NodeId)));
         _wake.Writer.TryWrite(true);
     }
+
+    private string DescribeSilent(string node) =>
+        RecoveryEra.StartOf(Peers.Record.ConfigGeneration) > 0 && Peers.Find(node) is { JournalUp: true }
+            ? $"{node} is not admitted: if it has a copy from before the recovery, stop it and move volumes/{Peers.Record.VolumeId} "
+                + "out of its directory"
+            : $"{node} does not answer";
 
     private async Task FinishAsync(VolumeRecord record, CancellationToken cancellation)
     {

@@ -60,7 +60,7 @@ internal sealed class SliceEvacuation(
         }
 
         // Enough new members have all earlier slices. Later slices were written to W of the new members from the start.
-        _isDone = peers.Layout.IsEvacuated(IsCaughtUp);
+        _isDone = peers.Layout.IsEvacuated(IsCaughtUp) && !WouldLoseCopy();
         Reason = _isDone ? "" : string.Join(", ", Joining().Where(peer => !IsCaughtUp(peer.Node)).Select(Describe));
     }
 
@@ -80,6 +80,15 @@ internal sealed class SliceEvacuation(
         }
 
         _isOwed = true;
+    }
+
+    // W copies are enough for safety. But nobody has asked for an automatic change, so it must not leave fewer copies than it found.
+    private bool WouldLoseCopy()
+    {
+        var record = peers.Record;
+        return record.IsAutomatic
+            && peers.Layout.DataNodes.Except(Joining()).Any(leaving => leaving.IsUp && !leaving.IsOverdue)
+            && Joining().Any(peer => record.Members.All(member => member.NodeId != peer.Node) && !IsCaughtUp(peer.Node));
     }
 
     private bool IsCaughtUp(string node)

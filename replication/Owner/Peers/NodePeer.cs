@@ -19,6 +19,7 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
     private long _availableBytes;
     private long _damageFound;
     private long _damageRepaired;
+    private ulong _incarnation;
     private int _busy;
     private volatile bool _isOverdue;
 
@@ -99,7 +100,13 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
 
     public bool IsUp => Slices.IsUp;
 
+    /// <summary>The node is up and in this process, so reading from it needs neither the network nor TLS.</summary>
+    public bool IsLocal => Slices.InPlace is not null;
+
     public bool JournalUp => _journal.IsUp;
+
+    /// <summary>The incarnation of the copy that was reached last; 0 before the first link.</summary>
+    public ulong Incarnation => Volatile.Read(ref _incarnation);
 
     /// <summary>Why the node cannot be reached, for display; null when it can.</summary>
     public string? Problem => _journal.Problem ?? Slices.Problem;
@@ -137,8 +144,7 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
     /// <summary>Sends a journal request outside of the owner's stream, and waits for the reply.</summary>
     public async ValueTask<NodeReply?> AskAsync(NodeRequest request, CancellationToken cancellation)
     {
-        var answer = await _journal.RequestAsync<JournalRequestFrame, JournalReplyFrame>(
-            FrameKind.Journal, new JournalRequestFrame(request), cancellation);
+        var answer = await _journal.AskJournalAsync(request, cancellation);
         return answer.Answered ? answer.Reply.Reply : null;
     }
 
@@ -155,6 +161,7 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
 
     public void LinkUp(NodeLink link, NodeIdentity identity)
     {
+        Volatile.Write(ref _incarnation, identity.Incarnation);
         if (link == _journal) LinkChanged();
         else CameBack?.Invoke(this);
     }

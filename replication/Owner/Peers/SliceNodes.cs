@@ -23,6 +23,17 @@ internal sealed class SliceNodes(ImmutableArray<NodePeer> peers, SlicePlacement 
     /// <summary>The nodes in the order in which a read tries them. It depends on the slice, which spreads reads over all nodes.</summary>
     public NodePeer PeerAt(SliceId slice, int at) => peers[(int)((slice.Sequence % (uint)peers.Length + (uint)at) % (uint)peers.Length)];
 
-    /// <summary>The one node that keeps the slice in memory after a write. Null while it is down: then all others keep it.</summary>
-    public NodePeer? Keeper(SliceId slice) => PeerAt(slice, 0) is { IsUp: true } peer ? peer : null;
+    /// <summary>
+    /// The one node of this process that keeps the slice in the page cache, which they share, and serves its reads. Null if none is up.
+    /// Nodes elsewhere always keep it: they have their own memory, and their machine may take over.
+    /// </summary>
+    public NodePeer? Keeper(SliceId slice)
+    {
+        for (var at = 0; at < peers.Length; at++)
+        {
+            if (PeerAt(slice, at) is { IsLocal: true } peer) return peer;
+        }
+
+        return null;
+    }
 }

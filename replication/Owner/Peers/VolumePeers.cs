@@ -50,6 +50,10 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
 
     public NodePeer? Find(string node) => _view.All.FirstOrDefault(peer => peer.Node == node);
 
+    /// <summary>True if a member has lost the copy that the record names, and has another (quorum-protocol.md §9.1).</summary>
+    public bool HasOtherCopy(NodePeer peer) => Record is { Epoch: > 0 } record && peer.JournalUp
+        && record.AllMembers().Any(member => member.NodeId == peer.Node && member.Incarnation != peer.Incarnation);
+
     /// <summary>Adds a node. It is a learner until <see cref="Use"/> is called with a record that contains it.</summary>
     public void Add(NodePeer peer)
     {

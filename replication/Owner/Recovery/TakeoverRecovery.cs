@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Owner.Epochs;
 using Gateway.Replication.Owner.Peers;
@@ -17,6 +18,7 @@ internal sealed record RecoveredVolume(
 /// Fences the nodes and recovers the journal, in the epoch that this gateway has claimed. If the journal does not reach back to
 /// the rows, the rows are rebuilt first.
 /// </summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the parts of a recovered volume.")]
 internal sealed class TakeoverRecovery(
     ControlRecord record,
     VolumePeers peers,
@@ -60,7 +62,7 @@ internal sealed class TakeoverRecovery(
             {
                 if (reason != OwnerStopReason.Fenced || !await record.IsStillOursAsync(cancellation))
                 {
-                    throw new VolumeLostException($"Volume {options.Volume} cannot be taken over: {reason}.")
+                    throw new VolumeLostException($"Volume {options.Volume} cannot be taken over: {reason}.{AdviceFor(reason)}")
                     {
                         NeedsManualAction = reason == OwnerStopReason.HistoryLost,
                     };
@@ -70,6 +72,10 @@ internal sealed class TakeoverRecovery(
             }
         }
     }
+
+    private static string AdviceFor(OwnerStopReason reason) => reason == OwnerStopReason.OldConfiguration
+        ? " Its nodes know of later members than the control plane does. If this persists, see nasgate recover."
+        : "";
 
     private static async Task<OwnerStopReason> RecoverJournalAsync(
         OwnerHost owner, VolumeStore store, CancellationToken cancellation)
@@ -93,7 +99,8 @@ internal sealed class TakeoverRecovery(
             Record = record.Record,
             Applied = new LogBase(rows.Applied.Index, rows.Applied.Epoch, rows.Applied.Chain),
             MembersShareDisk = options.NodesShareDisk,
+            ShortLease = options.ShortLease,
         });
-        return new OwnerHost(core, peers, record, time, _logger);
+        return new OwnerHost(core, peers, record, options.Activity, time, _logger);
     }
 }

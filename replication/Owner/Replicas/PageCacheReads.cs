@@ -17,7 +17,7 @@ internal sealed class PageCacheReads(VolumeEpoch volume, SliceFetch fetch, Block
     /// <summary>Copies and checks. Returns how many bytes are good; the destination may be changed beyond them.</summary>
     public int Copy(SliceRef slice, int offset, Span<byte> destination)
     {
-        if (fetch.Preferred(slice.Id)?.Slices.InPlace is not { } node) return 0;
+        if (fetch.Keeper(slice.Id)?.Slices.InPlace is not { } node) return 0;
 
         var blocks = checksums.Find(slice.Id) ?? Learn(node, slice);
         var done = 0;

@@ -3,7 +3,10 @@ using Gateway.Replication.Slices;
 
 namespace Gateway.Replication.Owner.Replicas;
 
-/// <summary>The order in which nodes are asked for a slice: by whether they have it, their latency and their load.</summary>
+/// <summary>
+/// The order in which nodes are asked for a slice: by whether they have it, their latency and their load. Among equals, a node in this
+/// process comes first.
+/// </summary>
 internal sealed class ReadOrder(VolumePeers peers, OwedSlices owed)
 {
     /// <summary>A node counts as busier than another if it has this many more unanswered reads.</summary>
@@ -21,7 +24,7 @@ internal sealed class ReadOrder(VolumePeers peers, OwedSlices owed)
         var nodes = peers.Layout.NodesOf(slice);
         var best = BestTicks(nodes);
         NodePeer? nearest = null;
-        var least = (int.MaxValue, int.MaxValue);
+        var least = (int.MaxValue, int.MaxValue, true);
         for (var at = 0; at < nodes.Peers.Length; at++)
         {
             var peer = nodes.PeerAt(slice, at);
@@ -59,8 +62,8 @@ internal sealed class ReadOrder(VolumePeers peers, OwedSlices owed)
         return Math.Max(best, QuickTicks);
     }
 
-    private (int Cost, int Busy) Rank(NodePeer peer, SliceId slice, long bestTicks) =>
-        (Cost(peer, slice, bestTicks), peer.Busy / BusyStep);
+    private (int Cost, int Busy, bool IsRemote) Rank(NodePeer peer, SliceId slice, long bestTicks) =>
+        (Cost(peer, slice, bestTicks), peer.Busy / BusyStep, !peer.IsLocal);
 
     private int Cost(NodePeer peer, SliceId slice, long bestTicks)
     {

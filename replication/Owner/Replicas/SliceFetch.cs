@@ -56,8 +56,8 @@ internal sealed class SliceFetch(
         return await FetchSlowlyAsync(slice, start, length, except, first, begun, cancellation);
     }
 
-    /// <summary>The node that keeps the slice in memory, however busy it is; null when none is up.</summary>
-    public NodePeer? Preferred(SliceId slice) => peers.Layout.NodesOf(slice).Keeper(slice) ?? _order.Nearest(slice, null);
+    /// <summary>The node of this process that keeps the slice in memory, however busy it is; null when none is up.</summary>
+    public NodePeer? Keeper(SliceId slice) => peers.Layout.NodesOf(slice).Keeper(slice);
 
     private async Task<(StoreOutcome Outcome, CachedRun? Run)> FetchSlowlyAsync(
         SliceRef slice, int start, int length, NodePeer? except, NodePeer? first,

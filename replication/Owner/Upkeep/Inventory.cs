@@ -1,5 +1,6 @@
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Replicas;
+using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Wire;
@@ -26,6 +27,9 @@ internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeSt
     /// <summary>False when the node stopped answering before the end.</summary>
     public async Task<bool> CompareAsync(NodePeer peer, CancellationToken cancellation)
     {
+        // It may be a copy from before a forced recovery, with the only slices of what was given up (quorum-protocol.md §8.7).
+        if (RecoveryEra.StartOf(peers.Record.ConfigGeneration) > 0 && peers.HasOtherCopy(peer)) return false;
+
         using var snapshot = store.OpenSnapshot();
         var live = new LiveSlices(snapshot);
         var orphans = new List<SliceId>();

@@ -9,6 +9,7 @@ internal sealed class MemoryNetwork(TimeProvider time) : IHostNetwork
     private readonly Lock _gate = new();
     private readonly Dictionary<ServiceAddress, (long Since, TimeSpan Lifetime)> _addresses = [];
     private readonly List<ClientConnection> _tickled = [];
+    private readonly HashSet<IPAddress> _suppressing = [];
     private ClientConnection[] _connections = [];
     private int _puts;
     private int _announcements;
@@ -16,8 +17,12 @@ internal sealed class MemoryNetwork(TimeProvider time) : IHostNetwork
     /// <summary>The error with which the kernel refuses every change; null for none.</summary>
     public string? Refusal { get; set; }
 
-    /// <summary>False for a kernel that cannot discard closed connections.</summary>
+    /// <summary>False for a kernel that can neither discard closed connections nor filter packets.</summary>
     public bool CanDiscard { get; set; } = true;
+
+    public string? Lack { get; set; }
+
+    public IReadOnlyList<HostAddress> Own { get; set; } = [];
 
     public int Puts => Volatile.Read(ref _puts);
 
@@ -35,6 +40,12 @@ internal sealed class MemoryNetwork(TimeProvider time) : IHostNetwork
             lock (_gate) return [.. _tickled];
         }
     }
+
+    public IReadOnlyList<HostAddress> ListAddresses() => Own;
+
+    public string? FindCloud(string device) => null;
+
+    public Task<byte[]?> ProbeAsync(IPAddress address, string device) => Task.FromResult<byte[]?>(null);
 
     public bool Has(ServiceAddress address)
     {
@@ -64,6 +75,22 @@ internal sealed class MemoryNetwork(TimeProvider time) : IHostNetwork
     public void DiscardClosedConnections(IPAddress address)
     {
         if (!CanDiscard) throw new IOException("Operation not supported");
+    }
+
+    public void SuppressRefusals(IPAddress address)
+    {
+        if (!CanDiscard) throw new IOException("Protocol not supported");
+        lock (_gate) _suppressing.Add(address);
+    }
+
+    public void AllowRefusals(IPAddress address)
+    {
+        lock (_gate) _suppressing.Remove(address);
+    }
+
+    public bool SuppressesRefusals(IPAddress address)
+    {
+        lock (_gate) return _suppressing.Contains(address);
     }
 
     public void Tickle(IReadOnlyCollection<ClientConnection> connections)

@@ -175,6 +175,43 @@ public sealed class ServiceAddressesTests : TreeFixture
     }
 
     [Test]
+    public async Task Refusals_are_suppressed_while_the_address_is_held()
+    {
+        var addresses = Open();
+        await addresses.TakeAsync("more", default);
+        Assert.That(_network.SuppressesRefusals(Other.Address));
+        await addresses.ReleaseAsync("more", default);
+        Assert.That(_network.SuppressesRefusals(Other.Address), Is.False);
+    }
+
+    [Test]
+    public async Task A_gateway_may_leave_silently_when_even_the_newest_connection_is_recorded()
+    {
+        var newest = Connection("10.0.0.51", "10.0.9.1", 700);
+        var before = Open();
+        Assert.That(await before.RecordConnectionsAsync("more"), Is.False, "Without an address, no next owner resets anything.");
+        await before.TakeAsync("more", default);
+        _network.Connections = [newest];
+        Assert.That(await before.RecordConnectionsAsync("more"));
+        await before.ReleaseAsync("more", default);
+
+        _network.Connections = [];
+        await Open().TakeAsync("more", default);
+        Assert.That(_network.Tickled, Is.EqualTo(new[] { newest }));
+    }
+
+    [Test]
+    public async Task A_gateway_may_not_leave_silently_when_a_connection_cannot_be_recorded()
+    {
+        var addresses = Open();
+        await addresses.TakeAsync("more", default);
+        _network.Connections = [Connection("10.0.0.51", "10.0.9.1", 700)];
+        Store.Interfere = _ => new StoreInterference(StoreOutcome.Unavailable);
+        Assert.That(await addresses.RecordConnectionsAsync("more"), Is.False);
+        Store.Interfere = null;
+    }
+
+    [Test]
     public async Task The_rows_follow_the_connections_up_to_a_bound()
     {
         var all = Enumerable.Range(0, ConnectionList.ConnectionsMax + 100)

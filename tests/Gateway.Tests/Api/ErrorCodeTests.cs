@@ -56,6 +56,7 @@ public sealed class ErrorCodeTests : CommandFixture
     [TestCase("group add Staff", "POST groups", "{'name':'Staff'}", 409, "alreadyExists", 1)]
     [TestCase("group add crew --gid 500", "POST groups", "{'name':'crew','gid':500}", 409, "conflict", 1)]
     [TestCase("group remove staff", "DELETE groups/staff", "", 409, "conflict", 1)]
+    [TestCase("gateway remove none", "DELETE gateways/none", "", 404, "notFound", 1)]
     [TestCase("token remove none", "DELETE tokens/none", "", 404, "notFound", 1)]
     [TestCase("token add a*b --role viewer", "POST tokens", "{'name':'a*b','role':'viewer'}", 400, "invalid", 1)]
     [TestCase("token add backup --role viewer", "POST tokens", "{'name':'backup','role':'viewer'}", 409, "alreadyExists", 1)]

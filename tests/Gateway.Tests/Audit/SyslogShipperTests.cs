@@ -50,13 +50,15 @@ public sealed class SyslogShipperTests : IDisposable
     {
         using var certificate = CertificateOf(1);
         using var store = new AuditStore(_directory, 1 << 30);
-        store.Append(AuditStoreTests.RecordOf(1));
-        store.Flush();
         await using var shipper = Ship(store, certificate);
         using (var hanging = await _server.AcceptSocketAsync(_limit.Token))
         {
             await using var stream = new SslStream(new NetworkStream(hanging));
             await stream.AuthenticateAsServerAsync(certificate);
+
+            // Only now, because the handshake could read the first record along with its last message.
+            store.Append(AuditStoreTests.RecordOf(1));
+            store.Flush();
 
             // When the second record has come too, the connection has stayed open for a pause after the first.
             await ApiFixture.UntilAsync(() => Task.FromResult(hanging.Available > 0));

@@ -185,7 +185,7 @@ public sealed class CommandLineTests
     [TestCase("--data d", "specify a command")]
     [TestCase("group set staff", "'group' has add, list, show, remove; to change its members, use 'user set")]
     [TestCase("token edit a", "'token' has add, list, show, remove; a token cannot be changed")]
-    [TestCase("volume set a", "move, mounts; to change a volume's settings")]
+    [TestCase("volume set a", "start, mounts; to change a volume's settings")]
     [TestCase("group passwd a", "'group' has add, list, show, remove")]
     [TestCase("file versions /a", "'file get PATH --at TIME'")]
     [TestCase("history /a", "'file get PATH --at TIME'")]
@@ -317,6 +317,9 @@ public sealed class CommandLineTests
         var tested = Settings.Select(setting => (setting.Command, setting.Name));
         var all =
             from command in root.Subcommands
+
+            // Their own options are no settings, and join shares its settings with up.
+            where command.Name is not ("invite" or "join" or "recover")
             from option in command.Options
             let name = option.Name.TrimStart('-')
             where !free.Contains(name) && (command.Name is "up" or "serve" or "node" || !asked.Contains(name))

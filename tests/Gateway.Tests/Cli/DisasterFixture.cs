@@ -1,6 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
+using Gateway.Admin;
 using Gateway.Cli;
+using Gateway.Cli.Calls;
 using Gateway.EtcdServer;
 using Gateway.NfsClient;
 using Gateway.Processes;
@@ -18,6 +21,7 @@ public abstract class DisasterFixture
     /// <summary>One file is stored in rows, the others in slices.</summary>
     private static readonly int[] Sizes = [100, 200_000, 500_000];
 
+    private readonly TextReader _in = Console.In;
     private readonly TextWriter _out = Console.Out;
     private readonly TextWriter _error = Console.Error;
     private uint _firstXid;
@@ -44,22 +48,60 @@ public abstract class DisasterFixture
     [TearDown]
     public void Remove() => Directory.Delete(Data, recursive: true);
 
-    protected Server Up() => new(stop => UpProcess.RunAsync(Options, nodeCount: 3, witness: false, stop));
+    protected Server Up(bool witness = false) => new(stop => UpProcess.RunAsync(Options, nodeCount: 3, witness, stop));
+
+    protected void Lose(string path) => Directory.Delete(Path.Combine(Data, path), recursive: true);
+
+    protected void Move(string from, string to) => Directory.Move(Path.Combine(Data, from), Path.Combine(Data, to));
+
+    /// <summary>Every file and directory below a path, with the time of its last change.</summary>
+    protected List<string> ListFiles(string path = "") =>
+    [
+        .. new DirectoryInfo(Path.Combine(Data, path)).EnumerateFileSystemInfos("*", SearchOption.AllDirectories)
+            .Select(file => $"{file.FullName} {file.LastWriteTimeUtc.Ticks}").Order(StringComparer.Ordinal),
+    ];
+
+    /// <summary>Runs a command that the gateway answers.</summary>
+    protected Task<string> CallAsync(string command, string input = "") => RunAsync(ExitCode.Success, $"{command} --http-port {HttpPort}", input);
+
+    /// <summary>Waits until the gateway's status of the volume <c>files</c> is as wanted, and returns it.</summary>
+    private protected async Task<VolumeReport> AwaitStatusAsync(Func<VolumeReport, bool> holds)
+    {
+        VolumeReport? found = null;
+        await Eventually.HoldsAsync(async () =>
+        {
+            try
+            {
+                found = (await UnversionedClient.GetStatusAsync(HttpPort, default)).Volumes.FirstOrDefault(volume => volume.Name == "files");
+                return found is not null && holds(found);
+            }
+            catch (Exception starting) when (Failure.IsOfCall(starting))
+            {
+                return false;
+            }
+        });
+        return found!;
+    }
 
     /// <summary>Runs a command with <c>--data</c>, and returns all that it prints.</summary>
-    protected async Task<string> RunAsync(int exitCode, string command)
+    protected async Task<string> RunAsync(int exitCode, string command, string input = "", string? data = null)
     {
         using var printed = new StringWriter();
-        var both = TextWriter.Synchronized(printed);
+        using var own = new FlowWriter(printed);
+        var both = TextWriter.Synchronized(own);
+        using var typed = new StringReader(input);
+        Console.SetIn(typed);
         Console.SetOut(both);
         Console.SetError(both);
         try
         {
-            Assert.That(await CommandLine.RunAsync([.. command.Split(' '), "--data", Data], _ => null), Is.EqualTo(exitCode), printed.ToString);
+            var code = await CommandLine.RunAsync([.. command.Split(' '), "--data", data ?? Data], _ => null);
+            Assert.That(code, Is.EqualTo(exitCode), printed.ToString);
             return printed.ToString();
         }
         finally
         {
+            Console.SetIn(_in);
             Console.SetOut(_out);
             Console.SetError(_error);
         }
@@ -85,16 +127,16 @@ public abstract class DisasterFixture
         }
     }
 
-    private static byte[] Content(string volume, int size) => [.. Enumerable.Range(0, size).Select(at => (byte)((at + volume[0]) % 251))];
+    protected static byte[] Content(string volume, int size) => [.. Enumerable.Range(0, size).Select(at => (byte)((at + volume[0]) % 251))];
 
-    private async Task<NfsShare> MountAsync(string volume)
+    protected async Task<NfsShare> MountAsync(string volume = "files")
     {
         NfsShare? share = null;
         await Eventually.HoldsAsync(() => (share = TryMount(volume)) is not null);
         return share!;
     }
 
-    private NfsShare? TryMount(string volume)
+    protected NfsShare? TryMount(string volume)
     {
         try
         {
@@ -105,6 +147,18 @@ public abstract class DisasterFixture
             // The server is still starting.
             return null;
         }
+    }
+
+    /// <summary>Takes only what the calling flow writes, because a server that is starting prints to the same console.</summary>
+    private sealed class FlowWriter : TextWriter
+    {
+        private readonly AsyncLocal<TextWriter> _target = new();
+
+        public FlowWriter(TextWriter target) => _target.Value = target;
+
+        public override Encoding Encoding => Encoding.UTF8;
+
+        public override void Write(char value) => _target.Value?.Write(value);
     }
 
     /// <summary>Runs until it is disposed.</summary>

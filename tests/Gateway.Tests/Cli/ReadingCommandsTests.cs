@@ -18,6 +18,7 @@ public sealed class ReadingCommandsTests : CommandFixture
     [TestCase("quota set user 0 --hard 1G", "quota show user 0", "name", "root")]
     [TestCase("quota set directory / --hard 1T", "quota show directory /", "kind", "directory")]
     [TestCase("snapshot add first", "snapshot show first", "name", "first")]
+    [TestCase("setting set balance on", "setting show balance", "on", "true")]
     [TestCase("setting set audit-reads on", "setting show audit-reads", "on", "true")]
     public async Task Show_finds_one_object(string change, string show, string field, string value)
     {
@@ -25,6 +26,16 @@ public sealed class ReadingCommandsTests : CommandFixture
         await RunAsync(change, Password);
         Assert.That($"{JsonNode.Parse(await RunAsync($"{show} --json"))![field]}", Is.EqualTo(value));
         Assert.That(await RunAsync(show), Does.Contain(value == "true" ? "is on" : value));
+    }
+
+    [Test]
+    public async Task A_single_machine_is_listed_and_points_to_invite()
+    {
+        Assert.That(await RunAsync("machines"), Does.Match("up +\\S+ +data +none +files +1 caught up").And.EndWith("nasgate invite"));
+        Assert.That(JsonNode.Parse(await RunAsync("status --json"))!.AsObject().Select(field => field.Key), Has.None.StartWith("machine"));
+        await RunAsync("machine remove other --yes", code: 1);
+        Assert.That(Errors, Does.Contain("no machine has joined this one"));
+        await RunAsync("machine maintenance other maybe", code: 2);
     }
 
     [Test]

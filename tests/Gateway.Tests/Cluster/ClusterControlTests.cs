@@ -68,7 +68,7 @@ public sealed class ClusterControlTests
         etcd.Members[0].Start();
         await waiting.WaitAsync(Patience);
         using var patience = new CancellationTokenSource(Patience);
-        string[] wanted = ["cluster", "gateways/gw1", "nodes/n1"];
+        string[] wanted = ["cluster", "gateways/gw1", "nodes/n1", "versions/nodes/n1"];
         await UntilAsync(control.Plane, keys => keys.SequenceEqual(wanted), patience.Token);
         await gateway.DisposeAsync();
         await UntilAsync(control.Plane, keys => !keys.Contains("gateways/gw1"), patience.Token);

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using Gateway.EtcdServer;
 using Gateway.FileSystem;
 using Gateway.Hosting;
@@ -66,6 +67,27 @@ public sealed class FileServerTests
         await _server.CloseAsync("files", inGoodOrder: true);
         Assert.That(_server.Protocols, Is.Null);
         Assert.That(() => Mount("/files", nfs), Throws.InstanceOf<System.Net.Sockets.SocketException>());
+    }
+
+    [Test]
+    public async Task In_a_clean_stop_connections_stay_open_until_the_address_could_be_released()
+    {
+        await OpenAsync("files");
+        using var share = Mount("/files");
+        using var smb = OpenSmb("files");
+        var ports = _server.Ports().ToList();
+        var established = 0;
+        await _server.CloseAsync("files", inGoodOrder: true, () =>
+        {
+            established = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections()
+                .Where(connection => connection.State == TcpState.Established).Select(connection => connection.LocalEndPoint.Port)
+                .Intersect(ports).Count();
+            return Task.CompletedTask;
+        });
+
+        Assert.That(established, Is.EqualTo(2), "ports with a connection");
+        AssertCutOff(() => share.GetAttributes(share.Root));
+        AssertCutOff(() => smb.Ask(Smb2Command.Echo, Bodies.Empty()));
     }
 
     [Test]

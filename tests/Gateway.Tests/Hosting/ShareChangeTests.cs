@@ -125,6 +125,27 @@ public sealed class ShareChangeTests
         again.Connect("stays").Require(NtStatus.BadNetworkName);
     }
 
+    [Test]
+    public async Task A_client_waits_for_a_share_whose_volume_is_on_its_way([Values] bool arrives)
+    {
+        var (asked, isExpected) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), true);
+        _server.Declare("more");
+        _server.IsExpected = _ =>
+        {
+            asked.TrySetResult();
+            return Volatile.Read(ref isExpected);
+        };
+        await _server.ShareAsync([Share("stays"), Share("later") with { Volume = "more" }]);
+        using var client = Open("stays");
+        client.Connect("unknown").Require(NtStatus.BadNetworkName);
+
+        var connecting = Task.Run(() => client.Connect("later").Status);
+        await Task.WhenAny(asked.Task, connecting);
+        if (arrives) await _server.OpenAsync("more", new MemoryVolumeStore(), default);
+        Volatile.Write(ref isExpected, false);
+        Assert.That(await connecting, Is.EqualTo(arrives ? NtStatus.Success : NtStatus.BadNetworkName));
+    }
+
     private static ShareOptions Share(string name) => new() { Name = name };
 
     private static NtStatus Status(Action ask)

@@ -59,6 +59,17 @@ public sealed class VolumePlacesTests
         Assert.That(log.CountOf("gateway gw2 serves it at 10.0.0.2:2049"), Is.EqualTo(expected ? 1 : 0));
     }
 
+    [TestCase("owner", false)]
+    [TestCase("standby", true)]
+    public void A_volume_is_at_the_address_of_the_cluster_and_is_waited_for_there(string roleForLeader, bool isRefused)
+    {
+        var plan = AddressPlan.Empty with { Record = new AddressRecord { Addresses = [new("10.0.0.50")], Leader = "first" } };
+        var places = new VolumePlaces(Options, _ => Volume(roleForLeader, null, null), new WarningLog()) { Plan = () => plan };
+        var volume = Volume("standby", "gw2", "10.0.0.2:2049") with { EpochAge = TimeSpan.FromHours(1) };
+        Assert.That(places.Of(volume)?.ToString(), Is.EqualTo("10.0.0.50:2049"));
+        Assert.That(places.IsElsewhere(volume, IPAddress.Loopback), Is.EqualTo(isRefused));
+    }
+
     private static VolumePlaces Places(GatewayOptions options, WarningLog log) => new(options, _ => null, log);
 
     private static VolumeStatus Volume(string role, string? owner, string? address) => new()

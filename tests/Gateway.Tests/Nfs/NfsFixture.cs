@@ -34,6 +34,9 @@ public abstract class NfsFixture
     /// <summary>The users whose groups the gateway knows; null for none.</summary>
     private protected virtual KnownGroups? Groups => null;
 
+    /// <summary>The format of the oldest gateway.</summary>
+    private protected int ClusterFormat { get; set; } = FormatNeed.Newest;
+
     private protected ExportTable Table { get; private set; } = null!;
 
     private protected virtual IReadOnlyList<ExportOptions> Exports { get; } = [ExportOptions.Default("files")];
@@ -69,7 +72,8 @@ public abstract class NfsFixture
     private async Task StartServerAsync()
     {
         _tree = await FileTree.OpenAsync(
-            Store, new FileTreeOptions { BackgroundPeriod = TimeSpan.Zero }, TimeProvider.System, NullLogger.Instance);
+            Store, new FileTreeOptions { BackgroundPeriod = TimeSpan.Zero, Allows = need => need.Format <= ClusterFormat }, TimeProvider.System,
+            NullLogger.Instance);
         Table = new ExportTable(Exports, new Dictionary<string, FileTree> { ["files"] = _tree });
         var nfs = new Nfs3Program(Table, TimeProvider.System);
         _host = await RpcHost.StartAsync(

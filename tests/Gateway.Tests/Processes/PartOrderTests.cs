@@ -18,8 +18,8 @@ public sealed class PartOrderTests : IDisposable
     private static readonly string[] GatewayParts =
     [
         "readiness port", "control plane", "console certificates", "HTTP port", "wait for control plane",
-        "exports and shares", "users", "user watch", "cluster settings", "known gateways", "audit trail", "file server",
-        "readiness answers", "sharing watch", "service addresses", "volumes", "gateway",
+        "exports and shares", "users", "user watch", "formats", "cluster settings", "known machines", "known gateways", "audit trail", "file server",
+        "readiness answers", "sharing watch", "service addresses", "address watch", "copy of the records", "volumes", "gateway",
         "volume metrics", "certificate metrics", "metrics port", "operations", "API", "HTTP requests",
     ];
 
@@ -66,7 +66,7 @@ public sealed class PartOrderTests : IDisposable
         using (var client = new TcpClient()) await client.ConnectAsync(IPAddress.Loopback, options.NfsPort);
 
         await StopAsync(
-            running, ["link trust", "node1", "open nodes", "node metrics", .. GatewayParts, "check client ports", "HTTPS port", "serve volumes"]);
+            running, ["link trust", "node1", "open nodes", "node metrics", .. GatewayParts, "check client ports", "HTTPS port", "machine upkeep", "serve volumes"]);
     }
 
     [Test]
@@ -75,7 +75,7 @@ public sealed class PartOrderTests : IDisposable
         var running = GatewayProcess.RunAsync(Options with { Id = "gw1", Replicas = 3 }, _stop.Token);
 
         Assert.That(await _systemd.ReceiveReadyAsync(), Is.EqualTo(Running));
-        await StopAsync(running, ["link trust", .. GatewayParts, "warm-up", "check client ports", "HTTPS port", "announcement", "serve volumes"]);
+        await StopAsync(running, ["link trust", .. GatewayParts, "warm-up", "check client ports", "HTTPS port", "announcement", "balancer", "machine upkeep", "serve volumes"]);
     }
 
     [Test]

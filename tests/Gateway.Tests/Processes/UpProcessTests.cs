@@ -80,7 +80,8 @@ public sealed class UpProcessTests(string commit)
                 Throws.InstanceOf<SocketException>());
 
             string[] create = ["volume", "create", "files", "--data", _directory, $"--http-port={options.HttpPort}"];
-            Assert.That(await CommandLine.RunAsync(create, _ => null), Is.EqualTo(ExitCode.Success));
+            Assert.That(await CommandLine.RunAsync(create, _ => null), Is.EqualTo(ExitCode.Failure));
+            Assert.That(await CommandLine.RunAsync([.. create, "--force"], _ => null), Is.EqualTo(ExitCode.Success));
             using var share = await MountAsync(options.NfsPort, running);
             Assert.That(share.Lookup(share.Root, "docs").Status, Is.EqualTo(Nfs3Status.NoEntry));
         }

@@ -33,14 +33,14 @@ internal sealed class SmbHost : IAsyncDisposable
     private readonly SmbConnectionHandler _connections;
     private ClientPort? _endpoint;
 
-    private SmbHost(FileTree tree, SmbServerOptions options)
+    private SmbHost(FileTree tree, SmbServerOptions options, bool isReadOnly)
     {
         Tree = tree;
         Metrics = new GatewayMetrics(_services.GetRequiredService<IMeterFactory>());
         var authenticator = new Authenticator(Users, "files.example.net", Metrics, TimeProvider.System, Log);
         List<Share> shares =
         [
-            new Share { Name = Share, Files = tree },
+            new Share { Name = Share, Files = tree, IsReadOnly = isReadOnly },
             new Share { Name = EncryptedShare, Files = tree, EncryptData = true },
         ];
         if (options.OffersPersistent) shares.Add(new Share { Name = ContinuousShare, Files = tree, IsContinuous = true });
@@ -69,7 +69,7 @@ internal sealed class SmbHost : IAsyncDisposable
     /// <param name="store">The volume; null for a new one.</param>
     /// <param name="clock">The clock of the volume; null for the real one.</param>
     public static async Task<SmbHost> StartAsync(
-        SmbServerOptions? options = null, MemoryVolumeStore? store = null, TimeProvider? clock = null)
+        SmbServerOptions? options = null, MemoryVolumeStore? store = null, TimeProvider? clock = null, bool isReadOnly = false)
     {
         var tree = await FileTree.OpenAsync(
             store ?? new MemoryVolumeStore(),
@@ -77,7 +77,7 @@ internal sealed class SmbHost : IAsyncDisposable
             clock ?? TimeProvider.System,
             NullLogger.Instance);
         await tree.Attributes.SetAsync(tree.Root, new AttributeChanges { Mode = 0x1FF }, null, Caller.Root);
-        var host = new SmbHost(tree, options ?? DefaultOptions);
+        var host = new SmbHost(tree, options ?? DefaultOptions, isReadOnly);
         await host.Users.AddAsync(new NewUser(User, Password), default);
         await host.Users.AddAsync(new NewUser("bob", Password), default);
         host._endpoint = ClientPort.Listen(PortUse.Smb, new IPEndPoint(IPAddress.Loopback, 0), host._connections.ServeAsync, NullLoggerFactory.Instance);

@@ -222,6 +222,11 @@ public sealed class ConsoleActionTests : ConsoleFixture
         Assert.That(await Console.TryAsync(Console.Main, "Verify"), Does.Contain("All replicas match"));
         await DoAsync("Add volume", "Name=scratch");
         await SeeAsync("Volumes", "scratch", "serving");
+        await DoInRowAsync("Volumes", "scratch", "Stop");
+        await SeeAsync("Volumes", "scratch", "stopped");
+        await Console.InspectAsync("Nodes-stopped");
+        await DoInRowAsync("Volumes", "scratch", "Start");
+        await SeeAsync("Volumes", "scratch", "serving");
         await Console.Page.GetByLabel("Volume", new() { Exact = true }).SelectOptionAsync("scratch");
         await SeeAsync("Nodes of scratch", "node1", "up");
         Assert.That(await Console.TryAsync(Console.Row("Volumes", "scratch"), "Delete", "Confirm name=files"), Does.Contain("ype scratch to confirm"));

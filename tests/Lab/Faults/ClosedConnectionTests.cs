@@ -17,12 +17,17 @@ public sealed class ClosedConnectionTests
         const string Closed = "ss -Htn state time-wait state fin-wait-2 sport = :2049";
         using var site = new GuideSite();
         var server = await site.AddServerAsync(1);
-        await server.WriteAsync("/etc/nasgate/nasgate.json", $$"""{ "listen": "{{listen}}", "address": "files={{address}}/{{prefix}}@eth0" }""");
+
+        // A gateway that gives its address up first leaves nothing behind. One that stops while the address is there closes in order.
+        await server.RunAsync($"ip address add {address}/{prefix} dev eth0 {(prefix == 64 ? "nodad" : "")}");
+        await server.WriteAsync("/etc/nasgate/nasgate.json", $$"""{ "listen": "{{listen}}" }""");
         await StartAsync(server);
         await server.RunAsync($"cat < /dev/tcp/{address}/2049 > /dev/null 2>&1 &");
         await server.RepeatAsync("ss -Htnp state established sport = :2049 | grep pid=");
 
         Assert.That(await server.RunAsync($"systemctl stop nasgate; {Closed}"), Does.Contain(address));
+        await server.RunAsync($"ip address del {address}/{prefix} dev eth0");
+        await server.WriteAsync("/etc/nasgate/nasgate.json", $$"""{ "listen": "{{listen}}", "address": "files={{address}}/{{prefix}}@eth0" }""");
         await StartAsync(server);
         if ((await server.RunAsync("cat $LAB_WORK/nasgate.log")).Contains("address: Operation not supported", StringComparison.Ordinal))
             Assert.Ignore("This kernel cannot discard closed connections.");

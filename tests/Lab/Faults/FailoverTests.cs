@@ -6,8 +6,8 @@ using Gateway.Lab.Scenarios.Network;
 namespace Gateway.Lab.Faults;
 
 /// <summary>
-/// The owner of the volume fails or stops, in every way, while NFS and SMB clients retry until they get a response. The printed gaps
-/// are those of <c>failover.md</c>. The tests assert what decides the gap: whether the standby had to detect the failure, or was
+/// The owner of the volume fails or stops, in every way, while NFS and SMB clients retry until they get a response. The gaps are only
+/// printed. The tests assert what decides the gap: whether the standby had to detect the failure, or was
 /// handed the volume.
 /// </summary>
 /// <remarks><c>NASGATE_FAILOVER_ROUNDS</c> is how often the owner goes in each way.</remarks>

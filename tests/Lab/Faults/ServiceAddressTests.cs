@@ -107,6 +107,42 @@ public sealed class ServiceAddressTests
         Assert.That(next.Connected);
     }
 
+    [TestCase(IPv4)]
+    [TestCase(IPv6)]
+    public async Task A_client_hears_nothing_of_a_clean_stop_until_the_next_owner_resets_it(string address)
+    {
+        var before = await UpAsync(First);
+        using var connection = _segment.Connect(Client, address, Nasgate.NfsPort);
+
+        // Three bytes of a record mark. The port has accepted the connection when it has read them.
+        connection.Send(new byte[3]);
+        Assert.That(await Poll.UntilAsync(() => Sockets(First, "established").StartsWith("0 ", StringComparison.Ordinal), StepMax));
+        before.Signal(Signals.Terminate);
+        Assert.That(await before.EndAsync(StepMax), Is.Zero, before.Tail);
+        Assert.That(connection.Poll(0, SelectMode.SelectRead), Is.False, "the client would reconnect too early");
+        Assert.That(Sockets(First, "all"), Is.Empty, "a socket that stays could disturb a later connection");
+
+        await UpAsync(Second);
+        Assert.That(await Poll.UntilAsync(() => connection.Poll(0, SelectMode.SelectRead), StepMax), "the client was not reset");
+    }
+
+    [TestCase(IPv4, 24)]
+    [TestCase(IPv6, 64)]
+    public async Task The_host_of_a_killed_owner_refuses_no_client(string address, int prefix)
+    {
+        var gateway = await UpAsync(First);
+        await gateway.KillAsync();
+
+        // So that the test does not depend on what is left of the lifetime.
+        _segment.Run(First, "ip", "addr", "replace", $"{address}/{prefix}", "dev", LabSegment.Device, "nodad", "valid_lft", "forever");
+        using var waiting = _segment.BeginConnect(Client, address, Nasgate.NfsPort);
+        Assert.That(
+            () => _segment.Connect(Client, address, ReadyPort),
+            Throws.TypeOf<SocketException>().With.Property("SocketErrorCode").EqualTo(SocketError.ConnectionRefused),
+            "Other ports are refused as ever.");
+        Assert.That(Sockets(Client, "syn-sent"), Is.Not.Empty);
+    }
+
     [Test]
     public async Task A_device_that_is_not_there_is_a_clear_start_error()
     {
@@ -114,6 +150,9 @@ public sealed class ServiceAddressTests
         Assert.That(await gateway.EndAsync(StepMax), Is.Not.Zero.And.Not.Null);
         Assert.That(gateway.Tail, Does.Contain("cannot find the network device eth7: No such device"));
     }
+
+    private string Sockets(int host, string state) =>
+        _segment.Run(host, "ss", "-Htn", "state", state, $"( sport = :{Nasgate.NfsPort} or dport = :{Nasgate.NfsPort} )");
 
     private string Ask(string path)
     {

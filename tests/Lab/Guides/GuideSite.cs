@@ -24,15 +24,11 @@ internal sealed class GuideSite : IDisposable
         Directory.CreateSymbolicLink(Path.Combine(work, "guest"), Path.Combine(LabRun.Repository, "tests/Lab/guest"));
         var network = new LabNetwork();
         var shell = new HostProcess(
-            [.. network.Prefix, "unshare", "--mount", "--propagation", "private", "bash", Path.Combine(work, "guest/guide.sh")],
+            [.. network.Prefix, "unshare", "--uts", "--mount", "--propagation", "private", "bash", Path.Combine(work, "guest/guide.sh")],
             new Dictionary<string, string> { ["LAB_WORK"] = work, ["LAB_PROGRAM"] = LabRun.Program, ["LAB_REPOSITORY"] = LabRun.Repository, ["LC_ALL"] = "C.UTF-8" });
         _servers.Add(host, (network, shell));
 
-        Ip(network, "link", "delete", "br0");
-        Ip(_switch, "link", "add", PortOf(host), "type", "veth", "peer", "name", "eth0", "netns", network.Prefix[^1]);
-        Ip(_switch, "link", "set", PortOf(host), "master", "br0", "up");
-        Ip(network, "address", "add", AddressOf(host) + "/24", "dev", "eth0");
-        Ip(network, "link", "set", "eth0", "up");
+        _switch.Plug(network, PortOf(host), AddressOf(host));
 
         var ready = Path.Combine(work, "mark.ready");
         await Poll.UntilAsync(() => File.Exists(ready) || shell.HasExited, StartMax);

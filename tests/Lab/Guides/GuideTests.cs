@@ -221,6 +221,34 @@ public sealed class GuideTests
         var (page, ports) = (new GuidePage("start/three-machines.md"), new GuidePage("start/ports.md"));
         var client = await _site.AddClientAsync(9);
         List<GuideComputer> servers = [];
+        foreach (var host in Machines)
+        {
+            servers.Add(await _site.AddServerAsync(host));
+            await servers[^1].WriteAsync("/etc/nftables.conf", ports["nftables"]);
+            await servers[^1].RunAsync($"hostname server{host}; nft -f /etc/nftables.conf; cp $LAB_REPOSITORY/packaging/deb/nasgate.json /etc/nasgate");
+        }
+
+        await servers[0].RunAsync(page["start"].Replace("nasgate setting", "until nasgate status; do sleep 0.2; done; nasgate setting", StringComparison.Ordinal));
+        var join = (await servers[0].RunAsync(page["invite"])).Split('\n').Single(line => line.Contains("nasgate join", StringComparison.Ordinal));
+        foreach (var server in servers.Skip(1)) await server.StartAsync(join, "nasgate: ready");
+        await servers[2].RepeatAsync(page["list"].TrimEnd() + " | grep -i 'tolerates 1 failure'");
+        await servers[1].RunAsync(page["address"]);
+        var owner = await OwnerAsync(servers);
+        await client.RunAsync(page["mount"]);
+        await client.FailAsync("timeout 1 bash -c ': < /dev/tcp/10.0.0.1/7441'");
+        await servers[1].FailAsync($"tr '\\0' ' ' < /proc/$(ss -Htlnp 'sport = :7440' | grep -oP 'pid=\\K\\d+')/cmdline | grep nasgate1-");
+
+        _site.PowerOff(Machines[servers.IndexOf(owner)]);
+        Assert.That(await client.RunAsync(page["after-failure"]), Is.EqualTo("hello\nstill here\n"));
+        Assert.That(page.Unused.Concat(ports.Unused), Is.Empty);
+    }
+
+    [Test]
+    public async Task SeparateServicesBehindTheFirewall()
+    {
+        var (page, ports) = (new GuidePage("start/separate-services.md"), new GuidePage("start/ports.md"));
+        var client = await _site.AddClientAsync(9);
+        List<GuideComputer> servers = [];
         foreach (var host in Machines) servers.Add(await _site.AddServerAsync(host));
 
         var secret = await servers[0].RunAsync(page["secret-create"] + "cat secret");

@@ -13,8 +13,9 @@ public sealed class LinkVersionTests
     private static readonly Guid Volume = new("00112233-4455-6677-8899-aabbccddeeff");
 
     [TestCase(Hello.OldestVersion)]
+    [TestCase(3u)]
     [TestCase(Hello.CurrentVersion)]
-    public async Task A_node_welcomes_gateways_of_both_releases(uint version)
+    public async Task A_node_welcomes_gateways_of_all_releases(uint version)
     {
         await using var node = await NodeUnderTest.StartAsync(LinkKind.InProcess, new FakeNode("a"), new LinkTrust(Secret));
         await using var link = await node.ConnectAsync(OptionsOf(node), default);
@@ -45,11 +46,11 @@ public sealed class LinkVersionTests
         {
             await events.Up.WaitAsync().WaitAsync(TimeSpan.FromSeconds(30));
             Assert.That(link.Version, Is.EqualTo(Hello.OldestVersion));
-            Assert.That(node.Heard, Has.Count.EqualTo(2 * round));
+            Assert.That(node.Heard, Has.Count.EqualTo(3 * round));
             await node.HangUpAsync();
         }
 
-        Assert.That(node.Heard.Take(4), Is.EqualTo(new[] { 3, 2, 3, 2 }));
+        Assert.That(node.Heard.Take(6), Is.EqualTo(new[] { 4, 3, 2, 4, 3, 2 }));
     }
 
     private static NodeLinkOptions OptionsOf(INodeConnector node) =>

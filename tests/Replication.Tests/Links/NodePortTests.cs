@@ -45,6 +45,28 @@ public sealed class NodePortTests
         }
     }
 
+    [Test]
+    public async Task Connections_beyond_the_limit_are_closed()
+    {
+        await using var listener = await NodeListener.StartAsync(new FakeNode("a"), Trust, connectionsMax: 1);
+        await using var first = await OpenAsync(listener.Connector);
+        Assert.That(() => OpenAsync(listener.Connector), Throws.InstanceOf<IOException>().Or.InstanceOf<SocketException>());
+    }
+
+    [Test]
+    public async Task A_node_is_reached_by_its_host_name_until_it_stops()
+    {
+        await using var listener = await NodeListener.StartAsync(new FakeNode("a"), Trust);
+        var connector = new TcpNodeConnector("localhost", listener.Port);
+        await using var link = await OpenAsync(connector);
+
+        await listener.DisposeAsync();
+        Assert.That(await link.Input.ReadHeadAsync(default), Is.False);
+        Assert.That(
+            () => OpenAsync(listener.Connector),
+            Throws.TypeOf<SocketException>().With.Property(nameof(SocketException.SocketErrorCode)).EqualTo(SocketError.ConnectionRefused));
+    }
+
     [Test, Platform("Linux")]
     public void The_kernel_ends_a_connection_that_nobody_acknowledges()
     {
@@ -55,6 +77,14 @@ public sealed class NodePortTests
         Assert.That(socket.GetRawSocketOption((int)SocketOptionLevel.Tcp, userTimeout, milliseconds), Is.EqualTo(4));
         Assert.That(MemoryMarshal.Read<int>(milliseconds), Is.EqualTo(20_000));
         Assert.That(socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive), Is.Not.EqualTo(0));
+    }
+
+    private static async Task<IFrameTransport> OpenAsync(INodeConnector connector)
+    {
+        var options = new NodeLinkOptions { Node = "a", Volume = Guid.Empty, Connector = connector, Trust = Trust };
+        var link = await connector.ConnectAsync(options, default);
+        await LinkHandshake.ConnectAsync(link, Trust, "a", Guid.Empty, default);
+        return link;
     }
 
     private static async Task<int> ReadToEndAsync(Stream stream, CancellationToken cancellation)

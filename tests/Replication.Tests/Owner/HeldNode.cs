@@ -18,10 +18,13 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
 
     public bool IsFull { get; set; }
 
+    /// <summary>Requests to the journal are dropped, while the link stays open.</summary>
+    public bool IsDeaf { get; init; }
+
     public NodeIdentity Identity => inner.Identity;
 
     public bool TryPostJournal(NodeRequest request, ulong requestId, IJournalReplies replies) =>
-        inner.TryPostJournal(request, requestId, replies);
+        IsDeaf || inner.TryPostJournal(request, requestId, replies);
 
     public async ValueTask<WriteSliceReply> WriteSliceAsync(
         WriteSliceRequest request, LentPayload data, CancellationToken cancellation)

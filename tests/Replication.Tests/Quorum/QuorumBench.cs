@@ -46,6 +46,9 @@ internal sealed class QuorumBench : IDisposable
     /// <inheritdoc cref="OwnerOptions.MembersShareDisk"/>
     public bool SharesDisk { get; init; }
 
+    /// <inheritdoc cref="OwnerOptions.ShortLease"/>
+    public ShortLeaseOptions? ShortLease { get; init; }
+
     public List<NodeCore> Nodes { get; } = [];
 
     public List<IJournalLog> Logs { get; } = [];
@@ -69,6 +72,7 @@ internal sealed class QuorumBench : IDisposable
             Applied = applied,
             RingBytesMax = ringBytesMax,
             MembersShareDisk = SharesDisk,
+            ShortLease = ShortLease,
         }, rules ?? ProtocolRules.Correct);
         _owners.Add(owner);
         return owner;
@@ -201,6 +205,8 @@ internal sealed class BenchOwner(QuorumBench bench, OwnerOptions options, Protoc
             Do((now, effects) => Core.Propose(JournalEntryType.Transaction, new byte[bytes], now, effects));
     }
 
+    public void NoteActivity() => Do(Core.NoteActivity);
+
     public void ProposeConfig() =>
         Do((now, effects) => Core.Propose(JournalEntryType.Config, new byte[8], now, effects));
 
@@ -232,7 +238,11 @@ internal sealed class BenchOwner(QuorumBench bench, OwnerOptions options, Protoc
         if (!_wire.TryDequeue(out var message)) return false;
         if (bench.Down.Contains(message.Node) || Cut.Contains(message.Node)) return true;
 
-        var reply = bench.Ask(message.Node, message.Request);
+        var reply = message.Request is RenewRequest renewal
+            ? bench.Nodes[message.Node].Renew(renewal, bench.Now)
+            : bench.Ask(message.Node, message.Request);
+        if (reply is null) return true;
+
         if (HoldBack(message.Node, reply)) _heldBack.Add((message.Slot, reply));
         else Receive(message.Slot, reply);
         return true;

@@ -29,6 +29,22 @@ public sealed class TailSourceTests
     }
 
     [Test]
+    public void The_own_node_is_read_from_once_it_knows_as_much_unless_it_is_avoided()
+    {
+        int After(params ulong?[] commitHints)
+        {
+            _source.Choose(Accounts(commitHints), RoundTrips, own: 0);
+            return _source.Current;
+        }
+
+        Assert.That(After(99, 100, 100), Is.EqualTo(1));
+        Assert.That(After(100, 100, 100), Is.Zero);
+        Assert.That(After(100, 101, 101), Is.Zero);
+        _source.Avoid(0);
+        Assert.That(After(101, 101, 101), Is.EqualTo(1));
+    }
+
+    [Test]
     public void One_that_stays_behind_is_left()
     {
         Choose(1000, 1000, 1000);
@@ -56,7 +72,9 @@ public sealed class TailSourceTests
 
     private static TimeSpan Milliseconds(int count) => TimeSpan.FromMilliseconds(count);
 
-    private void Choose(params ulong?[] commitHints) => _source.Choose(
+    private void Choose(params ulong?[] commitHints) => _source.Choose(Accounts(commitHints), RoundTrips);
+
+    private static NodeAccount?[] Accounts(ulong?[] commitHints) =>
         [.. commitHints.Select(hint => hint is null ? null : new NodeAccount
         {
             Node = "",
@@ -67,6 +85,5 @@ public sealed class TailSourceTests
             PromisedEpoch = 1,
             CommitHint = hint.Value,
             Base = default,
-        })],
-        RoundTrips);
+        })];
 }

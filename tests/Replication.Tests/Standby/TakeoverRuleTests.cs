@@ -31,6 +31,25 @@ public sealed class TakeoverRuleTests
         Assert.That(TakeoverRule.CauseOf(almost), Is.EqualTo(TakeoverCause.None));
     }
 
+    [TestCase(new[] { 40, 40 }, TakeoverCause.None)]
+    [TestCase(new[] { 40, 40, 40 }, TakeoverCause.Silent)]
+    [TestCase(new[] { 900 }, TakeoverCause.None, Description = "The whole machine stood still.")]
+    public void A_short_lease_counts_as_silence_when_its_end_is_reported_repeatedly(int[] gapsMilliseconds, TakeoverCause cause)
+    {
+        var view = View(Expired("n0", gapsMilliseconds), Expired("n1", gapsMilliseconds), Account("n2", Heard));
+        Assert.That(TakeoverRule.CauseOf(view), Is.EqualTo(cause));
+    }
+
+    [Test]
+    public void A_renewal_ends_the_silence_and_a_node_of_an_earlier_version_counts_by_the_full_lease()
+    {
+        var (age, overdue) = Expired("n0", [40, 40, 40]);
+        var renewed = (Account("n0", TimeSpan.Zero).Account with { LeaseLeft = Heard }).After(overdue, Heard);
+        Assert.That(TakeoverRule.CauseOf(View((age, renewed), Expired("n1", [40, 40, 40]))), Is.EqualTo(TakeoverCause.None));
+        Assert.That(TakeoverRule.CauseOf(View((age, overdue), Account("n1", overdue.SinceHeartbeat))), Is.EqualTo(TakeoverCause.None));
+        Assert.That(TakeoverRule.CauseOf(View((age, overdue), Account("n1", Silent))), Is.EqualTo(TakeoverCause.Silent));
+    }
+
     [Test]
     public void While_the_membership_changes_a_majority_of_both_tells_of_silence()
     {
@@ -91,6 +110,36 @@ public sealed class TakeoverRuleTests
     }
 
     [Test]
+    public void Volumes_that_follow_another_choose_the_same_gateway_as_that_one([Values("b", "c", "d", "e", "f")] string volume)
+    {
+        var leading = View() with { Volume = "files", Standbys = [new("a", true), new("b", true), new("c", true)] };
+        foreach (var standby in leading.Standbys)
+        {
+            Assert.That(
+                PatienceOf(leading with { Volume = volume, Leader = "files" }, standby.Gateway, TakeoverCause.Silent),
+                Is.EqualTo(PatienceOf(leading, standby.Gateway, TakeoverCause.Silent)));
+        }
+    }
+
+    [Test]
+    public void A_new_volume_waits_for_the_owner_of_its_leading_volume()
+    {
+        var view = View() with { Record = Record(epoch: 0), Leader = "first", Placement = "b", Standbys = [new("a", true)] };
+        Assert.That(PatienceOf(view, "a", TakeoverCause.FirstOwner), Is.GreaterThanOrEqualTo(TimeSpan.FromSeconds(2)));
+    }
+
+    [Test]
+    public void A_reluctant_gateway_goes_last_even_if_it_is_wanted_but_waits_for_nobody_when_it_is_alone()
+    {
+        var view = View() with { Placement = "a", Standbys = [new("a", false), new("b", true)] };
+        Assert.That(
+            PatienceOf(view with { IsReluctant = true }, "a", TakeoverCause.Released),
+            Is.GreaterThan(PatienceOf(view, "b", TakeoverCause.Released)));
+        var alone = view with { IsReluctant = true, Standbys = [new("a", false)] };
+        Assert.That(PatienceOf(alone, "a", TakeoverCause.Released), Is.EqualTo(TimeSpan.Zero));
+    }
+
+    [Test]
     public void A_volume_handed_to_a_gateway_that_is_there_waits_for_it()
     {
         StandbyPresence[] standbys = [new("a", true), new("b", true)];
@@ -138,6 +187,19 @@ public sealed class TakeoverRuleTests
         EpochAge = TimeSpan.Zero,
         Accounts = accounts,
     };
+
+    // The last of several reports, the first of which came just as a lease of 400 ms expired.
+    private static (TimeSpan Age, NodeAccount Account) Expired(string node, int[] gapsMilliseconds)
+    {
+        var account = Account(node, TimeSpan.FromMilliseconds(400)).Account with { LeaseLeft = TimeSpan.Zero };
+        foreach (var gap in gapsMilliseconds.Select(milliseconds => TimeSpan.FromMilliseconds(milliseconds)))
+        {
+            var next = Account(node, account.SinceHeartbeat + gap).Account with { LeaseLeft = account.LeaseLeft - gap };
+            account = next.After(account, gap);
+        }
+
+        return (TimeSpan.Zero, account);
+    }
 
     private static VolumeRecord Record(ulong epoch) => new()
     {

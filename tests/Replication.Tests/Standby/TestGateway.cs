@@ -22,6 +22,8 @@ internal sealed class TestGateway : IAsyncDisposable
             PresenceTimeToLive = TimeSpan.FromSeconds(2),
             LeaseLostAfter = TimeSpan.FromSeconds(4),
             Addresses = [$"{name}:2049"],
+            LeaderOf = volume => volume == "files" ? Leader : null,
+            IsReluctant = () => IsReluctant,
             Replication = new ReplicationOptions
             {
                 Volume = "files",
@@ -37,6 +39,10 @@ internal sealed class TestGateway : IAsyncDisposable
     }
 
     public string Name { get; }
+
+    public string? Leader { get; set; }
+
+    public bool IsReluctant { get; set; }
 
     public GatedControl Control { get; }
 

@@ -218,6 +218,41 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task A_volume_follows_the_owner_of_its_leading_volume_and_not_its_own_preference()
+    {
+        var (owner, standby) = await StartTwoAsync();
+        await MoveAsync(owner, owner.Name);
+        owner.Leader = standby.Leader = "first";
+        var presence = ControlJson.Write(new OwnerPresence(standby.Name, 7, []));
+        await _cluster.Control.CompareAndSetAsync(VolumeKeys.OwnerOf("first"), 0, presence, default);
+        await TestCluster.UntilAsync(() => standby.Serves, "the volume has followed");
+        Assert.That(owner.Server.Stops, Is.EqualTo(new[] { ServerStop.HandOver }));
+    }
+
+    [Test]
+    public async Task A_reluctant_gateway_hands_the_volume_over_and_is_not_given_it_again()
+    {
+        var (owner, standby) = await StartTwoAsync();
+        await MoveAsync(owner, owner.Name);
+        owner.IsReluctant = true;
+        await TestCluster.UntilAsync(() => standby.Serves && owner.StandsBy, "the volume has left");
+        await TestCluster.UntilAsync(async () => await MoveAsync(standby, owner.Name) == MoveOutcome.Reluctant, "a move back is refused");
+        Assert.That(standby.Server.Stops, Is.Empty);
+    }
+
+    [Test]
+    public async Task A_single_move_leaves_no_preferred_gateway_and_overrides_none()
+    {
+        var (owner, standby) = await StartTwoAsync();
+        Assert.That(await owner.Lifecycle.MoveOnceAsync(standby.Name, default), Is.EqualTo(MoveOutcome.Moved));
+        Assert.That(await _cluster.Control.ReadAsync(VolumeKeys.PlacementOf("files"), default), Is.Null);
+
+        await MoveAsync(standby, standby.Name);
+        await ReadyAsync(owner);
+        Assert.That(await standby.Lifecycle.MoveOnceAsync(owner.Name, default), Is.EqualTo(MoveOutcome.Overtaken));
+    }
+
+    [Test]
     public async Task A_move_to_nobody_is_refused()
     {
         var (owner, _) = await StartTwoAsync();

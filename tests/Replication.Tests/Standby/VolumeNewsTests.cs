@@ -43,7 +43,7 @@ public sealed class VolumeNewsTests
                 yield return new ControlView(new Owners(this));
                 _told.TrySetResult();
             }
-            else if (prefix == VolumeKeys.PlacementOf("files"))
+            else if (prefix == VolumeKeys.Placements)
             {
                 await _reading.Task.WaitAsync(cancellation);
                 yield return new ControlView(new Dictionary<string, ControlValue>());

@@ -122,6 +122,46 @@ public sealed class FrameTests
         Assert.That(outbox.TryPost(FrameKind.WriteSlice, 3, new Filler(1), new LentPayload(Payload, lender), 1), Is.False);
     }
 
+    [Test]
+    public async Task A_short_frame_has_left_when_its_post_returns()
+    {
+        var stream = new MemoryStream();
+        var outbox = new FrameOutbox(stream, 1 << 20);
+        using var closing = new CancellationTokenSource();
+        var running = await Task.Factory.StartNew(() => outbox.RunAsync(closing.Token), default, default, TaskScheduler.Default);
+        var sent = await Task.Run(() => outbox.TryPost(FrameKind.Journal, 1, new Filler(10)) ? stream.Length : 0);
+        Assert.That(sent, Is.EqualTo(FrameHeader.Bytes + 10));
+
+        await closing.CancelAsync();
+        Assert.That(() => running, Throws.InstanceOf<OperationCanceledException>());
+    }
+
+    [Test]
+    public async Task Frames_of_several_threads_keep_their_order()
+    {
+        const int Posters = 4, Frames = 2000;
+        var stream = new MemoryStream();
+        var outbox = new FrameOutbox(stream, 64 << 20);
+        var running = Task.Run(() => outbox.RunAsync(default));
+        Parallel.For(0, Posters, poster =>
+        {
+            for (var at = 0; at < Frames; at++)
+            {
+                var filler = new Filler(at % 500 == 0 ? FrameOutbox.ShortBytesMax : 1);
+                outbox.TryPost(FrameKind.Journal, (ulong)(at * Posters + poster), filler);
+            }
+        });
+        outbox.Close();
+        await running;
+
+        stream.Position = 0;
+        var reader = new FrameReader(stream, FrameLimits.HeadBytesMax);
+        var next = new ulong[Posters];
+        while (await reader.ReadHeadAsync(default))
+            Assert.That(reader.Header.RequestId / Posters, Is.EqualTo(next[reader.Header.RequestId % Posters]++));
+        Assert.That(next, Is.All.EqualTo(Frames));
+    }
+
     private static byte[] CreatePayload(int bytes)
     {
         var payload = new byte[bytes];

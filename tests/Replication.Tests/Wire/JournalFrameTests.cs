@@ -25,25 +25,34 @@ public sealed class JournalFrameTests
         yield return new ReleaseRequest { Header = Header };
         yield return new InstallBaseRequest { Header = Header, Base = Base };
         yield return new NewEpochRequest { Header = Header };
-        yield return new AppendRequest
-        {
-            Header = Header,
-            Previous = new EntryId(10, 2),
-            Entries = Entries,
-            CommitIndex = 6,
-            EpochStartIndex = 7,
-            EchoNonce = 8,
-        };
+        yield return Append(cutMilliseconds: 0);
+        yield return Append(cutMilliseconds: 1600);
+        yield return new RenewRequest { Header = Header, LeaseCutMilliseconds = 1600 };
         yield return new FetchRequest { Header = Header, FromIndex = 1, ToIndex = ulong.MaxValue, BytesMax = 100 };
-        yield return new TailRequest
-        {
-            Header = Header,
-            FromIndex = 1,
-            BytesMax = 100,
-            WaitMilliseconds = 250,
-            KnownReleasedEpoch = 3,
-        };
+        yield return Tail(wantsLeaseAge: false);
+        yield return Tail(wantsLeaseAge: true);
     }
+
+    private static AppendRequest Append(int cutMilliseconds) => new()
+    {
+        Header = Header,
+        Previous = new EntryId(10, 2),
+        Entries = Entries,
+        CommitIndex = 6,
+        EpochStartIndex = 7,
+        EchoNonce = 8,
+        LeaseCutMilliseconds = cutMilliseconds,
+    };
+
+    private static TailRequest Tail(bool wantsLeaseAge) => new()
+    {
+        Header = Header,
+        FromIndex = 1,
+        BytesMax = 100,
+        WaitMilliseconds = 250,
+        KnownReleasedEpoch = 3,
+        WantsLeaseAge = wantsLeaseAge,
+    };
 
     private static IEnumerable<NodeReply> Replies()
     {
@@ -69,7 +78,7 @@ public sealed class JournalFrameTests
             Base = Base,
             CommitHint = 11,
             Damaged = [new EntryId(4, 1), new EntryId(5, 0)],
-            SinceHeartbeatNanoseconds = 13,
+            LeaseAgeNanoseconds = 13,
             HeartbeatEpoch = 14,
             ReleasedEpoch = 15,
         };
@@ -94,18 +103,23 @@ public sealed class JournalFrameTests
             Base = Base,
             CommitHint = 9,
         };
-        yield return new TailReply
+        yield return new RenewReply { Header = header };
+        foreach (var leaseAge in new long?[] { null, 16 })
         {
-            Header = header,
-            FromIndex = 11,
-            Entries = Entries,
-            Next = EntryPresence.Absent,
-            Base = Base,
-            CommitHint = 12,
-            SinceHeartbeatNanoseconds = 13,
-            HeartbeatEpoch = 14,
-            ReleasedEpoch = 15,
-        };
+            yield return new TailReply
+            {
+                Header = header,
+                FromIndex = 11,
+                Entries = Entries,
+                Next = EntryPresence.Absent,
+                Base = Base,
+                CommitHint = 12,
+                SinceHeartbeatNanoseconds = 13,
+                LeaseAgeNanoseconds = leaseAge,
+                HeartbeatEpoch = 14,
+                ReleasedEpoch = 15,
+            };
+        }
     }
 
     [TestCaseSource(nameof(Requests))]
@@ -131,6 +145,35 @@ public sealed class JournalFrameTests
             () => WireMessages.Decode<JournalRequestFrame>(new byte[100]), Throws.TypeOf<WireViolationException>());
         Assert.That(
             () => WireMessages.Decode<JournalReplyFrame>(new byte[100]), Throws.TypeOf<WireViolationException>());
+    }
+
+    [Test]
+    public void A_node_of_an_earlier_version_gets_the_requests_that_it_knows()
+    {
+        Assert.That(BytesOf(Append(1600), omitsShortLease: true), Is.EqualTo(BytesOf(Append(0))));
+        Assert.That(BytesOf(Tail(wantsLeaseAge: true), omitsShortLease: true), Is.EqualTo(BytesOf(Tail(wantsLeaseAge: false))));
+        Assert.That((BytesOf(Append(0))[0], BytesOf(Tail(wantsLeaseAge: false))[0]), Is.EqualTo((6, 8)), "The kinds of version 2.");
+    }
+
+    [TestCase(0)]
+    [TestCase(1600)]
+    public void An_append_keeps_its_lease_and_has_the_length_that_links_count(int cutMilliseconds)
+    {
+        var bytes = BytesOf(Append(cutMilliseconds));
+        Assert.That(bytes, Has.Length.EqualTo(JournalRequestFrame.BytesOf(Append(cutMilliseconds))));
+        var read = (AppendRequest)WireMessages.Decode<JournalRequestFrame>(bytes).Request;
+        Assert.That(read.LeaseCutMilliseconds, Is.EqualTo(cutMilliseconds));
+    }
+
+    [Test]
+    public void A_lease_longer_than_the_full_one_is_a_violation() =>
+        Assert.That(() => WireMessages.Decode<JournalRequestFrame>(BytesOf(Append(-1))), Throws.TypeOf<WireViolationException>());
+
+    private static byte[] BytesOf(NodeRequest request, bool omitsShortLease = false)
+    {
+        using var writer = new WireWriter();
+        new JournalRequestFrame(request) { OmitsShortLease = omitsShortLease }.Write(writer);
+        return writer.Memory.ToArray();
     }
 
     // What is read is written again: equal bytes mean that nothing was lost on the way.

@@ -107,10 +107,23 @@ public enum Mutations : long
 
     /// <summary>Reads rely on the owner lease on machines whose clock stands still while they are paused.</summary>
     LeaseOnStandingClock = 1L << 31,
+
+    /// <summary>A node reports the lease that it granted last, although an earlier one ends later.</summary>
+    LatestLeaseReported = 1L << 32,
+
+    /// <summary>An owner counts the full lease, although it asked for a short one.</summary>
+    ShortLeaseCountedFull = 1L << 33,
+
+    /// <summary>A node renews the old owner's lease until its promise to the new one is flushed.</summary>
+    RenewalPassesPromise = 1L << 34,
 }
 
 internal static class MutatedRules
 {
+    /// <summary>The mutations that are found with owners that shorten and renew their leases.</summary>
+    public const Mutations OfShortLeases = Mutations.LatestLeaseReported | Mutations.ShortLeaseCountedFull
+        | Mutations.RenewalPassesPromise | Mutations.RestartForgetsHeartbeat;
+
     /// <summary>The mutations that concern the core. The others are in the simulated hosts.</summary>
     public static ProtocolRules Of(Mutations mutations) => mutations == Mutations.None
         ? ProtocolRules.Correct
@@ -119,6 +132,9 @@ internal static class MutatedRules
             FenceLowerEpochs = !mutations.HasFlag(Mutations.NoFence),
             WholeMajority = !mutations.HasFlag(Mutations.HalfQuorum),
             WaitForOldLease = !mutations.HasFlag(Mutations.NoLeaseWait),
+            KeepLongestLease = !mutations.HasFlag(Mutations.LatestLeaseReported),
+            CountNamedLease = !mutations.HasFlag(Mutations.ShortLeaseCountedFull),
+            RenewalsEndAtPromise = !mutations.HasFlag(Mutations.RenewalPassesPromise),
             LimboCannotTestifyAbsence = !mutations.HasFlag(Mutations.LimboVotesComplete),
             BestByEpoch = !mutations.HasFlag(Mutations.BestByLength),
             CommitOwnEpochOnly = !mutations.HasFlag(Mutations.CountOldEpoch),

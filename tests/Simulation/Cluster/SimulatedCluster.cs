@@ -15,8 +15,13 @@ internal sealed class SimulatedCluster
     /// <summary>One in so many seeds runs over the daemon's own log.</summary>
     public const int DiskSeedOneIn = 10;
 
+    public const int LeaseMilliseconds = 60;
+
     /// <summary>In one of so many seeds gateways are virtual machines, and their reads are confirmed by a majority.</summary>
     private const int ClockSeedOneIn = 7;
+
+    /// <summary>In one of so many seeds owners shorten their leases. In every third of these, one node is of an earlier version.</summary>
+    private const int ShortLeaseSeedOneIn = 3;
 
     private const long FaultyTime = 2_000 * Knobs.Millisecond;
     private const long QuietTime = 1_500 * Knobs.Millisecond;
@@ -27,6 +32,7 @@ internal sealed class SimulatedCluster
     private readonly List<SimulatedOwner> _owners = [];
     private readonly Mutations _mutations;
     private ulong _incarnations;
+    private ulong _ledEpoch;
     private int _slices;
     private int _values;
 
@@ -36,13 +42,15 @@ internal sealed class SimulatedCluster
         _mutations = mutations;
         Rules = MutatedRules.Of(mutations);
         ClocksStand = Has(Mutations.LeaseOnStandingClock) || mutations == Mutations.None && seed % ClockSeedOneIn == 5;
+        ShortensLeases = Has(MutatedRules.OfShortLeases) || mutations == Mutations.None && seed % ShortLeaseSeedOneIn == 2;
         Knobs = new Knobs(Random);
         Trace = new Trace(_scheduler, trace);
         Nodes = new SimulatedNode[Knobs.Members + Knobs.Spares];
         for (var id = 0; id < Nodes.Length; id++)
         {
             var witness = id < Knobs.Members && id >= Knobs.Members - Knobs.Witnesses;
-            Nodes[id] = new SimulatedNode(this, id, NewStorage(seed, id)) { Witness = witness };
+            var isEarlier = id == 0 && seed / ShortLeaseSeedOneIn % 3 == 0;
+            Nodes[id] = new SimulatedNode(this, id, NewStorage(seed, id)) { Witness = witness, KnowsShortLeases = !isEarlier };
         }
 
         Standby = new SimulatedStandby(this, seed);
@@ -54,7 +62,7 @@ internal sealed class SimulatedCluster
             OwnerAddress = "",
             ConfigGeneration = 1,
             Members = [.. Nodes[..Knobs.Members].Select(MemberOn)],
-            LeaseMilliseconds = 60,
+            LeaseMilliseconds = LeaseMilliseconds,
         });
     }
 
@@ -64,6 +72,8 @@ internal sealed class SimulatedCluster
 
     /// <summary>The clock of a gateway stands still while it is paused, and goes on from there.</summary>
     public bool ClocksStand { get; }
+
+    public bool ShortensLeases { get; }
 
     public Knobs Knobs { get; }
 
@@ -156,6 +166,22 @@ internal sealed class SimulatedCluster
         catch (DiskException failed)
         {
             History.Fail(failed.Message);
+        }
+    }
+
+    /// <summary>
+    /// I13: no owner has a lease once a later one has led. A stale read needs a write and a read within the overlap too, and so is too rare
+    /// to show an overlap of a few milliseconds.
+    /// </summary>
+    public void CheckLeases(OwnerCore stepped)
+    {
+        if (stepped.Phase != OwnerPhase.Leading || ClocksStand) return;
+
+        _ledEpoch = Math.Max(_ledEpoch, stepped.Epoch);
+        foreach (var owner in _owners)
+        {
+            if (owner.Core.Epoch < _ledEpoch && owner.HasLease)
+                History.Fail($"I13: epoch {owner.Core.Epoch} has a lease, and epoch {_ledEpoch} has led");
         }
     }
 

@@ -1,6 +1,7 @@
 using Gateway.Replication.Disks;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Wire;
 
 namespace Gateway.Simulation.Cluster;
 
@@ -13,7 +14,9 @@ internal sealed class SimulatedNode
     private readonly Queue<(NodeRequest Request, SimulatedOwner From, int Slot)> _queue = new();
     private readonly List<(NodeReply Reply, SimulatedOwner To, int Slot)> _replies = [];
     private readonly Queue<(TailRequest Request, Action<NodeReply> Answer)> _tails = new();
+    private readonly GrantedRenewals _renewals;
     private IJournalLog? _log;
+    private long _batchAt;
     private int _run;
     private bool _flushing;
     private bool _full;
@@ -21,6 +24,7 @@ internal sealed class SimulatedNode
     public SimulatedNode(SimulatedCluster cluster, int id, NodeStorage storage)
     {
         (_cluster, Id, _storage) = (cluster, id, storage);
+        _renewals = new GrantedRenewals(cluster.History, id);
         _driftPermille = cluster.Random.Next(61) - 30;
     }
 
@@ -34,6 +38,9 @@ internal sealed class SimulatedNode
 
     /// <summary>Votes without taking slices, whenever it is a member.</summary>
     public bool Witness { get; init; }
+
+    /// <summary>False for an earlier version, which gets no renewals, and appends without the length of their lease.</summary>
+    public bool KnowsShortLeases { get; init; }
 
     public HashSet<int> Slices { get; } = [];
 
@@ -51,6 +58,8 @@ internal sealed class SimulatedNode
         Core = new NodeCore(_storage, _log, new NodeOptions { SuspectDisk = suspect }, Clock, _cluster.Rules);
         Up = true;
         SetSpace();
+        if (Core.State is null) _renewals.Clear();
+        CheckRenewals();
         _cluster.Trace.Note("node up", (ulong)Id, _log.LastIndex, (ulong)(Core.State?.Limbo ?? 0));
         if (_storage.HasUnreadRot) ScrubLater();
     }
@@ -61,6 +70,14 @@ internal sealed class SimulatedNode
         if (!Up) return;
 
         _cluster.Trace.Request(Id, from.Number, request);
+        if (request is RenewRequest renewal)
+        {
+            Renew(renewal, from, slot);
+            return;
+        }
+
+        if (!KnowsShortLeases && request is AppendRequest { LeaseCutMilliseconds: not 0 })
+            request = AsEarlierVersionReads(request);
         _queue.Enqueue((request, from, slot));
         Pump();
     }
@@ -142,6 +159,33 @@ internal sealed class SimulatedNode
         ScrubLater();
     }
 
+    // Passes the queue and a running flush.
+    private void Renew(RenewRequest renewal, SimulatedOwner from, int slot)
+    {
+        if (!KnowsShortLeases || Core!.Renew(renewal, Clock) is not { } renewed) return;
+
+        _renewals.Note(renewal.Header.Epoch, renewal.LeaseCutMilliseconds, Clock);
+        Send(renewed, from, slot);
+    }
+
+    // What a new owner would be told if it asked right after a restart.
+    private void CheckRenewals()
+    {
+        if (!_cluster.ShortensLeases || Core!.State is not { } state) return;
+
+        var header = new RequestHeader(state.VolumeId, 0, 0, 0, Incarnation, 0);
+        var request = new TailRequest { Header = header, FromIndex = TailRequest.NoEntries, BytesMax = 1, WantsLeaseAge = true };
+        if (Core.Step(request, Clock) is TailReply { LeaseAgeNanoseconds: { } age } tail)
+            _renewals.Check(ulong.MaxValue, Clock, age, tail.HeartbeatEpoch);
+    }
+
+    private static NodeRequest AsEarlierVersionReads(NodeRequest request)
+    {
+        using var writer = new WireWriter(256);
+        new JournalRequestFrame(request) { OmitsShortLease = true }.Write(writer);
+        return WireMessages.Decode<JournalRequestFrame>(writer.Written.ToArray()).Request;
+    }
+
     private void ScrubLater()
     {
         var run = _run;
@@ -177,6 +221,7 @@ internal sealed class SimulatedNode
     {
         if (_flushing || !Up || _queue.Count == 0) return;
 
+        _batchAt = Clock;
         while (_queue.TryDequeue(out var item))
         {
             NodeReply? reply = null;
@@ -263,6 +308,7 @@ internal sealed class SimulatedNode
             _cluster.History.Fail($"I6: node {Id} acknowledges {append.Position} with {flushed} flushed");
         }
 
+        if (reply is NewEpochReply promise) _renewals.Check(to.Core.Epoch, _batchAt, promise.LeaseAgeNanoseconds, promise.HeartbeatEpoch);
         _cluster.ToOwner(this, to, () => to.Receive(Id, slot, reply));
     }
 

@@ -14,6 +14,18 @@ internal sealed class SimulatedOwner
     /// <summary>Entries on their way that confirm reads.</summary>
     private const int ReadEntriesMax = 4;
 
+    /// <summary>The penalty is small, so that the length of the lease changes often.</summary>
+    private static readonly ShortLeaseOptions ShortLease = new()
+    {
+        LeaseMilliseconds = 20,
+        RenewalNanoseconds = 5 * Knobs.Millisecond,
+        ActiveNanoseconds = 60 * Knobs.Millisecond,
+        ProbationNanoseconds = 5 * Knobs.Millisecond,
+        LateNanoseconds = 12 * Knobs.Millisecond,
+        PenaltyFactor = 1,
+        PenaltyNanosecondsMax = 30 * Knobs.Millisecond,
+    };
+
     private readonly SimulatedCluster _cluster;
     private readonly int _driftPermille;
     private readonly List<OwnerEffect> _effects = [];
@@ -45,6 +57,8 @@ internal sealed class SimulatedOwner
 
     /// <summary>What its rows hold; another gateway may start from them.</summary>
     public LogBase Applied { get; private set; }
+
+    public bool HasLease => Clock < Core.LeaseValidUntil;
 
     private long Clock
     {
@@ -162,7 +176,7 @@ internal sealed class SimulatedOwner
 
             void Answer()
             {
-                var valid = _cluster.Has(Mutations.LeaseFlagByTimer) ? _leaseFlag : Clock < Core.LeaseValidUntil;
+                var valid = _cluster.Has(Mutations.LeaseFlagByTimer) ? _leaseFlag : HasLease;
                 if (valid) _cluster.History.Read(index, observedBefore, Core.Epoch);
             }
         });
@@ -184,6 +198,7 @@ internal sealed class SimulatedOwner
                 AppendEntriesMax = knobs.AppendEntriesMax,
                 FetchBytesMax = knobs.FetchBytesMax,
                 MembersShareDisk = knobs.SharesDisk,
+                ShortLease = _cluster.ShortensLeases ? ShortLease : null,
             },
             _cluster.Rules);
     }
@@ -200,6 +215,7 @@ internal sealed class SimulatedOwner
     private void Step(Action<OwnerCore, long, List<OwnerEffect>> step) => Run(() =>
     {
         _cluster.Guard(() => step(Core, Clock, _effects));
+        _cluster.CheckLeases(Core);
         if (_handling) return;
 
         _handling = true;
@@ -367,7 +383,7 @@ internal sealed class SimulatedOwner
     {
         if (!_cluster.Has(Mutations.LeaseFlagByTimer)) return;
 
-        _leaseFlag = Clock < Core.LeaseValidUntil;
+        _leaseFlag = HasLease;
         _cluster.After(8 * Knobs.Millisecond, () => Run(RefreshLeaseFlag));
     }
 
@@ -376,6 +392,7 @@ internal sealed class SimulatedOwner
         // At the end of the quiet time the slowest node must be able to come level.
         if (_cluster.Idle) return;
 
+        if (_cluster.ShortensLeases && _cluster.Random.Next(3) == 0) Step((core, now, effects) => core.NoteActivity(now, effects));
         var writes = 1 + _cluster.Random.Next(_cluster.Knobs.Burst);
         for (var write = 0; write < writes && !Dead; write++)
             if (Core.Phase == OwnerPhase.Leading && Core.LastIndex - Core.CommitIndex < 20) Write();

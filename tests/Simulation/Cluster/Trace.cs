@@ -29,7 +29,8 @@ internal sealed class Trace(Scheduler scheduler, TextWriter? text)
         var what = request switch
         {
             AppendRequest append => $"append {append.Previous.Index}/{append.Previous.Epoch} +{append.Entries.Length} "
-                + $"commit {append.CommitIndex} start {append.EpochStartIndex} nonce {append.EchoNonce}",
+                + $"commit {append.CommitIndex} start {append.EpochStartIndex} nonce {append.EchoNonce} cut {append.LeaseCutMilliseconds}",
+            RenewRequest renewal => $"renew, cut {renewal.LeaseCutMilliseconds}",
             FetchRequest fetch => $"fetch {fetch.FromIndex}-{fetch.ToIndex}",
             InstallBaseRequest install => $"install base {install.Base.Index}",
             TrimRequest trim => $"trim {trim.UpToIndex} by {trim.CheckpointIndex}",
@@ -52,6 +53,7 @@ internal sealed class Trace(Scheduler scheduler, TextWriter? text)
                 $"promise, last {promise.Last.Index}/{promise.Last.Epoch} base {promise.Base.Index} "
                 + $"hint {promise.CommitHint} damaged {promise.Damaged.Count}",
             FetchReply fetched => $"fetched {fetched.FromIndex} +{fetched.Entries.Length} then {fetched.Next}",
+            RenewReply => "renewed",
             _ => header.Status.ToString(),
         };
         text.WriteLine($"{scheduler.Now / 1e6,9:F3}   owner {owner} <- node {node}: {what}; "

@@ -43,6 +43,17 @@ public sealed class DeletionTests : OpenFixture
     }
 
     [Test]
+    public async Task TheNameIsRemovedAlsoWhenItsLastOpenFails()
+    {
+        var deleting = await OpenAsync(NewClient(), "f", options: OpenOptions.DeleteOnClose);
+        var failing = await OpenAsync(NewClient(), "f");
+        await deleting.CloseAsync();
+        failing.Closing.Revoke();
+
+        Assert.That(await OpenStatusAsync(NewClient(), "f", disposition: OpenDisposition.Open), Is.EqualTo(FileStatus.NoEntry));
+    }
+
+    [Test]
     public async Task DeletionCanBeTakenBack()
     {
         var open = await OpenAsync(NewClient(), "f");

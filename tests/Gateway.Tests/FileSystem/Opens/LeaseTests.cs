@@ -98,9 +98,9 @@ public sealed class LeaseTests : OpenFixture
         Assert.That(own.Caching.Lease!.Breaking);
         Assert.That(Text(own.Caching.Lease.State), Is.EqualTo("RWH"));
 
-        Assert.That(first.Caching.Lease!.Acknowledge(StateOf("RWH")), Is.EqualTo(FileStatus.BreakRefused));
-        Assert.That(first.Caching.Lease.Acknowledge(StateOf("RH")), Is.EqualTo(FileStatus.Ok));
-        Assert.That(first.Caching.Lease.Acknowledge(StateOf("RH")), Is.EqualTo(FileStatus.NotBreaking));
+        Assert.That(await first.Caching.Lease!.AcknowledgeAsync(StateOf("RWH")), Is.EqualTo(FileStatus.BreakRefused));
+        Assert.That(await first.Caching.Lease.AcknowledgeAsync(StateOf("RH")), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await first.Caching.Lease.AcknowledgeAsync(StateOf("RH")), Is.EqualTo(FileStatus.NotBreaking));
         Assert.That((await second).Status, Is.EqualTo(FileStatus.Ok));
     }
 
@@ -116,12 +116,12 @@ public sealed class LeaseTests : OpenFixture
         Assert.That(client.Breaks(), Is.EqualTo("RWH>RH"));
         Assert.That(client.LastEpoch, Is.EqualTo(0x13));
 
-        first.Caching.Lease!.Acknowledge(StateOf("RH"));
+        await first.Caching.Lease!.AcknowledgeAsync(StateOf("RH"));
         Assert.That(client.Breaks(), Is.EqualTo("RH>R"));
         Assert.That(client.LastEpoch, Is.EqualTo(0x13));
         Assert.That(await StillRunsAsync(second) && await StillRunsAsync(third));
 
-        first.Caching.Lease.Acknowledge(StateOf("R"));
+        await first.Caching.Lease.AcknowledgeAsync(StateOf("R"));
         Assert.That(client.Breaks(), Is.EqualTo("R>!"));
         Assert.That((await second).Status, Is.EqualTo(FileStatus.Ok));
         Assert.That((await third).Action, Is.EqualTo(OpenAction.Overwritten));
@@ -141,7 +141,7 @@ public sealed class LeaseTests : OpenFixture
 
         Assert.That(client.Breaks(), Is.EqualTo("RH>"));
         Assert.That(first.Caching.Lease!.Breaking);
-        Assert.That(first.Caching.Lease.Acknowledge(LeaseState.None), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await first.Caching.Lease.AcknowledgeAsync(LeaseState.None), Is.EqualTo(FileStatus.Ok));
     }
 
     [Test]
@@ -154,7 +154,7 @@ public sealed class LeaseTests : OpenFixture
         Advance(36);
         Assert.That(Text((await second).Open!.Caching.Lease!.State), Is.EqualTo("RH"));
         Assert.That(first.Caching.Lease!.State, Is.EqualTo(LeaseState.None));
-        Assert.That(first.Caching.Lease.Acknowledge(StateOf("RH")), Is.EqualTo(FileStatus.NotBreaking));
+        Assert.That(await first.Caching.Lease.AcknowledgeAsync(StateOf("RH")), Is.EqualTo(FileStatus.NotBreaking));
     }
 
     [Test]
@@ -274,7 +274,7 @@ public sealed class LeaseTests : OpenFixture
         var renaming = second.Names.RenameAsync(Tree.Root, Bytes("g"), false).AsTask();
         Assert.That(await StillRunsAsync(renaming));
         Assert.That(client.Breaks(), Is.EqualTo("RH>R"));
-        first.Caching.Lease!.Acknowledge(StateOf("R"));
+        await first.Caching.Lease!.AcknowledgeAsync(StateOf("R"));
         Assert.That(await renaming, Is.EqualTo(FileStatus.Ok));
         Assert.That(first.Name.ToArray(), Is.EqualTo(Bytes("g")));
     }

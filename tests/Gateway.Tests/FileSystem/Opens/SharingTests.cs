@@ -40,7 +40,7 @@ public sealed class SharingTests : OpenFixture
 
         Assert.That(await WriteAsync(first, "x"), Is.EqualTo(FileStatus.Ok));
         Assert.That(client.Breaks(), Is.EqualTo("to None"), "its own level II goes too");
-        Assert.That(first.Caching.AcknowledgeOplock(OplockLevel.None), Is.EqualTo(FileStatus.BreakRefused), "that takes no answer");
+        Assert.That(await first.Caching.AcknowledgeOplockAsync(OplockLevel.None), Is.EqualTo(FileStatus.BreakRefused), "that takes no answer");
     }
 
     [Test]

@@ -16,7 +16,7 @@ public sealed class UnopenedTests : OpenFixture
         var writing = WriteAsync(open.File, 0, Bytes("x"));
         Assert.That(await StillRunsAsync(writing));
         Assert.That(client.Breaks(), Is.EqualTo("RWH>"));
-        open.Caching.Lease!.Acknowledge(LeaseState.None);
+        await open.Caching.Lease!.AcknowledgeAsync(LeaseState.None);
         Assert.That((await writing).Status, Is.EqualTo(FileStatus.Ok));
     }
 
@@ -61,7 +61,7 @@ public sealed class UnopenedTests : OpenFixture
         var removing = Tree.Names.RemoveAsync(Tree.Root, Bytes("f"), Root).AsTask();
         Assert.That(await StillRunsAsync(removing));
         Assert.That(client.Breaks(), Is.EqualTo("RH>R"));
-        open.Caching.Lease!.Acknowledge(StateOf("R"));
+        await open.Caching.Lease!.AcknowledgeAsync(StateOf("R"));
         Assert.That((await removing).Status, Is.EqualTo(FileStatus.Ok));
         Assert.That(await LookupStatusAsync(Tree.Root, "f"), Is.EqualTo(FileStatus.NoEntry));
 
@@ -100,7 +100,7 @@ public sealed class UnopenedTests : OpenFixture
         Assert.That(await StillRunsAsync(locking));
         Assert.That(client.Breaks(), Is.EqualTo("RWH>"));
         await open.Locks.LockAsync(0, 1, exclusive: true, wait: false);
-        open.Caching.Lease!.Acknowledge(LeaseState.None);
+        await open.Caching.Lease!.AcknowledgeAsync(LeaseState.None);
         Assert.That((await locking).Status, Is.EqualTo(FileStatus.LockConflict), "the client told of its lock first");
     }
 
@@ -113,7 +113,7 @@ public sealed class UnopenedTests : OpenFixture
         Assert.That(await StillRunsAsync(testing));
         Assert.That(client.Breaks(), Is.EqualTo("RWH>RH"));
         await open.Locks.LockAsync(0, 1, exclusive: true, wait: false);
-        open.Caching.Lease!.Acknowledge(StateOf("RH"));
+        await open.Caching.Lease!.AcknowledgeAsync(StateOf("RH"));
         Assert.That((await testing).Status, Is.EqualTo(FileStatus.LockConflict));
     }
 

@@ -74,7 +74,7 @@ public sealed class AppleFileCopyTests : OpenFixture
         Assert.That(await StillRunsAsync(copying));
         Assert.That(told, Is.EqualTo(1));
         client.Answers = true;
-        other.Caching.Lease!.Acknowledge(StateOf("RH"));
+        await other.Caching.Lease!.AcknowledgeAsync(StateOf("RH"));
         Assert.That((await copying).Status, Is.EqualTo(NtStatus.Success));
         Assert.That(client.Breaks(), Is.EqualTo(breaks));
     }

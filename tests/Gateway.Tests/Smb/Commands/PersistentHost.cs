@@ -45,11 +45,12 @@ public abstract class PersistentHost
     }
 
     /// <summary>Another gateway opens the volume; all sessions are gone.</summary>
-    protected async Task FailOverAsync()
+    /// <param name="isReadOnly">Its ordinary share is.</param>
+    protected async Task FailOverAsync(bool isReadOnly = false)
     {
         await EndAsync();
         Store.StartNextEpoch();
-        Host = await SmbHost.StartAsync(Options, Store);
+        Host = await SmbHost.StartAsync(Options, Store, isReadOnly: isReadOnly);
     }
 
     protected SmbSession Enter(

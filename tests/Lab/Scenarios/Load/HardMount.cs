@@ -14,7 +14,7 @@ namespace Gateway.Lab.Scenarios.Load;
 /// Sends a call as a hard mount does: again and again, with its transaction id, to whichever gateway answers. For one thread.
 /// </summary>
 internal sealed class HardMount(
-    SwitchedNetwork network, int host, IReadOnlyList<IPEndPoint> gateways, uint firstXid, TimeSpan? replyMax = null) : IDisposable
+    Func<IPEndPoint, Socket> connect, IReadOnlyList<IPEndPoint> gateways, uint firstXid, TimeSpan? replyMax = null) : IDisposable
 {
     private const int ArgumentBytesMax = 64 << 10;
 
@@ -26,6 +26,11 @@ internal sealed class HardMount(
     private RpcConnection? _connection;
     private uint _xid = firstXid;
     private int _gateway = (int)(firstXid >> 16) % gateways.Count;
+
+    public HardMount(SwitchedNetwork network, int host, IReadOnlyList<IPEndPoint> gateways, uint firstXid, TimeSpan? replyMax = null)
+        : this(gateway => network.Connect(host, gateway, ConnectMax), gateways, firstXid, replyMax)
+    {
+    }
 
     /// <summary>When the last call was sent, each time; the answer is to the last.</summary>
     public List<long> Sent { get; } = [];
@@ -49,7 +54,7 @@ internal sealed class HardMount(
         {
             try
             {
-                _connection ??= new RpcConnection(network.Connect(host, gateways[_gateway], ConnectMax), replyMax: _replyMax);
+                _connection ??= new RpcConnection(connect(gateways[_gateway]), replyMax: _replyMax);
                 Sent.Add(Stopwatch.GetTimestamp());
                 _connection.Send(_call.WrittenSpan);
                 var reply = _connection.Receive();

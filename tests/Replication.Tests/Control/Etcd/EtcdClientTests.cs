@@ -125,6 +125,43 @@ public sealed class EtcdClientTests
         else Assert.That(() => asked, Throws.TypeOf<ControlPlaneException>().With.Message.Contains("no answer in 2 s"));
     }
 
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task With_hedging_a_member_that_hangs_costs_one_delay_and_gets_no_change(bool repeatable)
+    {
+        var time = new ManualTime();
+        var options = new EtcdOptions { Endpoints = [_first.Address, _second.Address], HedgeDelay = EtcdOptions.UsualHedgeDelay };
+        using var client = new EtcdClient(options with { ConnectTimeout = TimeSpan.FromMinutes(1) }, time, NullLogger.Instance);
+        var arrived = new TaskCompletionSource();
+        _first.Methods["Txn"] = _first.Methods["Range"] = call =>
+        {
+            arrived.TrySetResult();
+            return FakeEtcd.HangAsync(call);
+        };
+        _second.Methods["Range"] = call => FakeEtcd.SayAsync(call, new RangeResponse());
+        _second.Methods["Txn"] = call => FakeEtcd.SayAsync(call, Answer);
+        var asked = AskAsync(client, repeatable);
+        await arrived.Task;
+        time.Advance(EtcdOptions.UsualHedgeDelay);
+        Assert.That(await asked, Is.EqualTo(Answer));
+        Assert.That(_first.Calls, Is.EqualTo(new[] { repeatable ? "Txn" : "Range" }));
+
+        client.Use([_second.Address]);
+        Assert.That(await AskAsync(client, repeatable), Is.EqualTo(Answer));
+        Assert.That(_first.Calls, Has.Count.EqualTo(1));
+    }
+
+    [Test]
+    public void With_hedging_a_change_whose_answer_is_lost_is_not_tried_again()
+    {
+        var options = PatientOptions.For([_first.Address, _second.Address]) with { HedgeDelay = TimeSpan.FromMinutes(1) };
+        using var client = new EtcdClient(options, TimeProvider.System, NullLogger.Instance);
+        _first.Methods["Range"] = call => FakeEtcd.SayAsync(call, new RangeResponse());
+        _first.Methods["Txn"] = FakeEtcd.AbortAsync;
+        Assert.That(() => AskAsync(client, repeatable: false), Throws.TypeOf<ControlPlaneException>().With.Message.Contains("may or may"));
+        Assert.That(_second.Calls, Is.Empty);
+    }
+
     [Test]
     public async Task When_nobody_answers_it_says_so_after_a_while()
     {

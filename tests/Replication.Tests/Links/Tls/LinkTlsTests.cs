@@ -46,6 +46,25 @@ public sealed class LinkTlsTests
     }
 
     [Test]
+    public async Task A_revoked_key_is_refused_by_either_side()
+    {
+        var (nodeFiles, gatewayFiles) = (_certificates.Issue(LinkRole.Node, "n1"), _certificates.Issue(LinkRole.Gateway, "gw1"));
+        var (nodeTls, gatewayTls) = (_certificates.Open(nodeFiles, LinkRole.Node), _certificates.Open(gatewayFiles, LinkRole.Gateway));
+        await using var node = await ListenAsync(nodeTls);
+
+        nodeTls.Revoke(KeyOf(gatewayFiles));
+        await AssertNodeRefusesAsync(node, gatewayTls, "its machine was removed");
+        gatewayTls.Revoke(KeyOf(nodeFiles));
+        Assert.That(await RefusalOfAsync(node, "n1", gatewayTls), Does.Contain("its machine was removed"));
+
+        static HashSet<string> KeyOf(LinkFiles files)
+        {
+            using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(files.Certificate));
+            return [KeyHash.Of(certificate.PublicKey)];
+        }
+    }
+
+    [Test]
     public async Task A_node_with_another_name_is_refused_by_the_gateway()
     {
         await using var node = await ListenAsync(_certificates.Open(LinkRole.Node, "n2"));
@@ -354,7 +373,7 @@ public sealed class LinkTlsTests
     private X509Certificate2 IssueByHand(ECDsa key, LinkIdentity identity)
     {
         using var authority = X509Certificate2.CreateFromPem(_certificates.Authority.CertificatePem, _certificates.Authority.ExportKeyPem());
-        var request = LinkRequest.OfHolder(identity with { Role = LinkRole.Gateway }, key, authority);
+        var request = LinkRequest.OfHolder(identity with { Role = LinkRole.Gateway }, new PublicKey(key));
         request.CertificateExtensions.Remove(request.CertificateExtensions.Single(extension => extension.Oid!.Value == "2.5.29.17"));
         request.CertificateExtensions.Add(identity.ToExtension());
         using var issued = request.Create(authority, TestCertificates.Now, TestCertificates.Now.AddDays(1), new byte[] { 1, 2, 3, 4 });

@@ -1,5 +1,6 @@
 using Gateway.Replication.Owner.Members;
 using Gateway.Replication.Owner.Peers;
+using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 
@@ -197,6 +198,61 @@ public sealed class MembershipChangeTests : IAsyncDisposable
         await _cluster[2].StartAsync();
         await TestCluster.UntilAsync(() => host.Status.Change is null, "the change is finished");
     }
+
+    [Test]
+    public async Task An_automatic_change_keeps_the_old_copy_until_the_new_one_is_complete()
+    {
+        var host = await OpenAsync(3);
+        for (var slice = 0; slice < 4; slice++) await WriteAsync(host.Store);
+        var hangs = new TaskCompletionSource();
+        await _cluster[3].StopAsync();
+        _cluster[3].Through = requests => new HeldNode(requests) { Gate = hangs.Task };
+        await _cluster[3].StartAsync();
+        Assert.That(await host.ChangeMembersAsync(Automatic(1, "n0", "n1", "n3"), default), Is.Null);
+
+        // n0 and n1 have everything, which would end the change of an administrator.
+        await TestCluster.UntilAsync(() => host.Status.Change?.Reason.StartsWith("n3 ", StringComparison.Ordinal) == true
+            && host.Status.Change?.Phase == "copying", "only n3 is awaited");
+        hangs.SetResult();
+        await TestCluster.UntilAsync(() => host.Status.Change is null, "the change is finished");
+        Assert.That(Members(host), Is.EqualTo(new[] { "n0", "n1", "n3" }));
+        await CheckAsync(host);
+    }
+
+    [Test]
+    public async Task An_automatic_request_yields_to_the_administrator()
+    {
+        const string Changed = "the members have changed meanwhile";
+        await _cluster[3].StopAsync();
+        var host = await OpenAsync(3);
+        await TestCluster.UntilAsync(() => host.Status.Nodes.All(node => node.State == "up"), "the nodes are up");
+        await RefusesAsync(host, Automatic(0, "n0", "n1", "n3"), Changed);
+        Assert.That(await host.ChangeMembersAsync(Automatic(1, "n0", "n1", "n3"), default), Is.Null);
+        Assert.That(await host.ChangeMembersAsync(new MemberRequest { Cancels = true, IsBinding = true }, default), Is.Null);
+        await RefusesAsync(host, Automatic(1, "n0", "n1", "n3"), Changed);
+
+        Assert.That(await host.ChangeMembersAsync(new MemberRequest { Joins = "n3", IsBinding = true }, default), Is.Null);
+        await RefusesAsync(host, Automatic(1) with { Cancels = true }, Changed);
+        Assert.That(await host.ChangeMembersAsync(new MemberRequest { Cancels = true }, default), Is.Null);
+        Assert.That(await host.ChangeMembersAsync(Automatic(1, "n0", "n1", "n3"), default), Is.Null);
+        Assert.That(await host.ChangeMembersAsync(Automatic(1) with { Cancels = true }, default), Is.Null);
+    }
+
+    [Test]
+    public async Task A_member_that_has_never_answered_this_owner_does_not_count_as_up()
+    {
+        await (await OpenAsync(3)).StopAsync();
+        await _cluster[2].StopAsync();
+        _cluster[2].Through = requests => new HeldNode(requests) { IsDeaf = true };
+        await _cluster[2].StartAsync();
+        _cluster.LoseRows();
+        var host = await OpenAsync(3);
+        await TestCluster.UntilAsync(() => host.Status.Nodes[2].State == "silent", "the node is silent");
+        Assert.That(await host.ChangeMembersAsync(new MemberRequest { Leaves = "n0" }, default), Does.StartWith("the volume would stop"));
+    }
+
+    private static MemberRequest Automatic(ulong generation, params string[] nodes) =>
+        new() { Automatic = new(generation, [.. nodes.Select(node => new VolumeMember(node, 0))]) };
 
     private async Task StopAsync(VolumeHost host, int node)
     {

@@ -1,0 +1,83 @@
+using System.Net;
+using System.Runtime.InteropServices;
+using System.Text;
+
+namespace Gateway.Addresses;
+
+/// <summary>Lists the addresses of this host through rtnetlink(7). The runtime's own list lacks their lifetimes. Any thread.</summary>
+/// <remarks>The layouts are those of <see cref="RouteMessage"/>.</remarks>
+internal static partial class HostAddresses
+{
+    private const string What = "list the addresses of this machine";
+    private const int ReplyBytesMax = 32 << 10;
+    private const int AddressHeadBytes = 8;
+    private const int NameBytes = 16;
+    private const uint Sequence = 1;
+
+    private const ushort Done = 3;
+    private const ushort GetAddress = 22;
+
+    // NLM_F_REQUEST with NLM_F_DUMP.
+    private const int ListFlags = 0x301;
+
+    private const ushort AddressAttribute = 1;
+    private const ushort LocalAttribute = 2;
+    private const ushort CacheInfoAttribute = 6;
+
+    /// <exception cref="IOException">The kernel does not list them.</exception>
+    public static IReadOnlyList<HostAddress> List()
+    {
+        using var socket = RawSocket.Open(RawSocket.Netlink, RawSocket.Raw, 0);
+        socket.Send(RouteMessage.Begin(GetAddress, ListFlags, Sequence, AddressHeadBytes), RouteLink.Kernel, What);
+        var (buffer, found) = (new byte[ReplyBytesMax], new List<HostAddress>());
+        while (true)
+        {
+            for (var rest = buffer.AsSpan(0, socket.Receive(buffer, What)); !rest.IsEmpty;)
+            {
+                if (RouteMessage.TryReadError(rest, Sequence, out var errno)) throw new NetworkRefusedException(What, errno);
+                if (!RouteMessage.TryReadHead(rest, Sequence, out var type, out var body))
+                    throw new IOException($"cannot {What}: unexpected reply from the kernel");
+                if (type == Done) return found;
+
+                if (Read(body, NameOf) is { } address) found.Add(address);
+                rest = rest[Math.Min(rest.Length, RouteMessage.Padded(RouteMessage.HeadBytes + body.Length))..];
+            }
+        }
+    }
+
+    /// <summary>Reads the body of RTM_NEWADDR. Null for another family than IPv4 and IPv6, and for a device that is gone.</summary>
+    internal static HostAddress? Read(ReadOnlySpan<byte> body, Func<uint, string?> nameOf)
+    {
+        if (body.Length < AddressHeadBytes || body[0] is not (RawSocket.IPv4 or RawSocket.IPv6)) return null;
+
+        // On a point-to-point link, IFA_ADDRESS is that of the other end.
+        var address = Find(body, LocalAttribute) is { IsEmpty: false } local ? local : Find(body, AddressAttribute);
+        if (address.Length is not (4 or 16) || nameOf(MemoryMarshal.Read<uint>(body[4..])) is not { } device) return null;
+
+        var cache = Find(body, CacheInfoAttribute);
+        var isService = cache.Length >= 8 && MemoryMarshal.Read<uint>(cache[4..]) <= HeldAddress.Lifetime.TotalSeconds;
+        return new HostAddress(new IPAddress(address), body[1], device, isService);
+    }
+
+    private static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> body, ushort attribute)
+    {
+        for (var rest = body[AddressHeadBytes..]; rest.Length >= 4;)
+        {
+            int length = MemoryMarshal.Read<ushort>(rest);
+            if (length < 4 || length > rest.Length) break;
+            if (MemoryMarshal.Read<ushort>(rest[2..]) == attribute) return rest[4..length];
+            rest = rest[Math.Min(rest.Length, RouteMessage.Padded(length))..];
+        }
+
+        return [];
+    }
+
+    private static string? NameOf(uint device)
+    {
+        Span<byte> name = stackalloc byte[NameBytes];
+        return IndexToName(device, name) == 0 ? null : Encoding.UTF8.GetString(name[..name.IndexOf((byte)0)]);
+    }
+
+    [LibraryImport("libc", EntryPoint = "if_indextoname")]
+    private static partial nint IndexToName(uint device, Span<byte> name);
+}

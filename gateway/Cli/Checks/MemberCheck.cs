@@ -1,0 +1,15 @@
+using Gateway.Machines;
+
+namespace Gateway.Cli.Checks;
+
+/// <summary>Checks that a machine of a cluster still has the files by which the others know it.</summary>
+internal static class MemberCheck
+{
+    public static IEnumerable<Finding> Run(MachineDirectory directory)
+    {
+        if (LostMachineFile.Describe(directory) is { } loss)
+            yield return new Finding(Verdict.Problem, "machine", loss, LostMachineFile.Advice);
+        else if (directory.ReadIdentity() is { Own.Witness: true })
+            yield return new Finding(Verdict.Ok, "machine", "a witness; nasgate machine list on another machine shows its state");
+    }
+}

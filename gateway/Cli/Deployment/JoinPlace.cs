@@ -1,0 +1,43 @@
+using System.CommandLine;
+using Gateway.Cli.Calls;
+using Gateway.Hosting;
+using Gateway.Machines;
+using Gateway.Machines.Etcd;
+using Gateway.Machines.Joining;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Deployment;
+
+/// <summary>The options of <c>join</c> that describe this machine, and the request to be admitted as that.</summary>
+internal sealed class JoinPlace(UpSettings up)
+{
+    private readonly Option<bool> _witness = Verbs.Option<bool>("--witness", "only vote: store no file content, and serve no clients");
+
+    private readonly Option<string?> _name = Verbs.Option<string?>(
+        "--name", "this machine's name in the cluster [default: its host name]", "NAME");
+
+    private readonly Option<string?> _address = Verbs.Option<string?>(
+        "--address", "this machine's fixed IP address [default: the one from which it reaches HOST]", "ADDRESS");
+
+    private readonly Option<int?> _port = Verbs.Option<int?>(
+        "--port", $"the first of {MachinePorts.Count} TCP ports for the other machines [default: {MachinePorts.UsualFirst}]", "PORT");
+
+    public IEnumerable<Option> Options => [_witness, _name, _address, _port];
+
+    public async Task<MachineIdentity> JoinAsync(
+        ParseResult parse, SettingSources sources, string host, JoinToken token, JoinDirectory directory, CancellationToken stop)
+    {
+        EtcdProgram.Find();
+        var server = await JoinAddresses.ResolveAsync(host, stop);
+        var address = JoinAddresses.ChooseOwn(parse.GetValue(_address), server);
+        var place = new MachinePlace(
+            parse.GetValue(_name) ?? MachinePlace.UsualName, address, new(parse.GetValue(_port) ?? MachinePorts.UsualFirst));
+        var isWitness = parse.GetValue(_witness);
+        var joiner = new Joiner(server, token, place, isWitness, TimeProvider.System)
+        {
+            RequireUsable = shared =>
+                isWitness ? [] : ClientPorts.TryAll(up.Read(parse, sources.WithDefaults(SharedSettings.For(shared, address)))),
+        };
+        return await joiner.RunAsync(directory, stop);
+    }
+}

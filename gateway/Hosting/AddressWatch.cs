@@ -1,0 +1,86 @@
+using System.Net;
+using Gateway.Addresses;
+using Gateway.Cluster;
+using Gateway.Replication.Control;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Hosting;
+
+/// <summary>
+/// Follows the addresses of the control plane while the gateway runs, and the host's networks, which may change too. A record that is
+/// invalid changes nothing.
+/// </summary>
+internal sealed class AddressWatch : IAsyncDisposable
+{
+    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(5);
+
+    private readonly SemaphoreSlim _gate = new(1);
+    private readonly ServiceAddresses _addresses;
+    private readonly Func<IPAddress> _listen;
+    private readonly PeriodicTimer _ticks;
+    private readonly ILogger _logger;
+    private ControlWatch? _watch;
+    private Task _looking = Task.CompletedTask;
+    private AddressRecord _record = new();
+
+    private AddressWatch(ServiceAddresses addresses, Func<IPAddress> listen, TimeProvider time, ILogger logger) =>
+        (_addresses, _listen, _ticks, _logger) = (addresses, listen, new PeriodicTimer(Timeout.InfiniteTimeSpan, time), logger);
+
+    /// <summary>Completes when the addresses are known, so that no volume is served without them.</summary>
+    /// <param name="listen">Returns the address that the gateway listens on now.</param>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
+    public static async Task<AddressWatch> StartAsync(
+        IControlPlane control, ServiceAddresses addresses, Func<IPAddress> listen, TimeProvider time, ILogger logger,
+        CancellationToken stop)
+    {
+        var first = await control.ListAsync(AddressRecord.Key, stop);
+        var watch = new AddressWatch(addresses, listen, time, logger);
+        await watch.LearnAsync(first, stop);
+        watch._watch = new ControlWatch(control, AddressRecord.Key, watch.LearnAsync, time, logger);
+        watch._looking = watch.LookAsync();
+        return watch;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (_watch is not null) await _watch.DisposeAsync();
+        _ticks.Dispose();
+        await _looking;
+        _gate.Dispose();
+    }
+
+    private async Task LearnAsync(ControlView view, CancellationToken cancellation)
+    {
+        try
+        {
+            Volatile.Write(ref _record, AddressRecords.Read(view.Values.GetValueOrDefault(AddressRecord.Key)));
+        }
+        catch (StartException error)
+        {
+            Cluster.Log.RecordNotFollowed(_logger, error.Message);
+            return;
+        }
+
+        _ticks.Period = _record.Addresses.IsEmpty ? Timeout.InfiniteTimeSpan : LookAgain;
+        await FollowAsync();
+    }
+
+    private async Task LookAsync()
+    {
+        while (await _ticks.WaitForNextTickAsync()) await FollowAsync();
+    }
+
+    // The record is read inside the gate, so that a tick cannot bring an older one back.
+    private async Task FollowAsync()
+    {
+        await _gate.WaitAsync();
+        try
+        {
+            await _addresses.FollowAsync(Volatile.Read(ref _record), _listen());
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+}

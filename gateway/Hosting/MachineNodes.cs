@@ -1,0 +1,100 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Gateway.Cluster;
+using Gateway.Machines;
+using Gateway.Machines.Certificates;
+using Gateway.Replication.Links;
+using Gateway.Replication.Links.Tls;
+using Gateway.Sockets;
+using Gateway.Telemetry;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Hosting;
+
+/// <summary>The nodes of a member. Other machines reach them over TLS, and the gateway of this process in memory.</summary>
+/// <remarks>Any thread may find nodes. Changes come one at a time.</remarks>
+internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity identity, TimeProvider time, ILoggerFactory loggers)
+    : IAsyncDisposable
+{
+    private readonly ConcurrentDictionary<string, RunningNode> _running = new();
+    private readonly ILogger _logger = loggers.CreateLogger<MachineNodes>();
+
+    private string DroppedDirectory => Path.Combine(directory.Root, "dropped");
+
+    public INodeConnector? Find(string node) => _running.GetValueOrDefault(node)?.Host;
+
+    public IEnumerable<NodeCopy> Copies() => _running.Values.SelectMany(running => running.Host.Copies());
+
+    /// <exception cref="StartException">A directory, a certificate or a port cannot be used.</exception>
+    public Task OpenAsync(IReadOnlySet<string> revoked) => Parallel.ForEachAsync(
+        identity.Own.Nodes, NodeHost.Openings, async (node, _) =>
+        {
+            var files = new CertificateFiles(directory).LinkFilesOf(CertificateFiles.NameOf(node));
+            var tls = LinkCredentials.Open(files, LinkRole.Node, node.Name, identity.Cluster, time, loggers);
+            tls.Revoke(revoked);
+
+            // A failed disk must not stop the gateway and etcd, which the other machines may need.
+            var host = new NodeHost(node.Name, directory.DirectoryOf(node), new LinkTrust(tls), isPrivate: false, time, loggers)
+            {
+                Reopens = true,
+            };
+            _running[node.Name] = new RunningNode(node, tls, host);
+            await host.ListenAsync(EndPointOf(node));
+        });
+
+    /// <inheritdoc cref="LinkTls.Revoke"/>
+    public void Revoke(IReadOnlySet<string> keys)
+    {
+        foreach (var running in _running.Values) running.Tls.Revoke(keys);
+    }
+
+    /// <summary>Registers the nodes, unless that was done before.</summary>
+    public void Register(ClusterControl control)
+    {
+        foreach (var running in _running.Values)
+        {
+            running.Registration ??= new NodeRegistration(
+                control, running.Node.Name, new HostPort(EndPointOf(running.Node)), identity.Own.Witness, time, _logger);
+        }
+    }
+
+    /// <summary>Stops a node, and deletes its directory.</summary>
+    /// <exception cref="IOException">The directory was not deleted. The call can be repeated.</exception>
+    public async Task DropAsync(MachineNode node)
+    {
+        if (_running.TryRemove(node.Name, out var running)) await running.DisposeAsync();
+
+        // Renamed first, so that a kill cannot leave half a node that the next start would refuse.
+        DeleteDropped();
+        var path = directory.DirectoryOf(node);
+        if (!Directory.Exists(path)) return;
+
+        Directory.Move(path, DroppedDirectory);
+        DeleteDropped();
+        Machines.Log.NodeDropped(_logger, node.Name, path);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var running in _running.Values) await running.DisposeAsync();
+    }
+
+    private IPEndPoint EndPointOf(MachineNode node) => identity.Own.EndPoint(identity.Ports.Node(node.Slot));
+
+    private void DeleteDropped()
+    {
+        if (Directory.Exists(DroppedDirectory)) Directory.Delete(DroppedDirectory, recursive: true);
+    }
+
+    private sealed record RunningNode(MachineNode Node, LinkTls Tls, NodeHost Host) : IAsyncDisposable
+    {
+        public NodeRegistration? Registration { get; set; }
+
+        public async ValueTask DisposeAsync()
+        {
+            if (Registration is not null) await Registration.DisposeAsync();
+            await Host.DisposeAsync();
+            await Tls.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using Gateway.Cluster;
+using Gateway.Machines;
+using Gateway.Machines.Certificates;
+
+namespace Gateway.Hosting;
+
+/// <summary>Applies what the control plane says about this machine to its files and its nodes.</summary>
+/// <remarks>Each method is a step of a <see cref="Reconciler"/>.</remarks>
+/// <param name="revoke">Gets all revoked keys.</param>
+/// <param name="removed">Called if the machine no longer belongs to the cluster.</param>
+internal sealed class MachineUpdates(
+    MachineDirectory directory, MachineIdentity first, ClusterControl control, MachineNodes nodes, Action<IReadOnlySet<string>> revoke,
+    Action removed)
+{
+    private readonly MachineRecords _machines = new(control.Plane);
+    private readonly CertificateRecords _certificates = new(control.Plane);
+    private readonly CertificateFiles _files = new(directory);
+    private readonly string _key = first.Own.Key;
+    private volatile MachineIdentity _identity = first;
+
+    public MachineIdentity Identity => _identity;
+
+    public async Task FollowRecordAsync(CancellationToken cancellation)
+    {
+        var all = await _machines.ListAsync(cancellation);
+        if (all.FirstOrDefault(machine => machine.Key == _key) is not { } own)
+        {
+            // Without any machine, the control plane is being restored.
+            if (all.Count > 0) removed();
+            return;
+        }
+
+        var kept = await DropNodesAsync(own, cancellation);
+        nodes.Register(control);
+        _identity = _identity with { Own = own with { Nodes = kept }, Peers = [.. all.Where(machine => machine != own)] };
+        directory.WriteIdentity(_identity);
+        if (own.State == MachineState.Joining) await _machines.ChangeAsync(own.Name, Started, cancellation);
+    }
+
+    public async Task FollowCertificatesAsync(CancellationToken cancellation)
+    {
+        if (await _certificates.Revoked.FindAsync(cancellation) is { } revoked)
+        {
+            revoke(revoked.Keys);
+            _files.Install(revoked);
+        }
+
+        if (await _certificates.Issued(_key).FindAsync(cancellation) is { } issued) _files.Install(issued, _key);
+    }
+
+    private static MachineRecord Started(MachineRecord record) =>
+        record.State == MachineState.Joining ? record with { State = MachineState.Member } : record;
+
+    /// <returns>The nodes that the machine still has.</returns>
+    private async Task<IReadOnlyList<MachineNode>> DropNodesAsync(MachineRecord own, CancellationToken cancellation)
+    {
+        var unlisted = _identity.Own.Nodes.Except(own.Nodes).ToList();
+        if (unlisted.Count == 0) return _identity.Own.Nodes;
+
+        // Deleting cannot be undone, so the record alone is not enough.
+        var used = (await VolumeNodes.ListAsync(control.Plane, cancellation)).Select(use => use.Node).ToHashSet();
+        var dropped = unlisted.Where(node => !used.Contains(node.Name)).ToList();
+        foreach (var node in dropped) await nodes.DropAsync(node);
+        return [.. _identity.Own.Nodes.Except(dropped)];
+    }
+}

@@ -1,0 +1,127 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Gateway.Cluster;
+using Gateway.Replication.Control;
+using Gateway.Replication.Links;
+using Gateway.Replication.Links.Tls;
+
+namespace Gateway.Machines.Certificates;
+
+/// <summary>The key and the certificates in the directory of a machine.</summary>
+/// <remarks>One caller at a time writes. Calls throw <see cref="IOException"/> if a file cannot be read or written.</remarks>
+internal sealed class CertificateFiles(MachineDirectory directory)
+{
+    public const string Machine = "machine";
+    public const string Gateway = "gateway";
+
+    /// <summary>Short, because these certificates are not recorded: etcd would still accept them after the machine was removed.</summary>
+    private static readonly TimeSpan TemporaryLife = TimeSpan.FromDays(45);
+
+    private static readonly string[] Names =
+        [Machine, Gateway, .. Enumerable.Range(0, MachinePorts.NodesMax).Select(MachineNode.NameOf)];
+
+    private string SealedKeyFile => Path.Combine(directory.Root, "authority.key");
+
+    private string RevokedFile => Path.Combine(directory.Root, "revoked.json");
+
+    public static string NameOf(MachineNode node) => MachineNode.NameOf(node.Slot);
+
+    public LinkFiles LinkFilesOf(string name) => new(FileOf(name), directory.KeyFile, directory.AuthorityFile);
+
+    /// <summary>The files without which the machine cannot start.</summary>
+    public IEnumerable<string> ListRequired(MachineRecord own) =>
+    [
+        directory.KeyFile, directory.AuthorityFile, FileOf(Machine), RevokedFile, directory.RevocationFile,
+        .. own.Nodes.Select(node => FileOf(NameOf(node))), .. own.Witness ? [] : (string[])[FileOf(Gateway), SealedKeyFile],
+    ];
+
+    /// <summary>Returns a new key, which is not saved yet, if the machine has none.</summary>
+    public ECDsa LoadOrCreateKey()
+    {
+        var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        if (File.Exists(directory.KeyFile)) key.ImportFromPem(File.ReadAllText(directory.KeyFile));
+        return key;
+    }
+
+    public void SaveKey(ECDsa key) => directory.Replace(directory.KeyFile, key.ExportPkcs8PrivateKeyPem() + "\n");
+
+    /// <param name="sealedKey">Null on a witness.</param>
+    public void SaveAuthority(string certificate, string? sealedKey)
+    {
+        directory.Replace(directory.AuthorityFile, certificate);
+        if (sealedKey is not null) directory.Replace(SealedKeyFile, sealedKey);
+    }
+
+    public string ReadAuthority() => File.ReadAllText(directory.AuthorityFile);
+
+    /// <inheritdoc cref="MachineAuthority.Open" path="/exception"/>
+    public MachineAuthority OpenAuthority(ClusterSecret secret) =>
+        MachineAuthority.Open(new AuthorityRecord(ReadAuthority(), File.ReadAllText(SealedKeyFile)), secret);
+
+    /// <summary>Saves the certificates that expire later than those in the files.</summary>
+    /// <param name="key">The <see cref="MachineRecord.Key"/> of this machine.</param>
+    /// <exception cref="CertificateException">A certificate is not from the cluster's authority, or not for this machine's key.</exception>
+    public void Install(IssuedRecord issued, string key)
+    {
+        foreach (var name in Names.Where(issued.Certificates.ContainsKey))
+        {
+            var (pem, present) = (issued.Certificates[name], File.Exists(FileOf(name)) ? File.ReadAllText(FileOf(name)) : null);
+            if (pem == present) continue;
+
+            using var certificate = Parse(pem, $"the new {name}.crt");
+            using var authority = Parse(ReadAuthority(), directory.AuthorityFile);
+            if (KeyHash.Of(certificate.PublicKey) != key || !Issuers.HasIssued(authority, certificate))
+                throw new CertificateException($"the new {name}.crt is not from this cluster, or not for this machine");
+            if (present is null || certificate.NotAfter >= EndOf(name)) directory.Replace(FileOf(name), pem);
+        }
+    }
+
+    /// <summary>Saves the list unless the files have a later one.</summary>
+    public void Install(RevocationRecord revoked)
+    {
+        if (File.Exists(RevokedFile) && ReadRevoked().Number > revoked.Number) return;
+
+        directory.Replace(directory.RevocationFile, revoked.List.Span);
+        directory.Replace(RevokedFile, ClusterJson.Write(revoked, CertificateJson.Default.RevocationRecord));
+    }
+
+    /// <exception cref="StartException">The file is damaged.</exception>
+    public RevocationRecord ReadRevoked() => ClusterJson.Read(
+        "revoked.json", new ControlValue(0, File.ReadAllText(RevokedFile)), CertificateJson.Default.RevocationRecord, directory.Root);
+
+    /// <summary>
+    /// Replaces certificates that have expired while the machine was switched off, or are about to. Without valid ones, it could not
+    /// reach the control plane to get renewed ones.
+    /// </summary>
+    /// <returns>Whether they were replaced.</returns>
+    public bool RenewIfExpired(MachineRecord own, ClusterSecret secret, DateTimeOffset now)
+    {
+        var names = Names.Where(name => File.Exists(FileOf(name))).ToList();
+        if (names.All(name => EndOf(name).ToUniversalTime() > now.AddDays(1))) return false;
+
+        using var authority = OpenAuthority(secret);
+        var expired = new IssuedRecord(own.Name, names.ToDictionary(name => name, name => File.ReadAllText(FileOf(name))), []);
+        Install(authority.Renew(expired, own.Key, now, TemporaryLife), own.Key);
+        return true;
+    }
+
+    private static X509Certificate2 Parse(string pem, string source)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPem(pem);
+        }
+        catch (CryptographicException error)
+        {
+            throw new CertificateException($"{source}: {error.Message}", error);
+        }
+    }
+
+    private string FileOf(string name) => Path.Combine(directory.Root, name + ".crt");
+
+    private DateTime EndOf(string name)
+    {
+        using var certificate = Parse(File.ReadAllText(FileOf(name)), FileOf(name));
+        return certificate.NotAfter;
+    }
+}

@@ -1,0 +1,76 @@
+using System.Globalization;
+using System.Text.Json;
+using Gateway.Cluster;
+using Gateway.Replication.Disks;
+
+namespace Gateway.Machines.Etcd;
+
+/// <summary>The content of <see cref="MachineDirectory.EtcdDirectory"/>.</summary>
+internal sealed class EtcdFiles(MachineDirectory directory)
+{
+    private const string AsidePrefix = "replaced-";
+    private const int AsideMax = 3;
+
+    /// <summary>The data directory of the member. etcd creates it.</summary>
+    public string Data { get; } = Path.Combine(directory.EtcdDirectory, "data");
+
+    /// <summary>etcd's own test of whether it has been a member.</summary>
+    public bool HasData => Directory.Exists(Log) && Directory.EnumerateFiles(Log, "*.wal").Any();
+
+    private string Log => Path.Combine(Data, "member", "wal");
+
+    private string MemoryFile => Path.Combine(directory.EtcdDirectory, "members.json");
+
+    /// <summary>Earlier data directories, the newest first.</summary>
+    public IReadOnlyList<string> ListAside() => Directory.Exists(directory.EtcdDirectory)
+        ? [.. Directory.EnumerateDirectories(directory.EtcdDirectory, AsidePrefix + "*").OrderByDescending(NumberOf)]
+        : [];
+
+    /// <exception cref="StartException">The file cannot be read.</exception>
+    public EtcdMemory? ReadMemory()
+    {
+        try
+        {
+            return File.Exists(MemoryFile) ? JsonSerializer.Deserialize(File.ReadAllText(MemoryFile), EtcdJson.Default.EtcdMemory) : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
+        {
+            throw new StartException($"{MemoryFile} cannot be read: {error.Message}", error);
+        }
+    }
+
+    /// <exception cref="IOException">The disk is full or broken.</exception>
+    public void Save(EtcdMemory memory) => directory.Replace(MemoryFile, ClusterJson.Write(memory, EtcdJson.Default.EtcdMemory) + "\n");
+
+    /// <summary>Leaves no data directory, in one durable step. One with a log is kept under another name. etcd must not run.</summary>
+    /// <exception cref="IOException">The disk is broken.</exception>
+    public void SetAside()
+    {
+        if (!Directory.Exists(Data)) return;
+        if (!HasData && !File.Exists(DatabaseIn(Data)))
+        {
+            Directory.Delete(Data, recursive: true);
+            return;
+        }
+
+        var earlier = ListAside();
+        var number = earlier.Select(NumberOf).FirstOrDefault() + 1;
+        Directory.Move(Data, Path.Combine(directory.EtcdDirectory, AsidePrefix + number.ToString(CultureInfo.InvariantCulture)));
+        try
+        {
+            using var disk = new LinuxDisk(directory.EtcdDirectory);
+            disk.SyncDirectory();
+        }
+        catch (DiskException error)
+        {
+            throw new IOException(error.Message, error);
+        }
+
+        foreach (var old in earlier.Skip(AsideMax - 1)) Directory.Delete(old, recursive: true);
+    }
+
+    public static string DatabaseIn(string data) => Path.Combine(data, "member", "snap", "db");
+
+    private static long NumberOf(string aside) =>
+        long.TryParse(Path.GetFileName(aside).AsSpan(AsidePrefix.Length), CultureInfo.InvariantCulture, out var number) ? number : 0;
+}

@@ -1,0 +1,33 @@
+namespace Gateway.Machines.Etcd;
+
+/// <summary>The state of the managed etcd, as one machine sees it.</summary>
+/// <param name="HasQuorum">If false, the places are those that were last known.</param>
+/// <param name="Places">The voters and the learner. All other machines are clients.</param>
+internal sealed record EtcdReport(bool HasQuorum, IReadOnlyList<EtcdPlace> Places)
+{
+    public string? Leader => Places.FirstOrDefault(place => place.IsLeader)?.Machine;
+
+    public EtcdRole RoleOf(string machine) => Places.FirstOrDefault(place => place.Machine == machine)?.Role ?? EtcdRole.Client;
+
+    /// <summary>Whether a majority of the voters would be healthy if the machine went offline now.</summary>
+    public bool SurvivesWithout(string machine)
+    {
+        var voters = Places.Where(place => place.Role == EtcdRole.Voter).ToList();
+        return HasQuorum && voters.Count(voter => voter.IsHealthy && voter.Machine != machine) > voters.Count / 2;
+    }
+}
+
+/// <param name="Machine">Its name; the member's URL if it has no record any more.</param>
+/// <param name="IsHealthy">Its member responds, and knows a leader.</param>
+internal sealed record EtcdPlace(string Machine, EtcdRole Role, bool IsLeader, bool IsHealthy);
+
+internal enum EtcdRole
+{
+    /// <summary>The machine runs no member.</summary>
+    Client,
+
+    /// <summary>Its member has a copy of all values, but does not vote.</summary>
+    Learner,
+
+    Voter,
+}

@@ -1,0 +1,54 @@
+using Gateway.Replication.Control.Etcd;
+
+namespace Gateway.Machines.Etcd;
+
+/// <summary>What the parts of the managed etcd know about the machine on which they run.</summary>
+internal sealed record EtcdSite(MachineDirectory Directory, MachineIdentity Identity, TimeProvider Time)
+{
+    /// <summary>Takes the place of a cluster's id for <see cref="EtcdNotes"/>, so that they are never exported or imported.</summary>
+    public static Guid NotesId => Guid.Empty;
+
+    public EtcdFiles Files { get; } = new(Directory);
+
+    public long QuotaBytes { get; init; } = 2L << 30;
+
+    public string Name => Identity.Name;
+
+    public string ClientUrl => ClientUrlOf(Identity.Own);
+
+    public string PeerUrl => PeerUrlOf(Identity.Own);
+
+    public static string ClientUrlOf(MachineRecord machine) => $"https://{machine.EndPoint(machine.Ports.EtcdClient)}";
+
+    public static string PeerUrlOf(MachineRecord machine) => $"https://{machine.EndPoint(machine.Ports.EtcdPeer)}";
+
+    /// <summary>What was last saved. Without that, any machine of the identity may be a voter.</summary>
+    /// <exception cref="StartException">The file cannot be read.</exception>
+    public EtcdMemory Recall() => Files.ReadMemory() ?? new EtcdMemory(
+        0,
+        [.. Identity.Peers.Append(Identity.Own)
+            .Select(machine => new KnownMachine(machine.Name, ClientUrlOf(machine), EtcdRole.Client))]);
+
+    /// <summary>The endpoints of the voters, with that of this machine first. All machines, if no voter is known.</summary>
+    public Uri[] EndpointsOf(IReadOnlyList<KnownMachine> machines)
+    {
+        var voters = machines.Where(machine => machine.Role == EtcdRole.Voter).ToList();
+        var ordered = voters.Count > 0 ? voters.OrderBy(machine => machine.Url != ClientUrl) : machines.AsEnumerable();
+        return [.. ordered.Select(machine => machine.Url).DefaultIfEmpty(ClientUrl).Distinct().Select(url => new Uri(url))];
+    }
+
+    public EtcdOptions ClientOptions(IReadOnlyList<Uri> endpoints) => new()
+    {
+        Endpoints = endpoints,
+        AuthorityFile = Directory.AuthorityFile,
+        CertificateFile = Directory.CertificateFile,
+        KeyFile = Directory.KeyFile,
+        RereadsCertificate = true,
+        ConnectTimeout = TimeSpan.FromSeconds(2),
+        AttemptTimeout = TimeSpan.FromSeconds(3),
+        HedgeDelay = EtcdOptions.UsualHedgeDelay,
+
+        // That happens at every start, and EtcdReport has the health of the members.
+        LogsSkippedMembers = false,
+    };
+}

@@ -1,0 +1,84 @@
+using System.Collections.ObjectModel;
+using System.Diagnostics.CodeAnalysis;
+using System.Net;
+using Gateway.Machines.Certificates;
+using Gateway.Replication.Control;
+using Gateway.Replication.Links;
+using Gateway.Replication.Links.Tls;
+
+namespace Gateway.Machines.Joining;
+
+/// <summary>The cluster's side of <c>join</c>: checks a new machine, and admits it.</summary>
+/// <remarks>Any thread. Refusals are <see cref="OperationException"/>s, whose message is shown on the new machine.</remarks>
+/// <param name="own">This machine.</param>
+/// <param name="secretKey">The content of the secret file.</param>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Token, rules, records and certificates meet here.")]
+internal sealed class Admission(IControlPlane control, MachineIdentity own, byte[] secretKey, MachineAuthority authority, TimeProvider time)
+{
+    private readonly Invitations _invitations = new(control, ClusterSecret.FromKey(secretKey), time);
+    private readonly MachineRecords _machines = new(control);
+    private readonly CertificateRecords _certificates = new(control);
+
+    public TimeProvider Time => time;
+
+    public string AuthorityCertificate => authority.Record.Certificate;
+
+    public async Task<bool> IsRevokedAsync(string key, CancellationToken cancellation) =>
+        (await _certificates.Revoked.FindAsync(cancellation))?.Keys.Contains(key) == true;
+
+    /// <summary>Makes every check of <see cref="AdmitAsync"/>, and tries the ports. Changes nothing.</summary>
+    public async Task<JoinCheck> CheckAsync(JoinRequest request, IPAddress address, CancellationToken cancellation)
+    {
+        var key = KeyHash.Of(SigningRequests.KeyOf(request.SigningRequest.Span));
+        var others = await RequireAcceptableAsync(request, key, address, cancellation);
+        var machines = await new ReachCheck(control, own.Own, time).RunAsync(request, address, others, cancellation);
+        return new JoinCheck(machines, own.Settings ?? ReadOnlyDictionary<string, string>.Empty);
+    }
+
+    /// <summary>Adds the machine in the state Joining. Each step can be repeated, so a machine that got no reply asks again.</summary>
+    public async Task<JoinGrant> AdmitAsync(JoinRequest request, IPAddress address, CancellationToken cancellation)
+    {
+        var publicKey = SigningRequests.KeyOf(request.SigningRequest.Span);
+        var key = KeyHash.Of(publicKey);
+        var others = await RequireAcceptableAsync(request, key, address, cancellation);
+        await _invitations.UseAsync(request.Secret, key, cancellation);
+        await _machines.TryAddAsync(
+            new MachineRecord
+            {
+                Name = request.Name,
+                Address = address.ToString(),
+                Port = request.Port,
+                Nodes = [new MachineNode(await VolumeNodes.ChooseNameAsync(control, request.Name, others, cancellation), 0)],
+                State = MachineState.Joining,
+                Key = key,
+                Witness = request.Witness,
+                Joined = time.GetUtcNow(),
+            },
+            cancellation);
+
+        // Another machine may have taken the name in the meantime.
+        if (await _machines.FindAsync(request.Name, cancellation) is not { } record || record.Key != key)
+            throw JoinRules.NameTaken(request.Name);
+
+        var issued = await _certificates.Issued(key).ChangeAsync(
+            earlier => authority.Issue(record with { Witness = request.Witness }, publicKey, earlier, time.GetUtcNow()), cancellation);
+        var revoked = await _certificates.Revoked.ChangeAsync(list => list ?? authority.Revoke(null, [], time.GetUtcNow()), cancellation);
+        var identity = own with { Own = record, Peers = others };
+        return request.Witness
+            ? new JoinGrant(identity, issued!, revoked!, null, null)
+            : new JoinGrant(identity, issued!, revoked!, Convert.ToHexString(secretKey), authority.Record.SealedKey);
+    }
+
+    /// <returns>The other machines.</returns>
+    private async Task<IReadOnlyList<MachineRecord>> RequireAcceptableAsync(
+        JoinRequest request, string key, IPAddress address, CancellationToken cancellation)
+    {
+        var now = time.GetUtcNow();
+        await _invitations.RequireAsync(request.Secret, key, cancellation);
+        JoinRules.RequireCompatible(request, own.Name, now);
+        if (await IsRevokedAsync(key, cancellation))
+            throw OperationException.Conflict("this machine was removed from the cluster: delete its data directory, then join again");
+
+        return JoinRules.RequirePlace(request, key, address, await _machines.ListAsync(cancellation));
+    }
+}

@@ -1,0 +1,17 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json.Serialization;
+
+namespace Gateway.Machines;
+
+/// <summary>Unknown members are ignored, because machines of different versions read each other's records during an upgrade.</summary>
+[JsonSerializable(typeof(MachineRecord))]
+[JsonSerializable(typeof(MachineIdentity))]
+[JsonSerializable(typeof(Dictionary<string, string>))]
+[JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    UseStringEnumConverter = true)]
+[SuppressMessage("Maintainability", "CA1506", Justification = "Generated code.")]
+internal sealed partial class MachineJson : JsonSerializerContext;

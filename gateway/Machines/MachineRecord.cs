@@ -1,0 +1,59 @@
+using System.Net;
+using System.Text.Json.Serialization;
+
+namespace Gateway.Machines;
+
+/// <summary>Keys <c>machines/NAME</c>: a machine of a cluster that was built with <c>invite</c> and <c>join</c>.</summary>
+internal sealed record MachineRecord
+{
+    public const string Prefix = "machines/";
+
+    /// <summary>Also the name of its gateway.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The IP address at which the other machines reach it.</summary>
+    public required string Address { get; init; }
+
+    /// <summary>The first of its <see cref="Ports"/>.</summary>
+    public required int Port { get; init; }
+
+    /// <summary>Its nodes. The machine stops a node that is no longer listed, and deletes its directory.</summary>
+    public required IReadOnlyList<MachineNode> Nodes { get; init; }
+
+    public required MachineState State { get; init; }
+
+    /// <summary>The SHA-256 of its public key, in hex. It tells the machine from an earlier one of the same name.</summary>
+    public required string Key { get; init; }
+
+    /// <summary>It votes, but has no gateway, no content, no secret and no key of the authority.</summary>
+    public bool Witness { get; init; }
+
+    /// <summary>It may be switched off: volumes and the leader of etcd are kept away from it.</summary>
+    public bool Maintenance { get; init; }
+
+    public DateTimeOffset Joined { get; init; }
+
+    [JsonIgnore]
+    public MachinePorts Ports => new(Port);
+
+    public IPEndPoint EndPoint(int port) => new(IPAddress.Parse(Address), port);
+}
+
+/// <param name="Name">Its id in the cluster.</param>
+/// <param name="Slot">Selects its port, its directory and its certificate.</param>
+internal sealed record MachineNode(string Name, int Slot)
+{
+    /// <summary>The name of the directory and the certificate of a slot. The nodes of a single machine have it as their id too.</summary>
+    public static string NameOf(int slot) => FormattableString.Invariant($"node{slot + 1}");
+}
+
+internal enum MachineState
+{
+    /// <summary>It has its certificates, but has not started yet. Nothing depends on it.</summary>
+    Joining,
+
+    Member,
+
+    /// <summary>It is being removed: its copies and its vote move to other machines.</summary>
+    Leaving,
+}

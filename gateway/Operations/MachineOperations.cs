@@ -1,0 +1,92 @@
+using Gateway.Admin;
+using Gateway.Hosting;
+using Gateway.Machines;
+using Gateway.Machines.Members;
+
+namespace Gateway.Operations;
+
+/// <summary>Lists and removes machines, and puts them into maintenance.</summary>
+/// <remarks>
+/// The operations only change a machine's record; volumes and etcd follow in the background. Each takes the volumes as their owners see
+/// them.
+/// </remarks>
+internal sealed class MachineOperations(GatewayParts gateway)
+{
+    private readonly MachineRecords _records = new(gateway.Control);
+
+    /// <summary>From memory, so that it works while the control plane is unreachable.</summary>
+    public MachineList List(IReadOnlyList<VolumeReport> volumes)
+    {
+        var survey = gateway.Machines.Survey(volumes);
+        if (survey.View.Machines.Count > 0) return new MachineListing(survey).List(gateway.Options.Name);
+
+        // Only nasgate up has a gateway that is given no nodes and no etcd.
+        return gateway.Options is { Nodes.Count: 0, UsesEtcd: false }
+            ? MachineListing.ListAlone(Environment.MachineName, OwnAddress.Of(gateway.Options).Host, volumes)
+            : new MachineList("This cluster was not built with nasgate join. See nasgate gateway list and node list.", 0, false, []);
+    }
+
+    /// <summary>Says what <see cref="RemoveAsync"/> would do, or fails as that would.</summary>
+    public async Task<RemovalPlan> PlanRemovalAsync(string name, IReadOnlyList<VolumeReport> volumes, CancellationToken cancellation)
+    {
+        var (machine, checks) = await SurveyAsync(name, volumes, cancellation);
+        return checks.PlanRemoval(machine);
+    }
+
+    /// <summary>Begins the removal. The machine stays in the list until its copies and its vote have moved.</summary>
+    public async Task RemoveAsync(string name, IReadOnlyList<VolumeReport> volumes, CancellationToken cancellation)
+    {
+        var (machine, checks) = await SurveyAsync(name, volumes, cancellation);
+        if (machine.State == MachineState.Leaving) return;
+
+        checks.PlanRemoval(machine);
+        await ChangeAsync(machine, record => record with { State = MachineState.Leaving }, cancellation);
+
+        // Two requests at the same time may each have counted on the machine of the other.
+        var all = await _records.ListAsync(CancellationToken.None);
+        if (all.Any(other => other is { State: MachineState.Member, Witness: false })) return;
+
+        await ChangeAsync(machine, record => record with { State = machine.State }, CancellationToken.None);
+        throw OperationException.Conflict($"cannot remove {name}: the other machines are being removed");
+    }
+
+    public async Task SetMaintenanceAsync(string name, bool on, IReadOnlyList<VolumeReport> volumes, CancellationToken cancellation)
+    {
+        var (machine, checks) = await SurveyAsync(name, volumes, cancellation);
+        if (on && machine.State != MachineState.Member)
+            throw OperationException.Conflict($"{name} is {(machine.State == MachineState.Joining ? "still joining" : "being removed")}");
+
+        if (on) checks.RequireSurvivalWithout(machine);
+        await ChangeAsync(machine, record => record with { Maintenance = on }, cancellation);
+        if (!on || machine.Maintenance) return;
+
+        // As above: the other request may have been written in between.
+        try
+        {
+            (await SurveyAsync(name, volumes, CancellationToken.None)).Checks.RequireSurvivalWithout(machine);
+        }
+        catch (OperationException)
+        {
+            await ChangeAsync(machine, record => record with { Maintenance = false }, CancellationToken.None);
+            throw;
+        }
+    }
+
+    // Leaves alone a later machine of the same name.
+    private async Task ChangeAsync(MachineRecord machine, Func<MachineRecord, MachineRecord> change, CancellationToken cancellation)
+    {
+        var changed = await _records.ChangeAsync(machine.Name, found => found.Key == machine.Key ? change(found) : found, cancellation);
+        if (changed?.Key != machine.Key) throw OperationException.NotFound("machine", machine.Name);
+    }
+
+    private async Task<(MachineRecord Machine, MachineChecks Checks)> SurveyAsync(
+        string name, IReadOnlyList<VolumeReport> volumes, CancellationToken cancellation)
+    {
+        var view = await MachineView.ReadAsync(gateway.Control, cancellation);
+        if (view.Machines.Count == 0)
+            throw OperationException.Conflict("no machine has joined this one", "machines are added with nasgate invite");
+
+        var machine = view.Find(name) ?? throw OperationException.NotFound("machine", name);
+        return (machine, new MachineChecks(new MachineSurvey(view, volumes, await gateway.Machines.Etcd.ReadAsync(cancellation))));
+    }
+}

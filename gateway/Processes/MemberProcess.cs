@@ -1,0 +1,97 @@
+using System.Net;
+using Gateway.Cluster;
+using Gateway.Hosting;
+using Gateway.Machines;
+using Gateway.Machines.Certificates;
+using Gateway.Machines.Etcd;
+using Gateway.Machines.Joining;
+using Gateway.Replication.Links;
+using Gateway.Replication.Links.Tls;
+using Gateway.Settings;
+using Gateway.Sockets;
+
+namespace Gateway.Processes;
+
+/// <summary><c>nasgate up</c> on a machine of a cluster: its nodes, its etcd and, unless it is a witness, its gateway (ADR 33).</summary>
+internal static class MemberProcess
+{
+    /// <param name="founded">The etcd that this process has just founded; null to start it. It is disposed in any case.</param>
+    public static async Task<int> RunAsync(
+        ProcessHost host, GatewayOptions options, MachineDirectory directory, ManagedEtcd? founded, CancellationToken stop)
+    {
+        await using var parts = new MachineParts(host, directory, options.Process, founded);
+        var code = await (parts.Identity.Own.Witness
+            ? RunWitnessAsync(host, options, parts, stop)
+            : RunGatewayAsync(host, options, parts, isWarm: founded is not null, stop));
+        if (parts.IsRemoved) await Console.Out.WriteLineAsync($"nasgate: {parts.RemovalNote}");
+        return code;
+    }
+
+    private static Task<int> RunWitnessAsync(ProcessHost host, GatewayOptions options, MachineParts parts, CancellationToken stop)
+    {
+        var own = parts.Identity.Own;
+        Log.Starting(host.Logger, "witness", options.Process.DataDirectory, $"{own.Address}:{own.Ports}");
+        parts.Add(revoke: _ => { });
+        return host.RunAsync(_ => Console.Out.WriteLineAsync($"nasgate: ready, witness {own.Name} on {own.Address}"), stop);
+    }
+
+    private static Task<int> RunGatewayAsync(
+        ProcessHost host, GatewayOptions options, MachineParts parts, bool isWarm, CancellationToken stop)
+    {
+        var (identity, time, loggers) = (parts.Identity, options.Process.Time, host.Loggers);
+        RequireNetwork(options, identity);
+        var files = new CertificateFiles(parts.Directory);
+        var key = LostSecret.LoadUnlessLost(options.Process.SecretFile, parts.Directory.Root);
+        var secret = ClusterSecret.FromKey(key);
+        if (secret.Cluster != identity.Cluster)
+            throw new StartException($"{options.Process.SecretFile} is not the secret of this machine's cluster: {LostSecret.Advice}");
+
+        var authority = host.Add("certificate authority", () =>
+        {
+            if (files.RenewIfExpired(identity.Own, secret, time.GetUtcNow())) Machines.Log.RenewedLocally(host.Logger);
+            return files.OpenAuthority(secret);
+        });
+        var tls = host.Add("link certificate", () => LinkCredentials.Open(
+            files.LinkFilesOf(CertificateFiles.Gateway), LinkRole.Gateway, identity.Name, identity.Cluster, time, loggers));
+        var (nodes, etcd, control) = parts.Add(revoked => tls.Value.Revoke(revoked));
+        host.Add("certificate upkeep", () => new Reconciler(
+            "renew or revoke certificates", control.Value.Plane, MachineRecord.Prefix, CertificateUpkeep.Interval,
+            new CertificateUpkeep(control.Value.Plane, authority.Value, time, host.Logger).RunAsync, time, host.Logger));
+        var setup = new GatewaySetup(secret, host.Add("link trust", () => new LinkTrust(tls.Value)))
+        {
+            FindOwnNode = node => nodes.Value.Find(node),
+            Control = control,
+            Etcd = etcd,
+            Inviter = new InvitingMember(identity.Own, files.ReadAuthority()),
+            IsWarm = isWarm,
+            ControlAdvice = AdviseOnControl(identity),
+            AddParts = gateway => host.Add("join port", _ => JoinEndpoint.ListenAsync(
+                identity.Own.EndPoint(identity.Ports.Join), parts.Directory,
+                new Admission(control.Value.Plane, identity, key, authority.Value, time), gateway.Value.Audit, loggers)),
+        };
+        return GatewayProcess.RunAsync(host, AsMember(options, identity), setup, stop);
+    }
+
+    // It could take a volume over, and no client would reach it there.
+    private static void RequireNetwork(GatewayOptions options, MachineIdentity identity)
+    {
+        if (IPAddress.IsLoopback(options.Listen) && !IPAddress.IsLoopback(identity.Address))
+            throw new StartException($"a machine of a cluster must serve the network: do not set --listen to {options.Listen}");
+    }
+
+    private static string AdviseOnControl(MachineIdentity identity) => identity.Peers.Count == 0
+        ? ""
+        : $". Most machines must run: start {string.Join(", ", identity.Peers.Select(peer => peer.Name))}. "
+            + "If they are lost for good, stop this one and run nasgate recover";
+
+    // History is safe to enable, because every version that can join knows it.
+    private static GatewayOptions AsMember(GatewayOptions options, MachineIdentity identity) => options with
+    {
+        Id = identity.Name,
+        IsMember = true,
+        Advertise = new HostPort(identity.Own.EndPoint(options.NfsPort)),
+        Replicas = 3,
+        KeepsHistory = true,
+        MayChooseNetwork = false,
+    };
+}

@@ -1,0 +1,37 @@
+using System.Net;
+using Gateway.Machines;
+using Gateway.Machines.Joining;
+
+namespace Gateway.Recovery;
+
+/// <summary>Checks that a machine is really the last one of its cluster, before it continues alone.</summary>
+internal static class LastMachine
+{
+    /// <summary>The request, with the name of the machine or of one of its nodes replaced by the directories of all its nodes.</summary>
+    /// <param name="directories">The names of the directories of its nodes.</param>
+    /// <exception cref="OperationException">Another machine of the cluster is running, or the request names another machine.</exception>
+    public static async Task<RecoveryRequest> ResolveAsync(
+        MachineIdentity identity, IReadOnlyList<string> directories, RecoveryRequest request, TimeProvider time,
+        CancellationToken cancellation)
+    {
+        if (request.From.Count == 0) return request;
+
+        var own = directories.Concat(identity.Own.Nodes.Select(node => node.Name)).Append(identity.Name);
+        if (request.From.Except(own).FirstOrDefault() is { } other)
+            throw OperationException.Invalid($"--from: this machine is {identity.Name}. To continue with {other}, run the command there");
+
+        var running = await Task.WhenAll(
+            identity.Peers.Select(async peer => await RespondsAsync(peer, time, cancellation) ? peer.Name : null));
+        return running.OfType<string>().FirstOrDefault() is { } name
+            ? throw OperationException.Conflict(
+                $"machine {name} is running, and the cluster could go on without this one. If most machines are left, start them all "
+                + $"instead. Otherwise stop nasgate on {name} for good, and try again")
+            : request with { From = directories };
+    }
+
+    private static async Task<bool> RespondsAsync(MachineRecord peer, TimeProvider time, CancellationToken cancellation)
+    {
+        var ports = peer.Nodes.Select(node => peer.Ports.Node(node.Slot)).Append(peer.Ports.EtcdPeer);
+        return (await PortProbe.FindOpenAsync(IPAddress.Parse(peer.Address), ports, time, cancellation)).Count > 0;
+    }
+}

@@ -1,0 +1,46 @@
+using System.Text.Json;
+using Gateway.Addresses;
+using Gateway.Cluster;
+using Gateway.Replication.Control;
+using Gateway.Users;
+
+namespace Gateway.Recovery;
+
+/// <summary>Decides which values of a control plane are of use without the cluster's secret. Keys that it does not know are not.</summary>
+internal static class PublicValues
+{
+    private static readonly string[] Keys = [ClusterRecord.Key, ExportsRecord.Key, SharesRecord.Key, RetiredIds.Key, SidAuthority.Key];
+    private static readonly string[] Prefixes =
+        [VolumeRecords.Prefix, DeletedVolumes.Prefix, StoppedVolumes.Prefix, RootRecord.Prefix, NodeRecord.Prefix];
+
+    /// <summary>What anyone with a node's disk may read. Users have neither a password nor a role in it.</summary>
+    public static ControlValues Of(ControlValues values)
+    {
+        var open = values.Where(IsPublic);
+        if (values.Find(UserDirectory.Key) is { } users)
+        {
+            var list = new UserList([.. UserList.Parse(users.Json).Users.Select(user => user with { Secret = [], Role = default })]);
+            open = open.With(UserDirectory.Key, JsonSerializer.Serialize(list, UserJson.Default.UserList));
+        }
+
+        return open.With(AdministrationOf(values));
+    }
+
+    /// <summary>The administration without what has secrets: tokens, and the destinations of alerts and of the audit trail.</summary>
+    public static ControlValues AdministrationOf(ControlValues values)
+    {
+        if (values.Find(AdministrationRecord.Key) is not { } value) return ControlValues.None;
+
+        var known = Administration.Parse(value.Json);
+        var kept = new AdministrationRecord { Groups = known.Groups, NextGid = known.NextGid, AuditsReads = known.AuditsReads };
+        var json = ClusterJson.Write(kept, ClusterJson.TypeWithDefaults<AdministrationRecord>());
+        return ControlValues.None.With(AdministrationRecord.Key, json);
+    }
+
+    /// <summary>False for the keys that belong to the machines of a cluster: their nodes, authority and invitations.</summary>
+    public static bool OutlivesMachines(string key) => key is UserDirectory.Key or AdministrationRecord.Key or AddressRecord.Key
+        || IsPublic(key) && !key.StartsWith(NodeRecord.Prefix, StringComparison.Ordinal);
+
+    private static bool IsPublic(string key) =>
+        Keys.Contains(key) || Prefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+}

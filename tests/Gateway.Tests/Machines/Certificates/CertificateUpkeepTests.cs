@@ -1,0 +1,118 @@
+using System.Security.Cryptography.X509Certificates;
+using Gateway.Cluster;
+using Gateway.Hosting;
+using Gateway.Machines;
+using Gateway.Machines.Certificates;
+using Gateway.Replication.Links.Tls;
+using Gateway.Tests.Machines.Joining;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Gateway.Tests.Machines.Certificates;
+
+public sealed class CertificateUpkeepTests
+{
+    private readonly Dictionary<string, MachineIdentity> _machines = [];
+    private InvitingCluster _cluster = null!;
+    private IReadOnlySet<string> _revoked = new HashSet<string>();
+
+    private CertificateRecords Records => new(_cluster.Control);
+
+    [SetUp]
+    public async Task StartAsync()
+    {
+        _cluster = new InvitingCluster();
+        await _cluster.StartAsync();
+        var token = await _cluster.InviteAsync();
+        _machines["b"] = await _cluster.JoinAsync("b", token);
+        _machines["w"] = await _cluster.JoinAsync("w", token, isWitness: true);
+    }
+
+    [TearDown]
+    public async Task StopAsync() => await _cluster.DisposeAsync();
+
+    [Test]
+    public async Task Over_two_years_every_certificate_stays_valid_for_most_of_a_year()
+    {
+        for (var day = 0; day <= 730; day += 10)
+        {
+            _cluster.Time.Ahead = TimeSpan.FromDays(day);
+            await UpkeepAsync();
+            foreach (var name in _machines.Keys)
+            {
+                await FollowAsync(name);
+                Assert.That(await DaysLeftAsync(name), Is.InRange(294, 365), $"{name} on day {day}");
+            }
+        }
+
+        var issued = (await Records.Issued(_machines["w"].Own.Key).FindAsync(default))!;
+        Assert.That(issued.Certificates.Keys, Is.EquivalentTo(["machine", "node1"]));
+        Assert.That(issued.Serials, Has.Count.AtMost(2 * 7), "those of expired certificates are dropped");
+        using var renewed = X509Certificate2.CreateFromPem(issued.Certificates["machine"]);
+        Assert.That((renewed.MatchesHostname(_machines["w"].Own.Address), MachineCertificate.IsOfGateway(renewed)), Is.EqualTo((true, false)));
+    }
+
+    [Test]
+    public async Task A_machine_that_was_off_for_years_starts_with_temporary_certificates()
+    {
+        var (files, own) = (_cluster.FilesOf("b"), _machines["b"].Own);
+        Assert.That(files.RenewIfExpired(own, InvitingCluster.Secret, _cluster.Time.GetUtcNow()), Is.False);
+
+        _cluster.Time.Ahead = TimeSpan.FromDays(1000);
+        Assert.That(files.RenewIfExpired(own, InvitingCluster.Secret, _cluster.Time.GetUtcNow()), Is.True);
+        await FollowAsync("b");
+        Assert.That(await DaysLeftAsync("b"), Is.InRange(44, 45), "the expired ones in the control plane do not replace them");
+
+        await UpkeepAsync();
+        await FollowAsync("b");
+        Assert.That(await DaysLeftAsync("b"), Is.InRange(364, 365));
+    }
+
+    [Test]
+    public async Task Removal_revokes_every_certificate_that_has_not_expired([Range(1, 4)] int failingStep)
+    {
+        _cluster.Time.Ahead = TimeSpan.FromDays(100);
+        await UpkeepAsync();
+        var serials = (await Records.Issued(_machines["b"].Own.Key).FindAsync(default))!.Serials;
+        await new MachineRecords(_cluster.Control).DeleteAsync("b", default);
+        _cluster.Control.StepsLeft = failingStep;
+        await Assert.ThatAsync(UpkeepAsync, Throws.Exception.With.Message.EqualTo("killed"));
+        await UpkeepAsync();
+        await FollowAsync("w");
+
+        Assert.That(_revoked, Is.EqualTo([_machines["b"].Own.Key]).And.EqualTo(_cluster.FilesOf("w").ReadRevoked().Keys));
+        var list = CertificateRevocationListBuilder.Load(await File.ReadAllBytesAsync(_cluster.DirectoryOf("w").RevocationFile), out _);
+        Assert.That(serials.Select(serial => list.RemoveEntry(Convert.FromHexString(serial.Serial))).ToList(), Has.Count.EqualTo(6).And.All.True);
+        Assert.That(await Records.Issued(_machines["b"].Own.Key).FindAsync(default), Is.Null);
+    }
+
+    [Test]
+    public async Task A_certificate_of_another_key_is_neither_renewed_nor_installed()
+    {
+        var other = (await Records.Issued(_machines["b"].Own.Key).FindAsync(default))!;
+        await Records.Issued(_machines["w"].Own.Key).ChangeAsync(_ => other, default);
+        _cluster.Time.Ahead = TimeSpan.FromDays(100);
+
+        await Assert.ThatAsync(() => FollowAsync("w"), Throws.InstanceOf<CertificateException>());
+        await UpkeepAsync();
+        await FollowAsync("b");
+        Assert.That(await DaysLeftAsync("b"), Is.InRange(364, 365), "one bad record does not stop the renewal of others");
+        Assert.That((await Records.Issued(_machines["w"].Own.Key).FindAsync(default))!.Certificates, Is.EqualTo(other.Certificates));
+    }
+
+    private Task UpkeepAsync() => new CertificateUpkeep(_cluster.Control, _cluster.Authority, _cluster.Time, NullLogger.Instance).RunAsync(default);
+
+    private async Task FollowAsync(string name)
+    {
+        var (directory, identity) = (_cluster.DirectoryOf(name), _machines[name]);
+        using var control = ClusterControl.Borrow(_cluster.Control, identity.Cluster, _cluster.Time, NullLoggerFactory.Instance);
+        await using var nodes = new MachineNodes(directory, identity, _cluster.Time, NullLoggerFactory.Instance);
+        await new MachineUpdates(directory, identity, control, nodes, keys => _revoked = keys, Assert.Fail).FollowCertificatesAsync(default);
+    }
+
+    /// <summary>Opens the node's certificate as the node does, which checks its chain, its time and its identity.</summary>
+    private async Task<double> DaysLeftAsync(string name)
+    {
+        await using var tls = LinkTls.Open(_cluster.FilesOf(name).LinkFilesOf("node1"), LinkRole.Node, name, _machines[name].Cluster, _cluster.Time, NullLogger.Instance);
+        return (tls.Expires - _cluster.Time.GetUtcNow()).TotalDays;
+    }
+}

@@ -1,0 +1,64 @@
+namespace Gateway.Lab.Faults;
+
+/// <summary>Two of three machines are lost for good, and <c>nasgate recover</c> continues on the third.</summary>
+[TestFixture, Category("Faults")]
+public sealed class LastMachineTests
+{
+    /// <summary>Large enough for a slice.</summary>
+    private const string Content = "seq 1 30000";
+
+    [Test]
+    public async Task The_last_machine_continues_and_founds_a_new_cluster()
+    {
+        using var machines = new LabMachines();
+        await machines.UpAsync(1, "--listen", "0.0.0.0", "--smb-port", "4445");
+        Shell(machines, 1, $"{Content} | \"$@\" file put /before --data {machines.DataOf(1)}");
+        await machines.GrowAsync();
+        await machines.RunAsync(1, "group", "add", "sales");
+        Shell(machines, 1, $"{Content} | \"$@\" file put /after --data {machines.DataOf(1)}");
+        await machines.RunAsync(1, "heal", "--now");
+        await machines.RunAsync(1, "verify");
+
+        machines.PowerOff(2);
+        machines.PowerOff(3);
+        Assert.That((await machines.TryAsync(2, "recover", "--from", "m2", "--yes")).Output, Does.Contain("machine m1 is running"));
+
+        machines.PowerOff(1);
+        await AssertMistakesAreExplainedAsync(machines, 2);
+        Assert.That((await machines.TryAsync(2, "recover")).Output, Does.Contain("--from m2"));
+        Assert.That(await machines.RunAsync(2, "recover", "--from", "m2", "--yes"), Does.Contain("leaves its cluster"));
+        await machines.UpAsync(2);
+        Assert.That(HostCommand.Run("ip", [.. machines.PrefixOf(2).Skip(1), "ss", "-Htln"]), Does.Contain("0.0.0.0:4445"));
+        Assert.That(await machines.RunAsync(2, "group", "list"), Does.Contain("sales"));
+
+        // A lost machine comes back while a new one joins.
+        machines.PowerOn(3);
+        await machines.JoinAsync(4, await machines.InviteAsync(2, "--name", "m2"), inviter: 2);
+        foreach (var file in (string[])["before", "after"])
+            Shell(machines, 4, $"\"$@\" file get /{file} --data {machines.DataOf(4)} | cmp - <({Content})");
+        Assert.That(await machines.RunAsync(2, "machine", "list"), Does.Contain("m4").And.Not.Contain("m3"));
+    }
+
+    private static async Task AssertMistakesAreExplainedAsync(LabMachines machines, int machine)
+    {
+        Assert.That((await machines.TryAsync(machine, "up", "--listen", "127.0.0.1")).Output, Does.Contain("must serve the network"));
+        foreach (var name in (string[])["machine.key", "machine.json"])
+        {
+            var file = Path.Combine(machines.DataOf(machine), "machine", name);
+            File.Move(file, file + ".lost");
+            foreach (var command in (string[])["up", "check"])
+                Assert.That((await machines.TryAsync(machine, command)).Output, Does.Contain($"{file} is missing"));
+            Assert.That((await machines.TryAsync(machine, "recover")).Output, Does.Contain("While the others work"));
+            File.Move(file + ".lost", file);
+        }
+
+        machines.PowerOn(machine);
+        var isAdvised = await Poll.UntilAsync(
+            async () => (await machines.TryAsync(machine, "status")).Output.Contains("start m1, m3", StringComparison.Ordinal), LabMachines.StepMax);
+        Assert.That(isAdvised, Is.True, () => machines.Tails);
+        machines.PowerOff(machine);
+    }
+
+    private static void Shell(LabMachines machines, int machine, string script) =>
+        HostCommand.Run("bash", ["-o", "pipefail", "-c", script, "-", .. machines.PrefixOf(machine), LabRun.Program]);
+}
