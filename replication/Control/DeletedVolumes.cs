@@ -98,8 +98,7 @@ public sealed class DeletedVolumes(IControlPlane control)
     public Task NoteUnnamedAsync(Guid volume, CancellationToken cancellation) =>
         ChangeAsync(volume, known => known is null ? null : known with { IsNamed = false }, cancellation);
 
-    private static IReadOnlyList<string> NodesOf(VolumeRecord record) =>
-        [.. record.AllMembers().Select(member => member.NodeId).Distinct()];
+    private static IReadOnlyList<string> NodesOf(VolumeRecord record) => [.. record.AllNodes()];
 
     private async Task ChangeAsync(Guid volume, Func<DeletedVolume?, DeletedVolume?> change, CancellationToken cancellation)
     {

@@ -1,6 +1,7 @@
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Owner;
@@ -71,4 +72,10 @@ internal static partial class Log
     [LoggerMessage(3123, LogLevel.Warning,
         "Node {Node} has left but could not be notified: you can delete its directory, or add the node again.")]
     public static partial void MemberNotNotified(ILogger logger, string node);
+
+    [LoggerMessage(3124, LogLevel.Information, "Volume {Volume}: its layout has changed, and has protection {Protection} on {Nodes} nodes.")]
+    public static partial void LayoutChanged(ILogger logger, string volume, Protection protection, int nodes);
+
+    [LoggerMessage(3125, LogLevel.Information, "Volume {Volume}: node {Node} stores nothing any more, and leaves.")]
+    public static partial void StorageLeft(ILogger logger, string volume, string node);
 }

@@ -23,7 +23,8 @@ internal static class NodeStandingView
             Node = peer.Node,
             Address = peer.Address.Connector.Address,
             IsWitness = peer.IsWitness,
-            IsLearner = peer.IsLearner,
+            IsLearner = peer is { IsLearner: true, IsStorage: false },
+            IsNonVoting = peer is { IsLearner: true, IsStorage: true },
             State = StateOf(peer, progress, sinceReply),
             Problem = peer.Problem ?? "",
             MatchIndex = progress.MatchIndex,
@@ -55,9 +56,19 @@ internal static class NodeStandingView
     {
         if (!peer.JournalUp || !peer.IsUp) return "down";
         if (peer.Condition is { Outcome: NodeOutcome.Failed }) return "failed";
+        if (peer is { IsLearner: true, IsStorage: true }) return StateOfNonVoter(peer);
         if (sinceReply > SilentAfter) return "silent";
         if (progress.Limbo != LimboReason.None || peer.Condition is { Limbo: true }) return "limbo";
         if (progress.Stalled || peer.Condition is { Stalled: true }) return "stalled";
         return progress.Full || peer.Condition is { Full: true } ? "full" : "up";
     }
+
+    // Its empty journal is in limbo for good, which says nothing about its trays.
+    private static string StateOfNonVoter(NodePeer peer) => peer.IsOverdue ? "silent" : peer.Condition switch
+    {
+        { Outcome: NodeOutcome.UnknownVolume } => "limbo",
+        { Stalled: true } => "stalled",
+        { Full: true } => "full",
+        _ => "up",
+    };
 }

@@ -5,6 +5,7 @@ using Gateway.Replication.Owner.Epochs;
 using Gateway.Replication.Owner.Members;
 using Gateway.Replication.Owner.Recovery;
 using Gateway.Replication.Owner.Replicas;
+using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
@@ -36,6 +37,9 @@ public sealed class OwnedVolume : IAsyncDisposable
     private readonly OwnerHost _owner;
     private readonly VolumeWork _work;
     private readonly MembershipChange _change;
+    private readonly TraySite _traySite;
+    private readonly TrayUpkeep _trays;
+    private readonly LayoutChange _layout;
     private readonly VolumeStatusView _status;
     private readonly TaskCompletionSource<JournalStop> _stopped =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -53,7 +57,11 @@ public sealed class OwnedVolume : IAsyncDisposable
         _change = new MembershipChange(site, _owner, recovered, _work, AppendConfigAsync, _logger);
         var history = new HistoryUpkeep(site.Rows!, recovered.Store, recovered.Slices, site.Time, _logger) { Writers = store };
         _status = new VolumeStatusView(site.Options.Volume, _owner, site.Rows!, site.Peers, _work, recovered.Store, history);
-        _work.Start(_change.RunAsync, history.RunAsync);
+        _traySite = new TraySite(recovered, site.Peers, _work.Heal, site.Options, site.Time);
+        _trays = new TrayUpkeep(site, recovered, _traySite, new NodeUpkeep(site, _work, _change, _logger));
+        _layout = new LayoutChange(site, _work, _change, _trays, _logger);
+        _change.Adopted = _trays.Wake;
+        _work.Start(_change.RunAsync, history.RunAsync, _trays.RunAsync);
         _ = FollowAsync();
     }
 
@@ -64,7 +72,7 @@ public sealed class OwnedVolume : IAsyncDisposable
     /// <summary>Completes when the volume is no longer owned, or no longer served.</summary>
     public Task<JournalStop> Stopped => _stopped.Task;
 
-    public VolumeStatus Status => _status.Read() with { Change = _change.Progress };
+    public VolumeStatus Status => _status.Read() with { Change = _change.Progress, Layout = _trays.Status };
 
     /// <summary>The control record, as this owner has last read or written it.</summary>
     public VolumeRecord Record => _site.Record;
@@ -104,7 +112,24 @@ public sealed class OwnedVolume : IAsyncDisposable
     /// <returns>Null when the request is accepted, else the reason why not.</returns>
     /// <exception cref="ControlPlaneException">It is unknown whether the request was written.</exception>
     public Task<MemberRefusal?> ChangeMembersAsync(MemberRequest request, CancellationToken cancellation) =>
-        _change.RequestAsync(request, cancellation);
+        Record.Layout is null || request.Automatic is not null ? _change.RequestAsync(request, cancellation)
+        : request.Witness ? Task.FromResult<MemberRefusal?>(new("a volume that is spread has no witnesses"))
+        : _layout.RequestAsync(LayoutRequest.Of(request), cancellation);
+
+    /// <summary>Writes the wanted layout to the control record. Content and votes move in the background.</summary>
+    /// <inheritdoc cref="LayoutChange.RequestAsync"/>
+    public Task<MemberRefusal?> ChangeLayoutAsync(LayoutRequest request, CancellationToken cancellation) =>
+        _layout.RequestAsync(request, cancellation);
+
+    /// <inheritdoc cref="LayoutChange.CheckAsync"/>
+    public Task<MemberRefusal?> CheckLayoutAsync(LayoutRequest request, CancellationToken cancellation) =>
+        _layout.CheckAsync(request, cancellation);
+
+    /// <summary>The nodes that are to store a slice, and k: how many of them it takes to read it.</summary>
+    public (IReadOnlyList<string> Nodes, int DataColumns) NodesOf(SliceId slice) => _site.Peers.Layout.NodesOf(slice) is var nodes
+        && nodes.Tray is { } tray
+            ? ([.. tray.Shards.Select(shard => shard.Node)], nodes.DataColumns)
+            : ([.. nodes.Peers.Select(peer => peer.Node)], 1);
 
     /// <summary>
     /// Fences the nodes, recovers the journal and establishes the epoch that this process has claimed in the control record.
@@ -156,6 +181,7 @@ public sealed class OwnedVolume : IAsyncDisposable
         foreach (var peer in _site.Peers) peer.CameBack = null;
         _site.ControlRecord.Replaced = null;
         await _work.DisposeAsync();
+        _traySite.Dispose();
         await _owner.DisposeAsync();
         await _recovered.Store.DisposeAsync();
         _stopped.TrySetResult(JournalStop.Closed);
@@ -167,7 +193,7 @@ public sealed class OwnedVolume : IAsyncDisposable
         var (owner, store, record) = (recovered.Owner, recovered.Store, site.Record);
         store.WriteVerifier = Inherited(site, owner) ?? VolumeStore.VerifierOf(owner.Epoch);
         recovered.Slices.KnownSpace.JournalIsFull = () => owner.JournalIsFull;
-        recovered.Slices.KnownSpace.ReservedBytes = () => store.NextCheckpointBytes;
+        recovered.Slices.KnownSpace.ReservedBytes = recovered.Slices.Survey.CheckpointBytes = () => store.NextCheckpointBytes;
         var payload = JsonNode.Parse(VolumeRecords.ToUtf8(record))!.AsObject();
         payload["writeVerifier"] = store.WriteVerifier.ToString("x16", null);
 
@@ -183,6 +209,8 @@ public sealed class OwnedVolume : IAsyncDisposable
         }
 
         site.AppliedHandover = null;
+        site.Peers.UseTrays(site.Rows);
+        recovered.Slices.Fetch.IsOwner = () => owner.LeaseValid;
         await Task.WhenAny(asked, Task.Delay(SpaceTimeout, site.Time, cancellation));
         return new OwnedVolume(site, recovered, housekeeping);
     }

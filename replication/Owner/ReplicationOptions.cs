@@ -1,3 +1,4 @@
+using System.Net;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner.Epochs;
 using Gateway.Replication.Owner.Peers;
@@ -16,6 +17,12 @@ public sealed record NodeAddress(string Node, INodeConnector Connector)
 
     /// <summary>If the volume is created with this node, the node becomes a witness: it votes and takes no slices.</summary>
     public bool Witness { get; init; }
+
+    /// <summary>The host of its address. All nodes that are reached on this machine have the same.</summary>
+    public string Host => Connector.Address[..Math.Max(0, Connector.Address.LastIndexOf(':'))].Trim('[', ']') is { Length: > 0 } host
+        && !(IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address))
+            ? host
+            : "localhost";
 
     /// <summary>The node as a member of a new volume.</summary>
     public VolumeMember ToMember() => new(Node, 0) { Witness = Witness };
@@ -94,6 +101,12 @@ public sealed record ReplicationOptions
 
     /// <summary>Rate of scrub for each node; 0 turns scrub off.</summary>
     public long ScrubBytesPerSecond { get; init; } = 8 << 20;
+
+    /// <summary>A tray is closed at this size.</summary>
+    public long TrayBytesMax { get; init; } = 1 << 30;
+
+    /// <summary>How long a storage node may be away before its content is rebuilt elsewhere.</summary>
+    public TimeSpan RebuildAfter { get; init; } = TimeSpan.FromMinutes(10);
 
     /// <summary>How long slices without references are kept, for readers of older snapshots.</summary>
     public TimeSpan DiscardDelay { get; init; } = TimeSpan.FromSeconds(5);

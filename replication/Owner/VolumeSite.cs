@@ -39,8 +39,8 @@ internal sealed class VolumeSite : IAsyncDisposable
     /// <summary>The links to the nodes; empty before <see cref="OpenAsync"/>.</summary>
     public VolumePeers Peers { get; private set; } = VolumePeers.None;
 
-    /// <summary>The nodes that have links at the moment.</summary>
-    public IReadOnlyList<NodePeer> Nodes => Peers.All;
+    /// <summary>The members at the moment.</summary>
+    public IReadOnlyList<NodePeer> Nodes => [.. Peers.Voters];
 
     /// <summary>Null before <see cref="OpenAsync"/>.</summary>
     public LmdbRowStore? Rows { get; private set; }
@@ -69,7 +69,7 @@ internal sealed class VolumeSite : IAsyncDisposable
     }
 
     /// <summary>
-    /// Connects to the members in the record and closes the links to other nodes. Do not call this while the volume is owned,
+    /// Connects to the nodes in the record and closes the links to other nodes. Do not call this while the volume is owned,
     /// because then the owner manages the links.
     /// </summary>
     /// <exception cref="VolumeLostException">The address of a member is unknown.</exception>
@@ -85,8 +85,17 @@ internal sealed class VolumeSite : IAsyncDisposable
             }
         }
 
+        await ConnectStorageAsync(record, cancellation);
         Peers.Use(record);
-        foreach (var peer in Peers.All.Where(peer => peer.IsLearner)) await Peers.RemoveAsync(peer);
+        foreach (var peer in Peers.All.Except(Peers.Holders)) await Peers.RemoveAsync(peer);
+    }
+
+    /// <summary>Connects to the storage nodes whose addresses are known. The others count as down. True if a link is new.</summary>
+    public async Task<bool> ConnectStorageAsync(VolumeRecord record, CancellationToken cancellation)
+    {
+        var before = Peers.Count;
+        foreach (var node in record.Layout?.Nodes ?? []) await ConnectAsync(node.Name, cancellation);
+        return Peers.Count != before;
     }
 
     /// <summary>False when the record has a later membership than the links.</summary>

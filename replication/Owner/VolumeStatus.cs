@@ -1,5 +1,6 @@
 using Gateway.Replication.Owner.Members;
 using Gateway.Replication.Owner.Peers;
+using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Store;
 
 namespace Gateway.Replication.Owner;
@@ -98,6 +99,9 @@ public sealed record VolumeStatus
 
     /// <summary>The change of the members that is in progress; null when there is none.</summary>
     public ChangeProgress? Change { get; init; }
+
+    /// <summary>Null if the volume is not spread, or if another gateway owns it.</summary>
+    public LayoutStatus? Layout { get; init; }
 }
 
 /// <summary>How much of a volume's history is kept.</summary>
@@ -134,6 +138,9 @@ public sealed record NodeStanding
 
     /// <summary>The node is not a member yet.</summary>
     public required bool IsLearner { get; init; }
+
+    /// <summary>The node stores trays, and has no journal.</summary>
+    public bool IsNonVoting { get; init; }
 
     /// <summary>
     /// "up", "down", "silent" (connected, but has not answered for two seconds), "limbo", "stalled",

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Replication.Quorum;
 
@@ -54,6 +55,10 @@ public sealed record VolumeRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? Declined { get; init; }
 
+    /// <summary>Null while every data member stores every slice. A change of it has a new generation.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public VolumeLayout? Layout { get; init; }
+
     /// <summary>The full owner lease. An owner may ask for a shorter one (quorum-protocol.md §5.3).</summary>
     public required int LeaseMilliseconds { get; init; }
 
@@ -79,6 +84,13 @@ public sealed record VolumeRecord
 
     /// <summary>Members and new members, each node once, in the order of the record.</summary>
     public IEnumerable<VolumeMember> AllMembers() => Members.Concat(NewMembers ?? []).DistinctBy(member => member.NodeId);
+
+    /// <summary>The names of all members and storage nodes.</summary>
+    public IEnumerable<string> AllNodes() =>
+        AllMembers().Select(member => member.NodeId).Union(Layout?.Nodes.Select(node => node.Name) ?? []);
+
+    /// <summary>The generation makes the nodes refuse a record without this layout, such as one from a backup.</summary>
+    public VolumeRecord WithLayout(VolumeLayout layout) => this with { Layout = layout, ConfigGeneration = ConfigGeneration + 1 };
 
     /// <summary>The record that begins a change of membership.</summary>
     public VolumeRecord ChangingTo(IReadOnlyList<VolumeMember> newMembers) => this with

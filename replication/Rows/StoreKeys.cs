@@ -54,5 +54,8 @@ internal static class StoreKeys
     /// <summary>Followed by the inverted second (8): a moment of the history.</summary>
     public static ReadOnlySpan<byte> Moment => [Prefix, (byte)'t'];
 
+    /// <summary>Followed by epoch (8) and number (4): the nodes of a tray.</summary>
+    public static ReadOnlySpan<byte> Tray => [Prefix, (byte)'y'];
+
     public static bool Contains(ReadOnlySpan<byte> key) => key.Length > 0 && key[0] == Prefix;
 }

@@ -56,6 +56,7 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
     {
         var record = news.Record;
         var volume = new VolumeEpoch(record.VolumeId, record.Epoch);
+        site.Peers.UseTrays(null);
         var slices = new SliceClient(
             volume, site.Peers, new OwedSlices(), new SpilledSlices(site.Rows!), site.Options, site.Time);
         var search = new CheckpointSearch(site.Peers, new TailReading(record, site.Time));

@@ -4,13 +4,12 @@ public sealed partial class LayeringTests
 {
     private static readonly FolderOrder ReplicationOrder = new(
         "replication", "Gateway.Replication",
-        "Timers", FolderOrder.Root, "Checksums", "Coding", "Disks", "Slices", "Rows", "Journal", "Quorum", "Wire", "Links", "Nodes", "Store", "Control",
-        "Offline", "Salvage",
-        "Owner", "Standby");
+        "Timers", FolderOrder.Root, "Checksums", "Coding", "Disks", "Slices", "Rows", "Trays", "Journal", "Quorum", "Wire", "Links", "Nodes",
+        "Store", "Control", "Offline", "Salvage", "Owner", "Standby");
 
     /// <summary>The files in <c>Owner</c> itself have no place in it: they are both the options of these parts and their composition.</summary>
     private static readonly FolderOrder OwnerOrder = new(
-        "replication/Owner", "Gateway.Replication.Owner", "Peers", "Epochs", "Replicas", "Recovery", "Upkeep", "Members");
+        "replication/Owner", "Gateway.Replication.Owner", "Peers", "Epochs", "Replicas", "Recovery", "Upkeep", "Members", "Spreading");
 
     [Test]
     public void ReplicationFolderUsesOnlyThoseBeforeIt()

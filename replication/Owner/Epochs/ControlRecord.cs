@@ -62,7 +62,7 @@ internal sealed class ControlRecord(
         }));
         if (!Record.IsAskedFor) await new UnknownVolumes(records, time).RefuseAsync(options.Volume, peers, cancellation);
         if (!members.SequenceEqual(Record.Members)) await ChangeAsync(Record with { Members = members }, cancellation);
-        await Task.WhenAll(peers.Select(peer => fresh.AdmitAsync(Record, peer, cancellation)));
+        await Task.WhenAll(peers.Voters.Select(peer => fresh.AdmitAsync(Record, peer, cancellation)));
         Log.VolumeCreated(logger, options.Volume);
     }
 

@@ -113,6 +113,9 @@ internal sealed partial class OwnerHost : IJournal, IJournalReceiver, IAsyncDisp
     /// <summary>Progress of a member or learner; all zero for other nodes.</summary>
     public MemberProgress ProgressOf(string node) => _core.SlotOf(node) is { } slot ? _core.ProgressOf(slot) : default;
 
+    /// <summary>True if a node that is no member receives the journal.</summary>
+    public bool IsLearner(string node) => _core.SlotOf(node) is { } slot && !_core.ProgressOf(slot).Counts;
+
     /// <summary>Time since the last reply of the node. Without any: the age of this owner for a member, otherwise zero.</summary>
     /// <remarks>The link to a machine that has lost power stays open for a while, also across the takeover that this causes.</remarks>
     public TimeSpan SinceReply(string node) => ProgressOf(node) switch

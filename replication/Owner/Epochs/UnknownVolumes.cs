@@ -17,7 +17,7 @@ internal sealed class UnknownVolumes(VolumeRecords records, TimeProvider time)
     /// <exception cref="ControlPlaneException">It cannot be found out which volumes the control plane knows.</exception>
     public async Task RefuseAsync(string volume, VolumePeers peers, CancellationToken cancellation)
     {
-        var held = await Task.WhenAll(peers.Select(peer => FindAsync(peer, peers.Record.VolumeId, cancellation)));
+        var held = await Task.WhenAll(peers.Voters.Select(peer => FindAsync(peer, peers.Record.VolumeId, cancellation)));
         var known = await records.ListIdsAsync(cancellation);
         if (held.All(known.IsSupersetOf)) return;
 

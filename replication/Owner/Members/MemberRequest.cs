@@ -28,6 +28,9 @@ public sealed record MemberRequest
     /// <summary>Makes this an automatic request. Null for that of an administrator.</summary>
     public AutomaticChange? Automatic { get; init; }
 
+    /// <summary>The request follows from the layout. No other changes the members of a volume that has one.</summary>
+    internal bool IsOfLayout { get; init; }
+
     /// <summary>The nodes that the request would add to the record.</summary>
     internal IEnumerable<string> JoiningIn(VolumeRecord record) => Automatic is null ? [Joins] : NewIn(record, Automatic.Members);
 

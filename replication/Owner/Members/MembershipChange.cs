@@ -52,6 +52,9 @@ internal sealed class MembershipChange
 
     private VolumePeers Peers => _site.Peers;
 
+    /// <summary>Called when another record is in use. Must not block.</summary>
+    public Action? Adopted { get; set; }
+
     /// <summary>Null when no change is in progress.</summary>
     public ChangeProgress? Progress
     {
@@ -103,6 +106,9 @@ internal sealed class MembershipChange
         return null;
     }
 
+    /// <summary>To be called after the record was changed by another way.</summary>
+    public void Wake() => _wake.Writer.TryWrite(true);
+
     /// <summary>Makes the changes that the record asks for, until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellation)
     {
@@ -127,6 +133,7 @@ internal sealed class MembershipChange
 
     private (VolumeRecord? Next, MemberRefusal? Refusal) Decide(VolumeRecord record, MemberRequest request)
     {
+        if (record.Layout is not null && !request.IsOfLayout) return (null, new("the layout of the volume decides on its members"));
         if (request.Cancels)
         {
             return record.IsJoint ? (record.Unchanged(), null)
@@ -180,7 +187,12 @@ internal sealed class MembershipChange
     private async Task UseAsync(VolumeRecord record, CancellationToken cancellation)
     {
         var before = Peers.Record;
-        if (record.ConfigGeneration == before.ConfigGeneration) return;
+        if (record.ConfigGeneration == before.ConfigGeneration)
+        {
+            // The address of a storage node may have become known.
+            if (await _site.ConnectStorageAsync(before, cancellation)) Use(before);
+            return;
+        }
 
         // Some members may have no link yet: a compare-and-set that was not answered may have succeeded.
         foreach (var member in record.AllMembers())
@@ -189,13 +201,24 @@ internal sealed class MembershipChange
                 throw new ControlPlaneException($"The address of {member.NodeId} is unknown.");
         }
 
+        await _site.ConnectStorageAsync(record, cancellation);
         _isTaking = true;
         await _owner.AdoptAsync(record);
-        Peers.Use(record);
-        foreach (var peer in Peers.Voters) _work.Serve(peer);
+        Use(record);
         if (record.IsJoint && !before.IsJoint) _evacuation.Begin(written: true);
-        if (before.IsJoint && !record.IsJoint) await EndAsync(before, record, cancellation);
+        if (before.IsJoint && !record.IsJoint) End(record);
+        foreach (var left in before.AllNodes().Except(record.AllNodes())) await RetireAsync(left, before, record, cancellation);
         _isTaking = false;
+        Adopted?.Invoke();
+    }
+
+    // A change of the layout alone takes no slice from a node and gives none, so it needs no comparison of inventories.
+    private void Use(VolumeRecord record)
+    {
+        var before = Peers.Record;
+        var known = record.AllMembers().SequenceEqual(before.AllMembers()) ? Peers.Holders.ToList() : [];
+        Peers.Use(record);
+        foreach (var peer in Peers.Holders.Except(record.Layout is null ? [] : known)) _work.Serve(peer);
     }
 
     private async Task LearnAsync(IReadOnlyList<VolumeMember> wanted, CancellationToken cancellation)
@@ -257,18 +280,20 @@ internal sealed class MembershipChange
         if (changed is not null) await UseAsync(changed, cancellation);
     }
 
-    private async Task EndAsync(VolumeRecord before, VolumeRecord after, CancellationToken cancellation)
+    private void End(VolumeRecord after)
     {
         _evacuation.End();
-        Log.MembersChanged(
-            _logger, _site.Options.Volume, string.Join(", ", after.Members.Select(member => member.NodeId)));
-        foreach (var left in before.AllMembers().ExceptBy(after.Members.Select(m => m.NodeId), m => m.NodeId))
-        {
-            if (Peers.Find(left.NodeId) is not { } peer) continue;
-            await _work.ForgetAsync(peer);
-            await _retirement.NotifyAsync(after, left, peer, cancellation);
-            await Peers.RemoveAsync(peer);
-        }
+        Log.MembersChanged(_logger, _site.Options.Volume, string.Join(", ", after.Members.Select(member => member.NodeId)));
+    }
+
+    private async Task RetireAsync(string node, VolumeRecord before, VolumeRecord after, CancellationToken cancellation)
+    {
+        if (Peers.Find(node) is not { } peer) return;
+
+        var left = before.AllMembers().FirstOrDefault(member => member.NodeId == node, new VolumeMember(node, peer.Incarnation));
+        await _work.ForgetAsync(peer);
+        await _retirement.NotifyAsync(after, left, peer, cancellation);
+        await Peers.RemoveAsync(peer);
     }
 
     private async Task DropLearnersAsync(IReadOnlyList<VolumeMember> wanted)
@@ -276,8 +301,8 @@ internal sealed class MembershipChange
         foreach (var peer in Peers.All.Where(peer => peer.IsLearner))
         {
             if (wanted.Any(member => member.NodeId == peer.Node)) continue;
-            await _owner.RemoveLearnerAsync(peer.Node);
-            await Peers.RemoveAsync(peer);
+            if (!peer.IsStorage || _owner.IsLearner(peer.Node)) await _owner.RemoveLearnerAsync(peer.Node);
+            if (!peer.IsStorage) await Peers.RemoveAsync(peer);
         }
     }
 

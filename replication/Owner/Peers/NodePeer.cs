@@ -43,15 +43,18 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
     /// <summary>Number of this peer within the gateway.</summary>
     public int Slot { get; }
 
-    /// <summary>The node receives the journal so that it can become a member, and counts for nothing until then.</summary>
+    /// <summary>The node is no member, and counts for no majority. It may receive the journal so that it can become one.</summary>
     public bool IsLearner { get; set; }
+
+    /// <summary>The layout names the node, so it stores trays.</summary>
+    public bool IsStorage { get; set; }
 
     /// <summary>The node votes and takes no slices.</summary>
     public bool IsWitness { get; set; }
 
     /// <summary>
     /// The node has not answered a slice for too long, and has answered no other slice since. So writes do not rely on it. Only
-    /// used in volumes with a witness, which can continue without this node.
+    /// used in volumes with a witness or a layout, which can continue without this node.
     /// </summary>
     public bool IsOverdue
     {

@@ -25,10 +25,10 @@ internal static class PeerRequests
     }
 
     public static async ValueTask<InventoryReply?> InventoryAsync(
-        this NodePeer peer, Guid volume, SliceId from, CancellationToken cancellation)
+        this NodePeer peer, Guid volume, SliceId from, CancellationToken cancellation, int runsMax = FrameLimits.InventoryRunsMax)
     {
         var answer = await peer.Slices.RequestAsync<InventoryRequest, InventoryReply>(
-            FrameKind.Inventory, new InventoryRequest(volume, from, FrameLimits.InventoryRunsMax), cancellation);
+            FrameKind.Inventory, new InventoryRequest(volume, from, runsMax), cancellation);
         return answer.Answered ? answer.Reply : null;
     }
 

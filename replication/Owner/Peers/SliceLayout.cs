@@ -1,39 +1,46 @@
 using System.Collections.Immutable;
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Replication.Owner.Peers;
 
 /// <summary>
-/// The one place that knows which nodes store a slice: every slice is on all data members (quorum-protocol.md §4.2). Code that writes,
-/// reads, repairs or deletes a slice asks <see cref="NodesOf"/> and does not assume this rule.
+/// The one place that knows which nodes store a slice: those that the row of its tray names (layout.md), and without a row all data
+/// members (quorum-protocol.md §4.2). Code that writes, reads, repairs or deletes a slice asks <see cref="NodesOf"/>.
 /// </summary>
-/// <remarks>Immutable. A change of the members creates a new layout.</remarks>
+/// <remarks>Any thread. A change of the record or of the links creates a new instance.</remarks>
 internal sealed class SliceLayout
 {
     private readonly SlicePlacement _placement;
     private readonly SliceNodes _all;
+    private readonly TrayCache? _trays;
 
+    /// <param name="rows">The rows of the owner; null while only checkpoints are read.</param>
     /// <param name="peers">The linked nodes. Witnesses, and nodes that the record does not name, store nothing.</param>
-    public SliceLayout(VolumeRecord record, IEnumerable<NodePeer> peers)
+    public SliceLayout(VolumeRecord record, IReadOnlyList<NodePeer> peers, IRowStore? rows = null)
     {
         _placement = new SlicePlacement(record);
         _all = new SliceNodes([.. peers.Where(peer => _placement.Nodes.Contains(peer.Node))], _placement);
+        _trays = record.Layout is null || rows is null ? null : new TrayCache(rows, peers, _all);
     }
 
-    /// <summary>All nodes that store any slices. For work that is done per node, not per slice.</summary>
+    /// <summary>The data members. For work that is done per node, not per slice.</summary>
     public ImmutableArray<NodePeer> DataNodes => _all.Peers;
 
-    /// <summary>The nodes that the next slice would be written to. They determine the free space.</summary>
+    /// <summary>The nodes of new slices, unless the volume has trays. They determine the free space.</summary>
     public SliceNodes ForNewSlices => _all;
 
     /// <summary>True when a slice of file content would be spilled now, because too few of its nodes respond.</summary>
     public bool WouldSpill => ForNewSlices.HasWitness && !ForNewSlices.IsDurable(IsResponsive);
 
-    /// <summary>Does not allocate.</summary>
-    [SuppressMessage("Style", "IDE0060", Justification = "Callers must not know that all slices have the same nodes.")]
-    public SliceNodes NodesOf(SliceId slice) => _all;
+    /// <summary>Does not allocate for a tray that was used recently.</summary>
+    public SliceNodes NodesOf(SliceId slice) =>
+        _trays?.NodesOf(TrayId.Of(slice)) ?? (TrayId.Of(slice).BeganOnMembers ? _all : SliceNodes.None);
+
+    /// <inheritdoc cref="TrayCache.Forget"/>
+    public void Forget(TrayId tray) => _trays?.Forget(tray);
 
     /// <summary>Splits a batch into groups that have the same nodes. Each group keeps the order of the batch.</summary>
     public IEnumerable<(SliceNodes Nodes, SliceId[] Slices)> Group(SliceId[] slices) =>

@@ -1,10 +1,12 @@
 using System.Collections;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Rows;
 
 namespace Gateway.Replication.Owner.Peers;
 
 /// <summary>
-/// The nodes to which this gateway has links for a volume: present members, new members during a change, and learners.
+/// The nodes to which this gateway has links for a volume: present members, new members during a change, learners, and
+/// storage nodes.
 /// </summary>
 /// <remarks>
 /// Any thread may read it; only one changes it. The list always shows the present nodes. To use the same nodes twice, take
@@ -13,6 +15,7 @@ namespace Gateway.Replication.Owner.Peers;
 internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
 {
     private volatile View _view;
+    private IRowStore? _rows;
     private int _slots;
 
     public VolumePeers(VolumeRecord record) => _view = new View(record, [], new SliceLayout(record, []));
@@ -38,6 +41,9 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
     /// <summary>The members at the moment: all nodes except learners.</summary>
     public IEnumerable<NodePeer> Voters => _view.All.Where(peer => !peer.IsLearner);
 
+    /// <summary>The members and the storage nodes.</summary>
+    public IEnumerable<NodePeer> Holders => _view.All.Where(peer => !peer.IsLearner || peer.IsStorage);
+
     /// <summary>The control record whose members are in use.</summary>
     public VolumeRecord Record => _view.Record;
 
@@ -53,6 +59,9 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
     /// <summary>True if a member has lost the copy that the record names, and has another (quorum-protocol.md §9.1).</summary>
     public bool HasOtherCopy(NodePeer peer) => Record is { Epoch: > 0 } record && peer.JournalUp
         && record.AllMembers().Any(member => member.NodeId == peer.Node && member.Incarnation != peer.Incarnation);
+
+    /// <summary>True if a node that is no member has not heard of the last forced recovery.</summary>
+    public bool IsOfOldEra(NodePeer peer) => peer is { IsLearner: true, Condition: { } known } && RecoveryEra.IsBefore(known.PromisedEpoch, Record);
 
     /// <summary>Adds a node. It is a learner until <see cref="Use"/> is called with a record that contains it.</summary>
     public void Add(NodePeer peer)
@@ -70,19 +79,27 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
         {
             peer.IsLearner = !members.TryGetValue(peer.Node, out var member);
             peer.IsWitness = member.Witness;
+            peer.IsStorage = record.Layout?.Find(peer.Node) is not null;
         }
 
         Invariant.Holds(
             members.Keys.All(node => all.Any(peer => peer.Node == node)), "A member of the volume has no link.");
-        _view = new View(record, all, new SliceLayout(record, all));
+        _view = new View(record, all, new SliceLayout(record, all, _rows));
+    }
+
+    /// <summary>Finds the nodes of trays in these rows from now on. Null before a checkpoint is loaded, which is never in a tray.</summary>
+    public void UseTrays(IRowStore? rows)
+    {
+        _rows = rows;
+        _view = _view with { Layout = new SliceLayout(Record, _view.All, rows) };
     }
 
     /// <summary>Closes the links to a node that is not a member.</summary>
     public async Task RemoveAsync(NodePeer peer)
     {
         var view = _view;
-        var layout = new SliceLayout(view.Record, view.Layout.DataNodes.Remove(peer));
-        _view = new View(view.Record, [.. view.All.Where(other => other != peer)], layout);
+        NodePeer[] others = [.. view.All.Where(other => other != peer)];
+        _view = new View(view.Record, others, new SliceLayout(view.Record, others, _rows));
         await peer.DisposeAsync();
     }
 

@@ -37,6 +37,7 @@ internal sealed class TakeoverRecovery(
     /// </exception>
     public async Task<RecoveredVolume> RunAsync(CancellationToken cancellation)
     {
+        peers.UseTrays(null);
         while (true)
         {
             var volume = new VolumeEpoch(record.Record.VolumeId, record.Record.Epoch);
@@ -45,7 +46,7 @@ internal sealed class TakeoverRecovery(
             var owner = CreateOwner();
             var store = new VolumeStore(
                 rows, owner, slices, options.Store, time, loggers.CreateLogger<VolumeStore>());
-            slices.Spilled.Store = store;
+            slices.Spilled.Store = slices.Trays.Store = store;
             var reason = await RecoverJournalAsync(owner, store, cancellation);
             if (reason == OwnerStopReason.None) return new RecoveredVolume(volume, owner, slices, owed, store);
 

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Replicas;
@@ -9,7 +10,7 @@ namespace Gateway.Replication.Owner.Replicas;
 /// Serves reads from the page cache of a node in this process. The slice cache would keep the same bytes a second time.
 /// </summary>
 /// <remarks>Any thread. It neither waits nor repairs: <see cref="SliceFetch"/> gets whatever does not succeed here.</remarks>
-internal sealed class PageCacheReads(VolumeEpoch volume, SliceFetch fetch, BlockChecksums checksums)
+internal sealed class PageCacheReads(VolumeEpoch volume, VolumePeers peers, BlockChecksums checksums)
 {
     /// <summary>So much is copied, and checked while it is in the processor's cache.</summary>
     private const int PartBytes = 128 << 10;
@@ -17,8 +18,17 @@ internal sealed class PageCacheReads(VolumeEpoch volume, SliceFetch fetch, Block
     /// <summary>Copies and checks. Returns how many bytes are good; the destination may be changed beyond them.</summary>
     public int Copy(SliceRef slice, int offset, Span<byte> destination)
     {
-        if (fetch.Keeper(slice.Id)?.Slices.InPlace is not { } node) return 0;
+        var nodes = peers.Layout.NodesOf(slice.Id);
+        var columnBytes = Pieces.DataBytes(slice, nodes.DataColumns);
+        var peer = nodes.DataColumns == 1 ? nodes.Keeper(slice.Id) : nodes.PeerOf(offset / columnBytes);
+        if (peer?.Slices.InPlace is not { } node) return 0;
 
+        offset %= columnBytes;
+        return Copy(node, nodes.ShardOf(peer).Stored(slice), offset, destination[..Math.Min(destination.Length, columnBytes - offset)]);
+    }
+
+    private int Copy(InPlaceReads node, SliceRef slice, int offset, Span<byte> destination)
+    {
         var blocks = checksums.Find(slice.Id) ?? Learn(node, slice);
         var done = 0;
         while (blocks is not null && done < destination.Length)

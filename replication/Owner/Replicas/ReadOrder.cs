@@ -7,7 +7,7 @@ namespace Gateway.Replication.Owner.Replicas;
 /// The order in which nodes are asked for a slice: by whether they have it, their latency and their load. Among equals, a node in this
 /// process comes first.
 /// </summary>
-internal sealed class ReadOrder(VolumePeers peers, OwedSlices owed)
+internal sealed class ReadOrder(OwedSlices owed)
 {
     /// <summary>A node counts as busier than another if it has this many more unanswered reads.</summary>
     private const int BusyStep = 8;
@@ -19,9 +19,8 @@ internal sealed class ReadOrder(VolumePeers peers, OwedSlices owed)
     private const long QuickTicks = 2 * TimeSpan.TicksPerMillisecond;
 
     /// <summary>The node that is asked first; null when none is up.</summary>
-    public NodePeer? Nearest(SliceId slice, NodePeer? except)
+    public NodePeer? Nearest(SliceNodes nodes, SliceId slice, NodePeer? except)
     {
-        var nodes = peers.Layout.NodesOf(slice);
         var best = BestTicks(nodes);
         NodePeer? nearest = null;
         var least = (int.MaxValue, int.MaxValue, true);

@@ -103,6 +103,12 @@ internal sealed class ReplicaWrite
         }
     }
 
+    /// <summary>The nodes that have refused the slice for lack of space.</summary>
+    public List<NodePeer> FindFull()
+    {
+        lock (_gate) return [.. _nodes.Peers.Where((_, slot) => _stages[slot] == Stage.NoSpace)];
+    }
+
     /// <summary>The bytes are committed in the journal, so an entry may refer to the slice.</summary>
     public void Spilled()
     {

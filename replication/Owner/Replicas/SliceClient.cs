@@ -30,9 +30,12 @@ internal sealed class SliceClient : ISliceStorage
         Fetch = new SliceFetch(volume, peers, owed, spilled, checksums, time);
         Cache = new SliceCache(options.SliceCacheBytes);
         _discards = new SliceDiscards(volume, peers, options, time);
-        _writer = new SliceWrites(volume, peers, owed, _discards, spilled, options, time);
-        _reader = new SliceReads(Fetch, Cache, new PageCacheReads(volume, Fetch, checksums));
-        _space = new VolumeSpace(peers, owed, _writer);
+        Survey = new StorageSurvey(peers, owed, options, time);
+        Trays = new OpenTrays(volume, peers, Survey, options, time);
+        var trayWrites = new TrayWrites(volume, Trays, Survey, owed, _discards, time);
+        _writer = new SliceWrites(volume, peers, owed, _discards, spilled, trayWrites, options, time);
+        _reader = new SliceReads(Fetch, Cache, new PageCacheReads(volume, peers, checksums));
+        _space = new VolumeSpace(peers, owed, Survey, _writer);
     }
 
     public SpilledSlices Spilled { get; }
@@ -40,6 +43,15 @@ internal sealed class SliceClient : ISliceStorage
     public SliceFetch Fetch { get; }
 
     public SliceCache Cache { get; }
+
+    public StorageSurvey Survey { get; }
+
+    public OpenTrays Trays { get; }
+
+    public SliceDiscards Discards => _discards;
+
+    /// <summary>Called with slices that have lost their rows. Must not block.</summary>
+    public Action<SliceId>? Discarded { get; set; }
 
     /// <inheritdoc cref="SliceWrites.Written"/>
     public WrittenSlices Written => _writer.Written;
@@ -60,11 +72,11 @@ internal sealed class SliceClient : ISliceStorage
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
         ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation) =>
-        _writer.WriteAsync(data, source, maySpill: true, cancellation);
+        _writer.WriteAsync(data, source, isContent: true, cancellation);
 
     public ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(
         ReadOnlyMemory<byte> data, CancellationToken cancellation) =>
-        _writer.WriteAsync(data, null, maySpill: false, cancellation);
+        _writer.WriteAsync(data, null, isContent: false, cancellation);
 
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation) =>
@@ -76,9 +88,17 @@ internal sealed class SliceClient : ISliceStorage
     public void Discard(ReadOnlySpan<SliceId> slices)
     {
         _owed.Forget(slices);
-        foreach (var slice in slices) Written.Forget(slice);
+        foreach (var slice in slices)
+        {
+            Written.Forget(slice);
+            Discarded?.Invoke(slice);
+        }
+
         _discards.Note(slices);
     }
+
+    /// <inheritdoc cref="SliceWrites.SkipToNextTray"/>
+    public void SkipToNextTray() => _writer.SkipToNextTray();
 
     /// <summary>Sends the discards whose delay is over.</summary>
     public Task SendDiscardsAsync(CancellationToken cancellation) => _discards.SendDueAsync(cancellation);

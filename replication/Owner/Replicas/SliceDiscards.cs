@@ -1,5 +1,6 @@
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Replicas;
@@ -22,6 +23,9 @@ internal sealed class SliceDiscards(
     private readonly Lock _gate = new();
     private readonly Queue<(long At, SliceId Slice)> _waiting = new();
 
+    /// <summary>Called with a node that may have missed a discard. Must not block.</summary>
+    public Action<NodePeer>? Missed { get; set; }
+
     public void Note(ReadOnlySpan<SliceId> slices)
     {
         var now = time.GetTimestamp();
@@ -41,8 +45,21 @@ internal sealed class SliceDiscards(
             // A node that hangs must not delay later discards for long. Its inventory is compared when it comes back.
             using var timeout = new CancellationTokenSource(Timeout, time);
             using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
-            await Task.WhenAll(peers.Layout.Group(due).SelectMany(
-                group => group.Nodes.Peers.Select(peer => peer.DiscardAsync(volume, group.Slices, either.Token))));
+            var stored = peers.Layout.Group(due).SelectMany(group => ShardsOf(group.Nodes), (group, shard) => (shard, group.Slices))
+                .GroupBy(part => part.shard.Node, part => Array.ConvertAll(part.Slices, part.shard.Stored));
+            await Task.WhenAll(stored.Select(node => SendAsync(node.Key, node.SelectMany(ids => ids), either.Token)));
+        }
+    }
+
+    private static IEnumerable<Shard> ShardsOf(SliceNodes nodes) => nodes.Tray?.AllShards ?? nodes.Peers.Select(nodes.ShardOf);
+
+    private async Task SendAsync(string node, IEnumerable<SliceId> stored, CancellationToken cancellation)
+    {
+        if (peers.Find(node) is not { } peer) return;
+
+        foreach (var ids in stored.Chunk(FrameLimits.SliceIdsMax))
+        {
+            if (!await peer.DiscardAsync(volume, ids, cancellation)) Missed?.Invoke(peer);
         }
     }
 

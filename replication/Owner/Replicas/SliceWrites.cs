@@ -1,7 +1,9 @@
+using System.Runtime.CompilerServices;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Replicas;
@@ -21,12 +23,14 @@ internal sealed class SliceWrites(
     OwedSlices owed,
     SliceDiscards discards,
     SpilledSlices spilled,
+    TrayWrites trays,
     ReplicationOptions options,
     TimeProvider time)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly ByteBudget _undecided = new(options.SliceWriteBytesMax);
+    private readonly Lock _gate = new();
     private ulong _lastSequence;
     private long _writtenBytes;
     private long _writtenSlices;
@@ -34,19 +38,25 @@ internal sealed class SliceWrites(
     public long WrittenBytes => Interlocked.Read(ref _writtenBytes);
 
     /// <summary>Slices of this epoch that entries refer to or may still refer to.</summary>
-    public WrittenSlices Written { get; } = new();
+    public WrittenSlices Written => trays.Written;
 
-    /// <summary>The last slice id of this epoch that was used.</summary>
+    /// <summary>The last id of this epoch that was used for a slice on the data members.</summary>
     public SliceId LastId => new(volume.Epoch, Volatile.Read(ref _lastSequence));
 
     public long WrittenSlices => Interlocked.Read(ref _writtenSlices);
 
+    /// <summary>Later slices on the data members are in another tray than the earlier ones.</summary>
+    public void SkipToNextTray()
+    {
+        lock (_gate) Volatile.Write(ref _lastSequence, TrayId.Of(LastId).Last.Sequence);
+    }
+
     /// <summary>Writes a slice. See <see cref="IVolumeStore.WriteSliceAsync"/>.</summary>
     /// <param name="data">The content of the slice.</param>
     /// <param name="source">Lends the bytes; null to copy them.</param>
-    /// <param name="maySpill">The slice may be spilled to the journal if necessary. See <see cref="ISliceStorage"/>.</param>
+    /// <param name="isContent">False for a checkpoint, which is neither spilled nor in a tray. See <see cref="ISliceStorage"/>.</param>
     public async ValueTask<SliceWriteResult> WriteAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source, bool maySpill, CancellationToken cancellation)
+        ReadOnlyMemory<byte> data, IPayloadSource? source, bool isContent, CancellationToken cancellation)
     {
         ArgumentOutOfRangeException.ThrowIfZero(data.Length, nameof(data));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(data.Length, SliceLimits.BytesMax, nameof(data));
@@ -64,14 +74,37 @@ internal sealed class SliceWrites(
 
         var buffer = source is null ? new SliceBuffer(data.Span) : new SliceBuffer(source.Lend(data));
 
+        var written = isContent && peers.Record.Layout is not null
+            ? await trays.WriteAsync(buffer, data.Length, either.Token)
+            : await WriteToMembersAsync(buffer, data, isContent, either.Token);
+        _undecided.Give(data.Length);
+        if (written.Outcome != StoreOutcome.Ok)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            return written;
+        }
+
+        Interlocked.Add(ref _writtenBytes, data.Length);
+        Interlocked.Increment(ref _writtenSlices);
+        return written;
+    }
+
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    private async ValueTask<SliceWriteResult> WriteToMembersAsync(
+        SliceBuffer buffer, ReadOnlyMemory<byte> data, bool maySpill, CancellationToken cancellation)
+    {
         // Take the id before the list of nodes. So if the members change, every slice with a later id than the last one at that
         // moment is written to the new members too.
-        var id = new SliceId(volume.Epoch, Interlocked.Increment(ref _lastSequence));
-        var slice = new SliceRef(id, data.Length, buffer.Crc32C);
-        Written.Begin(slice);
-        var nodes = peers.Layout.NodesOf(id);
+        SliceRef slice;
+        lock (_gate)
+        {
+            slice = new SliceRef(new SliceId(volume.Epoch, Interlocked.Increment(ref _lastSequence)), data.Length, buffer.Crc32C);
+            Written.Begin(slice);
+        }
+
+        var nodes = peers.Layout.NodesOf(slice.Id);
         var write = new ReplicaWrite(volume, slice, buffer, nodes, owed);
-        var outcome = await RunAsync(write, nodes.HasWitness, either.Token);
+        var outcome = await RunAsync(write, nodes.HasWitness, cancellation);
         if (outcome is null)
         {
             outcome = maySpill ? await spilled.SpillAsync(slice, data) : StoreOutcome.Unavailable;
@@ -79,19 +112,15 @@ internal sealed class SliceWrites(
         }
 
         write.Finish();
-        _undecided.Give(data.Length);
         if (outcome != StoreOutcome.Ok)
         {
             // Some nodes may have the slice, but nothing will ever refer to it.
-            Written.Forget(id);
-            discards.Note([id]);
-            cancellation.ThrowIfCancellationRequested();
+            Written.Forget(slice.Id);
+            discards.Note([slice.Id]);
             return new SliceWriteResult(outcome.Value, default);
         }
 
         Written.Durable(slice);
-        Interlocked.Add(ref _writtenBytes, data.Length);
-        Interlocked.Increment(ref _writtenSlices);
         return new SliceWriteResult(StoreOutcome.Ok, slice);
     }
 

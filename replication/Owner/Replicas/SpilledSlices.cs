@@ -61,12 +61,10 @@ internal sealed class SpilledSlices(IRowStore rows)
         try
         {
             using var snapshot = rows.OpenSnapshot();
-            var buffer = PayloadBuffers.Rent(length);
-            var payload = new LentPayload(buffer.AsMemory(0, length), new RentedBuffer(buffer));
-            if (SpilledRows.TryCopy(snapshot, slice, start, buffer.AsSpan(0, length)))
-                return new CachedRun(slice.Id, start, payload);
+            var buffer = new RentedBuffer(length);
+            if (SpilledRows.TryCopy(snapshot, slice, start, buffer.Bytes.Span)) return new CachedRun(slice.Id, start, buffer.Payload);
 
-            payload.Release();
+            buffer.PayloadReleased();
             return null;
         }
         catch (ObjectDisposedException)
@@ -113,10 +111,5 @@ internal sealed class SpilledSlices(IRowStore rows)
         var outcome = await store.ExecuteAsync(new SpillPart(SpilledRows.Key(slice.Id, part), buffer.AsMemory(0, length)));
         PayloadBuffers.Return(buffer);
         return outcome;
-    }
-
-    private sealed class RentedBuffer(byte[] buffer) : IPayloadLender
-    {
-        public void PayloadReleased() => PayloadBuffers.Return(buffer);
     }
 }

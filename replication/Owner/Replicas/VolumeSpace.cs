@@ -5,7 +5,7 @@ namespace Gateway.Replication.Owner.Replicas;
 
 /// <summary>The free space of a volume: what the nodes last reported, less the bytes that were written since.</summary>
 /// <remarks>Any thread may read it; only one updates it.</remarks>
-internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, SliceWrites writes)
+internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, StorageSurvey survey, SliceWrites writes)
 {
     /// <summary>Assumed free space until enough nodes have reported.</summary>
     private const long UnknownBytes = 1L << 30;
@@ -48,7 +48,8 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, SliceWrite
     {
         var writtenBytes = writes.WrittenBytes;
         await ask();
-        if (NodeSpace.Decide(peers, owed) is { } space) Volatile.Write(ref _reported, new Reported(space, writtenBytes));
+        var space = peers.Record.Layout is { } layout ? survey.FindSpace(layout) : NodeSpace.Decide(peers, owed);
+        if (space is not null) Volatile.Write(ref _reported, new Reported(space.Value, writtenBytes));
     }
 
     private sealed record Reported(StoreSpace Space, long WrittenBytes);

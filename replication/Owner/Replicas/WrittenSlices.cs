@@ -1,4 +1,5 @@
 using Gateway.Replication.Slices;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Replication.Owner.Replicas;
 
@@ -7,7 +8,7 @@ namespace Gateway.Replication.Owner.Replicas;
 /// members change, all of them must be copied, including those that no entry refers to yet.
 /// </summary>
 /// <remarks>
-/// Any thread. If there are more than <see cref="CountMax"/>, the oldest are dropped, because no new entry will refer to them.
+/// Any thread. Only the last <see cref="CountMax"/> are kept, because no new entry will refer to older ones.
 /// </remarks>
 internal sealed class WrittenSlices
 {
@@ -16,13 +17,17 @@ internal sealed class WrittenSlices
     private readonly Lock _gate = new();
     private readonly SortedDictionary<SliceId, (SliceRef Slice, bool IsDurable)> _slices = [];
 
+    /// <summary>Ids say nothing about age, because trays have their own numbers.</summary>
+    private readonly Queue<SliceId> _order = new();
+
     /// <summary>Called before the slice is sent to the nodes.</summary>
     public void Begin(SliceRef slice)
     {
         lock (_gate)
         {
             _slices[slice.Id] = (slice, false);
-            if (_slices.Count > CountMax) _slices.Remove(_slices.First().Key);
+            _order.Enqueue(slice.Id);
+            if (_order.Count > CountMax) _slices.Remove(_order.Dequeue());
         }
     }
 
@@ -54,6 +59,20 @@ internal sealed class WrittenSlices
     public bool Contains(SliceId slice)
     {
         lock (_gate) return _slices.ContainsKey(slice);
+    }
+
+    public List<SliceRef> Of(TrayId tray)
+    {
+        var found = new List<SliceRef>();
+        lock (_gate)
+        {
+            for (var at = 0; at < TrayId.Slices && _slices.Count != 0; at++)
+            {
+                if (_slices.TryGetValue(tray[at], out var known)) found.Add(known.Slice);
+            }
+        }
+
+        return found;
     }
 
     /// <summary>Returns the slices whose id is not above the given one.</summary>

@@ -43,6 +43,9 @@ internal sealed class Housekeeping(
         var space = peer.FreeSpaceAsync(volume.Volume, cancellation).AsTask();
         var condition = await peer.ConditionAsync(volume.Volume, cancellation);
         var reported = await space;
+
+        // New trays avoid an overdue node, so no later write would show that it is back.
+        if (peer.IsStorage && (condition is null || peer.Stragglers.Taken == 0)) peer.IsOverdue = condition is null && peer.IsUp;
         if (condition is null) return;
         peer.FreeSpace = reported ?? NodeFreeSpace.Of(condition);
         peer.Condition = condition;

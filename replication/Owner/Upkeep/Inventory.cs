@@ -16,7 +16,7 @@ namespace Gateway.Replication.Owner.Upkeep;
 /// asked. So a live slice that the node does not list is missing. A listed slice of an earlier epoch that is not live can never
 /// become live again. Slices of this epoch that are not live are kept, because an entry may soon refer to them.
 /// </remarks>
-internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeStore store, OwedSlices owed)
+internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeStore store, OwedSlices owed, ShardInventory shards)
 {
     private const int LiveBatch = 4096;
 
@@ -30,6 +30,23 @@ internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeSt
         // It may be a copy from before a forced recovery, with the only slices of what was given up (quorum-protocol.md §8.7).
         if (RecoveryEra.StartOf(peers.Record.ConfigGeneration) > 0 && peers.HasOtherCopy(peer)) return false;
 
+        return peers.Record.Layout is null ? await CompareCopiesAsync(peer, cancellation) : await CompareShardsAsync(peer, cancellation);
+    }
+
+    private async Task<bool> CompareShardsAsync(NodePeer peer, CancellationToken cancellation)
+    {
+        if (await peer.ConditionAsync(volume.Volume, cancellation) is not { } condition) return false;
+
+        // The same for a node that is no longer a member: it serves its trays, and keeps all else.
+        var keepsAll = peer.IsLearner && RecoveryEra.IsBefore(condition.PromisedEpoch, peers.Record);
+        var suspects = new List<SliceRef>();
+        return await shards.CompareAsync(peer, missing => Owe(peer, missing, suspects), cancellation) is { } orphans
+            && await NoteDamageAsync(peer, suspects, cancellation)
+            && (keepsAll || await FreeAsync(peer, await shards.WaitForReadersAsync(orphans, cancellation), 1, cancellation));
+    }
+
+    private async Task<bool> CompareCopiesAsync(NodePeer peer, CancellationToken cancellation)
+    {
         using var snapshot = store.OpenSnapshot();
         var live = new LiveSlices(snapshot);
         var orphans = new List<SliceId>();
@@ -85,7 +102,7 @@ internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeSt
         if (await peer.ConditionAsync(volume.Volume, cancellation) is not { } condition) return false;
         if (condition.DamagedSlices == 0) return true;
 
-        var ids = suspects.ConvertAll(slice => slice.Id).ToArray();
+        var ids = suspects.ConvertAll(slice => StoredOn(peer, slice.Id)).ToArray();
         if (await peer.VerifySlicesAsync(volume.Volume, ids, cancellation) is not { } copies) return false;
         for (var at = 0; at < copies.Length; at++)
         {
@@ -96,6 +113,9 @@ internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeSt
 
         return true;
     }
+
+    private SliceId StoredOn(NodePeer peer, SliceId slice) =>
+        peers.Layout.NodesOf(slice) is var nodes && nodes.Contains(peer) ? nodes.ShardOf(peer).Stored(slice) : slice;
 
     private async Task<bool> FreeAsync(
         NodePeer peer, List<SliceId> orphans, int countMin, CancellationToken cancellation)

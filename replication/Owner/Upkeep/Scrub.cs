@@ -2,6 +2,7 @@ using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -72,11 +73,13 @@ internal sealed class Scrub(
     {
         if (damaged.IsEmpty) return;
         using var snapshot = store.OpenSnapshot();
-        foreach (var id in damaged)
+        foreach (var stored in damaged)
         {
+            var (id, number) = Shard.Split(stored);
+
             // Nothing refers to this slice. It is deleted with the other orphans.
             if (!SystemRows.TryFindLiveSlice(snapshot, id, out var slice)) continue;
-            if (!peers.Layout.NodesOf(id).Contains(peer)) continue;
+            if (peers.Layout.NodesOf(id) is var nodes && (!nodes.Contains(peer) || nodes.ShardOf(peer).Number != number)) continue;
             if (!owed.Owes(peer, id)) peer.CountDamage();
             owed.Add(peer, slice, damaged: true);
             Log.ScrubFound(logger, peer.Node, id);

@@ -2,13 +2,15 @@ using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
-/// <summary>Copies one slice from any good copy to one node that lacks it or has it damaged.</summary>
+/// <summary>Gives one node its copy or piece of a slice, which it lacks or has damaged.</summary>
 internal sealed class SliceCopying(
-    VolumeEpoch volume, IVolumeStore store, SliceFetch fetch, WrittenSlices writtenSlices, OwedSlices owed, HealPace pace)
+    VolumeEpoch volume, VolumePeers peers, IVolumeStore store, SliceFetch fetch, WrittenSlices writtenSlices,
+    OwedSlices owed, HealPace pace)
 {
     private long _slices;
     private long _bytes;
@@ -26,19 +28,20 @@ internal sealed class SliceCopying(
         // slice. Check the written slices before the live ones, see WrittenSlices.Contains.
         var mayBecomeLive = slice.Length != 0 && writtenSlices.Contains(slice.Id);
         var live = IsLive(slice.Id);
-        if (!live && !mayBecomeLive)
+        var nodes = peers.Layout.NodesOf(slice.Id);
+        if (!live && !mayBecomeLive || !nodes.Contains(peer))
         {
             owed.Remove(peer, slice.Id);
             return true;
         }
 
         var began = await pace.BeginAsync(slice.Length, cancellation);
-        var isDone = await DeliverAsync(peer, one, live, cancellation);
+        var isDone = await DeliverAsync(peer, nodes.ShardOf(peer), one, live, cancellation);
         await pace.RestAsync(began, cancellation);
         return isDone;
     }
 
-    private async Task<bool> DeliverAsync(NodePeer peer, OwedSlice one, bool live, CancellationToken cancellation)
+    private async Task<bool> DeliverAsync(NodePeer peer, Shard shard, OwedSlice one, bool live, CancellationToken cancellation)
     {
         var slice = one.Slice;
         var (outcome, run) = await fetch.FetchAsync(slice, 0, slice.Length, peer, cancellation);
@@ -49,23 +52,15 @@ internal sealed class SliceCopying(
             return outcome == StoreOutcome.Damaged;
         }
 
-        var written = await WriteAsync(peer, one, run, cancellation);
+        var written = await peer.WriteAsync(volume, shard, slice, run, one.Damaged, cancellation);
         run.Release();
-        if (!written) return false;
+        if (written != NodeOutcome.Ok) return false;
 
         owed.Remove(peer, slice.Id);
         if (one.Damaged) peer.CountRepair();
         Interlocked.Increment(ref _slices);
         Interlocked.Add(ref _bytes, slice.Length);
         return true;
-    }
-
-    // The link shares the bytes while it sends them.
-    private async Task<bool> WriteAsync(NodePeer peer, OwedSlice one, CachedRun run, CancellationToken cancellation)
-    {
-        var request = new WriteSliceRequest(volume.Volume, volume.Epoch, one.Slice, one.Damaged);
-        var answer = await peer.Slices.WriteSliceAsync(request, run.Lend(), cancellation);
-        return answer.Answered && answer.Reply.Outcome == NodeOutcome.Ok;
     }
 
     private bool IsLive(SliceId slice)

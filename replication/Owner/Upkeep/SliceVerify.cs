@@ -52,18 +52,26 @@ internal sealed class SliceVerify(
 
     private async Task CompareCopiesAsync(SliceNodes nodes, SliceRef[] slices, CancellationToken cancellation)
     {
-        var ids = Array.ConvertAll(slices, slice => slice.Id);
+        foreach (var shard in nodes.Tray?.Shards.Where(shard => peers.Find(shard.Node) is null) ?? [])
+            differences.Note(shard.Node, "node", "has no known address");
+        if (nodes == SliceNodes.None)
+        {
+            foreach (var slice in slices.Where(slice => IsLive(slice.Id))) differences.Note("rows", $"slice {slice.Id}", "has no tray");
+        }
+
         await Task.WhenAll(nodes.Peers.Select(AskAsync));
 
         async Task AskAsync(NodePeer peer)
         {
+            var stored = Array.ConvertAll(slices, nodes.ShardOf(peer).Stored);
+            var ids = Array.ConvertAll(stored, part => part.Id);
             if (!peer.IsUp || await SliceCopies.AskAsync(peer, volume.Volume, ids, time, cancellation) is not { } copies)
             {
                 differences.NoteUnreachable(peer);
                 return;
             }
 
-            for (var at = 0; at < slices.Length; at++) Compare(peer, slices[at], copies[at]);
+            for (var at = 0; at < slices.Length; at++) Compare(peer, slices[at], stored[at], copies[at]);
         }
     }
 
@@ -81,19 +89,20 @@ internal sealed class SliceVerify(
         }
     }
 
-    private void Compare(NodePeer peer, SliceRef slice, SliceCopy copy)
+    private void Compare(NodePeer peer, SliceRef slice, SliceRef stored, SliceCopy copy)
     {
         Interlocked.Add(ref _bytes, copy.Length);
         var problem = copy.Outcome switch
         {
             NodeOutcome.Absent => IsSpilled(slice.Id) ? "is missing, but spilled to the journal" : "is missing",
-            NodeOutcome.Ok when copy.Length != slice.Length => $"has {copy.Length} bytes instead of {slice.Length}",
-            NodeOutcome.Ok when copy.Crc32C == slice.Crc32C => null,
-            _ => $"is damaged: CRC-32C {copy.Crc32C:x8} instead of {slice.Crc32C:x8}",
+            NodeOutcome.Ok when copy.Length != stored.Length => $"has {copy.Length} bytes instead of {stored.Length}",
+            NodeOutcome.Ok when copy.Crc32C == stored.Crc32C => null,
+            _ => $"is damaged: CRC-32C {copy.Crc32C:x8} instead of {stored.Crc32C:x8}",
         };
 
-        // The slice may have been deleted since the snapshot.
-        if (problem is null || !IsLive(slice.Id)) return;
+        // The slice may have been deleted or moved since the snapshot.
+        if (problem is null || !IsLive(slice.Id) || peers.Layout.NodesOf(slice.Id) is var nodes && !nodes.Contains(peer)) return;
+        if (nodes.ShardOf(peer).Stored(slice.Id) != stored.Id) return;
 
         differences.Note(peer, $"slice {slice.Id}", problem);
         var isDamaged = copy.Outcome != NodeOutcome.Absent;

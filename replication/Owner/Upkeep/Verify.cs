@@ -41,6 +41,9 @@ public sealed record VerifyResult
 internal sealed class Verify(
     VolumeEpoch volume, VolumePeers peers, OwedSlices owed, IVolumeStore store, TimeProvider time)
 {
+    private static readonly TimeSpan ConnectMax = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ConnectPause = TimeSpan.FromMilliseconds(10);
+
     /// <param name="only">The slices to check; null for all live slices and the journal.</param>
     /// <param name="rows">Rows to check in addition to these slices.</param>
     /// <param name="commitIndex">The last journal entry to compare.</param>
@@ -50,6 +53,7 @@ internal sealed class Verify(
         var entries = 0L;
         var differences = new Differences();
         var slices = new SliceVerify(volume, peers, owed, store, differences, time);
+        await WaitForLinksAsync(cancellation);
         foreach (var peer in peers.Voters.Where(peer => !peer.IsUp)) differences.NoteUnreachable(peer);
         if (only is not null)
         {
@@ -75,5 +79,16 @@ internal sealed class Verify(
             BytesRead = slices.BytesRead,
             Differences = differences.Found,
         };
+    }
+
+    // A new owner needs only a majority. The first attempt to reach the other nodes may not have ended yet.
+    private async Task WaitForLinksAsync(CancellationToken cancellation)
+    {
+        var began = time.GetTimestamp();
+        while (peers.Holders.Any(peer => peer is { Problem: null } and ({ IsUp: false } or { JournalUp: false }))
+            && time.GetElapsedTime(began) < ConnectMax)
+        {
+            await Task.Delay(ConnectPause, time, cancellation);
+        }
     }
 }

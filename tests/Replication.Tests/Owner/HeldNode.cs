@@ -1,5 +1,6 @@
 using Gateway.Replication.Links;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Slices;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Tests.Owner;
@@ -18,6 +19,12 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
 
     public bool IsFull { get; set; }
 
+    /// <summary>The size of a disk that has nothing but the slices; null for the real one.</summary>
+    public long? CapacityBytes { get; set; }
+
+    /// <summary>Called before the node gets a write of a slice, a request for its inventory, or a discard.</summary>
+    public Func<string, SliceId, Task> Before { get; set; } = (_, _) => Task.CompletedTask;
+
     /// <summary>Requests to the journal are dropped, while the link stays open.</summary>
     public bool IsDeaf { get; init; }
 
@@ -31,7 +38,8 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
     {
         HeldUp.TrySetResult();
         await Gate.WaitAsync(cancellation);
-        return IsFull
+        await Before("write", request.Slice.Id).WaitAsync(cancellation);
+        return IsFull || CapacityBytes is not null && Condition(new(request.Volume)).AvailableBytes < data.Length
             ? new WriteSliceReply(NodeOutcome.NoSpace, 0)
             : await inner.WriteSliceAsync(request, data, cancellation);
     }
@@ -40,12 +48,17 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
         ReadSliceRequest request, Memory<byte> destination, CancellationToken cancellation) =>
         inner.ReadSliceAsync(request, destination, cancellation);
 
-    public ValueTask<DiscardSlicesReply> DiscardSlicesAsync(
-        DiscardSlicesRequest request, CancellationToken cancellation) =>
-        inner.DiscardSlicesAsync(request, cancellation);
+    public async ValueTask<DiscardSlicesReply> DiscardSlicesAsync(DiscardSlicesRequest request, CancellationToken cancellation)
+    {
+        await Before("discard", request.Slices.Span[0]).WaitAsync(cancellation);
+        return await inner.DiscardSlicesAsync(request, cancellation);
+    }
 
-    public ValueTask<InventoryReply> InventoryAsync(InventoryRequest request, CancellationToken cancellation) =>
-        inner.InventoryAsync(request, cancellation);
+    public async ValueTask<InventoryReply> InventoryAsync(InventoryRequest request, CancellationToken cancellation)
+    {
+        await Before("list", request.From).WaitAsync(cancellation);
+        return await inner.InventoryAsync(request, cancellation);
+    }
 
     public ValueTask<ScrubReply> ScrubAsync(ScrubRequest request, CancellationToken cancellation) =>
         inner.ScrubAsync(request, cancellation);
@@ -64,6 +77,7 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
     public NodeCondition Condition(NodeConditionRequest request)
     {
         var condition = inner.Condition(request);
+        if (CapacityBytes is { } capacity) condition = condition with { AvailableBytes = Math.Max(0, capacity - condition.SliceBytes) };
         return IsFull ? condition with { AvailableBytes = 0 } : condition;
     }
 }

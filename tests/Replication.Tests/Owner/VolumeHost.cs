@@ -41,7 +41,7 @@ internal sealed class VolumeHost : IAsyncDisposable
 
     public VolumeStatus Status => _owned?.Status ?? VolumeStatusView.Unowned(_options.Volume, "recovering", _site.Peers);
 
-    private OwnedVolume Owned => _owned ?? throw new InvalidOperationException("The volume is not started.");
+    public OwnedVolume Owned => _owned ?? throw new InvalidOperationException("The volume is not started.");
 
     /// <summary>
     /// Claims an epoch, fences the nodes, recovers the journal and establishes the epoch. Waits without a time limit for a

@@ -1,3 +1,4 @@
+using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Owner.Upkeep;
@@ -259,6 +260,22 @@ public sealed class VolumeHostTests : IAsyncDisposable
         Assert.That((await again.VerifyAsync(null, default)).Differences, Is.Empty);
     }
 
+    [Test]
+    public async Task Verification_waits_for_a_node_that_is_still_being_connected()
+    {
+        await (await _cluster.OpenAsync()).StopAsync();
+        var connects = new TaskCompletionSource();
+        var host = await _cluster.OpenAsync(options => options with
+        {
+            Nodes = [options.Nodes[0] with { Connector = new LateConnector(options.Nodes[0].Connector, connects.Task) }, .. options.Nodes.Skip(1)],
+        });
+
+        var verifying = host.VerifyAsync([], default);
+        Assert.That(verifying.IsCompleted, Is.False);
+        connects.SetResult();
+        Assert.That((await verifying).Differences, Is.Empty);
+    }
+
     private static NodeStanding Node(VolumeHost host, int node) => host.Status.Nodes[node];
 
     private static bool IsCaughtUp(VolumeHost host)
@@ -272,5 +289,16 @@ public sealed class VolumeHostTests : IAsyncDisposable
     {
         using var snapshot = store.OpenSnapshot();
         return SystemRows.ReadOwed(snapshot, 1000).Count;
+    }
+
+    private sealed class LateConnector(INodeConnector inner, Task connects) : INodeConnector
+    {
+        public string Address => inner.Address;
+
+        public async ValueTask<IFrameTransport> ConnectAsync(NodeLinkOptions link, CancellationToken cancellation)
+        {
+            await connects.WaitAsync(cancellation);
+            return await inner.ConnectAsync(link, cancellation);
+        }
     }
 }

@@ -75,15 +75,15 @@ public sealed class OwnNodeTests
     [Test]
     public void The_own_node_is_asked_first_unless_it_is_busy_or_lacks_the_slice()
     {
-        var (order, own) = (new ReadOrder(_peers, _owed), _peers[Own]);
-        Assert.That(_slices.Select(slice => order.Nearest(slice.Id, null)), Is.All.SameAs(own));
+        var (order, own) = (new ReadOrder(_owed), _peers[Own]);
+        Assert.That(_slices.Select(slice => order.Nearest(_peers.Layout.NodesOf(slice.Id), slice.Id, null)), Is.All.SameAs(own));
         Assert.That(_slices.Select(slice => order.Of(_peers.Layout.NodesOf(slice.Id), slice.Id, null)[0]), Is.All.SameAs(own));
 
         _owed.Add(own, _slices[0]);
-        Assert.That(order.Nearest(_slices[0].Id, null), Is.Not.SameAs(own));
+        Assert.That(order.Nearest(_peers.Layout.NodesOf(_slices[0].Id), _slices[0].Id, null), Is.Not.SameAs(own));
 
         for (var read = 0; read < 8; read++) own.ReadBegins();
-        Assert.That(_slices.Select(slice => order.Nearest(slice.Id, null)), Has.None.SameAs(own));
+        Assert.That(_slices.Select(slice => order.Nearest(_peers.Layout.NodesOf(slice.Id), slice.Id, null)), Has.None.SameAs(own));
     }
 
     [Test]

@@ -383,7 +383,7 @@ public sealed class SliceClientTests(LinkKind kind)
     }
 
     private SliceCopying Copying() => new(
-        new VolumeEpoch(Guid.Empty, 3), new MemoryVolumeStore(), _client.Fetch, _client.Written, _owed,
+        new VolumeEpoch(Guid.Empty, 3), _peers, new MemoryVolumeStore(), _client.Fetch, _client.Written, _owed,
         new HealPace(1L << 30, () => 0, TimeProvider.System));
 
     private sealed class Source : IPayloadSource, IPayloadLender

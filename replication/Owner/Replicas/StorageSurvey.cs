@@ -1,0 +1,104 @@
+using System.Collections.Concurrent;
+using Gateway.Replication.Owner.Peers;
+using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
+using Gateway.Replication.Wire;
+
+namespace Gateway.Replication.Owner.Replicas;
+
+/// <summary>Turns the reports of the storage nodes into a <see cref="NodeMap"/>, and into the free space of the volume.</summary>
+/// <remarks>Any thread.</remarks>
+internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, ReplicationOptions options, TimeProvider time)
+{
+    private readonly ConcurrentDictionary<string, long> _awaySince = new();
+
+    /// <summary>Nodes that have refused a slice, with the report that was the latest then.</summary>
+    private readonly ConcurrentDictionary<NodePeer, NodeCondition?> _refused = new();
+    private double _diskPerByte;
+
+    /// <inheritdoc cref="VolumeSpace.ReservedBytes"/>
+    public Func<long> CheckpointBytes { get; set; } = () => 0;
+
+    /// <summary>Bytes on the nodes for each byte of content, as last counted; 0 if unknown.</summary>
+    public double DiskPerByte
+    {
+        get => Volatile.Read(ref _diskPerByte);
+        set => Volatile.Write(ref _diskPerByte, value);
+    }
+
+    /// <summary>The node counts as full until its next report.</summary>
+    public void NoteFull(NodePeer peer) => _refused[peer] = peer.Condition;
+
+    public NodeMap Read(VolumeLayout layout)
+    {
+        var linked = peers.All.ToDictionary(peer => peer.Node);
+        var demands = layout.Nodes.Select(node => linked.GetValueOrDefault(node.Name)).Where(peer => peer?.FreeSpace is not null)
+            .ToDictionary(peer => peer!.Node, peer => DemandOf(peer!));
+        var map = new NodeMap([.. layout.Nodes.Select(node => FactsOf(node, linked.GetValueOrDefault(node.Name), demands))]);
+        foreach (var node in _awaySince.Keys.Where(node => layout.Find(node) is null)) _awaySince.TryRemove(node, out _);
+
+        // If more are away than the protection covers, the cause is probably the network, and a rebuild would only fill the others.
+        return CountAway(map) > layout.Protection.Spares
+            ? map
+            : new NodeMap([.. map.Nodes.Select(node => IsLongAway(node) ? node with { Presence = Presence.Gone } : node)]);
+    }
+
+    /// <summary>The failure domains with a node that is down and not known to be lost.</summary>
+    public static int CountAway(NodeMap map) =>
+        map.Nodes.Where(node => node.Presence == Presence.Down).DistinctBy(node => map.DomainOf(node.Name)).Count();
+
+    /// <summary>Null while too few nodes have reported. Also sets <see cref="NodePeer.AvailableBytes"/> of each node.</summary>
+    public StoreSpace? FindSpace(VolumeLayout layout)
+    {
+        var map = Read(layout);
+        foreach (var peer in peers) peer.AvailableBytes = map[peer.Node].FreeBytes;
+
+        // A node that is down gets its copies later, so it counts with its last report. Without one, nothing is known of it.
+        var known = new NodeMap([.. map.Nodes.Where(node => peers.Find(node.Name)?.FreeSpace is not null)]);
+        if (known.Nodes.Count < OpenTrays.CopiesNeeded(peers.Record, layout)) return null;
+
+        var used = (long)(map.Nodes.Sum(node => node.UsedBytes) / (DiskPerByte > 0 ? DiskPerByte : layout.Protection.AsCopies.Width));
+        var fits = known.Fits(layout.Protection);
+        return new StoreSpace(used + fits, fits, fits);
+    }
+
+    private bool IsLongAway(NodeFacts node) =>
+        node.Presence == Presence.Down && _awaySince.TryGetValue(node.Name, out var since) && time.GetElapsedTime(since) >= options.RebuildAfter;
+
+    private NodeDemand DemandOf(NodePeer peer)
+    {
+        var condition = peer.Condition;
+        if (_refused.TryGetValue(peer, out var report) && !ReferenceEquals(report, condition)) _refused.TryRemove(peer, out _);
+        return new NodeDemand(peer.Node, peer.FreeSpace!, 1)
+        {
+            OwedBytes = owed.BytesOf(peer) / Math.Max(1, peers.Record.Layout?.Protection.DataColumns ?? 1),
+            IsFull = condition is { Full: true } || _refused.ContainsKey(peer),
+        };
+    }
+
+    private NodeFacts FactsOf(StorageNode node, NodePeer? peer, Dictionary<string, NodeDemand> demands)
+    {
+        var presence = PresenceOf(node, peer);
+        if (presence == Presence.Down) _awaySince.TryAdd(node.Name, time.GetTimestamp());
+        else _awaySince.TryRemove(node.Name, out _);
+        if (peer is null || !demands.TryGetValue(node.Name, out var demand)) return new NodeFacts(node, presence);
+
+        // Checkpoints go to the members only, and the journal cannot be trimmed without them.
+        var reserved = peer.IsLearner ? 0 : CheckpointBytes();
+        return new NodeFacts(node, presence)
+        {
+            FreeBytes = Math.Max(0, demand.ShareOf(demands.Values) - reserved),
+            UsedBytes = peer.Condition?.SliceBytes ?? 0,
+            HasOldJournal = peers.IsOfOldEra(peer),
+            Disk = demand.FreeSpace.FileSystem,
+        };
+    }
+
+    private static Presence PresenceOf(StorageNode node, NodePeer? peer)
+    {
+        if (node.State == StorageState.Lost || peer?.Condition is { Outcome: NodeOutcome.Failed }) return Presence.Gone;
+        if (peer is not { IsUp: true, Condition: { Outcome: NodeOutcome.Ok } condition }) return Presence.Down;
+
+        return peer.IsOverdue || condition.Stalled ? Presence.Slow : Presence.Up;
+    }
+}

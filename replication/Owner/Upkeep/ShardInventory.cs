@@ -1,0 +1,87 @@
+using Gateway.Replication.Owner.Peers;
+using Gateway.Replication.Owner.Recovery;
+using Gateway.Replication.Rows;
+using Gateway.Replication.Slices;
+using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
+using Gateway.Replication.Wire;
+
+namespace Gateway.Replication.Owner.Upkeep;
+
+/// <summary>Compares what a node stores with the rows of the trays (layout.md §6).</summary>
+/// <remarks>Any thread. Keeps the node's runs of ids in memory meanwhile.</remarks>
+internal sealed class ShardInventory(RecoveredVolume recovered, ReplicationOptions options, TimeProvider time)
+{
+    /// <summary>Returns the ids that the node may delete; null when it stopped answering.</summary>
+    /// <param name="lacks">Called with each live slice of which the node may have to store a part, and does not.</param>
+    public async Task<List<SliceId>?> CompareAsync(NodePeer peer, Action<SliceRef> lacks, CancellationToken cancellation)
+    {
+        // Taken before the node is asked, so that everything in it was written before.
+        using var before = recovered.Store.OpenSnapshot();
+        if (await ListAsync(peer, cancellation) is not { } runs) return null;
+
+        foreach (var id in LiveTrays.ReadIds(before))
+        {
+            var shards = TrayRows.Find(before, id)?.Shards ?? (peer.IsLearner ? [] : [Shard.FirstCopy(peer.Node)]);
+            foreach (var shard in shards.Where(shard => shard.Node == peer.Node))
+                LiveTrays.ReadSlices(before, id).FindAll(slice => !Has(runs, shard.Stored(slice.Id))).ForEach(lacks);
+        }
+
+        var suspects = FindSuspects(before, peer.Node, runs);
+        return suspects.Count == 0 ? suspects : Confirm(suspects, peer.Node);
+    }
+
+    /// <summary>A reader of an older snapshot may still want a slice that was discarded a moment ago.</summary>
+    public async Task<List<SliceId>> WaitForReadersAsync(List<SliceId> orphans, CancellationToken cancellation)
+    {
+        if (orphans.Count != 0) await Task.Delay(options.DiscardDelay, time, cancellation);
+        return orphans;
+    }
+
+    private static bool Has(List<SliceRun> runs, SliceId id)
+    {
+        var at = runs.BinarySearch(new SliceRun(id, 1), Comparer<SliceRun>.Create((left, right) => left.First.CompareTo(right.First)));
+        return at >= 0 || ~at > 0 && runs[~at - 1].Last >= id;
+    }
+
+    private static List<SliceId> FindSuspects(IRowReader rows, string node, List<SliceRun> runs)
+    {
+        var suspects = new List<SliceId>();
+        (TrayId Id, Tray? Row) tray = default;
+        foreach (var run in runs)
+        {
+            for (var stored = run.First; stored <= run.Last; stored = stored with { Sequence = stored.Sequence + 1 })
+            {
+                var (slice, number) = Shard.Split(stored);
+                if (tray.Id != TrayId.Of(slice)) tray = (TrayId.Of(slice), TrayRows.Find(rows, TrayId.Of(slice)));
+                if (tray.Row?.HasGivenUp(node, number) == true || !SystemRows.TryFindLiveSlice(rows, slice, out _)) suspects.Add(stored);
+            }
+        }
+
+        return suspects;
+    }
+
+    // Checks the written slices before the live ones, see WrittenSlices.Contains. Later epochs belong to another owner.
+    private List<SliceId> Confirm(List<SliceId> suspects, string node)
+    {
+        var settled = suspects.FindAll(stored => !recovered.Slices.Written.Contains(Shard.Split(stored).Slice)).ToHashSet();
+        using var rows = recovered.Store.OpenSnapshot();
+        return suspects.FindAll(stored => Shard.Split(stored) is var (slice, number) && slice.Epoch <= recovered.Identity.Epoch
+            && (TrayRows.Find(rows, TrayId.Of(slice))?.HasGivenUp(node, number) == true
+                || settled.Contains(stored) && !SystemRows.TryFindLiveSlice(rows, slice, out _)));
+    }
+
+    private async Task<List<SliceRun>?> ListAsync(NodePeer peer, CancellationToken cancellation)
+    {
+        var runs = new List<SliceRun>();
+        for (var from = default(SliceId); ; from = runs[^1].Last with { Sequence = runs[^1].Last.Sequence + 1 })
+        {
+            // A node that was emptied does not know the volume until it is admitted again. It has no slices.
+            var reply = await peer.InventoryAsync(recovered.Identity.Volume, from, cancellation);
+            if (reply is not { Outcome: NodeOutcome.Ok or NodeOutcome.UnknownVolume } listed) return null;
+
+            runs.AddRange(listed.Runs.Span);
+            if (listed.Complete || listed.Runs.IsEmpty) return runs;
+        }
+    }
+}

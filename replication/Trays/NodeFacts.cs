@@ -1,0 +1,36 @@
+namespace Gateway.Replication.Trays;
+
+/// <summary>What the owner knows of a storage node when it places trays.</summary>
+public sealed record NodeFacts(StorageNode Node, Presence Presence)
+{
+    public string Name => Node.Name;
+
+    /// <summary>Its share of the free space of its file system.</summary>
+    public long FreeBytes { get; init; }
+
+    public long UsedBytes { get; init; }
+
+    /// <summary>Its file system; empty if unknown.</summary>
+    public Guid Disk { get; init; }
+
+    /// <summary>It has a journal from before a forced recovery, so it must never vote (quorum-protocol.md §8.7).</summary>
+    public bool HasOldJournal { get; init; }
+
+    /// <summary>It keeps what it has, and may get more.</summary>
+    public bool Stays => Node.State == StorageState.Active && Presence != Presence.Gone;
+
+    public bool Answers => Presence is Presence.Up or Presence.Slow;
+}
+
+/// <summary>From best to worst.</summary>
+public enum Presence
+{
+    Up,
+
+    /// <summary>It has a link, but has not answered in time.</summary>
+    Slow,
+    Down,
+
+    /// <summary>Its content is to be rebuilt elsewhere: it is lost, its disk has failed, or it has been away for long.</summary>
+    Gone,
+}

@@ -1,0 +1,86 @@
+namespace Gateway.Replication.Trays;
+
+/// <summary>The storage nodes of a volume at one moment, and which of them fail together. Immutable.</summary>
+public sealed class NodeMap
+{
+    private readonly Dictionary<string, NodeFacts> _byName;
+
+    public NodeMap(IReadOnlyList<NodeFacts> nodes)
+    {
+        Nodes = nodes;
+        _byName = nodes.ToDictionary(node => node.Name);
+        var active = nodes.Where(node => node.Node.State == StorageState.Active).ToList();
+        Domain = active.DistinctBy(node => node.Node.Location).Count() > 1 ? FailureDomain.Host
+            : active.Where(node => node.Disk != Guid.Empty).DistinctBy(node => node.Disk).Count() > 1 ? FailureDomain.Disk
+            : FailureDomain.Node;
+        DomainSizes = [.. active.CountBy(node => DomainOf(node.Name)).Select(domain => domain.Value)];
+    }
+
+    public IReadOnlyList<NodeFacts> Nodes { get; }
+
+    /// <summary>The largest unit of which the volume has more than one.</summary>
+    public FailureDomain Domain { get; }
+
+    /// <summary>The number of active nodes in each domain.</summary>
+    public IReadOnlyList<int> DomainSizes { get; }
+
+    /// <summary>A node that the layout does not name is gone.</summary>
+    public NodeFacts this[string node] => _byName.GetValueOrDefault(node) ?? new NodeFacts(new StorageNode(node, node), Presence.Gone);
+
+    public string DomainOf(string node) => Domain switch
+    {
+        FailureDomain.Host => this[node].Node.Location,
+        FailureDomain.Disk when this[node].Disk != Guid.Empty => this[node].Disk.ToString(),
+        _ => node,
+    };
+
+    /// <summary>How many shards of a tray the active nodes can take, with so many in each domain.</summary>
+    public int Places(int perDomain) => DomainSizes.Sum(size => Math.Min(size, perDomain));
+
+    /// <summary>The most shards of a tray in one domain: m, or more if the tray would not fit otherwise.</summary>
+    public int PerDomainMax(Protection protection)
+    {
+        var most = Math.Max(1, protection.Spares);
+        while (Places(most) < protection.Width && Places(most) < Places(most + 1)) most++;
+        return most;
+    }
+
+    /// <summary>How many domains may fail, whichever they are, so that enough of the nodes are left; -1 if they are too few already.</summary>
+    public int Survives(IEnumerable<string> nodes, int needed)
+    {
+        var sizes = nodes.CountBy(DomainOf).Select(domain => domain.Value).OrderDescending().ToList();
+        var (spare, lost) = (sizes.Sum() - needed, -1);
+        while (spare >= 0 && ++lost < sizes.Count) spare -= sizes[lost];
+        return lost;
+    }
+
+    /// <summary>How much content still fits as copies: the largest G for which the nodes have G times the copies, at most G each.</summary>
+    public long Fits(Protection protection)
+    {
+        var copies = protection.AsCopies;
+        var perDomain = PerDomainMax(copies);
+        var domains = Nodes.Where(node => node.Stays).GroupBy(node => DomainOf(node.Name), node => node.FreeBytes).ToList();
+
+        // While too few nodes are left for all copies, content is written to those that are.
+        var width = Math.Min(copies.Width, domains.Sum(domain => Math.Min(domain.Count(), perDomain)));
+        if (width == 0) return 0;
+
+        var (fits, tooMuch) = (0L, domains.Sum(domain => domain.Sum()) / width + 1);
+        while (tooMuch - fits > 1)
+        {
+            var bytes = fits + (tooMuch - fits) / 2;
+            var room = domains.Sum(domain => Math.Min(domain.Sum(free => Math.Min(free, bytes)), bytes * Math.Min(perDomain, width)));
+            (fits, tooMuch) = room >= bytes * width ? (bytes, tooMuch) : (fits, bytes);
+        }
+
+        return fits;
+    }
+}
+
+public enum FailureDomain
+{
+    /// <summary>All nodes are on one disk.</summary>
+    Node,
+    Disk,
+    Host,
+}

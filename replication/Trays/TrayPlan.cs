@@ -1,0 +1,152 @@
+using System.Collections.Immutable;
+
+namespace Gateway.Replication.Trays;
+
+/// <summary>Decides which shards closed trays should have (layout.md §5). One instance plans one round.</summary>
+/// <param name="numberMin">The least number for a new shard.</param>
+internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMin, Random random)
+{
+    /// <summary>A node with less free space gets nothing new.</summary>
+    public const long FreeBytesMin = 8 << 20;
+
+    /// <summary>Nodes are evenly filled while they differ by less than this part of their size.</summary>
+    private const double Imbalance = 0.1;
+
+    private readonly NodeChoice _choice = new(map, random);
+
+    /// <summary>Bytes that the changes of this round add to each node.</summary>
+    private readonly Dictionary<string, long> _planned = [];
+
+    /// <summary>The protection that a tray should have. A coded one stays coded if the cold age is raised.</summary>
+    public static Protection Wanted(Tray tray, bool isCold, Protection protection) =>
+        isCold || tray.Protection.IsCoded ? protection : protection.AsCopies;
+
+    /// <summary>Why a tray should change, whether that is possible or not; null if it is as it should be.</summary>
+    public MoveReason? FindReason(Tray tray, bool isCold)
+    {
+        if (tray.Shards.Any(shard => map[shard.Node].Presence == Presence.Gone)) return MoveReason.Rebuild;
+        if (tray.Shards.Any(shard => !map[shard.Node].Stays)) return MoveReason.Drain;
+
+        var wanted = Wanted(tray, isCold, protection);
+        if (wanted != tray.Protection) return wanted.IsCoded && !tray.Protection.IsCoded ? MoveReason.Code : MoveReason.Protect;
+
+        var crowd = tray.Shards.CountBy(shard => map.DomainOf(shard.Node)).Max(domain => domain.Value);
+        return crowd > map.PerDomainMax(wanted) ? MoveReason.Protect : tray.Pending.IsEmpty ? null : MoveReason.Tidy;
+    }
+
+    /// <summary>Null if nothing can be done now.</summary>
+    public TrayChange? Decide(Tray tray, long bytes, bool isCold, MoveReason reason)
+    {
+        var (wanted, present) = (Wanted(tray, isCold, protection), tray.Protection);
+        var target = wanted.DataColumns == present.DataColumns ? Repair(tray, wanted, bytes) : Replace(tray, wanted, bytes);
+
+        // Too few nodes for another code: the present one is kept up meanwhile.
+        if (target.Count < present.DataColumns) target = Repair(tray, present.IsCoded ? present : wanted.AsCopies, bytes);
+        return target.Count == tray.Shards.Length && target.All(tray.Shards.Contains) && tray.Pending.IsEmpty
+            ? null
+            : Note(new TrayChange(tray, [.. target.OrderBy(shard => shard.Column)], reason, bytes));
+    }
+
+    /// <summary>Moves a shard from a full node to an empty one. Null if the tray has none that is worth it.</summary>
+    public TrayChange? Balance(Tray tray, long bytes)
+    {
+        if (tray.Shards.Any(shard => map[shard.Node].Presence != Presence.Up)) return null;
+
+        var size = bytes / tray.Protection.DataColumns;
+        var fullest = tray.Shards.MaxBy(shard => FillOf(map[shard.Node], 0));
+        var (from, others) = (map[fullest.Node], tray.Shards.Remove(fullest));
+        var chosen = _choice.Choose(tray.Protection, [.. others.Select(shard => shard.Node)], 1, node =>
+            Takes(node, size) && (node.Disk != from.Disk || node.Disk == Guid.Empty)
+            && FillOf(from, 0) - FillOf(node, 0) > Imbalance && FillOf(from, -size) >= FillOf(node, size)
+            && map.Survives(others.Select(shard => shard.Node).Append(node.Name), tray.Protection.DataColumns) >= SurvivesOf(tray)
+                ? 0
+                : null);
+        if (chosen is not [var node] || NextNumber(tray) >= Shard.NumberMax) return null;
+
+        _planned[from.Name] = _planned.GetValueOrDefault(from.Name) - size;
+        return Note(new TrayChange(
+            tray, tray.Shards.Replace(fullest, fullest with { Node = node, Number = NextNumber(tray) }), MoveReason.Balance, bytes));
+    }
+
+    /// <summary>How full the fullest node of a tray is, from 0 to 1 at weight 1.</summary>
+    public double FillOf(Tray tray) => tray.Shards.Max(shard => FillOf(map[shard.Node], 0));
+
+    public bool IsUneven()
+    {
+        var fills = map.Nodes.Where(node => node is { Stays: true, Presence: Presence.Up }).Select(node => FillOf(node, 0)).ToList();
+        return fills.Count > 1 && fills.Max() - fills.Min() > Imbalance;
+    }
+
+    private static IEnumerable<int> ColumnsOf(Protection shape) =>
+        Enumerable.Range(0, shape.Width).Select(column => shape.IsCoded ? column : 0);
+
+    private int SurvivesOf(Tray tray) => map.Survives(tray.Shards.Select(shard => shard.Node), tray.Protection.DataColumns);
+
+    private uint NextNumber(Tray tray) => Math.Max(tray.NextNumber, numberMin);
+
+    private double FillOf(NodeFacts node, long more) =>
+        (node.UsedBytes + _planned.GetValueOrDefault(node.Name) + more) / (node.Node.Weight * Math.Max(1, node.UsedBytes + node.FreeBytes));
+
+    private bool Takes(NodeFacts node, long bytes) =>
+        node is { Stays: true, Presence: Presence.Up } && node.FreeBytes - _planned.GetValueOrDefault(node.Name) >= bytes + FreeBytesMin;
+
+    private TrayChange Note(TrayChange change)
+    {
+        foreach (var shard in change.Added) _planned[shard.Node] = _planned.GetValueOrDefault(shard.Node) + change.Bytes / shard.DataColumns;
+        return change;
+    }
+
+    // All shards anew; none if the nodes are too few.
+    private List<Shard> Replace(Tray tray, Protection shape, long bytes)
+    {
+        var target = new List<Shard>();
+        return Add(tray, shape, bytes, target, [.. ColumnsOf(shape)], []).Count == 0 ? target : [];
+    }
+
+    // Keeps the shards that may stay, and replaces the others where there is a node for them.
+    private List<Shard> Repair(Tray tray, Protection shape, long bytes)
+    {
+        var (target, missing, leaving) = (new List<Shard>(), ColumnsOf(shape).ToList(), new List<Shard>());
+        foreach (var shard in tray.Shards.OrderBy(shard => map[shard.Node].Presence).ThenByDescending(shard => map[shard.Node].FreeBytes))
+        {
+            if (map[shard.Node].Stays && IsApart(shard, target, shape) && missing.Remove(shard.Column)) target.Add(shard);
+            else leaving.Add(shard);
+        }
+
+        // The columns that are gone come first, because nodes may be too few for all.
+        missing = [.. missing.OrderBy(column => leaving.Exists(shard => shard.Column == column && map[shard.Node].Answers))];
+        missing = Add(tray, shape, bytes, target, missing, leaving);
+        foreach (var shard in leaving)
+        {
+            if (missing.Remove(shard.Column)) target.Add(shard);
+        }
+
+        // Fewer shards than before need an answer from all that stay.
+        return target.Count < tray.Shards.Length && !target.TrueForAll(shard => map[shard.Node].Answers) ? [.. tray.Shards] : target;
+    }
+
+    /// <summary>Adds shards for the missing columns. Returns those for which there is no node.</summary>
+    private List<int> Add(Tray tray, Protection shape, long bytes, List<Shard> target, List<int> missing, List<Shard> leaving)
+    {
+        foreach (var shard in tray.Pending)
+        {
+            if (shard.DataColumns == shape.DataColumns && IsFree(map[shard.Node], 0) && IsApart(shard, target, shape)
+                && missing.Remove(shard.Column))
+            {
+                target.Add(shard);
+            }
+        }
+
+        var number = NextNumber(tray);
+        var count = number + shape.Width >= Shard.NumberMax ? 0 : missing.Count;
+        var nodes = _choice.Choose(
+            shape, [.. target.Select(shard => shard.Node)], count, node => IsFree(node, bytes / shape.DataColumns) ? 0 : null);
+        target.AddRange(nodes.Select((node, at) => new Shard(node, number + (uint)at, shape.DataColumns, missing[at])));
+        return missing[nodes.Count..];
+
+        bool IsFree(NodeFacts node, long size) => Takes(node, size) && target.Concat(leaving).All(shard => shard.Node != node.Name);
+    }
+
+    private bool IsApart(Shard shard, List<Shard> others, Protection shape) =>
+        others.Count(other => map.DomainOf(other.Node) == map.DomainOf(shard.Node)) < map.PerDomainMax(shape);
+}

@@ -1,0 +1,27 @@
+using Gateway.Replication.Owner.Spreading;
+using Gateway.Replication.Quorum;
+using Gateway.Replication.Tests.Trays;
+
+namespace Gateway.Replication.Tests.Owner.Spreading;
+
+public sealed class VoteRuleTests
+{
+    /// <summary>The first three nodes vote.</summary>
+    [TestCase("a b c d", 3, null)]
+    [TestCase("a b:down c d", 3, null)]
+    [TestCase("a b:gone c d", 3, "a c d")]
+    [TestCase("a b:draining c d", 3, "a c d")]
+    [TestCase("a b:draining c d:down", 3, null)]
+    [TestCase("a b:leaving c d:down", 3, null)]
+    [TestCase("a b:leaving c", 3, "a c")]
+    [TestCase("a b:gone c", 3, null)]
+    [TestCase("a1 a2 b a3 c", 3, "a2 b c")]
+    [TestCase("a1 a2 b b2", 3, null)]
+    [TestCase("a b c a2 d", 5, "a b c d")]
+    public void Votes_go_to_nodes_that_stay_and_are_apart(string nodes, int wanted, string? next)
+    {
+        var map = Maps.Of(nodes);
+        var decided = VoteRule.Decide([.. map.Nodes.Take(3).Select(node => new VolumeMember(node.Name, 1))], wanted, map);
+        Assert.That(decided is null ? null : string.Join(' ', decided.Select(member => member.NodeId)), Is.EqualTo(next));
+    }
+}
