@@ -26,8 +26,10 @@ internal sealed record FileReport
 
     /// <param name="digest">SHA-256 of the content.</param>
     /// <param name="result">The verification of everything that holds the content.</param>
-    /// <param name="nodes">The nodes of the volume.</param>
-    public static FileReport Of(CommittedContent content, byte[]? digest, VerifyResult result, IEnumerable<NodeStanding> nodes)
+    /// <param name="nodes">The nodes that store any of it.</param>
+    /// <param name="isSpread">No node needs to have the whole file, so none gets its hash.</param>
+    public static FileReport Of(
+        CommittedContent content, byte[]? digest, VerifyResult result, IEnumerable<NodeStanding> nodes, bool isSpread = false)
     {
         var sha256 = digest is null ? null : Convert.ToHexStringLower(digest);
         return new FileReport
@@ -36,7 +38,7 @@ internal sealed record FileReport
             Bytes = content.Size,
             Sha256 = sha256,
             Equal = result.Clean,
-            Copies = [.. nodes.Where(node => !node.IsLearner).Select(node => FileCopyReport.Of(node, sha256, result))],
+            Copies = [.. nodes.Where(node => !node.IsLearner).Select(node => FileCopyReport.Of(node, isSpread ? null : sha256, result))],
         };
     }
 }

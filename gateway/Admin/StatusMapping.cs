@@ -1,5 +1,6 @@
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Members;
+using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Store;
 using Riok.Mapperly.Abstractions;
 
@@ -39,6 +40,8 @@ internal static partial class StatusMapping
         new(
             (long)history.Window.TotalSeconds, history.Since, history.Bytes, history.IsShortened, history.Names, history.NamedBytes);
 
+    private static LayoutReport ToReport(LayoutStatus layout) => LayoutReport.Of(layout);
+
     private static ClockStepReport ToReport(ClockStep step) => new(step.At, step.Seconds);
 
     [UserMapping(Default = false)]
@@ -59,5 +62,6 @@ internal static partial class StatusMapping
 
     private static long DamageRepairedIn(VolumeStatus status) => status.Nodes.Sum(node => node.DamageRepaired);
 
-    private static string RoleOf(NodeStanding node) => node.IsLearner ? "learner" : node.IsWitness ? "witness" : "member";
+    private static string RoleOf(NodeStanding node) =>
+        node.IsLearner ? "learner" : node.IsNonVoting ? "storage" : node.IsWitness ? "witness" : "member";
 }

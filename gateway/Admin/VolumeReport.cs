@@ -89,6 +89,10 @@ internal sealed record VolumeReport
     /// <summary>An administrator has closed the volume to clients. Missing otherwise.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStopped { get; init; }
+
+    /// <summary>Missing unless the volume is spread and this gateway serves it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LayoutReport? Layout { get; init; }
 }
 
 /// <summary>The clock of the gateway that serves a volume went back.</summary>
@@ -135,7 +139,7 @@ internal sealed record NodeReport
 
     public required string Address { get; init; }
 
-    /// <summary>"member", "witness" (votes, keeps no content) or "learner" (not a member yet).</summary>
+    /// <summary>"member", "witness" (votes, keeps no content), "storage" (keeps content, does not vote) or "learner" (not a member yet).</summary>
     public string Role { get; init; } = "member";
 
     /// <summary>
@@ -164,4 +168,6 @@ internal sealed record NodeReport
     public required long DamageFound { get; init; }
 
     public required long DamageRepaired { get; init; }
+
+    public bool Votes() => Role is "member" or "witness";
 }

@@ -22,8 +22,9 @@ internal sealed class StatusAlerts
     /// <summary>How many more nodes may fail before the volume stops.</summary>
     public static int CountSpareNodes(VolumeReport volume)
     {
-        var members = volume.Nodes.Where(node => node.Role != "learner").ToList();
-        return members.Count(node => node.State is "up" or "full") - (members.Count / 2 + 1);
+        var members = volume.Nodes.Where(node => node.Votes()).ToList();
+        var spare = members.Count(node => node.State is "up" or "full") - (members.Count / 2 + 1);
+        return volume.Layout is { IsCurrent: true } layout ? Math.Min(spare, layout.Survives) : spare;
     }
 
     public static bool IsUnserved(VolumeReport volume) => volume.Role == "owner" ? volume.State != "serving" : volume.Owner is null;
@@ -43,7 +44,7 @@ internal sealed class StatusAlerts
         {
             yield return AlertRule.LittleRoom.Raise(
                 volume.Name, $"Volume {volume.Name} is more than 90% full",
-                "Delete files or snapshots, or replace the nodes with larger ones.");
+                "Delete files or snapshots, or add a node: nasgate node add NEW --for space");
         }
 
         if (volume.ClockStep is { } step)
@@ -60,10 +61,13 @@ internal sealed class StatusAlerts
         var subject = $"{volume.Name}/{node.Id}";
         if (node.State != "up")
         {
-            var risk = CountSpareNodes(volume) == 0 ? "The volume cannot tolerate another node failure. " : "";
+            var risk = volume.Layout is { IsCurrent: true, Survives: < 0 } ? "Some files cannot be read. "
+                : CountSpareNodes(volume) == 0 ? "The volume cannot tolerate another node failure. "
+                : "";
+            var remedy = volume.Layout is null ? $"replace it: nasgate node replace {node.Id} NEW" : $"rebuild it: nasgate node lost {node.Id}";
             yield return AlertRule.NodeAway.Raise(
                 subject, $"Node {node.Id} of volume {volume.Name} is {node.State}",
-                $"{risk}Bring the node back online, or replace it: nasgate node replace {node.Id} NEW --volume {volume.Name}");
+                $"{risk}Bring the node back online, or {remedy} --volume {volume.Name}");
         }
         else if (node.OwedSlices > 0 && volume.Change is null)
         {

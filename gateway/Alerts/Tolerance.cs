@@ -15,7 +15,9 @@ internal static class Tolerance
         var copies = volumes.Min(volume => volume.Nodes.Count(node => node.Role == "member"));
         var spare = volumes.Min(StatusAlerts.CountSpareNodes);
         var tolerance = spare > 0 ? $"Tolerates {spare} failure{(spare == 1 ? "" : "s")}." : "Cannot tolerate a node failure.";
-        var nodes = $"Every file is on {copies} node{(copies == 1 ? "" : "s")}. {tolerance}";
+        var nodes = volumes.Any(volume => volume.Layout is not null)
+            ? $"The files are spread over the nodes. {tolerance}"
+            : $"Every file is on {copies} node{(copies == 1 ? "" : "s")}. {tolerance}";
         if (volumes.All(volume => volume.Nodes.All(node => MachineOf(node) == ThisMachine)))
             return $"{nodes} All nodes are on this machine.";
 
@@ -29,9 +31,9 @@ internal static class Tolerance
         return $"{nodes}{shared} {gateway}";
     }
 
-    private static bool DependsOnOneMachine(VolumeReport volume) =>
-        volume.Nodes.Where(node => node.Role != "learner").CountBy(MachineOf).Max(machine => machine.Value)
-        > StatusAlerts.CountSpareNodes(volume);
+    private static bool DependsOnOneMachine(VolumeReport volume) => volume.Layout is { IsCurrent: true } layout
+        ? layout.Domain != "host" || layout.JournalSurvives < 1
+        : volume.Nodes.Where(node => node.Votes()).CountBy(MachineOf).Max(machine => machine.Value) > StatusAlerts.CountSpareNodes(volume);
 
     private static string MachineOf(NodeReport node) => node.Address == NodeReport.InProcess
         ? ThisMachine

@@ -11,7 +11,6 @@ internal static class UsageAdvice
     {
         ["group"] = "to change its members, use 'user set NAME --groups GROUP,…'",
         ["token"] = "a token cannot be changed: remove it and add another",
-        ["volume"] = "to change a volume's settings, use 'history on', 'quota set', 'share set', 'export set' or 'node add'",
         ["snapshot"] = "a snapshot cannot be changed: remove it and add another",
         ["node"] = "a node's settings are the options that it is started with",
     };

@@ -80,6 +80,19 @@ internal sealed class ClusterFormats : IAsyncDisposable
         foreach (var need in RecordNeeds.OfChange(key, before?.Json, after)) await RequireAsync(need, cancellation);
     }
 
+    /// <summary>Makes sure that no older gateway can start. With the embedded control plane, that happens only on this call.</summary>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
+    public async Task RaiseAsync(IControlPlane control, CancellationToken cancellation)
+    {
+        while (await control.ReadAsync(ClusterRecord.Key, cancellation) is { } value
+            && ClusterJson.Read(ClusterRecord.Key, value, ClusterJson.Default.ClusterRecord) is { Format: < FormatNeed.Newest } record)
+        {
+            var json = ClusterJson.Write(record with { Format = FormatNeed.Newest }, ClusterJson.Default.ClusterRecord);
+            if (await control.CompareAndSetAsync(ClusterRecord.Key, value.Version, json, cancellation) is not null)
+                Log.FormatRaised(_logger, FormatNeed.Newest);
+        }
+    }
+
     /// <summary>Stops counting a gateway that will not be started again.</summary>
     /// <exception cref="OperationException">The gateway is running, or unknown.</exception>
     /// <exception cref="ControlPlaneException">It is unknown whether the gateway was forgotten.</exception>
@@ -145,17 +158,5 @@ internal sealed class ClusterFormats : IAsyncDisposable
             else if (value is null || after != before)
                 await control.CompareAndSetAsync(key, value?.Version ?? 0, after.ToJson(), cancellation);
         }
-    }
-
-    private async Task RaiseAsync(IControlPlane control, CancellationToken cancellation)
-    {
-        if (await control.ReadAsync(ClusterRecord.Key, cancellation) is not { } value) return;
-
-        var record = ClusterJson.Read(ClusterRecord.Key, value, ClusterJson.Default.ClusterRecord);
-        if (record.Format >= FormatNeed.Newest) return;
-
-        var json = ClusterJson.Write(record with { Format = FormatNeed.Newest }, ClusterJson.Default.ClusterRecord);
-        if (await control.CompareAndSetAsync(ClusterRecord.Key, value.Version, json, cancellation) is not null)
-            Log.FormatRaised(_logger, FormatNeed.Newest);
     }
 }

@@ -67,7 +67,7 @@ internal sealed class ProcessVersions(IReadOnlyList<ProcessVersion> all)
             try
             {
                 var volume = VolumeRecords.Read(key[VolumeRecords.Prefix.Length..], value);
-                members.UnionWith(volume.AllMembers().Select(member => member.NodeId));
+                members.UnionWith(volume.AllNodes());
             }
             catch (ControlPlaneException)
             {

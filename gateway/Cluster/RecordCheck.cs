@@ -76,6 +76,13 @@ internal static class RecordCheck
         var record = VolumeRecords.Read(volume, value);
         if (record.Members is not { Count: > 0 } || record.AllMembers().Any(member => string.IsNullOrEmpty(member.NodeId)))
             throw Wrong(VolumeRecords.Prefix + volume, "it has no members, or a member without a name");
+        if (record.Layout is { } layout && (!layout.Protection.IsValid || layout.Nodes is null
+            || layout.Nodes.Any(node => string.IsNullOrEmpty(node?.Name) || node.Location is null || node.Weight <= 0)
+            || layout.Nodes.DistinctBy(node => node.Name).Count() != layout.Nodes.Count
+            || record.AllMembers().Any(member => layout.Find(member.NodeId) is null)))
+        {
+            throw Wrong(VolumeRecords.Prefix + volume, "its layout has an invalid protection, or does not name each node once");
+        }
     }
 
     private static JsonTypeInfo? TypeOf(string key) => key switch

@@ -13,17 +13,38 @@ internal sealed class Extractor(string nodeDirectory, string targetDirectory, st
     private readonly string _node = Path.TrimEndingDirectorySeparator(Path.GetFullPath(nodeDirectory));
     private readonly string _target = Path.TrimEndingDirectorySeparator(Path.GetFullPath(targetDirectory));
 
+    /// <summary>The directories of further stopped nodes, for the content that the first one lacks.</summary>
+    public IReadOnlyList<string> Others { get; init; } = [];
+
     /// <summary>Blocks its thread until all is copied.</summary>
     public async Task<ExtractReport> RunAsync(CancellationToken stop)
     {
-        if (!Directory.Exists(_node))
-            throw new OperationException(ErrorCode.NotFound, $"{_node} does not exist, or is not a directory that this user can reach");
+        var nodes = new Dictionary<string, OfflineNode>();
+        try
+        {
+            foreach (var directory in Others.Select(other => Path.TrimEndingDirectorySeparator(Path.GetFullPath(other))).Prepend(_node).Distinct())
+                nodes[directory] = Open(directory);
+            return await RunAsync(nodes, stop);
+        }
+        finally
+        {
+            foreach (var node in nodes.Values) node.Dispose();
+        }
+    }
 
-        using var node = OfflineNode.TryOpen(_node)
-            ?? throw new OperationException(ErrorCode.Conflict, $"{_node} is in use by a running node: stop it first");
-        var directory = VolumeChoice.Find(_node, node.Copies, volume);
-        TargetDirectory.Check(_target, node.Copies.Prepend(_node));
+    private static OfflineNode Open(string directory) => Directory.Exists(directory)
+        ? OfflineNode.TryOpen(directory)
+            ?? throw new OperationException(ErrorCode.Conflict, $"{directory} is in use by a running node: stop it first")
+        : throw new OperationException(ErrorCode.NotFound, $"{directory} does not exist, or is not a directory that this user can reach");
+
+    private async Task<ExtractReport> RunAsync(Dictionary<string, OfflineNode> nodes, CancellationToken stop)
+    {
+        var directory = VolumeChoice.Find(_node, nodes[_node].Copies, volume);
+        var others = nodes.Where(node => node.Key != _node)
+            .Select(node => VolumeChoice.Find(node.Key, node.Value.Copies, Path.GetFileName(directory))).ToList();
+        TargetDirectory.Check(_target, nodes.SelectMany(node => node.Value.Copies.Prepend(node.Key)));
         using var source = new OfflineCopy(directory, stop);
+        foreach (var other in others) source.AddSlicesOf(other, stop);
         try
         {
             var report = await new VolumeExtraction(source, directory, _target, path).RunAsync(stop);

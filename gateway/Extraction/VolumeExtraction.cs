@@ -5,6 +5,7 @@ using Gateway.Replication.Offline;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Extraction;
 
@@ -38,14 +39,17 @@ internal sealed class VolumeExtraction(OfflineCopy source, string directory, str
         var files = new FileCopy(rows, target.Scratch, new ContentCopy(rows, source, report, stop), metadata, report);
         var names = (path ?? "").Split('/').Where(name => name is not ("" or ".")).Select(name => Encoding.UTF8.GetBytes(name));
         new TreeCopy(rows, [.. names], files, metadata, report).Run(target.Root, stop);
-        if (!source.HasSlices && report.ProblemCount > 0)
+        if (report.ProblemCount > 0 && TrayRows.ReadAll(rows).Any())
+            report.Warnings.Add("The volume is spread, so no node has all content. Name the directories of other nodes with --with.");
+        else if (!source.HasSlices && report.ProblemCount > 0)
             report.Warnings.Add("The node has no slices. If it is a witness, extract from a data node instead.");
         return report;
     }
 
     private OperationException NoFiles(bool isRebuilt)
     {
-        var reason = isRebuilt ? "its journal is empty or damaged at the beginning"
+        var reason = isRebuilt && source is { HasSlices: true, LastIndex: 0 } ? "it has no journal, like a node that does not vote"
+            : isRebuilt ? "its journal is empty or damaged at the beginning"
             : source.HasSlices ? "it has no intact checkpoint"
             : "it has no checkpoint and no file data, like a witness";
         return new OperationException(ErrorCode.DataLoss, $"cannot list the files of {directory}: {reason}. Try another node");

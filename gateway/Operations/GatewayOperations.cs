@@ -25,6 +25,8 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public NodeOperations Nodes { get; } = new(nodes, gateway.Volumes, gateway.Machines);
 
+    public LayoutOperations Layouts { get; } = new(gateway, nodes);
+
     public AddressOperations Addresses { get; } = new(gateway);
 
     public BalanceOperations Balance { get; } = new(gateway);

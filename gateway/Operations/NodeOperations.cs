@@ -2,6 +2,7 @@ using Gateway.Cluster;
 using Gateway.Hosting;
 using Gateway.Machines.Members;
 using Gateway.Replication.Owner.Members;
+using Gateway.Replication.Owner.Spreading;
 using Gateway.Sockets;
 
 namespace Gateway.Operations;
@@ -16,9 +17,14 @@ internal sealed class NodeOperations(NodeRegistry registry, GatewayVolumes volum
     {
         var lifecycle = await volumes.RequireAsync(volume, cancellation);
         var owned = lifecycle.Owned ?? throw OtherOwner.Of(volume, lifecycle.Status);
-        if (await owned.ChangeMembersAsync(await PrepareAsync(change, cancellation), cancellation) is { } refusal)
-            throw new OperationException(CodeOf(refusal.Kind), refusal.Message);
+        var request = await PrepareAsync(change, cancellation);
+        var refusal = owned.Record.Layout is null || request.Witness || machines is null
+            ? await owned.ChangeMembersAsync(request, cancellation)
+            : await owned.ChangeLayoutAsync(LayoutRequest.Of(request) with { Locate = machines.View.LocationOf }, cancellation);
+        if (refusal is not null) throw ErrorOf(refusal);
     }
+
+    public static OperationException ErrorOf(MemberRefusal refusal) => new(CodeOf(refusal.Kind), refusal.Message);
 
     /// <summary>Registers the address of the joining node, and looks up its role.</summary>
     internal async Task<MemberRequest> PrepareAsync(MemberChange change, CancellationToken cancellation)

@@ -39,10 +39,13 @@ internal sealed class VerifyOperations(GatewayVolumes volumes, FileServer server
 
         var digest = collected.Content is { } content ? await tree.Slices.DigestAsync(content, cancellation) : null;
         var result = await owned.VerifyAsync(collected.Slices, collected.Rows, cancellation);
+        var status = owned.Status;
+        var holders = status.Layout is null ? null : collected.Slices.SelectMany(slice => owned.NodesOf(slice.Id).Nodes).ToHashSet();
+        var nodes = status.Nodes.Where(node => !node.IsNonVoting || holders?.Contains(node.Node) == true);
         return Report(result) with
         {
             FilesChecked = collected.Inodes.Count,
-            File = collected.Content is null ? null : FileReport.Of(collected.Content, digest, result, owned.Status.Nodes),
+            File = collected.Content is null ? null : FileReport.Of(collected.Content, digest, result, nodes, isSpread: holders is not null),
         };
     }
 

@@ -30,6 +30,10 @@ internal sealed class ForcedRecovery(string name, FoundVolume found, VolumeRecor
             return Refuse($"{witnesses} is a witness, which has no file content: name a data node");
         }
 
+        // The rows of its trays name the nodes.
+        if (before?.Layout is { } layout && members.Exists(member => layout.Find(member.NodeId) is null))
+            return Refuse($"it is spread, and its nodes would get other names; {Extract}, with those of the other nodes");
+
         return await PlanAsync(survivors, members, cancellation);
     }
 
@@ -40,12 +44,17 @@ internal sealed class ForcedRecovery(string name, FoundVolume found, VolumeRecor
             return Refuse($"the journal on {survivors[0].Head.Node} is damaged, or its checkpoints are; {Extract}");
 
         var better = found.Copies.TakeWhile(copy => copy.Head.Last != survivors[0].Head.Last).ToList();
+        var warnings = new List<string>();
+        if (better.Count != 0) warnings.Add($"{Names(better)} has later changes, which will be missing. Consider naming it too.");
+        if (before?.Layout is not null)
+            warnings.Add("It is spread, so its content needs the other nodes too. nasgate verify then lists what is missing.");
+
         return new PlannedVolume(name, found, RecoveryAction.Force, RecordOf(members))
         {
             Survivors = survivors,
             LastChange = scan.LastChange,
-            MissingBytes = missing,
-            Warnings = better.Count == 0 ? [] : [$"{Names(better)} has later changes, which will be missing. Consider naming it too."],
+            MissingBytes = before?.Layout is null ? missing : 0,
+            Warnings = warnings,
         };
     }
 
@@ -82,7 +91,8 @@ internal sealed class ForcedRecovery(string name, FoundVolume found, VolumeRecor
             Epoch = RecoveryEra.Next(highest),
             ConfigGeneration = RecoveryEra.Next(highest),
             IsAskedFor = before?.IsAskedFor ?? false,
-            WantedMembers = WantedAfter(members),
+            WantedMembers = before?.Layout is null ? WantedAfter(members) : null,
+            Layout = before?.Layout,
         };
     }
 

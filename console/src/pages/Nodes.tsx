@@ -1,4 +1,5 @@
 import { Plus } from "lucide";
+import type { ComponentChildren } from "preact";
 import { useRef } from "preact/hooks";
 import { type Api, ask, url } from "../api";
 import type { PageProps } from "../place";
@@ -8,6 +9,7 @@ import { action } from "../ui/Form";
 import { Badge, Card } from "../ui/parts";
 import { Table } from "../ui/Table";
 import { Gateways } from "./Gateways";
+import { Layout, protect } from "./Layout";
 import { Volumes } from "./Volumes";
 
 type Node = Api["NodeReport"];
@@ -19,7 +21,7 @@ export const nodeColumns = {
     node.problem ||
     (node.owedSlices
       ? `${count(node.owedSlices, "slice")} to check or copy`
-      : node.state === "up" && node.role === "member" && "caught up"),
+      : node.state === "up" && ["member", "storage"].includes(node.role) && "caught up"),
   Free: (node: Node) => node.state !== "down" && size(node.availableBytes),
 };
 
@@ -96,17 +98,18 @@ function Progress({ volume, of }: { volume: string; of: Api["ChangeReport"] }) {
   );
 }
 
-export function Nodes({ cluster, volume }: PageProps) {
-  const tools = (
+function Members({ volume, tools }: { volume: Api["VolumeReport"]; tools: ComponentChildren }) {
+  const all = (
     <>
-      <Do needs="operator" label="Verify" action={verify(volume.name)} />
+      {tools}
+      <Do needs="administrator" label="Spread" action={protect(volume)} />
       <Do needs="administrator" label="Add node" icon={Plus} action={join(volume.name)} />
     </>
   );
   return (
     <>
       {volume.change && <Progress volume={volume.name} of={volume.change} />}
-      <Card title={`Nodes of ${volume.name}`} tools={tools}>
+      <Card title={`Nodes of ${volume.name}`} tools={all}>
         <Table
           of={{ value: volume.nodes }}
           keyOf={(node) => node.id}
@@ -120,6 +123,15 @@ export function Nodes({ cluster, volume }: PageProps) {
           )}
         />
       </Card>
+    </>
+  );
+}
+
+export function Nodes({ cluster, volume }: PageProps) {
+  const tools = <Do needs="operator" label="Verify" action={verify(volume.name)} />;
+  return (
+    <>
+      {volume.layout ? <Layout volume={volume} of={volume.layout} tools={tools} /> : <Members volume={volume} tools={tools} />}
       <Gateways cluster={cluster} volume={volume} />
       <Volumes cluster={cluster} />
     </>

@@ -20,10 +20,22 @@ internal static class MembershipChange
             return;
         }
 
-        VolumeReport volume;
-        while ((volume = await run.AskAsync<VolumeReport>($"GET volumes/{run.Volume}")).Change is not null)
-            await Task.Delay(PollPause, run.Stop);
+        var volume = await WaitAsync(run, run.Volume);
         run.Report(volume, Describe(volume));
+    }
+
+    /// <summary>Waits until members and content are where they should be. Says what a move waits for meanwhile.</summary>
+    public static async Task<VolumeReport> WaitAsync(Invocation run, string name)
+    {
+        for (var told = ""; ; await Task.Delay(PollPause, run.Stop))
+        {
+            var volume = await run.AskAsync<VolumeReport>($"GET volumes/{name}");
+            if (volume.Change is null && (volume.Layout is null || IsSettled(volume.Layout))) return volume;
+
+            var waits = volume.Layout is { } layout ? layout.Work?.Waits ?? FindStuckVote(layout) : "";
+            if (waits.Length > 0 && waits != told) await Console.Error.WriteLineAsync(PlainText.Of($"waiting: {waits}"));
+            told = waits;
+        }
     }
 
     /// <summary>Describes the result: the members, and where clients mount the volume.</summary>
@@ -31,7 +43,20 @@ internal static class MembershipChange
     {
         var members = volume.Nodes.Where(node => node.Role != "learner")
             .Select(node => node.Role == "witness" ? $"{node.Id} (witness)" : node.Id);
+        var protection = volume.Layout is { } layout ? $", with {LayoutTables.Describe(layout)}" : "";
         var place = StatusTables.MountPlace(volume) is { } mount ? $"; mounted at {mount}" : "";
-        return $"{volume.Name} is on {string.Join(", ", members)}{place}";
+        return $"{volume.Name} is on {string.Join(", ", members)}{protection}{place}";
     }
+
+    private static bool IsSettled(LayoutReport layout) => layout is { IsCurrent: true, Work: null or { Reason: "balance" or "tidy" } }
+        && layout.Nodes.All(node => node.State == "active" || node is { State: "draining", Trays: 0 } && (!node.Votes || !HasSpare(layout)))
+        && layout.Nodes.Count(node => node.Votes) <= layout.Voters
+        && (layout.Nodes.Count(node => node.Votes) == layout.Voters || !HasSpare(layout));
+
+    private static bool HasSpare(LayoutReport layout) => layout.Nodes.Any(node => node is { State: "active", Votes: false });
+
+    private static string FindStuckVote(LayoutReport layout) =>
+        !HasSpare(layout) && layout.Nodes.FirstOrDefault(node => node is { State: "lost", Votes: true }) is { } lost
+            ? $"no node can take the vote of {lost.Id}: add one"
+            : "";
 }

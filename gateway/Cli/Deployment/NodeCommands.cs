@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Gateway.Admin;
 using Gateway.Cli.Calls;
 using Gateway.Operations;
 using Gateway.Settings;
@@ -13,17 +14,25 @@ internal sealed class NodeCommands(Verbs verbs)
     private readonly Option<bool> _witness = new("--witness") { Description = "the node votes but stores no content" };
     private readonly Option<string> _rate = new("--rate") { Description = "copy rate limit in MiB/s, or with a unit", HelpName = "MIB" };
     private readonly Option<bool> _wait = new("--wait") { Description = "wait until the change is complete" };
+    private readonly Option<string> _for =
+        Verbs.Option<string>("--for", "space, which spreads the volume, or copy: a further one", "PURPOSE").AcceptOnlyFromAmong("space", "room", "copy");
+    private readonly Option<string> _location = Verbs.Option<string>("--location", "HOST, RACK/HOST or ZONE/RACK/HOST", "PLACE");
+    private readonly Option<double?> _weight = Verbs.Option<double?>("--weight", "multiplies its share of new content; 1 at first", "FACTOR");
+    private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
+    private readonly Argument<string> _name = Verbs.Argument("NODE", "the node's name");
     private readonly Argument<string> _joins = new("NODE") { Description = "name of the node that joins, or NAME=HOST:PORT" };
     private readonly Argument<string> _leaves = new("OLD") { Description = "name of the node that leaves" };
 
     /// <summary>Adds the commands below the command that starts a node.</summary>
     public Command Under(Command node)
     {
-        node.Subcommands.Add(Command("add", "Add a node to a volume", [_joins], [_witness]));
+        node.Subcommands.Add(Command("add", "Add a node to a volume", [_joins], [_witness, _for, _location, _weight, _yes]));
         node.Subcommands.Add(new NodeReports(verbs).List());
         node.Subcommands.Add(new NodeReports(verbs).Show());
         node.Subcommands.Add(Command("replace", "Replace a node of a volume with another one", [_leaves, _joins], [_witness]));
         node.Subcommands.Add(Command("remove", "Drain a node and remove it from a volume", [_leaves], []));
+        node.Subcommands.Add(Leave("drain", "Move content and vote off a node of a spread volume", name => new() { Drains = name }));
+        node.Subcommands.Add(Leave("lost", "Rebuild the content of a node that will not return", name => new() { Lost = name }));
         node.Subcommands.Add(Command("cancel", "Cancel the membership change in progress", [], []));
         return node;
     }
@@ -32,11 +41,43 @@ internal sealed class NodeCommands(Verbs verbs)
         verbs.Make(verb, description, [.. arguments, .. options, verbs.Volume, _rate, _wait, verbs.Json], run =>
         {
             var (name, address) = arguments.Contains(_joins) ? NameAndAddress(run.Get(_joins)) : ("", null);
-            var rate = run.Get(_rate) is { } text ? BytesPerSecondOf(text) : (long?)null;
+            if (options.Contains(_for) && (run.Get(_for) ?? run.Get(_location) ?? (object?)run.Get(_weight)) is not null)
+                return AddAsync(run, name, address);
+
             var leaves = arguments.Contains(_leaves) ? run.Get(_leaves) : "";
-            var change = new MemberChange(name, address, run.Get(_witness), leaves, Cancels: arguments.Length == 0, rate);
+            var change = new MemberChange(name, address, run.Get(_witness), leaves, Cancels: arguments.Length == 0, RateOf(run));
             return MembershipChange.AskAsync(run, change, run.Get(_wait));
         });
+
+    private Command Leave(string verb, string description, Func<string, LayoutChange> change) =>
+        verbs.Make(verb, description, [_name, verbs.Volume, _rate, _wait, verbs.Json], run => LayoutCommands.ChangeAsync(
+            run, run.Volume, change(run.Get(_name)) with { BytesPerSecond = RateOf(run) }, isConfirmed: true, run.Get(_wait)));
+
+    private async Task AddAsync(Invocation run, string name, string? address)
+    {
+        if (run.Get(_for) != "copy" && !run.Get(_witness))
+        {
+            var change = new LayoutChange
+            {
+                Joins = name,
+                Address = address,
+                Location = run.Get(_location),
+                Weight = run.Get(_weight),
+                BytesPerSecond = RateOf(run),
+            };
+            await LayoutCommands.ChangeAsync(run, run.Volume, change, run.Get(_yes), run.Get(_wait));
+            return;
+        }
+
+        if (run.Get(_witness) || run.Get(_location) is not null || run.Get(_weight) is not null)
+            throw new SettingException("--witness and --for copy go with neither each other, --for space, --location nor --weight");
+        if ((await run.AskAsync<VolumeReport>($"GET volumes/{run.Volume}")).Layout is not null)
+            throw new SettingException($"volume {run.Volume} is spread: add the node for space, then raise its copies with volume set");
+
+        await MembershipChange.AskAsync(run, new MemberChange(name, address, BytesPerSecond: RateOf(run)), run.Get(_wait));
+    }
+
+    private long? RateOf(Invocation run) => run.Get(_rate) is { } text ? BytesPerSecondOf(text) : null;
 
     /// <summary>Reads <c>50</c>, which is in MiB, <c>50M</c> or <c>50MB/s</c>.</summary>
     internal static long BytesPerSecondOf(string text)

@@ -4,6 +4,7 @@ using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem;
 using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;
@@ -13,12 +14,13 @@ internal sealed class VolumeAddCommand(Verbs verbs, CommonSettings common, Func<
 {
     private readonly Argument<string> _volume = Verbs.Argument("NAME", "the volume's name");
 
+    private readonly Option<string> _protect = LayoutCommands.ProtectOption();
     private readonly Option<bool> _force =
         new("--force") { Description = "create it even if the control plane has lost the nodes' volumes" };
 
     public Command Add() => verbs.Make(
         "add", "Create a volume; it gets an export if all exports are still the defaults, and likewise a share",
-        [_volume, common.Owner.Option, _force, verbs.Json], AddAsync);
+        [_volume, common.Owner.Option, _protect, _force, verbs.Json], AddAsync);
 
     private async Task AddAsync(Invocation run)
     {
@@ -27,8 +29,23 @@ internal sealed class VolumeAddCommand(Verbs verbs, CommonSettings common, Func<
         await run.SendAsync($"POST volumes", new NewVolume(volume, owner, run.Get(_force)));
         if (!run.IsJson) Console.Out.WriteLine($"Created volume {volume}. {ReadyNote.WritersOf(owner, TeamGroup.Gid)} may write there.");
         var report = await NewVolumeWatch.FollowNewAsync(run, volume);
+        if (run.Get(_protect) is { } protection) await ProtectAsync(run, volume, protection);
         var access = run.IsJson || report is null ? [] : await VolumeAccess.DescribeAsync(run, volume);
         run.Report(
             new { Name = volume, Owner = owner, Status = report }, [.. VolumeTables.PlaceOf(report), .. access.Select(line => line.Text)]);
+    }
+
+    private static async Task ProtectAsync(Invocation run, string volume, string protection)
+    {
+        try
+        {
+            await run.SendAsync($"POST volumes/{volume}/layout", new LayoutChange { Spreads = true, Protection = protection, JoinsOthers = true });
+        }
+        catch (OperationException error)
+        {
+            throw new OperationException(
+                error.Code, $"volume {volume} was created, but keeps a copy on each of its nodes: {error.Message}. "
+                + $"Later: {run.FormatCommand($"volume set {volume} --protect {protection}")}");
+        }
     }
 }

@@ -23,6 +23,7 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
         new VolumeAddCommand(verbs, common, environment).Add(),
         verbs.Make("list", "List the volumes with their gateways, space and mount addresses", [verbs.Json], ListAsync),
         verbs.Make("show", "Show a volume and its nodes", [_volume, verbs.Json], ShowAsync),
+        new LayoutCommands(verbs).Set(),
         verbs.Make("remove", "Delete a volume and all its files, on all nodes", [_volume, _yes, _force, verbs.Json], RemoveAsync),
         verbs.Make("move", "Move a volume to another gateway while clients keep working", [_volume, _to, verbs.Json], MoveAsync),
         verbs.Make("stop", "Close a volume to all clients, and keep its files", [_volume, _forceStop, verbs.Json], StopAsync),

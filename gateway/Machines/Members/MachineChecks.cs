@@ -1,6 +1,7 @@
 using Gateway.Admin;
 using Gateway.Machines.Etcd;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Machines.Members;
 
@@ -44,6 +45,13 @@ internal sealed class MachineChecks(MachineSurvey survey)
         foreach (var volume in survey.VolumesOn(machine))
         {
             var members = PlanMove(machine, leaving, volume);
+            if (volumes[volume].Layout is { } layout)
+            {
+                volumes[volume] = PlanSpread(machine, leaving, volume, layout);
+                moves.Add($"Volume {volume} moves its content to its other nodes.");
+                continue;
+            }
+
             volumes[volume] = volumes[volume] with { Members = members, NewMembers = null, WantedMembers = null, IsAutomatic = false };
             moves.Add(DescribeMove(volume, members));
         }
@@ -73,6 +81,26 @@ internal sealed class MachineChecks(MachineSurvey survey)
         return step.Action == PlacementAction.Wait && record.Members.Any(member => machine.Nodes.Any(node => node.Name == member.NodeId))
             ? throw Refuse(machine, step.Reason, "make that one available, or remove it first")
             : step.Members;
+    }
+
+    // The owner chooses the voters. For the outlook, any nodes that are apart will do.
+    private VolumeRecord PlanSpread(MachineRecord machine, MachineView leaving, string volume, VolumeLayout layout)
+    {
+        var left = layout.Nodes.Where(node => node.State == StorageState.Active && leaving.MachineOf(node.Name) is not { State: MachineState.Leaving })
+            .ToList();
+        if (left.Count < layout.Protection.Width)
+        {
+            throw Refuse(
+                machine, $"protection {layout.Protection} of volume {volume} needs {layout.Protection.Width} nodes, and {left.Count} would be left",
+                "add a machine first, or lower it with nasgate volume set");
+        }
+
+        var stored = survey.OwnerReportOf(volume)?.Layout?.Nodes.ToLookup(node => View.MachineOf(node.Id) == machine);
+        if (survey.IsUp(machine) && stored?[true].Sum(node => node.UsedBytes) > stored?[false].Sum(node => node.FreeBytes))
+            throw Refuse(machine, $"the other machines have no space for its part of volume {volume}", "add a machine first");
+
+        var voters = left.DistinctBy(node => node.Location).Union(left).Take(layout.Voters).Select(node => new VolumeMember(node.Name, 0));
+        return View.Volumes[volume].Unchanged() with { Members = [.. voters], WantedMembers = null, Layout = layout with { Nodes = left } };
     }
 
     private string DescribeMove(string volume, IReadOnlyList<VolumeMember> members)

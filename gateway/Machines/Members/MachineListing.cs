@@ -36,9 +36,13 @@ internal sealed class MachineListing(MachineSurvey survey)
         volume.Name, node.Id,
         volume.Role != "owner" ? "unknown"
         : node.State != "up" ? node.State
-        : volume.Change?.Members.Contains(node.Id) == false ? "leaving"
+        : IsLeaving(volume, node) ? "leaving"
         : joins || node.OwedSlices > 0 ? "copying"
         : "caughtUp");
+
+    private static bool IsLeaving(VolumeReport volume, NodeReport node) => volume.Layout is { } layout
+        ? layout.Nodes.Any(stored => stored.Id == node.Id && stored.State != "active")
+        : volume.Change?.Members.Contains(node.Id) == false;
 
     private static string NameOf(Enum value) => value.ToString().ToLowerInvariant();
 
@@ -58,7 +62,7 @@ internal sealed class MachineListing(MachineSurvey survey)
                from node in volume.Nodes
                where machine.Nodes.Any(own => own.Name == node.Id)
                let record = survey.View.Volumes.GetValueOrDefault(volume.Name)
-               select CopyOf(volume, node, record?.Members.Any(member => member.NodeId == node.Id) != true),
+               select CopyOf(volume, node, record?.Layout is null && record?.Members.Any(member => member.NodeId == node.Id) != true),
         ],
         Waits = machine.State switch
         {
@@ -77,6 +81,8 @@ internal sealed class MachineListing(MachineSurvey survey)
         {
             var step = survey.NextStepOf(volume);
             return survey.OwnerReportOf(volume) is null ? $"volume {volume} has no owner at the moment"
+                : survey.OwnerReportOf(volume)!.Layout is { } layout
+                    ? $"volume {volume} {(layout.Work is { Waits.Length: > 0 } work ? $"waits: {work.Waits}" : "is moving to its other nodes")}"
                 : step.Reason.Length > 0 ? $"volume {volume} waits: {step.Reason}"
                 : $"volume {volume} is moving to {string.Join(", ", step.Members.Select(member => member.NodeId))}";
         }

@@ -55,6 +55,15 @@ internal sealed record MachineSurvey(MachineView View, IReadOnlyList<VolumeRepor
         var up = UpNodesOf(volume).Where(node => !lost.Contains(View.MachineOf(node)?.Name)).ToHashSet();
         if (!record.IsHeldByMajorities(up.Contains)) return $"volume {volume} would have no majority of its nodes";
 
+        if (record.Layout is { } layout)
+        {
+            var losses = layout.Nodes.Select(node => View.LocationOf(node.Name)).Intersect(lost).Count();
+            var survives = OwnerReportOf(volume)?.Layout is { IsCurrent: true } report
+                ? (report.Domain == "host" ? report.Survives : Math.Min(0, report.Survives))
+                : layout.Protection.Spares;
+            return losses <= survives ? null : $"some files of volume {volume} could not be read";
+        }
+
         var behind = OwnerReportOf(volume)?.Nodes.Where(node => node.OwedSlices > 0).Select(node => node.Id) ?? [];
         var complete = record.Members.Where(member => !member.Witness).Select(member => member.NodeId).Except(behind);
         return complete.Any(up.Contains) ? null : $"volume {volume} would have no complete copy";

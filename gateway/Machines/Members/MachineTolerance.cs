@@ -62,6 +62,7 @@ internal sealed class MachineTolerance
         if (step.Action == PlacementAction.Wait) return $"Volume {volume} waits: {step.Reason}.";
         if (report?.Nodes.FirstOrDefault(node => node.Role != "learner" && !VolumePlacement.IsUp(node.State)) is { } bad)
             return $"Node {bad.Id} of volume {volume} is {bad.State}.";
+        if (record.Layout is not null) return $"See nasgate volume show {volume}.";
         if (step.Action != PlacementAction.None || record.IsAutomatic || report?.OwedSlices > 0) return $"Volume {volume} is being copied.";
 
         var hosts = record.Members.Select(member => _survey.View.MachineOf(member.NodeId)).ToList();

@@ -41,9 +41,9 @@ internal sealed record MachineView(
         .Select(pair => (Name: pair.Key[VolumeRecords.Prefix.Length..], pair.Value))
         .ToDictionary(volume => volume.Name, volume => VolumeRecords.Read(volume.Name, volume.Value));
 
-    /// <summary>The members of the volume, and the nodes that are about to become members.</summary>
+    /// <summary>The members and storage nodes of the volume, and the nodes that are about to become members.</summary>
     public static IEnumerable<string> NodesOf(VolumeRecord volume) =>
-        volume.AllMembers().Concat(volume.WantedMembers ?? []).Select(member => member.NodeId).Distinct();
+        volume.AllNodes().Union(volume.WantedMembers?.Select(member => member.NodeId) ?? []);
 
     public static bool Uses(VolumeRecord volume, string node) => NodesOf(volume).Contains(node);
 
@@ -51,6 +51,9 @@ internal sealed record MachineView(
 
     /// <summary>Null if no machine has the node.</summary>
     public MachineRecord? MachineOf(string node) => Machines.FirstOrDefault(machine => machine.Nodes.Any(own => own.Name == node));
+
+    /// <summary>The default location of a node in a layout; null if no machine has the node.</summary>
+    public string? LocationOf(string node) => MachineOf(node)?.Name;
 
     /// <summary>True if the machine may be given copies and volumes now.</summary>
     public bool IsAvailable(MachineRecord machine) =>

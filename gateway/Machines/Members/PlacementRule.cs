@@ -29,7 +29,7 @@ internal sealed class PlacementRule(MachineView view, IReadOnlySet<string> up)
 
     public PlacementStep Next(VolumeRecord volume)
     {
-        if (view.Machines.Count == 0) return new(PlacementAction.None, volume.Members);
+        if (view.Machines.Count == 0 || volume.Layout is not null) return new(PlacementAction.None, volume.Members);
         if ((volume.NewMembers ?? volume.WantedMembers) is not { } target) return Begin(volume);
         if (!volume.IsAutomatic) return new(PlacementAction.Wait, target, "an administrator is changing its nodes");
 

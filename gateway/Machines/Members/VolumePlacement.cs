@@ -16,6 +16,7 @@ internal sealed class VolumePlacement(IControlPlane control, ILogger logger)
     public async Task PlaceAsync(string volume, OwnedVolume owned, MachineView known, CancellationToken cancellation)
     {
         var up = owned.Status.Nodes.Where(node => IsUp(node.State)).Select(node => node.Node).ToHashSet();
+        if (owned.Record.Layout is not null) await SpreadAsync(volume, owned, known, up, cancellation);
         if (!Acts(new PlacementRule(known, up).Next(owned.Record))) return;
 
         var record = owned.Record;
@@ -52,4 +53,12 @@ internal sealed class VolumePlacement(IControlPlane control, ILogger logger)
     }
 
     private static bool Acts(PlacementStep step) => step.Action is PlacementAction.Change or PlacementAction.Cancel;
+
+    private async Task SpreadAsync(string volume, OwnedVolume owned, MachineView known, HashSet<string> up, CancellationToken cancellation)
+    {
+        if (SpreadRule.Next(known, owned.Record, up) is null) return;
+        if (SpreadRule.Next(await MachineView.ReadAsync(control, cancellation), owned.Record, up) is not { } request) return;
+
+        if (await owned.ChangeLayoutAsync(request, cancellation) is { } refusal) Log.PlacementRefused(logger, volume, refusal.Message);
+    }
 }

@@ -22,7 +22,7 @@ internal sealed class LayoutChange(VolumeSite site, VolumeWork work, MembershipC
             record =>
             {
                 (var layout, refusal) = rules.Apply(record, request);
-                return layout is null ? null : record.WithLayout(layout) with { Declined = null };
+                return layout is null ? null : record.WithLayout(layout) with { Declined = request.DeclinedAfter(record.Declined, layout) };
             },
             cancellation);
         if (known is null) return new("this gateway no longer owns the volume", MemberRefusalKind.NotOwner);

@@ -25,6 +25,9 @@ public sealed record LayoutRequest
     /// <summary>The rate of heal and of moves.</summary>
     public long? BytesPerSecond { get; init; }
 
+    /// <inheritdoc cref="MemberRequest.IsBinding"/>
+    public bool IsBinding { get; init; }
+
     /// <summary>The location of a node for which none is given. Null for the host of its address.</summary>
     public Func<string, string?> Locate { get; init; } = _ => null;
 
@@ -35,7 +38,14 @@ public sealed record LayoutRequest
         Leaves = request.Leaves.Length == 0 ? [] : [(request.Leaves, StorageState.Leaving)],
         Cancels = request.Cancels,
         BytesPerSecond = request.BytesPerSecond,
+        IsBinding = request.IsBinding,
     };
+
+    /// <summary>Returns <see cref="Quorum.VolumeRecord.Declined"/> after this request.</summary>
+    internal IReadOnlyList<string>? DeclinedAfter(IReadOnlyList<string>? before, VolumeLayout after) =>
+        (before ?? []).Union(IsBinding ? Leaves.Select(leaves => leaves.Node) : [])
+            .Where(node => after.Find(node) is not { State: StorageState.Active or StorageState.Draining })
+            .TakeLast(VolumeLayout.NodesMax).ToArray() is { Length: > 0 } all ? all : null;
 }
 
 /// <param name="Location">Null for the present one, or the default.</param>

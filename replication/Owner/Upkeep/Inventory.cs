@@ -3,6 +3,7 @@ using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Upkeep;
@@ -48,6 +49,10 @@ internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeSt
     private async Task<bool> CompareCopiesAsync(NodePeer peer, CancellationToken cancellation)
     {
         using var snapshot = store.OpenSnapshot();
+
+        // A forced recovery has not found the layout. Until it is set again, all shards would seem to be orphans.
+        if (TrayRows.ReadAll(snapshot).Any()) return true;
+
         var live = new LiveSlices(snapshot);
         var orphans = new List<SliceId>();
         var suspects = new List<SliceRef>();

@@ -185,7 +185,6 @@ public sealed class CommandLineTests
     [TestCase("--data d", "specify a command")]
     [TestCase("group set staff", "'group' has add, list, show, remove; to change its members, use 'user set")]
     [TestCase("token edit a", "'token' has add, list, show, remove; a token cannot be changed")]
-    [TestCase("volume set a", "start, mounts; to change a volume's settings")]
     [TestCase("group passwd a", "'group' has add, list, show, remove")]
     [TestCase("file versions /a", "'file get PATH --at TIME'")]
     [TestCase("history /a", "'file get PATH --at TIME'")]
@@ -312,7 +311,7 @@ public sealed class CommandLineTests
             "tls-ca", "tls-cert", "tls-key", "https-cert", "https-key",
         ];
         // What a command is asked for is no setting.
-        string[] asked = ["at", "to", "since", "volume", "limit", "find", "path", "did", "user", "before", "csv", "fingerprint", "password-stdin", "token-stdin"];
+        string[] asked = ["at", "to", "since", "volume", "limit", "find", "path", "with", "did", "user", "before", "csv", "fingerprint", "password-stdin", "token-stdin"];
         var root = Commands.Root(_ => null);
         var tested = Settings.Select(setting => (setting.Command, setting.Name));
         var all =

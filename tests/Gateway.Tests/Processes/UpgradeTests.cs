@@ -45,6 +45,20 @@ public sealed class UpgradeTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task The_volume_is_spread_and_coded_with_its_snapshots()
+    {
+        await StartAsync(Afterwards);
+        await LogOnAsync();
+        var set = $"volume set files --protect 2+1 --yes --data {_directory} --http-port {_http.BaseAddress!.Port}";
+        Assert.That(await Gateway.Cli.CommandLine.RunAsync(set.Split(' '), _ => null), Is.Zero);
+
+        var pattern = Enumerable.Range(0, 300_000).Select(at => (byte)(at % 251)).ToArray();
+        await ApiFixture.UntilAsync(async () => (await AskAsync("GET volumes/files"))["layout"] is { } layout && (long)layout["codedBytes"]! >= pattern.Length && layout["work"] is null);
+        Assert.That(Read(".snapshots/before/team/pattern"), Is.EqualTo(pattern));
+        Assert.That(Text("many/.snapshots/deleted/f99"), Is.EqualTo(new string('z', 30_000)));
+    }
+
+    [Test]
     public async Task Everything_is_there([Values] bool hasLostRows)
     {
         if (hasLostRows) Directory.Delete(Path.Combine(_directory, "gateway", "rows"), recursive: true);

@@ -1,3 +1,4 @@
+using Gateway.Replication.Offline;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Trays;
@@ -61,6 +62,29 @@ public sealed class CodingTests
 
         foreach (var node in volume.Cluster.Nodes.Skip(3)) await volume.EmptyAsync(node.Name);
         await TestCluster.UntilAsync(async () => await volume.Host.Store.ReadSliceAsync(slice, 0, new byte[bytes.Length]) == StoreOutcome.Damaged, "it is lost");
+    }
+
+    [Test]
+    public async Task Any_four_stopped_nodes_have_the_content_and_three_do_not()
+    {
+        await using var volume = await StartCodedAsync(6, "4+2");
+        var (slice, bytes) = volume.Written[5];
+        Tray tray;
+        using (var rows = volume.Host.Store.OpenSnapshot()) tray = TrayRows.Find(rows, TrayId.Of(slice.Id))!;
+        await volume.Host.StopAsync();
+        foreach (var node in volume.Cluster.Nodes) await node.StopAsync();
+
+        var disks = volume.Cluster.Nodes.Select(node => new ReadOnlyDisk(node.DataDirectory)).ToList();
+        var nodes = disks.ConvertAll(disk => new OfflineSlices(disk, [], default));
+        for (var first = 0; first <= 2; first++)
+        {
+            var read = new byte[bytes.Length - 1001];
+            Assert.That(OfflineShards.TryRead(nodes.GetRange(first, 4), tray, slice, 1001, read));
+            Assert.That(read.AsSpan().SequenceEqual(bytes.AsSpan(1001)));
+            Assert.That(OfflineShards.TryRead(nodes.GetRange(first, 3), tray, slice, 1001, read), Is.False);
+        }
+
+        disks.ForEach(disk => disk.Dispose());
     }
 
     [TestCase(1)]

@@ -153,12 +153,12 @@ public sealed class SpreadingTests
         await TestCluster.UntilAsync(
             () => volume.Status is { Survives: 2, JournalSurvives: 1, Work: null } status && status.Nodes.All(other => other.Facts.Name != node || !isSaidToBeLost && other.Trays == 0),
             "it is rebuilt");
+        volume.RebuildAfter = TimeSpan.FromHours(1);
         await volume.CheckAsync();
 
         if (isSaidToBeLost) return;
         await volume.NodeOf(node).StartAsync();
-        await Task.Delay(9000); Console.WriteLine($"DBG {volume.ConditionOf(node)} {volume.Status.Nodes[4]} {volume.Host.Status.Nodes[4]} {volume.Host.Status.OrphansFreed}");
-        await TestCluster.UntilAsync(() => volume.ConditionOf(node).SliceCount == 0, "it has dropped what it had", 8);
+        await TestCluster.UntilAsync(() => volume.ConditionOf(node).SliceCount == 0, "it has dropped what it had");
     }
 
     [Test]

@@ -1,0 +1,87 @@
+using System.Text.Json;
+
+namespace Gateway.Lab.Faults;
+
+/// <summary>Spread and coded volumes, as real processes under a kernel client.</summary>
+[TestFixture, Category("Faults")]
+public sealed class SpreadTests
+{
+    private static readonly TimeSpan StepMax = TimeSpan.FromMinutes(3);
+
+    [Test]
+    public async Task CodedFilesAndSnapshotsSurviveTwoEmptiedNodes()
+    {
+        using var directory = new LabDirectory();
+        using var network = new LabNetwork();
+        using var cluster = new LabCluster(network, directory);
+        await cluster.StartAsync();
+        await RunAsync("history", "on");
+        await RunAsync("quota", "set", "directory", "/", "--hard", "10G");
+        using var guest = await GuestKernel.BootAsync(network, directory, "spread.sh");
+        Assert.That(await guest.MarkedAsync("written", StepMax));
+        await RunAsync("snapshot", "add", "before");
+        for (var node = 3; node < 6; node++) await cluster.JoinAsync(node, "add", "--for", "space", "--yes");
+        guest.Go("change");
+        Assert.That(await guest.MarkedAsync("changed", StepMax));
+
+        await RunAsync("volume", "set", "files", "--protect", "4+2", "--cold-after", "1s");
+        await UntilAsync(layout => layout.GetProperty("codedBytes").GetInt64() >= 40 << 20 && layout.GetProperty("work").ValueKind == JsonValueKind.Null);
+        var content = (await LayoutAsync()).GetProperty("codedBytes").GetInt64();
+        await UntilAsync(layout => layout.GetProperty("nodes").EnumerateArray().Sum(node => node.GetProperty("usedBytes").GetInt64()) < 1.6 * content);
+        TestContext.Progress.WriteLine(await RunAsync("volume", "show", "files"));
+
+        int[] lost = [1, 4];
+        foreach (var node in lost) await cluster.KillNodeAsync(node);
+        guest.Go("compare");
+        var compared = await guest.MarkedAsync("compared", StepMax);
+        foreach (var node in lost)
+        {
+            Directory.Delete(cluster.DataOf(node), recursive: true);
+            await cluster.StartNodeAsync(node);
+        }
+
+        Assert.That(await Poll.UntilAsync(async () => (await cluster.Nasgate.VerifyAsync()).Clean, StepMax), () => cluster.Gateway.Tail);
+        guest.Go("stop");
+        var report = await guest.ReportAsync(StepMax);
+        Assert.That(compared, report.Output);
+        report.AssertPassed("spread");
+
+        async Task<string> RunAsync(params string[] arguments)
+        {
+            var (code, output) = await cluster.Nasgate.RunAsync(arguments);
+            Assert.That(code, Is.Zero, output);
+            return output;
+        }
+
+        async Task<JsonElement> LayoutAsync() => (await cluster.Nasgate.StatusAsync()).GetProperty("volumes")[0].GetProperty("layout");
+
+        async Task UntilAsync(Func<JsonElement, bool> holds)
+        {
+            var last = default(JsonElement);
+            Assert.That(await Poll.UntilAsync(async () => holds(last = await LayoutAsync()), StepMax), () => last.ToString());
+        }
+    }
+
+    [Test]
+    public async Task AFourthMachineBringsItsSpaceAndAnotherLeavesUnderAKernelClient()
+    {
+        using var machines = new LabMachines();
+        await machines.CreateAsync();
+        await machines.RunAsync(1, "volume", "set", "files", "--protect", "2+1", "--cold-after", "1s", "--yes");
+        using var guest = await machines.BootClientAsync("load.sh");
+        var working = await guest.MarkedAsync("working", StepMax);
+        Assert.That((await machines.TryAsync(1, "machine", "remove", "m3", "--yes")).Output, Does.Contain("needs 3 nodes, and 2 would be left"));
+
+        await machines.JoinAsync(4, await machines.InviteAsync(1));
+        await machines.AwaitAsync(1, ["volume", "show", "files"], volume => volume.TryGetProperty("layout", out var layout)
+            && layout.GetProperty("nodes").EnumerateArray().Any(node => node.GetProperty("location").GetString() == "m4" && node.GetProperty("trays").GetInt32() > 0));
+        await machines.RunAsync(1, "machine", "remove", "m2", "--yes");
+        await machines.SettleAsync(1, 3, 4);
+
+        guest.Go("stop");
+        var report = await guest.ReportAsync(StepMax);
+        Assert.That(working, report.Output);
+        report.AssertPassed("load");
+        await machines.AwaitAsync(1, ["verify"], verified => verified.GetProperty("clean").GetBoolean());
+    }
+}
