@@ -139,7 +139,7 @@ internal sealed record NodeReport
 
     public required string Address { get; init; }
 
-    /// <summary>"member", "witness" (votes, keeps no content), "storage" (keeps content, does not vote) or "learner" (not a member yet).</summary>
+    /// <summary>"member", "witness" (keeps no content), "storage" (does not vote) or "learner" (not a member yet).</summary>
     public string Role { get; init; } = "member";
 
     /// <summary>

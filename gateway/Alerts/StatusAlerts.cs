@@ -64,7 +64,9 @@ internal sealed class StatusAlerts
             var risk = volume.Layout is { IsCurrent: true, Survives: < 0 } ? "Some files cannot be read. "
                 : CountSpareNodes(volume) == 0 ? "The volume cannot tolerate another node failure. "
                 : "";
-            var remedy = volume.Layout is null ? $"replace it: nasgate node replace {node.Id} NEW" : $"rebuild it: nasgate node lost {node.Id}";
+            var remedy = volume.Layout is null
+                ? $"replace it: nasgate node replace {node.Id} NEW"
+                : $"rebuild it: nasgate node lost {node.Id}";
             yield return AlertRule.NodeAway.Raise(
                 subject, $"Node {node.Id} of volume {volume.Name} is {node.State}",
                 $"{risk}Bring the node back online, or {remedy} --volume {volume.Name}");

@@ -22,7 +22,7 @@ internal sealed class Extractor(string nodeDirectory, string targetDirectory, st
         var nodes = new Dictionary<string, OfflineNode>();
         try
         {
-            foreach (var directory in Others.Select(other => Path.TrimEndingDirectorySeparator(Path.GetFullPath(other))).Prepend(_node).Distinct())
+            foreach (var directory in Others.Select(Path.GetFullPath).Select(Path.TrimEndingDirectorySeparator).Prepend(_node).Distinct())
                 nodes[directory] = Open(directory);
             return await RunAsync(nodes, stop);
         }

@@ -45,7 +45,7 @@ internal sealed class VerifyOperations(GatewayVolumes volumes, FileServer server
         return Report(result) with
         {
             FilesChecked = collected.Inodes.Count,
-            File = collected.Content is null ? null : FileReport.Of(collected.Content, digest, result, nodes, isSpread: holders is not null),
+            File = collected.Content is null ? null : FileReport.Of(collected.Content, digest, result, nodes, holders is not null),
         };
     }
 

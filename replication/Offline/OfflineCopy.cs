@@ -5,7 +5,6 @@ using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
-using Gateway.Replication.Trays;
 
 namespace Gateway.Replication.Offline;
 
@@ -17,8 +16,7 @@ public sealed class OfflineCopy : IDisposable
     private readonly NodeState? _state;
     private readonly OfflineJournal _journal;
     private readonly OfflineSlices _slices;
-    private readonly List<ReadOnlyDisk> _otherDisks = [];
-    private readonly List<OfflineSlices> _allSlices = [];
+    private readonly OfflineContent _content;
 
     /// <param name="directory">A directory of <see cref="OfflineNode.Copies"/>.</param>
     /// <exception cref="DiskException">The journal cannot be read.</exception>
@@ -33,7 +31,7 @@ public sealed class OfflineCopy : IDisposable
             if (_state is { Retired: true }) _warnings.Add("The node had been removed from the volume, and has no later changes.");
             _journal = new OfflineJournal(_disk, new JournalLogOptions { ReadsAll = isLimbo || SuspectMark.IsSet(_disk) });
             _slices = new OfflineSlices(_disk, _warnings, cancellation);
-            _allSlices.Add(_slices);
+            _content = new OfflineContent(_slices);
         }
         catch
         {
@@ -77,28 +75,16 @@ public sealed class OfflineCopy : IDisposable
 
     /// <summary>Reads content from another node's copy of the volume too. Its journal is not used.</summary>
     /// <exception cref="DiskException">The directory cannot be listed.</exception>
-    public void AddSlicesOf(string directory, CancellationToken cancellation)
-    {
-        _otherDisks.Add(new ReadOnlyDisk(directory));
-        _allSlices.Add(new OfflineSlices(_otherDisks[^1], _warnings, cancellation));
-    }
+    public void AddSlicesOf(string directory, CancellationToken cancellation) => _content.Add(directory, _warnings, cancellation);
 
     /// <summary>Reads a range of a slice from the nodes' files or, if it is spilled, from the rows. False if neither has it.</summary>
-    public bool TryReadSlice(IRowReader rows, SliceRef slice, int offset, Span<byte> destination)
-    {
-        foreach (var node in _allSlices)
-        {
-            if (node.TryRead(slice, offset, destination)) return true;
-        }
-
-        return TrayRows.Find(rows, TrayId.Of(slice.Id)) is { } tray && OfflineShards.TryRead(_allSlices, tray, slice, offset, destination)
-            || SpilledRows.TryCopy(rows, slice, offset, destination);
-    }
+    public bool TryReadSlice(IRowReader rows, SliceRef slice, int offset, Span<byte> destination) =>
+        _content.TryRead(rows, slice, offset, destination);
 
     public void Dispose()
     {
         _disk.Dispose();
-        foreach (var disk in _otherDisks) disk.Dispose();
+        _content.Dispose();
     }
 
     private async Task<bool> LoadCheckpointAsync(IRowStore rows, CancellationToken cancellation)

@@ -4,7 +4,7 @@ using Gateway.Replication.Trays;
 
 namespace Gateway.Replication.Offline;
 
-/// <summary>Reads the slices of trays from several stopped nodes. Ids and checksums tell the shards apart, so names are not needed.</summary>
+/// <summary>Reads the slices of trays from stopped nodes. Ids and checksums tell the shards apart, so names are not needed.</summary>
 internal static class OfflineShards
 {
     public static bool TryRead(IReadOnlyList<OfflineSlices> nodes, Tray tray, SliceRef slice, int offset, Span<byte> destination)
@@ -44,8 +44,10 @@ internal static class OfflineShards
         var needed = tray.Protection.DataColumns;
         var scratch = ArrayPool<byte>.Shared.Rent((needed + 1) * part.Length);
         var (columns, ranges) = (new List<int>(), new List<ReadOnlyMemory<byte>>());
-        foreach (var other in tray.Shards.Select(shard => shard.Column).Where(other => other != column).TakeWhile(_ => columns.Count < needed))
+        foreach (var other in tray.Shards.Select(shard => shard.Column).Where(other => other != column))
         {
+            if (columns.Count == needed) break;
+
             var range = scratch.AsMemory(columns.Count * part.Length, part.Length);
             if (!TryRead(nodes, tray, slice, other, offset, range.Span)) continue;
 

@@ -73,7 +73,7 @@ internal static partial class Log
         "Node {Node} has left but could not be notified: you can delete its directory, or add the node again.")]
     public static partial void MemberNotNotified(ILogger logger, string node);
 
-    [LoggerMessage(3124, LogLevel.Information, "Volume {Volume}: its layout has changed, and has protection {Protection} on {Nodes} nodes.")]
+    [LoggerMessage(3124, LogLevel.Information, "Volume {Volume}: its layout now has protection {Protection} on {Nodes} nodes.")]
     public static partial void LayoutChanged(ILogger logger, string volume, Protection protection, int nodes);
 
     [LoggerMessage(3125, LogLevel.Information, "Volume {Volume}: node {Node} stores nothing any more, and leaves.")]

@@ -37,7 +37,7 @@ public sealed class OwnedVolume : IAsyncDisposable
     private readonly OwnerHost _owner;
     private readonly VolumeWork _work;
     private readonly MembershipChange _change;
-    private readonly TraySite _traySite;
+    private readonly ShardFill _fill;
     private readonly TrayUpkeep _trays;
     private readonly LayoutChange _layout;
     private readonly VolumeStatusView _status;
@@ -57,8 +57,9 @@ public sealed class OwnedVolume : IAsyncDisposable
         _change = new MembershipChange(site, _owner, recovered, _work, AppendConfigAsync, _logger);
         var history = new HistoryUpkeep(site.Rows!, recovered.Store, recovered.Slices, site.Time, _logger) { Writers = store };
         _status = new VolumeStatusView(site.Options.Volume, _owner, site.Rows!, site.Peers, _work, recovered.Store, history);
-        _traySite = new TraySite(recovered, site.Peers, _work.Heal, site.Options, site.Time);
-        _trays = new TrayUpkeep(site, recovered, _traySite, new NodeUpkeep(site, _work, _change, _logger));
+        _fill = new ShardFill(recovered, site.Peers, _work.Heal.Pace);
+        _trays = new TrayUpkeep(site, wake =>
+            new TrayRound(site, recovered, _fill, new NodeAdmission(site, _work), new NodeUpkeep(site, _change, _logger), wake));
         _layout = new LayoutChange(site, _work, _change, _trays, _logger);
         _change.Adopted = _trays.Wake;
         _work.Start(_change.RunAsync, history.RunAsync, _trays.RunAsync);
@@ -181,7 +182,7 @@ public sealed class OwnedVolume : IAsyncDisposable
         foreach (var peer in _site.Peers) peer.CameBack = null;
         _site.ControlRecord.Replaced = null;
         await _work.DisposeAsync();
-        _traySite.Dispose();
+        _fill.Dispose();
         await _owner.DisposeAsync();
         await _recovered.Store.DisposeAsync();
         _stopped.TrySetResult(JournalStop.Closed);

@@ -45,7 +45,7 @@ public sealed class NodeMap
         return most;
     }
 
-    /// <summary>How many domains may fail, whichever they are, so that enough of the nodes are left; -1 if they are too few already.</summary>
+    /// <summary>How many domains may fail, whichever they are, with enough of the nodes left; -1 if they are too few already.</summary>
     public int Survives(IEnumerable<string> nodes, int needed)
     {
         var sizes = nodes.CountBy(DomainOf).Select(domain => domain.Value).OrderDescending().ToList();

@@ -41,7 +41,7 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
         var target = wanted.DataColumns == present.DataColumns ? Repair(tray, wanted, bytes) : Replace(tray, wanted, bytes);
 
         // Too few nodes for another code: the present one is kept up meanwhile.
-        if (target.Count < present.DataColumns) target = Repair(tray, present.IsCoded ? present : wanted.AsCopies, bytes);
+        if (target.Count == 0) target = Repair(tray, present.IsCoded ? present : wanted.AsCopies, bytes);
         return target.Count == tray.Shards.Length && target.All(tray.Shards.Contains) && tray.Pending.IsEmpty
             ? null
             : Note(new TrayChange(tray, [.. target.OrderBy(shard => shard.Column)], reason, bytes));
@@ -92,7 +92,8 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
 
     private TrayChange Note(TrayChange change)
     {
-        foreach (var shard in change.Added) _planned[shard.Node] = _planned.GetValueOrDefault(shard.Node) + change.Bytes / shard.DataColumns;
+        foreach (var shard in change.Added)
+            _planned[shard.Node] = _planned.GetValueOrDefault(shard.Node) + change.Bytes / shard.DataColumns;
         return change;
     }
 

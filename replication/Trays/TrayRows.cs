@@ -29,7 +29,9 @@ public static class TrayRows
     public static bool TryReadKey(ReadOnlySpan<byte> key, out TrayId tray)
     {
         var isTray = key.Length == KeyBytes && key.StartsWith(StoreKeys.Tray);
-        tray = isTray ? new TrayId(BinaryPrimitives.ReadUInt64BigEndian(key[2..]), BinaryPrimitives.ReadUInt32BigEndian(key[10..])) : default;
+        tray = isTray
+            ? new TrayId(BinaryPrimitives.ReadUInt64BigEndian(key[2..]), BinaryPrimitives.ReadUInt32BigEndian(key[10..]))
+            : default;
         return isTray;
     }
 
@@ -84,7 +86,10 @@ public static class TrayRows
     {
         var shards = ImmutableArray.CreateBuilder<Shard>(rest[0]);
         for (rest = rest[1..]; shards.Count < shards.Capacity; rest = rest[(7 + rest[6])..])
-            shards.Add(new Shard(Encoding.UTF8.GetString(rest.Slice(7, rest[6])), BinaryPrimitives.ReadUInt32LittleEndian(rest), rest[4], rest[5]));
+        {
+            var node = Encoding.UTF8.GetString(rest.Slice(7, rest[6]));
+            shards.Add(new Shard(node, BinaryPrimitives.ReadUInt32LittleEndian(rest), rest[4], rest[5]));
+        }
 
         return shards.MoveToImmutable();
     }

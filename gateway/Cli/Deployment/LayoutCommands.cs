@@ -12,7 +12,8 @@ internal sealed class LayoutCommands(Verbs verbs)
 {
     private readonly Argument<string> _volume = Verbs.Argument("NAME", "the volume's name");
     private readonly Option<string> _protect = ProtectOption();
-    private readonly Option<TimeSpan?> _coldAfter = ValueOptions.Duration("--cold-after", "the age at which content is coded; one day at first");
+    private readonly Option<TimeSpan?> _coldAfter =
+        ValueOptions.Duration("--cold-after", "the age at which content is coded; one day at first");
     private readonly Option<int?> _voters = ValueOptions.Count("--voters", "how many nodes keep the journal: 3, 5 or 7");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
     private readonly Option<bool> _wait = Verbs.Option<bool>("--wait", "wait until the change is complete");
@@ -22,7 +23,8 @@ internal sealed class LayoutCommands(Verbs verbs)
         var option = Verbs.Option<string>("--protect", "a number of copies, or k+m to code cold content, such as 4+2", "PROTECTION");
         option.Validators.Add(result =>
         {
-            if (result.Tokens is [var token] && !Protection.TryParse(token.Value, out _)) result.AddError($"--protect takes {Protection.Syntax}");
+            if (result.Tokens is [var token] && !Protection.TryParse(token.Value, out _))
+                result.AddError($"--protect takes {Protection.Syntax}");
         });
         return option;
     }
@@ -44,7 +46,8 @@ internal sealed class LayoutCommands(Verbs verbs)
     }
 
     public Command Set() => verbs.Make(
-        "set", "Spread a volume over its nodes, or change its protection", [_volume, _protect, _coldAfter, _voters, _yes, _wait, verbs.Json], run =>
+        "set", "Spread a volume over its nodes, or change its protection",
+        [_volume, _protect, _coldAfter, _voters, _yes, _wait, verbs.Json], run =>
         {
             var change = new LayoutChange
             {
@@ -53,7 +56,7 @@ internal sealed class LayoutCommands(Verbs verbs)
                 Voters = run.Get(_voters),
             };
             return change == new LayoutChange()
-                ? throw new SettingException("nothing to change: give --protect, --cold-after or --voters. History and quotas have their own commands")
+                ? throw new SettingException("nothing to change: give --protect, --cold-after or --voters")
                 : ChangeAsync(run, run.Get(_volume), change, run.Get(_yes), run.Get(_wait));
         });
 

@@ -15,9 +15,10 @@ internal sealed class NodeCommands(Verbs verbs)
     private readonly Option<string> _rate = new("--rate") { Description = "copy rate limit in MiB/s, or with a unit", HelpName = "MIB" };
     private readonly Option<bool> _wait = new("--wait") { Description = "wait until the change is complete" };
     private readonly Option<string> _for =
-        Verbs.Option<string>("--for", "space, which spreads the volume, or copy: a further one", "PURPOSE").AcceptOnlyFromAmong("space", "room", "copy");
+        Verbs.Option<string>("--for", "space, which spreads the volume, or copy: a further one", "PURPOSE")
+            .AcceptOnlyFromAmong("space", "room", "copy");
     private readonly Option<string> _location = Verbs.Option<string>("--location", "HOST, RACK/HOST or ZONE/RACK/HOST", "PLACE");
-    private readonly Option<double?> _weight = Verbs.Option<double?>("--weight", "multiplies its share of new content; 1 at first", "FACTOR");
+    private readonly Option<double?> _weight = Verbs.Option<double?>("--weight", "multiplies its share of new content", "FACTOR");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
     private readonly Argument<string> _name = Verbs.Argument("NODE", "the node's name");
     private readonly Argument<string> _joins = new("NODE") { Description = "name of the node that joins, or NAME=HOST:PORT" };

@@ -39,7 +39,8 @@ internal sealed class VolumeAddCommand(Verbs verbs, CommonSettings common, Func<
     {
         try
         {
-            await run.SendAsync($"POST volumes/{volume}/layout", new LayoutChange { Spreads = true, Protection = protection, JoinsOthers = true });
+            var change = new LayoutChange { Spreads = true, Protection = protection, JoinsOthers = true };
+            await run.SendAsync($"POST volumes/{volume}/layout", change);
         }
         catch (OperationException error)
         {

@@ -10,8 +10,9 @@ internal static class LayoutTables
 {
     private const int BarColumns = 10;
 
-    public static void WriteSummary(IAnsiConsole console, LayoutReport layout)
+    public static void WriteSummary(IAnsiConsole console, VolumeReport volume)
     {
+        if (volume.Layout is not { } layout) return;
         if (layout.Nodes.Count == 0)
         {
             console.MarkupLineInterpolated($"  {Describe(layout)}; its content is being counted");
@@ -23,14 +24,18 @@ internal static class LayoutTables
         console.MarkupLineInterpolated($"  {Size(content)} of content on {Size(layout.DiskBytes)} of disk{ratio}");
         console.MarkupLineInterpolated($"  {Describe(layout)}: {Size(layout.CodedBytes)} coded, {Size(layout.CopiedBytes)} in copies");
         var voters = CountText.Format(layout.Nodes.Count(node => node.Votes), "voter");
+        var journal = $"its journal {Math.Max(0, layout.JournalSurvives)} ({voters})";
         if (layout.Survives < 0) console.MarkupLine("  [red]some content cannot be read until nodes return[/]");
-        else console.MarkupLineInterpolated($"  survives {CountText.Format(layout.Survives, layout.Domain)}; its journal {Math.Max(0, layout.JournalSurvives)} ({voters})");
+        else console.MarkupLineInterpolated($"  survives {CountText.Format(layout.Survives, layout.Domain)}; {journal}");
         if (layout.Work is { } work) console.MarkupLineInterpolated($"  {Describe(layout, work)}");
         foreach (var warning in layout.Warnings) console.MarkupLineInterpolated($"  [yellow]{warning}[/]");
     }
 
-    public static void WriteNodes(IAnsiConsole console, VolumeReport volume, LayoutReport layout)
+    /// <summary>False if the volume is not spread, or has not been counted yet.</summary>
+    public static bool TryWriteNodes(IAnsiConsole console, VolumeReport volume)
     {
+        if (volume.Layout is not { Nodes.Count: > 0 } layout) return false;
+
         var table = TextTable.Of("node", "state", "location", "votes", "owed", "used", "free", "full");
         foreach (var node in layout.Nodes)
         {
@@ -38,7 +43,8 @@ internal static class LayoutTables
             var state = (standing?.State ?? "down") + (node.State == "active" ? "" : $", {StateOf(node)}");
             var isKnown = standing is { State: not "down" };
             table.AddRow(
-                Markup.Escape(node.Id), state == "up" ? "[green]up[/]" : $"[red]{state}[/]", Markup.Escape(node.Location), node.Votes ? "yes" : "",
+                Markup.Escape(node.Id), state == "up" ? "[green]up[/]" : $"[red]{state}[/]", Markup.Escape(node.Location),
+                node.Votes ? "yes" : "",
                 string.Create(CultureInfo.InvariantCulture, $"{standing?.OwedSlices}"), isKnown ? Size(node.UsedBytes) : "",
                 isKnown ? Size(node.FreeBytes) : "", isKnown ? Bar(node) : "");
         }
@@ -46,6 +52,7 @@ internal static class LayoutTables
         console.WriteLine();
         console.Write(table);
         console.WriteLine();
+        return true;
     }
 
     /// <summary>Such as "protection 4+2 after 3 days".</summary>
@@ -55,7 +62,8 @@ internal static class LayoutTables
 
     public static string Describe(LayoutReport layout, LayoutWorkReport work)
     {
-        var leaving = string.Join(", ", layout.Nodes.Where(node => node is { State: not "active", Trays: > 0 }).Select(node => $"{node.Id} is {node.State}"));
+        var leaving = string.Join(
+            ", ", layout.Nodes.Where(node => node is { State: not "active", Trays: > 0 }).Select(node => $"{node.Id} is {node.State}"));
         var verb = work.Reason is "rebuild" or "code" ? work.Reason : "move";
         var pace = work.Waits.Length > 0 ? $"; waiting: {work.Waits}"
             : work.SecondsLeft is { } seconds ? $" at {Size(work.BytesPerSecond)}/s, about {TimeSpan.FromSeconds(seconds):g} left"

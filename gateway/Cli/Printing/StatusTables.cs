@@ -83,8 +83,7 @@ internal static class StatusTables
         }
 
         if (isHere) WriteOwned(console, volume);
-        if (volume.Layout is { Nodes.Count: > 0 } layout) LayoutTables.WriteNodes(console, volume, layout);
-        else WriteNodes(console, volume, isHere);
+        if (!LayoutTables.TryWriteNodes(console, volume)) WriteNodes(console, volume, isHere);
         foreach (var node in volume.Nodes.Where(node => !volume.Waits.Contains(node.Problem, StringComparison.Ordinal)))
             console.MarkupLineInterpolated($"{node.Id} is unreachable ({node.Problem})");
     }
@@ -104,7 +103,7 @@ internal static class StatusTables
             $"  committed {volume.CommittedIndex}, applied {volume.AppliedIndex}, checkpoint {volume.CheckpointIndex}");
         var owed = volume.OwedSlices == 0 ? "no data" : CountText.Format(volume.OwedSlices, "slice");
         console.MarkupLineInterpolated($"  {Size(volume.AvailableBytes)} of {Size(volume.TotalBytes)} available, {owed} to heal");
-        if (volume.Layout is { } layout) LayoutTables.WriteSummary(console, layout);
+        LayoutTables.WriteSummary(console, volume);
         console.MarkupLineInterpolated($"  damage found {volume.DamageFound}, repaired {volume.DamageRepaired}");
 
         if (volume.SpilledSlices > 0)

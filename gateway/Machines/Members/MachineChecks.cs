@@ -1,7 +1,6 @@
 using Gateway.Admin;
 using Gateway.Machines.Etcd;
 using Gateway.Replication.Quorum;
-using Gateway.Replication.Trays;
 
 namespace Gateway.Machines.Members;
 
@@ -45,9 +44,9 @@ internal sealed class MachineChecks(MachineSurvey survey)
         foreach (var volume in survey.VolumesOn(machine))
         {
             var members = PlanMove(machine, leaving, volume);
-            if (volumes[volume].Layout is { } layout)
+            if (volumes[volume].Layout is not null)
             {
-                volumes[volume] = PlanSpread(machine, leaving, volume, layout);
+                volumes[volume] = SpreadRemoval.Plan(survey, machine, leaving, volume);
                 moves.Add($"Volume {volume} moves its content to its other nodes.");
                 continue;
             }
@@ -60,7 +59,7 @@ internal sealed class MachineChecks(MachineSurvey survey)
         return new RemovalPlan(moves, new MachineTolerance(new MachineSurvey(after, [], PlanEtcd(machine, after))).Describe());
     }
 
-    private static OperationException Refuse(MachineRecord machine, string why, string hint = "start the machines that are offline") =>
+    public static OperationException Refuse(MachineRecord machine, string why, string hint = "start the machines that are offline") =>
         OperationException.Conflict($"cannot remove {machine.Name}: {why}", hint);
 
     private IReadOnlyList<VolumeMember> PlanMove(MachineRecord machine, MachineView leaving, string volume)
@@ -81,26 +80,6 @@ internal sealed class MachineChecks(MachineSurvey survey)
         return step.Action == PlacementAction.Wait && record.Members.Any(member => machine.Nodes.Any(node => node.Name == member.NodeId))
             ? throw Refuse(machine, step.Reason, "make that one available, or remove it first")
             : step.Members;
-    }
-
-    // The owner chooses the voters. For the outlook, any nodes that are apart will do.
-    private VolumeRecord PlanSpread(MachineRecord machine, MachineView leaving, string volume, VolumeLayout layout)
-    {
-        var left = layout.Nodes.Where(node => node.State == StorageState.Active && leaving.MachineOf(node.Name) is not { State: MachineState.Leaving })
-            .ToList();
-        if (left.Count < layout.Protection.Width)
-        {
-            throw Refuse(
-                machine, $"protection {layout.Protection} of volume {volume} needs {layout.Protection.Width} nodes, and {left.Count} would be left",
-                "add a machine first, or lower it with nasgate volume set");
-        }
-
-        var stored = survey.OwnerReportOf(volume)?.Layout?.Nodes.ToLookup(node => View.MachineOf(node.Id) == machine);
-        if (survey.IsUp(machine) && stored?[true].Sum(node => node.UsedBytes) > stored?[false].Sum(node => node.FreeBytes))
-            throw Refuse(machine, $"the other machines have no space for its part of volume {volume}", "add a machine first");
-
-        var voters = left.DistinctBy(node => node.Location).Union(left).Take(layout.Voters).Select(node => new VolumeMember(node.Name, 0));
-        return View.Volumes[volume].Unchanged() with { Members = [.. voters], WantedMembers = null, Layout = layout with { Nodes = left } };
     }
 
     private string DescribeMove(string volume, IReadOnlyList<VolumeMember> members)

@@ -82,7 +82,7 @@ internal sealed class MachineListing(MachineSurvey survey)
             var step = survey.NextStepOf(volume);
             return survey.OwnerReportOf(volume) is null ? $"volume {volume} has no owner at the moment"
                 : survey.OwnerReportOf(volume)!.Layout is { } layout
-                    ? $"volume {volume} {(layout.Work is { Waits.Length: > 0 } work ? $"waits: {work.Waits}" : "is moving to its other nodes")}"
+                    ? $"volume {volume} {(layout.Work is { Waits.Length: > 0 } work ? $"waits: {work.Waits}" : "is being moved")}"
                 : step.Reason.Length > 0 ? $"volume {volume} waits: {step.Reason}"
                 : $"volume {volume} is moving to {string.Join(", ", step.Members.Select(member => member.NodeId))}";
         }

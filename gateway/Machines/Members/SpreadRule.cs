@@ -18,7 +18,8 @@ internal static class SpreadRule
     public static LayoutRequest? Next(MachineView view, VolumeRecord volume, IReadOnlySet<string> up)
     {
         // Alone, so that a removal which is refused cannot keep out the machine that would allow it.
-        if (FindJoining(view, volume).ToList() is { Count: > 0 } joining) return new LayoutRequest { Joins = joining, Locate = view.LocationOf };
+        if (FindJoining(view, volume).ToList() is { Count: > 0 } joining)
+            return new LayoutRequest { Joins = joining, Locate = view.LocationOf };
 
         var leaves = (
             from node in volume.Layout!.Nodes

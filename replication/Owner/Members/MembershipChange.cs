@@ -84,11 +84,7 @@ internal sealed class MembershipChange
     public async Task<MemberRefusal?> RequestAsync(MemberRequest request, CancellationToken cancellation)
     {
         if (request.Joins.Length != 0 && await _site.FindAddressAsync(request.Joins, cancellation) is null)
-        {
-            return new(
-                $"the address of {request.Joins} is unknown: it has not registered yet, and no address was given",
-                MemberRefusalKind.UnknownNode);
-        }
+            return MemberRefusal.NoAddress(request.Joins);
 
         MemberRefusal? refusal = null;
         var known = await ControlRecord.ChangeMembersAsync(

@@ -61,7 +61,8 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
         && record.AllMembers().Any(member => member.NodeId == peer.Node && member.Incarnation != peer.Incarnation);
 
     /// <summary>True if a node that is no member has not heard of the last forced recovery.</summary>
-    public bool IsOfOldEra(NodePeer peer) => peer is { IsLearner: true, Condition: { } known } && RecoveryEra.IsBefore(known.PromisedEpoch, Record);
+    public bool IsOfOldEra(NodePeer peer) =>
+        peer is { IsLearner: true, Condition: { } known } && RecoveryEra.IsBefore(known.PromisedEpoch, Record);
 
     /// <summary>Adds a node. It is a learner until <see cref="Use"/> is called with a record that contains it.</summary>
     public void Add(NodePeer peer)

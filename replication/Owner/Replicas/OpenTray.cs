@@ -27,4 +27,6 @@ internal sealed class OpenTray(Tray tray, SliceNodes nodes, long bytesMax)
     public int Writing { get; set; }
 
     public bool IsFull => Given == TrayId.Slices || Bytes >= bytesMax;
+
+    public bool IsLessBusyThan(OpenTray other) => (Writing, Bytes).CompareTo((other.Writing, other.Bytes)) < 0;
 }

@@ -43,7 +43,8 @@ internal sealed class PieceFetch(
         }
     }
 
-    private static bool IsGood(Task<(Found Found, CachedRun? Run)> attempt) => attempt is { IsCompletedSuccessfully: true, Result.Run: not null };
+    private static bool IsGood(Task<(Found Found, CachedRun? Run)> attempt) =>
+        attempt is { IsCompletedSuccessfully: true, Result.Run: not null };
 
     private static ReadOnlyMemory<byte> BytesOf(Task<(Found Found, CachedRun? Run)> attempt, int offset, int length) =>
         attempt.Result.Run!.Bytes.Slice(offset - attempt.Result.Run.Start, length);
@@ -61,8 +62,7 @@ internal sealed class PieceFetch(
             if (TryFinish(order, attempts, column, offset, destination)) return Found.Good;
 
             var hopeful = waiting.Count + attempts.Except(waiting).Count(IsGood) - slow;
-            var isOwnOnly = order is [var first, ..] && first == own && (attempts.Count == 0 || attempts.Count == 1 && hopeful == 1);
-            if (attempts.Count < order.Count && hopeful < (isOwnOnly ? 1 : nodes.DataColumns))
+            if (attempts.Count < order.Count && hopeful < Needed(order[0] == own, attempts.Count, hopeful))
                 attempts.Add(Ask(order[attempts.Count], offset, destination.Length));
             else if (waiting.Count == 0)
                 return IsCertain(order, attempts) ? Found.Damaged : Found.Nothing;
@@ -72,6 +72,9 @@ internal sealed class PieceFetch(
                 slow++;
         }
     }
+
+    // One answer is enough as long as the node of the data piece is the only one that was asked, and may still give it.
+    private int Needed(bool isOwnFirst, int asked, int hopeful) => isOwnFirst && asked <= 1 && hopeful == asked ? 1 : nodes.DataColumns;
 
     private bool IsCertain(List<NodePeer> order, List<Task<(Found Found, CachedRun? Run)>> attempts) =>
         nodes.IsComplete && nodes.Peers.All(peer => peer == except || order.Contains(peer))
@@ -104,9 +107,9 @@ internal sealed class PieceFetch(
         if (end >= _dataBytes) end = _dataBytes + Pieces.TrailerBytes;
         lock (_asked)
         {
-            if (!_asked.TryGetValue((peer, start, end), out var attempt))
-                _asked[(peer, start, end)] = attempt = reads.AskAsync(peer, nodes.ShardOf(peer), slice, start, end - start, cancellation).AsTask();
-            return attempt;
+            if (_asked.TryGetValue((peer, start, end), out var attempt)) return attempt;
+
+            return _asked[(peer, start, end)] = reads.AskAsync(peer, nodes.ShardOf(peer), slice, start, end - start, cancellation).AsTask();
         }
     }
 }

@@ -12,11 +12,13 @@ internal static class ShardWrites
     /// <param name="content">The whole slice.</param>
     /// <param name="replaces">The node's part is damaged.</param>
     public static async Task<NodeOutcome?> WriteAsync(
-        this NodePeer peer, VolumeEpoch volume, Shard shard, SliceRef slice, CachedRun content, bool replaces, CancellationToken cancellation)
+        this NodePeer peer, VolumeEpoch volume, Shard shard, SliceRef slice, CachedRun content, bool replaces,
+        CancellationToken cancellation)
     {
         var stored = shard.Stored(slice);
         var payload = shard.DataColumns == 1 ? content.Lend() : Cut(shard, slice, content, stored.Length);
-        var answer = await peer.Slices.WriteSliceAsync(new WriteSliceRequest(volume.Volume, volume.Epoch, stored, replaces), payload, cancellation);
+        var request = new WriteSliceRequest(volume.Volume, volume.Epoch, stored, replaces);
+        var answer = await peer.Slices.WriteSliceAsync(request, payload, cancellation);
         return answer.Answered ? answer.Reply.Outcome : null;
     }
 

@@ -31,8 +31,9 @@ internal sealed class SliceClient : ISliceStorage
         Cache = new SliceCache(options.SliceCacheBytes);
         _discards = new SliceDiscards(volume, peers, options, time);
         Survey = new StorageSurvey(peers, owed, options, time);
-        Trays = new OpenTrays(volume, peers, Survey, options, time);
-        var trayWrites = new TrayWrites(volume, Trays, Survey, owed, _discards, time);
+        var opening = new TrayOpening(peers, Survey, options.TrayBytesMax, new Random(volume.GetHashCode()), time);
+        Trays = new OpenTrays(volume, peers, opening);
+        var trayWrites = new TrayWrites(volume, Trays, opening, Survey, owed, _discards, time);
         _writer = new SliceWrites(volume, peers, owed, _discards, spilled, trayWrites, options, time);
         _reader = new SliceReads(Fetch, Cache, new PageCacheReads(volume, peers, checksums));
         _space = new VolumeSpace(peers, owed, Survey, _writer);
@@ -48,7 +49,12 @@ internal sealed class SliceClient : ISliceStorage
 
     public OpenTrays Trays { get; }
 
-    public SliceDiscards Discards => _discards;
+    /// <inheritdoc cref="SliceDiscards.Missed"/>
+    public Action<NodePeer>? MissedDiscard
+    {
+        get => _discards.Missed;
+        set => _discards.Missed = value;
+    }
 
     /// <summary>Called with slices that have lost their rows. Must not block.</summary>
     public Action<SliceId>? Discarded { get; set; }

@@ -64,7 +64,8 @@ internal sealed class SliceFetch(
         {
             var (run, certain) = nodes.DataColumns == 1
                 ? await FetchCopyAsync(wanted, nodes, first, begun, cancellation)
-                : await new PieceFetch(_reads, owed, nodes, wanted.Slice, wanted.Except, cancellation).RunAsync(wanted.Start, wanted.Length);
+                : await new PieceFetch(_reads, owed, nodes, wanted.Slice, wanted.Except, cancellation)
+                    .RunAsync(wanted.Start, wanted.Length);
             if (run is not null) return (StoreOutcome.Ok, run);
 
             var isSame = nodes == peers.Layout.NodesOf(wanted.Slice.Id);
@@ -128,7 +129,8 @@ internal sealed class SliceFetch(
 
     private Task<(Found Found, CachedRun? Run)> AskAsync(Wanted wanted, SliceNodes nodes, NodePeer? peer, CancellationToken cancellation)
     {
-        if (peer is not null) return _reads.AskAsync(peer, nodes.ShardOf(peer), wanted.Slice, wanted.Start, wanted.Length, cancellation).AsTask();
+        if (peer is not null)
+            return _reads.AskAsync(peer, nodes.ShardOf(peer), wanted.Slice, wanted.Start, wanted.Length, cancellation).AsTask();
 
         var run = spilled.TryRead(wanted.Slice, wanted.Start, wanted.Length);
         return Task.FromResult((run is null ? Found.Nothing : Found.Good, run));

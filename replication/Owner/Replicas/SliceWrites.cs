@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
@@ -89,7 +88,6 @@ internal sealed class SliceWrites(
         return written;
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SliceWriteResult> WriteToMembersAsync(
         SliceBuffer buffer, ReadOnlyMemory<byte> data, bool maySpill, CancellationToken cancellation)
     {

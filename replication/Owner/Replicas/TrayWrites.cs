@@ -8,7 +8,8 @@ namespace Gateway.Replication.Owner.Replicas;
 /// <summary>Writes a slice to an open tray. If its nodes do not take the slice, it gets a new id in another tray (layout.md §3).</summary>
 /// <remarks>Any thread.</remarks>
 internal sealed class TrayWrites(
-    VolumeEpoch volume, OpenTrays trays, StorageSurvey survey, OwedSlices owed, SliceDiscards discards, TimeProvider time)
+    VolumeEpoch volume, OpenTrays trays, TrayOpening opening, StorageSurvey survey, OwedSlices owed, SliceDiscards discards,
+    TimeProvider time)
 {
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
@@ -93,7 +94,7 @@ internal sealed class TrayWrites(
             catch (TimeoutException)
             {
                 write.GiveUpWaiting();
-                if (trays.HasAlternative(tray)) return ReplicaWriteState.Short;
+                if (opening.HasAlternative(tray)) return ReplicaWriteState.Short;
             }
         }
     }

@@ -8,9 +8,6 @@ namespace Gateway.Replication.Owner.Spreading;
 /// <summary>Writes a requested layout to the control record. <see cref="TrayUpkeep"/> carries it out.</summary>
 internal sealed class LayoutChange(VolumeSite site, VolumeWork work, MembershipChange members, TrayUpkeep upkeep, ILogger logger)
 {
-    private static readonly TimeSpan CountMax = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
-
     /// <returns>Null when the request is accepted, else the reason why not.</returns>
     /// <exception cref="ControlPlaneException">It is unknown whether the request was written.</exception>
     public async Task<MemberRefusal?> RequestAsync(LayoutRequest request, CancellationToken cancellation)
@@ -31,10 +28,7 @@ internal sealed class LayoutChange(VolumeSite site, VolumeWork work, MembershipC
         if (request.BytesPerSecond is { } rate) work.Heal.BytesPerSecond = rate;
         Log.LayoutChanged(logger, site.Options.Volume, known.Layout!.Protection, known.Layout.Nodes.Count);
         members.Wake();
-
-        // So that the next status shows the change.
-        for (var began = site.Time.GetTimestamp(); upkeep.Status is not { IsCurrent: true } && site.Time.GetElapsedTime(began) < CountMax;)
-            await Task.Delay(Pause, site.Time, cancellation);
+        await upkeep.WaitForCountAsync(cancellation);
         return null;
     }
 
@@ -53,7 +47,7 @@ internal sealed class LayoutChange(VolumeSite site, VolumeWork work, MembershipC
         foreach (var node in request.Joins.Select(node => node.Name).Where(node => !hosts.ContainsKey(node)))
         {
             if (await site.FindAddressAsync(node, cancellation) is not { } address)
-                return (null, new($"the address of {node} is unknown: it has not registered yet, and no address was given", MemberRefusalKind.UnknownNode));
+                return (null, MemberRefusal.NoAddress(node));
 
             hosts[node] = address.Host;
         }

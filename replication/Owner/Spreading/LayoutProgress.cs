@@ -46,7 +46,8 @@ internal sealed class LayoutProgress(TimeProvider time)
 
         _moved.Enqueue((time.GetTimestamp(), movedBytes));
         while (_moved.Count > 2 && time.GetElapsedTime(_moved.Peek().At) > RateWindow) _moved.Dequeue();
-        var rate = _moved.Count < 2 ? 0 : (movedBytes - _moved.Peek().Bytes) / Math.Max(0.001, time.GetElapsedTime(_moved.Peek().At).TotalSeconds);
+        var (at, bytes) = _moved.Peek();
+        var rate = (movedBytes - bytes) / Math.Max(0.001, time.GetElapsedTime(at).TotalSeconds);
         return _work = new LayoutWork(reason, left, Math.Max(left, _work?.Reason == reason ? _work.BytesTotal : 0), rate, waits);
     }
 

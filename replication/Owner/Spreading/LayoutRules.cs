@@ -103,11 +103,13 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
 
     private VolumeLayout ChangeNodes(VolumeLayout layout, LayoutRequest request)
     {
-        foreach (var node in request.Cancels ? layout.Nodes.Where(IsGoing) : []) layout = layout.With(node with { State = StorageState.Active });
+        foreach (var node in request.Cancels ? layout.Nodes.Where(IsGoing) : [])
+            layout = layout.With(node with { State = StorageState.Active });
         foreach (var (name, location, weight) in request.Joins)
         {
             var known = layout.Find(name);
-            layout = layout.With(new StorageNode(name, location ?? known?.Location ?? locate(name)) { Weight = weight ?? known?.Weight ?? 1 });
+            layout = layout.With(
+                new StorageNode(name, location ?? known?.Location ?? locate(name)) { Weight = weight ?? known?.Weight ?? 1 });
         }
 
         // A lost node stays lost: a drain would wait for it to answer.

@@ -1,31 +1,17 @@
 using Gateway.Replication.Control;
 using Gateway.Replication.Owner.Members;
-using Gateway.Replication.Owner.Peers;
-using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Trays;
-using Gateway.Replication.Wire;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Owner.Spreading;
 
-/// <summary>Admits the storage nodes that do not vote, moves votes, and forgets nodes that have left (layout.md §7).</summary>
+/// <summary>Moves votes, and forgets storage nodes that have left (layout.md §7).</summary>
 /// <remarks>One loop.</remarks>
-internal sealed class NodeUpkeep(VolumeSite site, VolumeWork work, MembershipChange members, ILogger logger)
+internal sealed class NodeUpkeep(VolumeSite site, MembershipChange members, ILogger logger)
 {
-    private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
-
     /// <summary>Why a vote cannot move; empty if nothing is wrong.</summary>
     public string Problem { get; private set; } = "";
-
-    /// <summary>
-    /// A copy stores nothing before it is admitted. The core admits the members. After a forced recovery, a copy without any entry is
-    /// told of the new era, so that it may become a voter.
-    /// </summary>
-    public Task AdmitAsync(VolumeRecord record, CancellationToken cancellation) => Task.WhenAll(site.Peers
-        .Where(peer => peer is { IsStorage: true, IsLearner: true, Condition.Outcome: NodeOutcome.UnknownVolume }
-            || peer is { IsStorage: true, Condition: { Outcome: NodeOutcome.Ok, LastIndex: 0 } } && site.Peers.IsOfOldEra(peer))
-        .Select(peer => AdmitAsync(record, peer, cancellation)));
 
     /// <param name="record">The record that was in use before the trays were counted.</param>
     /// <param name="isEmpty">True for a node that no tray names, or is about to name.</param>
@@ -43,30 +29,19 @@ internal sealed class NodeUpkeep(VolumeSite site, VolumeWork work, MembershipCha
         }
     }
 
-    private async Task AdmitAsync(VolumeRecord record, NodePeer peer, CancellationToken cancellation)
-    {
-        var header = new RequestHeader(
-            record.VolumeId, record.Epoch, record.OwnerId, record.ConfigGeneration, peer.Incarnation, site.Time.GetTimestamp());
-        NodeRequest request = peer.Condition is { Outcome: NodeOutcome.Ok, LastIndex: 0 }
-            ? new NewEpochRequest { Header = header }
-            : new AdmitRequest { Header = header };
-        if (await peer.AskWithinAsync(request, AskTimeout, site.Time, cancellation) is not { Header.Status: NodeStatus.Ok }) return;
-
-        peer.Condition = await peer.ConditionAsync(record.VolumeId, cancellation);
-        work.NodeCameBack(peer);
-    }
-
     private async Task<MemberRefusal?> MoveVoteAsync(VolumeRecord record, NodeMap map, CancellationToken cancellation)
     {
         if (record.ConfigGeneration != site.Peers.Record.ConfigGeneration) return null;
 
         var changing = record.NewMembers ?? record.WantedMembers;
-        var joining = changing?.Select(member => map[member.NodeId]).ExceptBy(record.Members.Select(member => member.NodeId), node => node.Name);
+        var joining = changing?.Select(member => map[member.NodeId])
+            .ExceptBy(record.Members.Select(member => member.NodeId), node => node.Name);
         var next = changing is null ? VoteRule.Decide(record.Members, record.Layout!.Voters, map) : null;
         if (next is null && joining?.All(node => node is { Stays: true, Answers: true }) != false) return null;
 
         var automatic = new AutomaticChange(record.ConfigGeneration, next ?? []);
-        return await members.RequestAsync(new MemberRequest { IsOfLayout = true, Cancels = next is null, Automatic = automatic }, cancellation);
+        return await members.RequestAsync(
+            new MemberRequest { IsOfLayout = true, Cancels = next is null, Automatic = automatic }, cancellation);
     }
 
     private async Task ForgetAsync(VolumeRecord record, Predicate<string> isEmpty, CancellationToken cancellation)

@@ -43,7 +43,8 @@ internal sealed class TrayAdoption(RecoveredVolume recovered, VolumePeers peers,
                 continue;
             }
 
-            ofStore ??= [.. checkpoints.Concat(SlicedRun.ReadAll(rows, 0, uint.MaxValue).SelectMany(run => run.Slices)).Select(slice => slice.Id)];
+            ofStore ??=
+                [.. checkpoints.Concat(SlicedRun.ReadAll(rows, 0, uint.MaxValue).SelectMany(run => run.Slices)).Select(slice => slice.Id)];
             var slices = LiveTrays.ReadSlices(rows, id).ToLookup(slice => ofStore.Contains(slice.Id), slice => (long)slice.Length);
             census.AddFixed(tray, slices[true].Sum());
             if (slices[false].Any()) census.Add(tray, slices[false].Sum(), isCold: true, mayMove: false);

@@ -9,7 +9,8 @@ internal static class VoteRule
     /// <summary>The next members; null to keep the present ones.</summary>
     public static List<VolumeMember>? Decide(IReadOnlyList<VolumeMember> members, int wanted, NodeMap map)
     {
-        var worst = members.MaxBy(member => (!map[member.NodeId].Stays, map[member.NodeId].Presence == Presence.Gone, Beside(member.NodeId, members)));
+        var worst = members.MaxBy(
+            member => (!map[member.NodeId].Stays, map[member.NodeId].Presence == Presence.Gone, Beside(member.NodeId, members)));
         var others = members.Where(member => member != worst).ToList();
         var goes = !map[worst.NodeId].Stays;
         if (members.Count > wanted) return others;
@@ -21,10 +22,12 @@ internal static class VoteRule
         var hasSpare = map.Nodes.Any(node => node.Stays && members.All(member => member.NodeId != node.Name));
         return map[worst.NodeId].Node.State == StorageState.Leaving && !hasSpare && others.Count != 0 ? others : null;
 
-        int Beside(string node, IEnumerable<VolumeMember> voters) => voters.Count(voter => map.DomainOf(voter.NodeId) == map.DomainOf(node));
+        int Beside(string node, IEnumerable<VolumeMember> voters) =>
+            voters.Count(voter => map.DomainOf(voter.NodeId) == map.DomainOf(node));
 
         VolumeMember? Candidate(IReadOnlyList<VolumeMember> staying) => map.Nodes
-            .Where(node => node is { Stays: true, Presence: Presence.Up, HasOldJournal: false } && members.All(member => member.NodeId != node.Name))
+            .Where(node => node is { Stays: true, Presence: Presence.Up, HasOldJournal: false })
+            .Where(node => members.All(member => member.NodeId != node.Name))
             .OrderBy(node => Beside(node.Name, staying)).ThenByDescending(node => node.FreeBytes)
             .Select(node => (VolumeMember?)new VolumeMember(node.Name, 0)).FirstOrDefault();
     }

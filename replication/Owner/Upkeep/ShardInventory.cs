@@ -4,7 +4,6 @@ using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Trays;
-using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
@@ -18,13 +17,13 @@ internal sealed class ShardInventory(RecoveredVolume recovered, ReplicationOptio
     {
         // Taken before the node is asked, so that everything in it was written before.
         using var before = recovered.Store.OpenSnapshot();
-        if (await ListAsync(peer, cancellation) is not { } runs) return null;
+        if (await NodeRuns.ReadAsync(peer, recovered.Identity.Volume, cancellation) is not { } runs) return null;
 
         foreach (var id in LiveTrays.ReadIds(before))
         {
             var shards = TrayRows.Find(before, id)?.Shards ?? (peer.IsLearner ? [] : [Shard.FirstCopy(peer.Node)]);
             foreach (var shard in shards.Where(shard => shard.Node == peer.Node))
-                LiveTrays.ReadSlices(before, id).FindAll(slice => !Has(runs, shard.Stored(slice.Id))).ForEach(lacks);
+                LiveTrays.ReadSlices(before, id).FindAll(slice => !runs.Has(shard.Stored(slice.Id))).ForEach(lacks);
         }
 
         var suspects = FindSuspects(before, peer.Node, runs);
@@ -38,24 +37,15 @@ internal sealed class ShardInventory(RecoveredVolume recovered, ReplicationOptio
         return orphans;
     }
 
-    private static bool Has(List<SliceRun> runs, SliceId id)
-    {
-        var at = runs.BinarySearch(new SliceRun(id, 1), Comparer<SliceRun>.Create((left, right) => left.First.CompareTo(right.First)));
-        return at >= 0 || ~at > 0 && runs[~at - 1].Last >= id;
-    }
-
-    private static List<SliceId> FindSuspects(IRowReader rows, string node, List<SliceRun> runs)
+    private static List<SliceId> FindSuspects(IRowReader rows, string node, NodeRuns runs)
     {
         var suspects = new List<SliceId>();
         (TrayId Id, Tray? Row) tray = default;
-        foreach (var run in runs)
+        foreach (var stored in runs.Ids())
         {
-            for (var stored = run.First; stored <= run.Last; stored = stored with { Sequence = stored.Sequence + 1 })
-            {
-                var (slice, number) = Shard.Split(stored);
-                if (tray.Id != TrayId.Of(slice)) tray = (TrayId.Of(slice), TrayRows.Find(rows, TrayId.Of(slice)));
-                if (tray.Row?.HasGivenUp(node, number) == true || !SystemRows.TryFindLiveSlice(rows, slice, out _)) suspects.Add(stored);
-            }
+            var (slice, number) = Shard.Split(stored);
+            if (tray.Id != TrayId.Of(slice)) tray = (TrayId.Of(slice), TrayRows.Find(rows, TrayId.Of(slice)));
+            if (tray.Row?.HasGivenUp(node, number) == true || !SystemRows.TryFindLiveSlice(rows, slice, out _)) suspects.Add(stored);
         }
 
         return suspects;
@@ -69,19 +59,5 @@ internal sealed class ShardInventory(RecoveredVolume recovered, ReplicationOptio
         return suspects.FindAll(stored => Shard.Split(stored) is var (slice, number) && slice.Epoch <= recovered.Identity.Epoch
             && (TrayRows.Find(rows, TrayId.Of(slice))?.HasGivenUp(node, number) == true
                 || settled.Contains(stored) && !SystemRows.TryFindLiveSlice(rows, slice, out _)));
-    }
-
-    private async Task<List<SliceRun>?> ListAsync(NodePeer peer, CancellationToken cancellation)
-    {
-        var runs = new List<SliceRun>();
-        for (var from = default(SliceId); ; from = runs[^1].Last with { Sequence = runs[^1].Last.Sequence + 1 })
-        {
-            // A node that was emptied does not know the volume until it is admitted again. It has no slices.
-            var reply = await peer.InventoryAsync(recovered.Identity.Volume, from, cancellation);
-            if (reply is not { Outcome: NodeOutcome.Ok or NodeOutcome.UnknownVolume } listed) return null;
-
-            runs.AddRange(listed.Runs.Span);
-            if (listed.Complete || listed.Runs.IsEmpty) return runs;
-        }
     }
 }

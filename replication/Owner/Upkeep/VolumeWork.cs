@@ -55,19 +55,20 @@ internal sealed class VolumeWork : IAsyncDisposable
     /// <summary>Completes when part of the work has failed. The volume then stops.</summary>
     public Task Failed => _failed.Task;
 
-    /// <param name="others">Further work of the volume. Each runs until cancelled.</param>
-    public void Start(params Func<CancellationToken, Task>[] others)
+    /// <param name="change">Changes the members of the volume; runs until cancelled.</param>
+    /// <param name="history">Keeps the history; runs until cancelled.</param>
+    /// <param name="trays">Moves the trays; runs until cancelled.</param>
+    public void Start(Func<CancellationToken, Task> change, Func<CancellationToken, Task> history, Func<CancellationToken, Task> trays)
     {
-        Slices.Discards.Missed = peer =>
-        {
-            if (peer is { IsStorage: true, IsUp: true }) NodeCameBack(peer);
-        };
+        Slices.MissedDiscard = NodeCameBack;
         foreach (var peer in _peers.Holders) Serve(peer);
         _running = Task.WhenAll(
             GuardAsync(Heal.RecordAsync, _closing.Token),
             GuardAsync(_housekeeping.RunAsync, _closing.Token),
             GuardAsync(_drain.RunAsync, _closing.Token),
-            Task.WhenAll(others.Select(work => GuardAsync(work, _closing.Token))));
+            GuardAsync(change, _closing.Token),
+            GuardAsync(history, _closing.Token),
+            GuardAsync(trays, _closing.Token));
     }
 
     /// <summary>

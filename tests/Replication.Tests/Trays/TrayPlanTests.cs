@@ -16,6 +16,7 @@ public sealed class TrayPlanTests
     [TestCase("a b c d", "2+2", "a b c", 2, "a b c d")]
     [TestCase("a b c d", "2+1", "a b c d", 2, "a b c")]
     [TestCase("a:down b c d", "2+1", "a b c d", 2, null)]
+    [TestCase("a b c d e f", "2", "a b c d e f", 4, "* *")]
     [TestCase("a b c:down", "2", "a b c", 1, "a b")]
     [TestCase("a1 a2 a3 b", "3", "a1 a2 a3", 1, "a1 a2 b")]
     [TestCase("a b:gone c d e:down f", "4+2", "a b c", 1, "a c *")]
@@ -43,7 +44,8 @@ public sealed class TrayPlanTests
         Assert.That(Decide("a b c d e", "3", tray)!.Target, Is.EqualTo(tray.Shards));
     }
 
-    private static Tray TrayOf(string shards, int k) => new(default, 0, [.. shards.Split(' ').Select((node, column) => k == 1 ? Shard.FirstCopy(node) : new Shard(node, 1u + (uint)column, k, column))]) { NextNumber = 20 };
+    private static Tray TrayOf(string shards, int k) =>
+        new(default, 0, [.. shards.Split(' ').Select((node, column) => k == 1 ? Shard.FirstCopy(node) : new Shard(node, 1u + (uint)column, k, column))]) { NextNumber = 20 };
 
     private static TrayChange? Decide(string nodes, string protection, Tray tray)
     {

@@ -1,4 +1,3 @@
-using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Slices;

@@ -1,0 +1,34 @@
+using Gateway.Replication.Quorum;
+using Gateway.Replication.Trays;
+
+namespace Gateway.Machines.Members;
+
+/// <summary>Decides whether a spread volume can do without a machine.</summary>
+internal static class SpreadRemoval
+{
+    /// <summary>Returns the record that the volume would have afterwards.</summary>
+    /// <param name="leaving">The view in which the machine is leaving.</param>
+    /// <exception cref="OperationException">The other machines are too few or too full.</exception>
+    public static VolumeRecord Plan(MachineSurvey survey, MachineRecord machine, MachineView leaving, string volume)
+    {
+        var layout = survey.View.Volumes[volume].Layout!;
+        var left = layout.Nodes.Where(node => node.State == StorageState.Active)
+            .Where(node => leaving.MachineOf(node.Name) is not { State: MachineState.Leaving }).ToList();
+        if (left.Count < layout.Protection.Width)
+        {
+            throw MachineChecks.Refuse(
+                machine,
+                $"protection {layout.Protection} of volume {volume} needs {layout.Protection.Width} nodes, and {left.Count} would be left",
+                "add a machine first, or lower it with nasgate volume set");
+        }
+
+        var stored = survey.OwnerReportOf(volume)?.Layout?.Nodes.ToLookup(node => survey.View.MachineOf(node.Id) == machine);
+        if (survey.IsUp(machine) && stored?[true].Sum(node => node.UsedBytes) > stored?[false].Sum(node => node.FreeBytes))
+            throw MachineChecks.Refuse(machine, $"the others have no space for its part of volume {volume}", "add a machine first");
+
+        // The owner chooses the voters. For the outlook, any nodes that are apart will do.
+        var voters = left.DistinctBy(node => node.Location).Union(left).Take(layout.Voters).Select(node => new VolumeMember(node.Name, 0));
+        var record = survey.View.Volumes[volume].Unchanged();
+        return record with { Members = [.. voters], WantedMembers = null, Layout = layout with { Nodes = left } };
+    }
+}

@@ -1,0 +1,91 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.Replication.Owner.Recovery;
+using Gateway.Replication.Quorum;
+using Gateway.Replication.Trays;
+
+namespace Gateway.Replication.Owner.Spreading;
+
+/// <summary>One round of <see cref="TrayUpkeep"/>: counts the trays, starts moves, and then attends to the nodes.</summary>
+/// <remarks>One loop. Any thread may read the last count.</remarks>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the parts of the upkeep of trays.")]
+internal sealed class TrayRound
+{
+    /// <summary>A forced recovery may go back to rows that do not know all shard numbers. So each era begins with its own.</summary>
+    private const uint NumbersPerEra = 1 << 16;
+
+    private readonly VolumeSite _volume;
+    private readonly RecoveredVolume _recovered;
+    private readonly ShardFill _fill;
+    private readonly NodeAdmission _admission;
+    private readonly NodeUpkeep _nodes;
+    private readonly Action _wake;
+    private readonly TrayAdoption _adoption;
+    private readonly TrayCount _count;
+    private readonly TrayMoves _moves;
+    private readonly LayoutProgress _progress;
+    private readonly Random _random;
+
+    public TrayRound(VolumeSite volume, RecoveredVolume recovered, ShardFill fill, NodeAdmission admission, NodeUpkeep nodes, Action wake)
+    {
+        (_volume, _recovered, _fill, _admission, _nodes, _wake) = (volume, recovered, fill, admission, nodes, wake);
+        var site = new TraySite(recovered, volume.Peers, fill, volume.Options.DiscardDelay, volume.Time);
+        var sizes = new TraySizes(site);
+        recovered.Slices.Discarded = sizes.NoteDiscarded;
+        _adoption = new TrayAdoption(recovered, volume.Peers, site, sizes);
+        _count = new TrayCount(recovered, sizes, _adoption, volume.Time);
+        _moves = new TrayMoves(site, wake, volume.Time);
+        _progress = new LayoutProgress(volume.Time);
+        _random = new Random(recovered.Identity.GetHashCode());
+    }
+
+    /// <summary>Null before the first count.</summary>
+    public CountedLayout? Counted { get; private set; }
+
+    /// <summary>Returns how long the count has taken.</summary>
+    public async Task<TimeSpan> RunAsync(VolumeRecord record, CancellationToken cancellation)
+    {
+        await _admission.RunAsync(record, cancellation);
+        await _moves.CollectAsync();
+
+        var began = _volume.Time.GetTimestamp();
+        var map = _recovered.Slices.Survey.Read(record.Layout!);
+        var era = (uint)Math.Min(record.ConfigGeneration / RecoveryEra.Step * NumbersPerEra, Shard.NumberMax);
+        var plan = new TrayPlan(map, record.Layout!.Protection, era, _random);
+        var census = new TrayCensus(map, plan, node => IsWhole(map, node));
+        var (open, adopted, isBlocked) = _count.Run(record.Layout, census, _moves.IsBusy);
+        Publish(record, map, census, isStuck: _moves.Start(census.Due, plan, cancellation));
+        var worked = _volume.Time.GetElapsedTime(began);
+
+        await _adoption.AdoptAsync(adopted, isBlocked, cancellation);
+        if (adopted.Count != 0) _wake();
+        var named = open.SelectMany(tray => tray.Shards).Concat(_moves.Running.SelectMany(move => move.Target.Concat(move.Tray.AllShards)))
+            .Select(shard => shard.Node).ToHashSet();
+        await _nodes.StepAsync(record, map, node => census.TraysOn(node) == 0 && !named.Contains(node), cancellation);
+        return worked;
+    }
+
+    /// <inheritdoc cref="TrayMoves.EndAsync"/>
+    public Task EndAsync() => _moves.EndAsync();
+
+    private bool IsWhole(NodeMap map, string node) =>
+        map[node].Answers && _volume.Peers.Find(node) is { } peer && _recovered.Owed.CountOf(peer) == 0;
+
+    private void Publish(VolumeRecord record, NodeMap map, TrayCensus census, bool isStuck)
+    {
+        var content = census.CopiedBytes + census.CodedBytes;
+        _recovered.Slices.Survey.DiskPerByte = content == 0 ? 0 : (double)census.DiskBytes / content;
+
+        var running = _moves.Running.Where(move => move.Bytes != 0).ToList();
+        var waits = _moves.HasFailed ? _fill.Problem : isStuck && running.Count == 0 ? "too few nodes answer and have the space" : "";
+        var due = census.Work ?? (running.Count == 0 ? null : (running[0].Reason, running.Sum(move => move.Bytes)));
+        var status = LayoutProgress.Describe(record, map, census, node => IsWhole(map, node));
+        Counted = new CountedLayout(record.ConfigGeneration, status with
+        {
+            Work = _progress.Follow(due, _fill.MovedBytes, waits),
+            Warnings = _nodes.Problem.Length == 0 ? status.Warnings : [.. status.Warnings, $"the voters cannot change: {_nodes.Problem}"],
+        });
+    }
+}
+
+/// <param name="Generation">Of the record with which the trays were counted.</param>
+internal sealed record CountedLayout(ulong Generation, LayoutStatus Status);
