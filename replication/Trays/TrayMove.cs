@@ -22,25 +22,23 @@ internal sealed class TrayMove(ITraySite site, TrayRules rules)
 
         // A shard that replaces another is complete by itself. Only if shards just go does it matter what the others have.
         var asked = change.Target.Length < tray.Shards.Length && rules.AsksStayingShards ? change.Target : added;
-        if (!await FillAsync(tray.Id, asked, change.Target.IsEmpty, cancellation)) return false;
-        if (rules.AsksAddedShards && await FindMissingAsync(tray.Id, site.FindNeeded(tray.Id), asked, cancellation) is not []) return false;
+        var needed = site.FindNeeded(tray.Id);
+        Invariant.Holds(needed.Count == 0 || !change.Target.IsEmpty, "Only a tray without slices is deleted.");
+        if (await FindMissingAsync(tray.Id, needed, asked, cancellation) is not { } missing) return false;
+
+        await site.FillAsync(missing, cancellation);
+        if (!await AreCompleteAsync(tray.Id, asked, cancellation)) return false;
+
+        // The new shards may lack what was discarded until now. A node may fail during the wait, so they are asked again.
+        if (rules.WaitsForReaders) await site.WaitForReadersAsync(cancellation);
+        if (!await AreCompleteAsync(tray.Id, asked, cancellation)) return false;
 
         await CommitAsync(tray, tray with { Shards = change.Target, Pending = [] }, cancellation);
         return true;
     }
 
-    private async Task<bool> FillAsync(TrayId tray, ImmutableArray<Shard> shards, bool isDeleted, CancellationToken cancellation)
-    {
-        // The new shards will lack what was discarded until now.
-        var needed = site.FindNeeded(tray);
-        Invariant.Holds(needed.Count == 0 || !isDeleted, "Only a tray without slices is deleted.");
-        var readers = rules.WaitsForReaders ? site.WaitForReadersAsync(cancellation) : Task.CompletedTask;
-        if (await FindMissingAsync(tray, needed, shards, cancellation) is not { } missing) return false;
-
-        await site.FillAsync(missing, cancellation);
-        await readers;
-        return true;
-    }
+    private async Task<bool> AreCompleteAsync(TrayId tray, ImmutableArray<Shard> shards, CancellationToken cancellation) =>
+        !rules.AsksAddedShards || await FindMissingAsync(tray, site.FindNeeded(tray), shards, cancellation) is [];
 
     private async Task<List<(SliceRef Slice, ImmutableArray<Shard> Shards)>?> FindMissingAsync(
         TrayId tray, IReadOnlyList<SliceRef> needed, ImmutableArray<Shard> shards, CancellationToken cancellation)
