@@ -9,7 +9,7 @@ internal sealed class TrayMoves(ITraySite site, Action ended, TimeProvider time)
 {
     private const int RunningMax = 64;
 
-    /// <summary>Each takes up to a 64th of a node, and the nodes' reports lag behind.</summary>
+    /// <summary>Each takes up to a 64th of a node.</summary>
     private const int BalancingMax = 4;
 
     /// <summary>More are not started while the running ones have this much to move: an urgent one would have to share with them.</summary>
@@ -17,9 +17,13 @@ internal sealed class TrayMoves(ITraySite site, Action ended, TimeProvider time)
 
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(3);
 
+    /// <summary>Until the nodes have reported what the last moves did, further ones would overshoot, and content would swing.</summary>
+    private static readonly TimeSpan ReportsAfter = TimeSpan.FromSeconds(2.5);
+
     private readonly TrayMove _move = new(site, TrayRules.Correct);
     private readonly Dictionary<TrayId, (TrayChange Change, Task<bool> Running)> _running = [];
     private readonly Dictionary<TrayId, long> _failedAt = [];
+    private long _endedAt = time.GetTimestamp();
 
     /// <summary>The last move that ended has failed.</summary>
     public bool HasFailed { get; private set; }
@@ -35,6 +39,7 @@ internal sealed class TrayMoves(ITraySite site, Action ended, TimeProvider time)
         foreach (var (tray, move) in _running.Where(move => move.Value.Running.IsCompleted).ToList())
         {
             _running.Remove(tray);
+            if (move.Change.Bytes != 0) _endedAt = time.GetTimestamp();
             HasFailed = !await move.Running;
             if (HasFailed) _failedAt[tray] = time.GetTimestamp();
         }
@@ -44,9 +49,10 @@ internal sealed class TrayMoves(ITraySite site, Action ended, TimeProvider time)
     public bool Start(IEnumerable<DueTray> due, TrayPlan plan, CancellationToken cancellation)
     {
         var isStuck = false;
+        var mayBalance = Running.All(change => change.Bytes == 0) && time.GetElapsedTime(_endedAt) >= ReportsAfter;
         foreach (var (tray, bytes, isCold, reason) in due.TakeWhile(_ => _running.Count < RunningMax))
         {
-            if (!HasRoom(reason)) continue;
+            if (!HasRoom(reason) || reason == MoveReason.Balance && !mayBalance) continue;
 
             var change = bytes == 0 ? new TrayChange(tray, [], reason, 0)
                 : reason == MoveReason.Balance ? plan.Balance(tray, bytes)
@@ -63,7 +69,7 @@ internal sealed class TrayMoves(ITraySite site, Action ended, TimeProvider time)
         await ((Task)Task.WhenAll(_running.Values.Select(move => move.Running))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private bool HasRoom(MoveReason reason) => reason == MoveReason.Balance
-        ? _running.Count < BalancingMax
+        ? Running.Count(change => change.Bytes != 0) < BalancingMax
         : Running.Where(change => change.Reason <= reason).Sum(change => change.Bytes) < RunningBytesMax;
 
     private Task<bool> RunAsync(TrayChange change, CancellationToken cancellation)

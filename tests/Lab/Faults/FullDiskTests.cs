@@ -156,9 +156,18 @@ public sealed class FullDiskTests
         }
 
         using var share = Mount(0x100);
-        var told = Available(share);
-        var status = (await _cluster.Nasgate.StatusAsync()).GetProperty("volumes")[0];
-        Assert.That(status.GetProperty("availableBytes").GetInt64(), Is.EqualTo(told).Within(1).Percent);
+
+        // A new report of the nodes may come between the two questions.
+        var (told, shown) = (0L, 0L);
+        var agree = await Poll.UntilAsync(
+            async () =>
+            {
+                told = Available(share);
+                shown = (await _cluster.Nasgate.StatusAsync()).GetProperty("volumes")[0].GetProperty("availableBytes").GetInt64();
+                return Math.Abs(shown - told) <= told / 100;
+            },
+            FreeSpaceBackMax);
+        Assert.That(agree, $"the status shows {shown}, and clients are told {told}");
 
         Assert.That(WriteFile(share, "large", (int)(file / BlockBytes)), Is.EqualTo(Nfs3Status.Ok));
 

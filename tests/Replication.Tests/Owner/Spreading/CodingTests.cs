@@ -48,7 +48,7 @@ public sealed class CodingTests
         await volume.EmptyAsync(first);
         await volume.EmptyAsync(second);
         await volume.VerifyAsync();
-        await TestCluster.UntilAsync(() => volume.Status.Survives == 2, "it survives two hosts again");
+        await volume.UntilAsync(() => volume.Status.Survives == 2, "it survives two hosts again");
     }
 
     [Test]
@@ -58,7 +58,7 @@ public sealed class CodingTests
         var (slice, bytes) = volume.Written[0];
         foreach (var node in volume.Cluster.Nodes.Skip(3)) await node.StopAsync();
         Assert.That(await volume.Host.Store.ReadSliceAsync(slice, 0, new byte[bytes.Length]), Is.EqualTo(StoreOutcome.Unavailable));
-        await TestCluster.UntilAsync(() => volume.Status.Survives == -1, "the status says so");
+        await volume.UntilAsync(() => volume.Status.Survives == -1, "the status says so");
 
         foreach (var node in volume.Cluster.Nodes.Skip(3)) await volume.EmptyAsync(node.Name);
         await TestCluster.UntilAsync(async () => await volume.Host.Store.ReadSliceAsync(slice, 0, new byte[bytes.Length]) == StoreOutcome.Damaged, "it is lost");
@@ -101,7 +101,7 @@ public sealed class CodingTests
         NodeFiles.FlipInside(volume.NodeOf(node).DataDirectory, piece.AsSpan(^16), "slices-*");
         await volume.Host.ScrubAsync(default);
 
-        await TestCluster.UntilAsync(() => volume.Host.Status.Nodes.Single(other => other.Node == node).DamageRepaired > 0, "it is repaired");
+        await volume.UntilAsync(() => volume.Host.Status.Nodes.Single(other => other.Node == node).DamageRepaired > 0, "it is repaired");
         Assert.That((await volume.Host.VerifyAsync(null, default)).Differences, Is.Empty);
     }
 
@@ -110,11 +110,11 @@ public sealed class CodingTests
     {
         await using var volume = await StartCodedAsync(6, "4+2");
         await volume.FreeAsync(7);
-        await TestCluster.UntilAsync(() => volume.StoredBytes < 1.51 * volume.ContentBytes, "the space is back");
+        await volume.UntilAsync(() => volume.StoredBytes < 1.51 * volume.ContentBytes, "the space is back");
         await volume.CheckAsync();
 
         await volume.FreeAsync(int.MaxValue);
-        await TestCluster.UntilAsync(() => volume.StoredBytes == 0 && volume.Status is { IsCurrent: true } status && status.Nodes.All(node => node.Trays == 0), "nothing is left");
+        await volume.UntilAsync(() => volume.StoredBytes == 0 && volume.Status is { IsCurrent: true } status && status.Nodes.All(node => node.Trays == 0), "nothing is left");
     }
 
     [Test]
@@ -142,7 +142,7 @@ public sealed class CodingTests
             await volume.LeaveAsync(node, StorageState.Lost);
         }
 
-        await TestCluster.UntilAsync(() => volume.Status is { Nodes.Count: 6, Survives: 2, JournalSurvives: 1 }, "both are rebuilt and forgotten");
+        await volume.UntilAsync(() => volume.Status is { Nodes.Count: 6, Survives: 2, JournalSurvives: 1 }, "both are rebuilt and forgotten");
         await volume.VerifyAsync();
         await volume.CheckAsync();
     }
@@ -155,7 +155,7 @@ public sealed class CodingTests
         await volume.WriteAsync(10);
         volume["n5"].IsFull = true;
         await volume.ProtectAsync("4+2");
-        await TestCluster.UntilAsync(() => volume.Status.Work is { Reason: MoveReason.Code, Waits.Length: > 0 }, "it waits");
+        await volume.UntilAsync(() => volume.Status.Work is { Reason: MoveReason.Code, Waits.Length: > 0 }, "it waits");
 
         volume["n5"].IsFull = false;
         await volume.SettleAsync("4+2");

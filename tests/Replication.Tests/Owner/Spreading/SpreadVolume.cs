@@ -80,7 +80,7 @@ internal sealed class SpreadVolume : IAsyncDisposable
     public async Task GrowAsync(int nodes)
     {
         await ChangeAsync(new LayoutRequest { Joins = [.. Cluster.Nodes.Take(nodes).Select(node => new JoiningNode(node.Name))] });
-        await TestCluster.UntilAsync(() => Status.Nodes.Count(node => node.Facts.Answers) == nodes, "all nodes have reported");
+        await UntilAsync(() => Status.Nodes.Count(node => node.Facts.Answers) == nodes, "all nodes have reported");
     }
 
     public Task ProtectAsync(string protection) => ChangeAsync(new LayoutRequest { Protection = Parse(protection), ColdAfter = TimeSpan.Zero });
@@ -127,7 +127,7 @@ internal sealed class SpreadVolume : IAsyncDisposable
     }
 
     /// <summary>Waits until every slice has this protection, and no tray is to change.</summary>
-    public Task SettleAsync(string protection) => TestCluster.UntilAsync(
+    public Task SettleAsync(string protection) => UntilAsync(
         () => Status is { IsCurrent: true, Work: null } && Written.TrueForAll(written =>
             Host.Owned.NodesOf(written.Slice.Id) is var (nodes, k) && new Protection(k, nodes.Count - k) == Parse(protection)),
         $"all content has protection {protection}");
@@ -135,10 +135,21 @@ internal sealed class SpreadVolume : IAsyncDisposable
     public Task VerifyAsync() => TestCluster.UntilAsync(async () => (await Host.VerifyAsync(null, default)).Clean, "verify is clean");
 
     /// <summary>Waits until the nodes have what the rows say, and nothing else.</summary>
-    public Task UntilNothingIsWastedAsync() => TestCluster.UntilAsync(
+    public Task UntilNothingIsWastedAsync() => UntilAsync(
         () => Status is { IsCurrent: true, Work: null } status && status.DiskBytes >= ContentBytes
             && Math.Abs(StoredBytes - status.DiskBytes) <= 100 * (Written.Count + 1),
         "the nodes store only what they should");
+
+    /// <summary>Fails with the status of the layout.</summary>
+    public async Task UntilAsync(Func<bool> condition, string what)
+    {
+        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
+        while (!condition())
+        {
+            if (timeout.IsCancellationRequested) Assert.Fail($"Not in time: {what}\n{Status}\n{string.Join('\n', Status.Nodes)}\n{string.Join('\n', Host.Status.Nodes)}");
+            await Task.Delay(10);
+        }
+    }
 
     public NodeCondition ConditionOf(string node) => this[node].Condition(new NodeConditionRequest(Host.Owned.Record.VolumeId));
 

@@ -37,13 +37,13 @@ public sealed class SpreadingTests
         const long capacity = 40 << 20;
         await using var volume = await SpreadVolume.StartAsync(9, capacity);
         await volume.GrowAsync(6);
-        await TestCluster.UntilAsync(() => volume.Host.Store.Space.TotalBytes > 1.9 * capacity, "six nodes hold twice as much as three");
+        await volume.UntilAsync(() => volume.Host.Store.Space.TotalBytes > 1.9 * capacity, "six nodes hold twice as much as three");
         while (volume.ContentBytes * 3 < 0.85 * 6 * capacity) await volume.WriteAsync(1, 1 << 20);
 
         var writing = volume.WriteAsync(10);
         await volume.GrowAsync(9);
         await writing;
-        await TestCluster.UntilAsync(() => volume.Host.Store.Space.TotalBytes > 2.8 * capacity, "the space of the new nodes counts");
+        await volume.UntilAsync(() => volume.Host.Store.Space.TotalBytes > 2.8 * capacity, "the space of the new nodes counts");
         await volume.WriteAsync(10, 1 << 20);
         await volume.VerifyAsync();
         await volume.CheckAsync();
@@ -58,7 +58,7 @@ public sealed class SpreadingTests
         await volume.WriteAsync(20, 1 << 20);
         await volume.GrowAsync(4);
 
-        await TestCluster.UntilAsync(
+        await volume.UntilAsync(
             () => volume.Host.Status.Nodes.Select(node => node.SliceBytes).ToList() is var used && used.Max() - used.Min() < 0.15 * capacity, "they are even");
         await volume.UntilNothingIsWastedAsync();
         await volume.CheckAsync();
@@ -75,7 +75,7 @@ public sealed class SpreadingTests
 
         await volume.FreeAsync(8);
         foreach (var node in volume.Cluster.Nodes) volume[node.Name].IsFull = false;
-        await TestCluster.UntilAsync(() => volume.StoredBytes == 0 && volume.Host.Store.Space.AvailableBytes > 16 << 20, "the space is back");
+        await volume.UntilAsync(() => volume.StoredBytes == 0 && volume.Host.Store.Space.AvailableBytes > 16 << 20, "the space is back");
         await volume.WriteAsync(2);
     }
 
@@ -105,7 +105,7 @@ public sealed class SpreadingTests
 
         Assert.That(await volume.Host.ChangeMembersAsync(new MemberRequest { Leaves = node }, default), Is.Null);
         await volume.WriteAsync(5);
-        await TestCluster.UntilAsync(() => volume.Host.Status.Nodes.All(other => other.Node != node), "it has left");
+        await volume.UntilAsync(() => volume.Host.Status.Nodes.All(other => other.Node != node), "it has left");
 
         Assert.That(volume.Host.Owned.Record.AllNodes(), Is.EquivalentTo(volume.Cluster.Nodes.Select(other => other.Name).Except([node])));
         Assert.That(volume.Host.Owned.Record.Members, Has.Count.EqualTo(3));
@@ -122,7 +122,7 @@ public sealed class SpreadingTests
         await volume.WriteAsync(15);
 
         await volume.LeaveAsync("n0", StorageState.Draining);
-        await TestCluster.UntilAsync(() => volume.Status.Nodes[0] is { Votes: false, Trays: 0, Facts.UsedBytes: 0 }, "it is drained");
+        await volume.UntilAsync(() => volume.Status.Nodes[0] is { Votes: false, Trays: 0, Facts.UsedBytes: 0 }, "it is drained");
         Assert.That(await volume.TryAsync(new LayoutRequest { Leaves = [("n1", StorageState.Draining)] }), Is.EqualTo("n1 cannot leave: 3 copies need 3 hosts, and the volume would have 2"));
 
         Assert.That(await volume.Host.ChangeMembersAsync(new MemberRequest { Cancels = true }, default), Is.Null);
@@ -146,11 +146,12 @@ public sealed class SpreadingTests
         await volume.ReopenAsync();
         await volume.GrowAsync(5);
         await volume.WriteAsync(25);
+        await volume.UntilNothingIsWastedAsync();
 
         await volume.NodeOf(node).StopAsync();
         await volume.WriteAsync(5);
         if (isSaidToBeLost) await volume.LeaveAsync(node, StorageState.Lost);
-        await TestCluster.UntilAsync(
+        await volume.UntilAsync(
             () => volume.Status is { Survives: 2, JournalSurvives: 1, Work: null } status && status.Nodes.All(other => other.Facts.Name != node || !isSaidToBeLost && other.Trays == 0),
             "it is rebuilt");
         volume.RebuildAfter = TimeSpan.FromHours(1);
@@ -158,7 +159,7 @@ public sealed class SpreadingTests
 
         if (isSaidToBeLost) return;
         await volume.NodeOf(node).StartAsync();
-        await TestCluster.UntilAsync(() => volume.ConditionOf(node).SliceCount == 0, "it has dropped what it had");
+        await volume.UntilAsync(() => volume.ConditionOf(node).SliceCount == 0, "it has dropped what it had");
     }
 
     [Test]
@@ -172,7 +173,7 @@ public sealed class SpreadingTests
         volume.RebuildAfter = TimeSpan.Zero;
         await volume.OpenAsync();
 
-        await TestCluster.UntilAsync(() => volume.Status.Warnings.Contains("3 of 6 nodes are away: nothing is rebuilt until they return or are said to be lost"), "it says so");
+        await volume.UntilAsync(() => volume.Status.Warnings.Contains("3 of 6 nodes are away: nothing is rebuilt until they return or are said to be lost"), "it says so");
         Assert.That(volume.Status.Work, Is.Null);
         await volume.WriteAsync(3);
     }
@@ -186,7 +187,7 @@ public sealed class SpreadingTests
         foreach (var voters in new[] { 5, 3 })
         {
             await volume.ChangeAsync(new LayoutRequest { Voters = voters });
-            await TestCluster.UntilAsync(() => volume.Host.Owned.Record is { IsJoint: false } record && record.Members.Count == voters, $"{voters} vote");
+            await volume.UntilAsync(() => volume.Host.Owned.Record is { IsJoint: false } record && record.Members.Count == voters, $"{voters} vote");
             await volume.WriteAsync(5);
         }
 
@@ -204,7 +205,7 @@ public sealed class SpreadingTests
         var slice = (await volume.Host.Store.WriteSliceAsync(bytes)).Slice;
 
         await volume.ProtectAsync("4+2");
-        await TestCluster.UntilAsync(() => volume.Host.Owned.NodesOf(slice.Id).DataColumns == 4, "it is coded");
+        await volume.UntilAsync(() => volume.Host.Owned.NodesOf(slice.Id).DataColumns == 4, "it is coded");
         Assert.That(await volume.Host.Store.ExecuteAsync(new TestCluster.ReferTo(slice)), Is.EqualTo(StoreOutcome.Ok));
         await TestCluster.CheckAsync(volume.Host.Store, slice, bytes);
     }
@@ -217,9 +218,9 @@ public sealed class SpreadingTests
         await volume.WriteAsync(20);
         await volume.NodeOf("n3").StopAsync();
         await volume.FreeAsync(20);
-        await TestCluster.UntilAsync(() => volume.StoredBytes == 0, "the others have dropped it");
+        await volume.UntilAsync(() => volume.StoredBytes == 0, "the others have dropped it");
 
         await volume.NodeOf("n3").StartAsync();
-        await TestCluster.UntilAsync(() => volume.ConditionOf("n3").SliceCount == 0, "it has too");
+        await volume.UntilAsync(() => volume.ConditionOf("n3").SliceCount == 0, "it has too");
     }
 }
