@@ -10,6 +10,9 @@ internal sealed record LayoutReport
 
     public required long ColdAfterSeconds { get; init; }
 
+    /// <summary>How many directories have a protection of their own.</summary>
+    public int Directories { get; init; }
+
     public required int Voters { get; init; }
 
     /// <inheritdoc cref="LayoutStatus.IsCurrent"/>
@@ -39,6 +42,7 @@ internal sealed record LayoutReport
     {
         Protection = status.Layout.Protection.ToString(),
         ColdAfterSeconds = status.Layout.ColdAfterSeconds,
+        Directories = status.Layout.Classes.Count,
         Voters = status.Layout.Voters,
         IsCurrent = status.IsCurrent,
         CopiedBytes = status.CopiedBytes,

@@ -90,6 +90,9 @@ internal sealed record VolumeReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStopped { get; init; }
 
+    /// <inheritdoc cref="Replication.Owner.VolumeStatus.Disks"/>
+    public int Disks { get; init; }
+
     /// <summary>Missing unless the volume is spread and this gateway serves it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LayoutReport? Layout { get; init; }

@@ -1,5 +1,6 @@
 using System.Net;
 using Gateway.Admin;
+using Gateway.Settings;
 using Gateway.Sockets;
 
 namespace Gateway.Alerts;
@@ -19,7 +20,7 @@ internal static class Tolerance
             ? $"The files are spread over the nodes. {tolerance}"
             : $"Every file is on {copies} node{(copies == 1 ? "" : "s")}. {tolerance}";
         if (volumes.All(volume => volume.Nodes.All(node => MachineOf(node) == ThisMachine)))
-            return $"{nodes} All nodes are on this machine.";
+            return $"{nodes} All nodes are on this machine.{DescribeDisks(volumes)}";
 
         var shared = spare > 0 && volumes.Any(DependsOnOneMachine)
             ? " However, too many nodes share one machine, which is a single point of failure."
@@ -29,6 +30,17 @@ internal static class Tolerance
                 ? "All gateways share one machine, which is a single point of failure."
             : "If a gateway fails, another takes over.";
         return $"{nodes}{shared} {gateway}";
+    }
+
+    private static string DescribeDisks(IReadOnlyList<VolumeReport> volumes)
+    {
+        if (volumes.Any(volume => volume.Disks == 1)) return " They share one disk, and the files do not survive its loss.";
+        if (volumes.Any(volume => volume.Layout is not { IsCurrent: true, Domain: "disk" })) return "";
+
+        var survives = volumes.Min(volume => Math.Min(volume.Layout!.Survives, volume.Layout.JournalSurvives));
+        return survives > 0 ? $" The files survive the loss of {CountText.Format(survives, "disk")}."
+            : volumes.Any(volume => volume.Disks < 3) ? " To survive the loss of any disk, they need a third: nasgate disk add"
+            : " The files do not survive the loss of a disk yet: see nasgate volume show";
     }
 
     private static bool DependsOnOneMachine(VolumeReport volume) => volume.Layout is { IsCurrent: true } layout

@@ -22,7 +22,7 @@ internal static class Commands
             serving.Up(), new InviteCommand(verbs).Invite(), serving.Join(),
             serving.Serve(), new NodeCommands(verbs).Under(new NodeCommand(common, environment).Node()), serving.Check(verbs),
             new VolumeCommands(verbs, common, environment).Volume(), new AddressCommands(verbs).Address(), EventCommands.Gateways(verbs),
-            new MachineCommands(verbs).Machine(),
+            new MachineCommands(verbs).Machine(), new DiskCommands(verbs).Disk(),
             new ClusterCommands(common, environment).Cluster(), new DrillCommands(verbs).Drill(),
             new RecoverCommand(common, environment).Recover(),
             status.Status(), TopCommand.Top(verbs), status.Verify(), status.Heal(), clients.Clients(), clients.Opens(), clients.Locks(),

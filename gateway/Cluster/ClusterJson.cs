@@ -88,6 +88,13 @@ internal sealed record NodeRecord
     /// <summary>Nodes of the same zone may fail together. Empty if unknown.</summary>
     public string Zone { get; init; } = "";
 
+    /// <summary>With which it joins a spread volume, as does <see cref="Weight"/>. Null for the default.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Location { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public double? Weight { get; init; }
+
     /// <summary>Volumes use the node as a witness: it votes and keeps no content.</summary>
     public bool Witness { get; init; }
 }

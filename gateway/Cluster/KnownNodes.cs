@@ -19,6 +19,6 @@ internal sealed class KnownNodes(IReadOnlyList<NodeAddress> given, NodeRegistry 
 
         return await registry.FindAsync(node, cancellation) is { } found
             ? found with { Connector = FindOwn(node) ?? new RegisteredNode(node, found.Connector, places) }
-            : null;
+            : FindOwn(node) is { } own ? new NodeAddress(node, own) : null;
     }
 }

@@ -42,7 +42,8 @@ internal static class LostSecret
 
     /// <summary>The directories of the nodes of <c>up</c> that have a copy of a volume, ordered by name.</summary>
     public static IEnumerable<string> FindOwnNodes(string data) => Below(data)
-        .Where(path => Path.GetFileName(path) is ['n', 'o', 'd', 'e', >= '1' and <= '9'] && FindNodeData(path) is not null)
+        .Where(path => Path.GetFileName(path) is ['n', 'o', 'd', 'e', >= '1' and <= '9', .. [] or [>= '0' and <= '9']])
+        .Where(path => FindNodeData(path) is not null)
         .Order(StringComparer.Ordinal);
 
     /// <summary>A directory in which <c>up</c> has stored data.</summary>

@@ -1,5 +1,4 @@
 using Gateway.Replication.Control;
-using Gateway.Sockets;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Cluster;
@@ -14,10 +13,10 @@ internal sealed class NodeRegistration : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly Task _registering;
 
-    public NodeRegistration(ClusterControl control, string node, HostPort address, bool witness, TimeProvider time, ILogger logger)
+    public NodeRegistration(ClusterControl control, string node, NodeRecord record, TimeProvider time, ILogger logger)
     {
         (_time, _logger) = (time, logger);
-        _registering = RegisterAsync(control.Plane, node, address, witness);
+        _registering = RegisterAsync(control.Plane, node, record);
     }
 
     public async ValueTask DisposeAsync()
@@ -27,9 +26,9 @@ internal sealed class NodeRegistration : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task RegisterAsync(IControlPlane control, string node, HostPort address, bool witness)
+    private async Task RegisterAsync(IControlPlane control, string node, NodeRecord record)
     {
-        var (waits, isRegistered) = (false, false);
+        var (registry, waits, isRegistered) = (new NodeRegistry(control, _logger), false, false);
         try
         {
             while (true)
@@ -37,7 +36,7 @@ internal sealed class NodeRegistration : IAsyncDisposable
                 try
                 {
                     // The address comes first: a control plane that is full must not keep an upgraded node from being found.
-                    if (!isRegistered) await new NodeRegistry(control, _logger).RegisterAsync(node, address, witness, _stopping.Token);
+                    if (!isRegistered) await registry.RegisterAsync(node, known => record with { Zone = known.Zone }, _stopping.Token);
                     isRegistered = true;
                     await VersionRecord.Own.PublishAsync(control, VersionRecord.NodePrefix + node, _stopping.Token);
                     return;

@@ -1,5 +1,6 @@
 using Gateway.Replication.Control;
 using Gateway.Replication.Owner;
+using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Quorum;
 using Gateway.Sockets;
 using Microsoft.Extensions.Logging;
@@ -17,15 +18,19 @@ internal sealed class NodeRegistry(IControlPlane control, ILogger logger)
     /// <param name="address">Where gateways and other nodes reach it.</param>
     /// <param name="witness">Whether new volumes use the node as a witness; null to keep the present value.</param>
     /// <exception cref="ControlPlaneException">It is unknown whether the node was registered.</exception>
-    public async Task RegisterAsync(string node, HostPort address, bool? witness, CancellationToken cancellation)
+    public Task RegisterAsync(string node, HostPort address, bool? witness, CancellationToken cancellation) =>
+        RegisterAsync(node, known => known with { Address = $"{address}", Witness = witness ?? known.Witness }, cancellation);
+
+    /// <param name="change">Gets the present record, or an empty one.</param>
+    /// <exception cref="ControlPlaneException">It is unknown whether the node was registered.</exception>
+    public async Task RegisterAsync(string node, Func<NodeRecord, NodeRecord> change, CancellationToken cancellation)
     {
         var key = NodeRecord.Prefix + node;
         while (true)
         {
             var value = await control.ReadAsync(key, cancellation);
             var before = value is null ? null : ClusterJson.Read(key, value, ClusterJson.Default.NodeRecord);
-            var known = before ?? new NodeRecord { Address = "" };
-            var now = known with { Address = $"{address}", Witness = witness ?? known.Witness };
+            var now = change(before ?? new NodeRecord { Address = "" });
             if (before != now)
             {
                 var json = ClusterJson.Write(now, ClusterJson.Default.NodeRecord);
@@ -36,6 +41,16 @@ internal sealed class NodeRegistry(IControlPlane control, ILogger logger)
             Log.NodeRegistered(logger, node, now.Address);
             return;
         }
+    }
+
+    /// <summary>Fills in the location and the weight that the node was started with.</summary>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
+    public async Task<JoiningNode> CompleteAsync(JoiningNode node, CancellationToken cancellation)
+    {
+        var key = NodeRecord.Prefix + node.Name;
+        return await control.ReadAsync(key, cancellation) is { } value && Read(key, value) is var record
+            ? node with { Location = node.Location ?? record.Location, Weight = node.Weight ?? record.Weight }
+            : node;
     }
 
     /// <summary>Returns the address of a node, or null if it is not registered.</summary>

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Gateway.Addresses;
 using Gateway.Replication.Control;
+using Gateway.Replication.Trays;
 using Gateway.Users;
 
 namespace Gateway.Cluster;
@@ -77,6 +78,7 @@ internal static class RecordCheck
         if (record.Members is not { Count: > 0 } || record.AllMembers().Any(member => string.IsNullOrEmpty(member.NodeId)))
             throw Wrong(VolumeRecords.Prefix + volume, "it has no members, or a member without a name");
         if (record.Layout is { } layout && (!layout.Protection.IsValid || layout.Nodes is null
+            || layout.Classes.Any(own => own is not { Protection.IsValid: true, Number: > 0 and <= ContentClass.NumberMax })
             || layout.Nodes.Any(node => string.IsNullOrEmpty(node?.Name) || node.Location is null || node.Weight <= 0)
             || layout.Nodes.DistinctBy(node => node.Name).Count() != layout.Nodes.Count
             || record.AllMembers().Any(member => layout.Find(member.NodeId) is null)))

@@ -3,6 +3,7 @@ using Gateway.Audit;
 using Gateway.Cluster;
 using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
+using Gateway.Machines.Disks;
 using Gateway.Machines.Members;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
@@ -23,6 +24,9 @@ internal sealed record GatewayParts(
     public GatewayOptions Options => Server.Options;
 
     public required KnownMachines Machines { get; init; }
+
+    /// <summary>Null unless the gateway is part of <c>up</c>.</summary>
+    public IMachineDisks? Disks { get; init; }
 
     /// <summary>The volumes that are served here.</summary>
     public IEnumerable<(string Volume, FileTree Tree)> Trees =>

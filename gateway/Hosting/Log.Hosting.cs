@@ -70,6 +70,12 @@ internal static partial class Log
     [LoggerMessage(29, LogLevel.Warning, "{Outcome}")]
     public static partial void RestoreResumed(ILogger logger, string outcome);
 
+    [LoggerMessage(5012, LogLevel.Warning, "Node {Node} is down: {Problem}. It starts as soon as its disk can be used.")]
+    public static partial void DiskUnusable(ILogger logger, string node, string problem);
+
+    [LoggerMessage(5013, LogLevel.Warning, "The directory {Directory} of a removed disk is missing or could not be deleted.")]
+    public static partial void DiskLeft(ILogger logger, string directory);
+
     [LoggerMessage(21, LogLevel.Error, "Failed to check for alerts.")]
     public static partial void MonitorFailed(ILogger logger, Exception error);
 }

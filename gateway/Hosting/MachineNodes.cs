@@ -3,6 +3,7 @@ using System.Net;
 using Gateway.Cluster;
 using Gateway.Machines;
 using Gateway.Machines.Certificates;
+using Gateway.Machines.Disks;
 using Gateway.Replication.Links;
 using Gateway.Replication.Links.Tls;
 using Gateway.Sockets;
@@ -18,6 +19,8 @@ internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity i
 {
     private readonly ConcurrentDictionary<string, RunningNode> _running = new();
     private readonly ILogger _logger = loggers.CreateLogger<MachineNodes>();
+    private readonly DiskLinks _links = new(directory.DataDirectory);
+    private volatile IReadOnlySet<string> _revoked = new HashSet<string>();
 
     private string DroppedDirectory => Path.Combine(directory.Root, "dropped");
 
@@ -26,25 +29,51 @@ internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity i
     public IEnumerable<NodeCopy> Copies() => _running.Values.SelectMany(running => running.Host.Copies());
 
     /// <exception cref="StartException">A directory, a certificate or a port cannot be used.</exception>
-    public Task OpenAsync(IReadOnlySet<string> revoked) => Parallel.ForEachAsync(
-        identity.Own.Nodes, NodeHost.Openings, async (node, _) =>
-        {
-            var files = new CertificateFiles(directory).LinkFilesOf(CertificateFiles.NameOf(node));
-            var tls = LinkCredentials.Open(files, LinkRole.Node, node.Name, identity.Cluster, time, loggers);
-            tls.Revoke(revoked);
+    public Task OpenAsync(IReadOnlySet<string> revoked)
+    {
+        _revoked = revoked;
+        return Parallel.ForEachAsync(identity.Own.Nodes, NodeHost.Openings, (node, _) => new ValueTask(OpenAsync(node)));
+    }
 
-            // A failed disk must not stop the gateway and etcd, which the other machines may need.
-            var host = new NodeHost(node.Name, directory.DirectoryOf(node), new LinkTrust(tls), isPrivate: false, time, loggers)
-            {
-                Reopens = true,
-            };
-            _running[node.Name] = new RunningNode(node, tls, host);
+    /// <summary>Starts a node, unless it runs.</summary>
+    /// <exception cref="StartException">Its directory, its certificate or its port cannot be used.</exception>
+    public async Task OpenAsync(MachineNode node)
+    {
+        if (_running.ContainsKey(node.Name)) return;
+
+        var files = new CertificateFiles(directory).LinkFilesOf(CertificateFiles.NameOf(node));
+        var tls = LinkCredentials.Open(files, LinkRole.Node, node.Name, identity.Cluster, time, loggers);
+        tls.Revoke(_revoked);
+
+        // A failed disk must not stop the gateway and etcd, which the other machines may need.
+        var host = new NodeHost(node.Name, directory.DirectoryOf(node), new LinkTrust(tls), isPrivate: false, time, loggers)
+        {
+            Reopens = true,
+            AwaitsDisk = node.Disk is not null,
+        };
+        var running = new RunningNode(node, tls, host);
+        try
+        {
             await host.ListenAsync(EndPointOf(node));
-        });
+        }
+        catch
+        {
+            await running.DisposeAsync();
+            throw;
+        }
+
+        // Again, for a key that was revoked meanwhile.
+        _running[node.Name] = running;
+        tls.Revoke(_revoked);
+    }
+
+    /// <summary>True if the data directory has the link that <c>disk add</c> creates for the node.</summary>
+    public bool IsLinked(MachineNode node) => _links.List().Any(linked => linked == node with { Name = linked.Name });
 
     /// <inheritdoc cref="LinkTls.Revoke"/>
     public void Revoke(IReadOnlySet<string> keys)
     {
+        _revoked = keys;
         foreach (var running in _running.Values) running.Tls.Revoke(keys);
     }
 
@@ -53,8 +82,8 @@ internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity i
     {
         foreach (var running in _running.Values)
         {
-            running.Registration ??= new NodeRegistration(
-                control, running.Node.Name, new HostPort(EndPointOf(running.Node)), identity.Own.Witness, time, _logger);
+            var record = new NodeRecord { Address = $"{new HostPort(EndPointOf(running.Node))}", Witness = identity.Own.Witness };
+            running.Registration ??= new NodeRegistration(control, running.Node.Name, record, time, _logger);
         }
     }
 
@@ -63,6 +92,11 @@ internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity i
     public async Task DropAsync(MachineNode node)
     {
         if (_running.TryRemove(node.Name, out var running)) await running.DisposeAsync();
+        if (node.Disk is not null)
+        {
+            if (IsLinked(node) && !_links.Delete(node)) Log.DiskLeft(_logger, DiskLinks.TargetOf(node));
+            return;
+        }
 
         // Renamed first, so that a kill cannot leave half a node that the next start would refuse.
         DeleteDropped();

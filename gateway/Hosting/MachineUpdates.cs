@@ -31,8 +31,12 @@ internal sealed class MachineUpdates(
         }
 
         var kept = await DropNodesAsync(own, cancellation);
+
+        // The link shows that the disk was added here. Any machine could have written the record.
+        var added = own.Nodes.Except(kept).Where(nodes.IsLinked).ToList();
+        foreach (var node in added) await nodes.OpenAsync(node);
         nodes.Register(control);
-        _identity = _identity with { Own = own with { Nodes = kept }, Peers = [.. all.Where(machine => machine != own)] };
+        _identity = _identity with { Own = own with { Nodes = [.. kept, .. added] }, Peers = [.. all.Where(machine => machine != own)] };
         directory.WriteIdentity(_identity);
         if (own.State == MachineState.Joining) await _machines.ChangeAsync(own.Name, Started, cancellation);
     }

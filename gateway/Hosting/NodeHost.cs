@@ -22,6 +22,7 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
     private readonly ILoggerFactory _loggers;
     private readonly TaskCompletionSource<Exception> _failed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeVolumes? _volumes;
+    private AwaitedVolumes? _awaited;
     private NodeConnectionHandler? _connections;
     private LocalNode? _local;
     private LinkListener? _endpoint;
@@ -61,11 +62,14 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
         init => _options = _options with { Reopens = value };
     }
 
+    /// <summary>The node is on an added disk. It starts even if that is missing, and is down meanwhile.</summary>
+    public bool AwaitsDisk { get; init; }
+
     public string Address => _endpoint?.Address.ToString() ?? Admin.NodeReport.InProcess;
 
     /// <summary>The condition of the node's copies.</summary>
     public IEnumerable<NodeCopy> Copies() =>
-        _volumes?.Conditions().Select(copy => new NodeCopy(_options.Node, copy.Volume, copy.Condition)) ?? [];
+        (_volumes ?? _awaited?.Opened)?.Conditions().Select(copy => new NodeCopy(_options.Node, copy.Volume, copy.Condition)) ?? [];
 
     /// <summary>Opens the node for the gateway in this process. No other process can connect to it.</summary>
     /// <exception cref="StartException">The directory cannot be used.</exception>
@@ -73,7 +77,8 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
     {
         try
         {
-            _volumes = await NodeVolumes.OpenAsync(_options, _time, _loggers);
+            if (AwaitsDisk) await (_awaited = new AwaitedVolumes(_options, _time, _loggers)).StartAsync();
+            else _volumes = await NodeVolumes.OpenAsync(_options, _time, _loggers);
         }
         catch (Exception error) when (error is NodeStartException or Replication.Disks.DiskException)
         {
@@ -81,7 +86,7 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
         }
 
         _connections = new NodeConnectionHandler(
-            _volumes, _trust, _time, _loggers.CreateLogger<NodeConnectionHandler>());
+            _volumes ?? (INodeVolumes)_awaited!, _trust, _time, _loggers.CreateLogger<NodeConnectionHandler>());
         _local = new LocalNode(_connections);
     }
 
@@ -110,5 +115,6 @@ internal sealed class NodeHost : INodeConnector, IAsyncDisposable
         if (_endpoint is not null) await _endpoint.DisposeAsync();
         if (_local is not null) await _local.DisposeAsync();
         if (_volumes is not null) await _volumes.DisposeAsync();
+        if (_awaited is not null) await _awaited.DisposeAsync();
     }
 }

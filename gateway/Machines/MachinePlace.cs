@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Gateway.Replication.Links.Tls;
+using Gateway.Replication.Trays;
 using Gateway.Sockets;
 
 namespace Gateway.Machines;
@@ -10,6 +11,9 @@ internal sealed record MachinePlace(string Name, IPAddress Address, MachinePorts
 {
     /// <summary>Leaves space for a number in the name of its node.</summary>
     private const int NameLengthMax = 56;
+
+    /// <inheritdoc cref="MachineRecord.Location"/>
+    public string? Location { get; init; }
 
     public static PortUse Use { get; } = new("the other machines", "--port");
 
@@ -28,6 +32,13 @@ internal sealed record MachinePlace(string Name, IPAddress Address, MachinePorts
 
         if (port < 1024 || port > IPEndPoint.MaxPort + 1 - MachinePorts.Count)
             throw OperationException.Invalid($"the port must be from 1024 to {IPEndPoint.MaxPort + 1 - MachinePorts.Count}");
+    }
+
+    /// <exception cref="OperationException">The location is invalid.</exception>
+    public static void RequireLocation(string? location)
+    {
+        if (location is not null && !StorageNode.IsLocation($"{location}/host"))
+            throw OperationException.Invalid("a machine's location is RACK or ZONE/RACK, each of up to 64 letters, digits, '-', '_' and '.'");
     }
 
     /// <summary>Whether this machine has the address.</summary>
@@ -60,6 +71,7 @@ internal sealed record MachinePlace(string Name, IPAddress Address, MachinePorts
     public void RequireValid()
     {
         Require(Name, Ports.First);
+        RequireLocation(Location);
         if (!IsOwn(Address) || Address.IsIPv6LinkLocal)
             throw OperationException.Invalid($"{Address} is not an address of this machine that others can use: see ip address");
     }

@@ -21,7 +21,7 @@ internal readonly record struct MachinePorts(int First)
 
     public int Last => First + Count - 1;
 
-    /// <param name="slot">From 0 to <see cref="NodesMax"/> - 1.</param>
+    /// <param name="slot">From 0. Added disks may have slots beyond the usual range.</param>
     public int Node(int slot) => First + 3 + slot;
 
     public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{First}-{Last}");

@@ -31,10 +31,17 @@ internal sealed record MachineRecord
     /// <summary>It may be switched off: volumes and the leader of etcd are kept away from it.</summary>
     public bool Maintenance { get; init; }
 
+    /// <summary>RACK or ZONE/RACK; null if unknown.</summary>
+    public string? Location { get; init; }
+
     public DateTimeOffset Joined { get; init; }
 
     [JsonIgnore]
     public MachinePorts Ports => new(Port);
+
+    /// <summary>The nodes in its data directory: all but those of added disks.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<MachineNode> FirstNodes => [.. Nodes.Where(node => node.Disk is null)];
 
     public IPEndPoint EndPoint(int port) => new(IPAddress.Parse(Address), port);
 }
@@ -43,6 +50,12 @@ internal sealed record MachineRecord
 /// <param name="Slot">Selects its port, its directory and its certificate.</param>
 internal sealed record MachineNode(string Name, int Slot)
 {
+    /// <summary>The most nodes of a machine, with those of added disks.</summary>
+    public const int SlotsMax = 32;
+
+    /// <summary>The directory that <c>disk add</c> was given; null for a node in the data directory.</summary>
+    public string? Disk { get; init; }
+
     /// <summary>The name of the directory and the certificate of a slot. The nodes of a single machine have it as their id too.</summary>
     public static string NameOf(int slot) => FormattableString.Invariant($"node{slot + 1}");
 }

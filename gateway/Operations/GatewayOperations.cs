@@ -27,6 +27,8 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public LayoutOperations Layouts { get; } = new(gateway, nodes);
 
+    public DiskOperations Disks { get; } = new(gateway);
+
     public AddressOperations Addresses { get; } = new(gateway);
 
     public BalanceOperations Balance { get; } = new(gateway);
@@ -49,5 +51,9 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public required InvitationOperations Invitations { get; init; }
 
-    public void Dispose() => Status.Dispose();
+    public void Dispose()
+    {
+        Status.Dispose();
+        Disks.Dispose();
+    }
 }

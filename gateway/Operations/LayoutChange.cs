@@ -12,6 +12,9 @@ internal sealed record LayoutChange
 
     public long? ColdAfterSeconds { get; init; }
 
+    /// <summary>The directory gives up its own protection.</summary>
+    public bool Inherits { get; init; }
+
     public int? Voters { get; init; }
 
     public string? Joins { get; init; }

@@ -10,12 +10,17 @@ internal sealed class LayoutOperations(GatewayParts gateway, NodeRegistry regist
 {
     private static readonly FormatNeed Trays = new("spreading a volume", 4);
 
+    public DirectoryProtections Directories { get; } = new(gateway);
+
     /// <summary>Content and votes move in the background, and the status of the volume shows the progress.</summary>
-    public async Task ChangeAsync(string volume, LayoutChange change, CancellationToken cancellation)
+    /// <param name="directory">Gets the protection and the age in place of the volume; null for none.</param>
+    public async Task ChangeAsync(string volume, string? directory, LayoutChange change, CancellationToken cancellation)
     {
         var lifecycle = await gateway.Volumes.RequireAsync(volume, cancellation);
         var owned = lifecycle.Owned ?? throw OtherOwner.Of(volume, lifecycle.Status);
         var request = await new LayoutRequests(gateway, registry).ReadAsync(owned, change, cancellation);
+        if (directory is not null) request = await Directories.AimAsync(volume, directory, request, change.Inherits, cancellation);
+        else if (change.Inherits) throw OperationException.Invalid("only a directory can inherit its protection");
         if (owned.Record.Layout is null) await PrepareFirstAsync(volume, owned, change, request, cancellation);
 
         var refusal = change.DryRun

@@ -4,6 +4,7 @@ using Gateway.Machines.Members;
 using Gateway.Replication.Control;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Spreading;
+using Gateway.Replication.Quorum;
 using Gateway.Replication.Trays;
 using Gateway.Settings;
 using Gateway.Sockets;
@@ -20,9 +21,14 @@ internal sealed class LayoutRequests(GatewayParts gateway, NodeRegistry registry
             throw OperationException.Invalid("content is cold after at most ten years");
 
         var view = gateway.Machines.View;
-        var joins = owned.Record.Layout is null ? SpreadRule.FindJoining(view, owned.Record).ToList() : [];
+        var joins = owned.Record.Layout is null ? FindFirst(owned.Record, view).ToList() : [];
         if (change.JoinsOthers) joins.AddRange(await FindOthersAsync(cancellation));
         if (await FindJoiningAsync(change, view, cancellation) is { } joining) joins.Add(joining);
+        for (var at = 0; at < joins.Count; at++)
+        {
+            if (owned.Record.Layout?.Find(joins[at].Name) is null) joins[at] = await registry.CompleteAsync(joins[at], cancellation);
+        }
+
         return new LayoutRequest
         {
             Protection = ProtectionOf(change),
@@ -32,7 +38,7 @@ internal sealed class LayoutRequests(GatewayParts gateway, NodeRegistry registry
             Leaves = LeavesOf(change),
             BytesPerSecond = change.BytesPerSecond,
             IsBinding = view.Machines.Count > 0,
-            Locate = view.LocationOf,
+            Locate = node => view.LocationOf(node, owned.Record.Layout),
         };
     }
 
@@ -47,6 +53,11 @@ internal sealed class LayoutRequests(GatewayParts gateway, NodeRegistry registry
         if (change.Lost is { } lost) leaves.Add((lost, StorageState.Lost));
         return leaves;
     }
+
+    // The members, and all disks of the machines.
+    private IEnumerable<JoiningNode> FindFirst(VolumeRecord record, MachineView view) => record.Members.Select(member => member.NodeId)
+        .Union(gateway.Disks?.Nodes.Where(node => node.Disk is not null).Select(node => node.Name) ?? [])
+        .Select(node => new JoiningNode(node)).Union(SpreadRule.FindJoining(view, record));
 
     private async Task<JoiningNode?> FindJoiningAsync(LayoutChange change, MachineView view, CancellationToken cancellation)
     {

@@ -20,7 +20,8 @@ internal sealed class NodeOperations(NodeRegistry registry, GatewayVolumes volum
         var request = await PrepareAsync(change, cancellation);
         var refusal = owned.Record.Layout is null || request.Witness || machines is null
             ? await owned.ChangeMembersAsync(request, cancellation)
-            : await owned.ChangeLayoutAsync(LayoutRequest.Of(request) with { Locate = machines.View.LocationOf }, cancellation);
+            : await owned.ChangeLayoutAsync(
+                LayoutRequest.Of(request) with { Locate = node => machines.View.LocationOf(node, owned.Record.Layout) }, cancellation);
         if (refusal is not null) throw ErrorOf(refusal);
     }
 

@@ -144,6 +144,7 @@ internal sealed class GatewayProcess
             _secret, Control(), users.Value, server.Value, volumes.Value, settings.Value, gateways.Value, audit.Value, _time)
         {
             Machines = machines.Value,
+            Disks = _setup.Disks(),
             Formats = formats.Value,
             Addresses = addresses.Value,
         });

@@ -1,5 +1,6 @@
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Machines.Disks;
 using Gateway.Machines.Etcd;
 using Gateway.Machines.Joining;
 using Gateway.Replication.Links;
@@ -14,8 +15,11 @@ internal sealed record GatewaySetup(ClusterSecret Secret, Part<LinkTrust> Trust)
     /// <summary>The nodes of every volume; empty if the control plane knows them.</summary>
     public Func<IReadOnlyList<NodeAddress>> Nodes { get; init; } = () => [];
 
-    /// <summary>Finds a registered node that runs in this process.</summary>
+    /// <summary>Finds a node that runs in this process.</summary>
     public Func<string, INodeConnector?> FindOwnNode { get; init; } = _ => null;
+
+    /// <summary>Null unless the process is <c>up</c>.</summary>
+    public Func<IMachineDisks?> Disks { get; init; } = () => null;
 
     /// <summary>Null to open the control plane that the options name.</summary>
     public Part<ClusterControl>? Control { get; init; }

@@ -28,6 +28,9 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
     public MachineIdentity Identity =>
         field ??= directory.ReadIdentity() ?? throw new StartException($"{directory.IdentityFile} is missing");
 
+    /// <summary>Set by <see cref="Add"/>.</summary>
+    public Part<MachineUpdates>? Updates { get; private set; }
+
     public bool IsRemoved => _isRemoved;
 
     public string RemovalNote =>
@@ -45,7 +48,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
         host.Add("node metrics", () => new NodeMetrics(nodes.Value.Copies, time));
         var etcd = host.Add("etcd", StartEtcdAsync).FailsBy(etcd => etcd.Failure, Log.EtcdFailed);
         var control = host.Add("control plane", () => ClusterControl.Borrow(etcd.Value.Plane, Identity.Cluster, time, host.Loggers));
-        var updates = host.Add("machine updates", () => new MachineUpdates(
+        var updates = Updates = host.Add("machine updates", () => new MachineUpdates(
             directory, Identity, control.Value, nodes.Value, keys =>
             {
                 nodes.Value.Revoke(keys);

@@ -60,6 +60,7 @@ internal static class MemberProcess
         var setup = new GatewaySetup(secret, host.Add("link trust", () => new LinkTrust(tls.Value)))
         {
             FindOwnNode = node => nodes.Value.Find(node),
+            Disks = () => new MemberDisks(parts.Directory, parts.Updates!.Value, authority.Value, control.Value.Plane, time),
             Control = control,
             Etcd = etcd,
             Inviter = new InvitingMember(identity.Own, files.ReadAuthority()),

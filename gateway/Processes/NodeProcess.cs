@@ -36,10 +36,17 @@ internal static class NodeProcess
         if (options.Control.Etcd is not null)
         {
             var control = host.Add("control plane", () => ClusterControl.Open(options.Control, data, trust.Value.Cluster, time, loggers));
-            host.Add("registration", () => new NodeRegistration(
-                control.Value, id, options.Advertise ?? new HostPort(address.Value), options.Witness, time, host.Logger));
+            host.Add("registration", () => new NodeRegistration(control.Value, id, RecordOf(options, address.Value), time, host.Logger));
         }
 
         return await host.RunAsync(_ => Console.Out.WriteLineAsync($"nasgate: ready, node {id} on {address.Value}"), stop);
     }
+
+    private static NodeRecord RecordOf(NodeOptions options, IPEndPoint listens) => new()
+    {
+        Address = $"{options.Advertise ?? new HostPort(listens)}",
+        Witness = options.Witness,
+        Location = options.Location,
+        Weight = options.Weight,
+    };
 }

@@ -32,9 +32,15 @@ internal static class UpProcess
 
         var secret = ClusterSecret.FromKey(
             LostSecret.LoadUnlessLost(options.Process.SecretFile, LostSecret.FindUpData(options.Process.DataDirectory)));
-        var nodes = Enumerable.Range(0, nodeCount).Select(slot => new MachineNode(MachineNode.NameOf(slot), slot)).ToList();
-        await using var founding = new Founding(directory, secret, nodes, first.Lifetime.Restart, options.Process.Time, log.Factory);
-        var code = await RunAloneAsync(first, options, secret, founding, witness, stop);
+        var trust = first.Add("link trust", () => new LinkTrust(secret));
+        Part<SingleMachineNodes> nodes = null!;
+        await using var founding = new Founding(
+            directory, secret, () => nodes.Value.Nodes, first.Lifetime.Restart, options.Process.Time, log.Factory);
+        nodes = first.Add("nodes", () => new SingleMachineNodes(directory, nodeCount, trust.Value, options.Process.Time, log.Factory)
+        {
+            IsFounding = () => founding.HasBegun,
+        });
+        var code = await RunAloneAsync(first, options, new GatewaySetup(secret, trust) { Inviter = founding }, nodes, witness, stop);
         if (!first.Lifetime.Restarts || code != ExitCode.Success || stop.IsCancellationRequested) return code;
 
         using var second = first.CreateSuccessor();
@@ -46,25 +52,22 @@ internal static class UpProcess
     }
 
     private static Task<int> RunAloneAsync(
-        ProcessHost host, GatewayOptions options, ClusterSecret secret, Founding founding, bool witness, CancellationToken stop)
+        ProcessHost host, GatewayOptions options, GatewaySetup setup, Part<SingleMachineNodes> nodes, bool witness, CancellationToken stop)
     {
-        var (time, loggers, directory) = (options.Process.Time, host.Loggers, new MachineDirectory(options.Process.DataDirectory));
-        var trust = host.Add("link trust", () => new LinkTrust(secret));
-        var nodes = founding.Nodes
-            .Select(node => (Id: node.Name, Part: host.Add(node.Name, () => new NodeHost(
-                node.Name, directory.DirectoryOf(node), trust.Value, isPrivate: true, time, loggers))))
-            .ToList();
-        host.AddStep("open nodes", _ => Parallel.ForEachAsync(
-            nodes, NodeHost.Openings, (node, _) => new ValueTask(node.Part.Value.StartAsync())));
-        host.Add("node metrics", () => new NodeMetrics(() => nodes.SelectMany(node => node.Part.Value.Copies()), time));
+        host.AddStep("open nodes", _ => nodes.Value.OpenAsync());
+        host.Add("node metrics", () => new NodeMetrics(nodes.Value.Copies, options.Process.Time));
 
         // The first password is shown only once, so it is created only when SMB is enabled. History is safe to enable, because
         // there is no other gateway, and so none of an older version.
         options = options with { MakesFirstUser = options.Smb.Port != 0, KeepsHistory = true };
-        return GatewayProcess.RunAsync(host, options, new GatewaySetup(secret, trust) { Nodes = Addresses, Inviter = founding }, stop);
+        setup = setup with { Nodes = Addresses, FindOwnNode = node => nodes.Value.Find(node), Disks = () => nodes.Value };
+        return GatewayProcess.RunAsync(host, options, setup, stop);
 
-        List<NodeAddress> Addresses() =>
-            [.. nodes.Select((node, at) => new NodeAddress(node.Id, node.Part.Value) { Witness = witness && at == nodes.Count - 1 })];
+        List<NodeAddress> Addresses()
+        {
+            var first = nodes.Value.Nodes.Where(node => node.Disk is null).ToList();
+            return [.. first.Select(one => new NodeAddress(one.Name, nodes.Value.Find(one.Name)!) { Witness = witness && one == first[^1] })];
+        }
     }
 
     private static async Task<ManagedEtcd> SwitchAsync(Founding founding, CancellationToken stop)

@@ -133,6 +133,11 @@ internal sealed record GatewayOptions
 /// <summary>The options of a backend node.</summary>
 internal sealed record NodeOptions
 {
+    /// <inheritdoc cref="Cluster.NodeRecord.Location"/>
+    public string? Location { get; init; }
+
+    public double? Weight { get; init; }
+
     public required ProcessOptions Process { get; init; }
 
     public required string Id { get; init; }

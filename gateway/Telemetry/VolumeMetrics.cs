@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Gateway.Replication.Owner;
+using Gateway.Replication.Owner.Spreading;
 
 namespace Gateway.Telemetry;
 
@@ -31,6 +32,11 @@ internal sealed class VolumeMetrics : IDisposable
         OwnedCounter("nasgate.volume.written", "Data written to nodes", static volume => volume.WrittenBytes, "By");
         OwnedCounter("nasgate.volume.healed", "Data copied to nodes by heal", static volume => volume.HealedBytes, "By");
         OwnedCounter("nasgate.volume.scrubbed", "Data verified by scrub", static volume => volume.ScrubbedBytes, "By");
+        LayoutGauge("nasgate.volume.copied", "Content of a spread volume that is in copies", static layout => layout.CopiedBytes, "By");
+        LayoutGauge("nasgate.volume.coded", "Content that is coded", static layout => layout.CodedBytes, "By");
+        LayoutGauge("nasgate.volume.stored", "What copies and pieces take on the nodes", static layout => layout.DiskBytes, "By");
+        LayoutGauge("nasgate.volume.moving", "Content that is due to move", static layout => layout.Work?.BytesLeft ?? 0, "By");
+        LayoutGauge("nasgate.volume.survives", "Further failures that all content survives", static layout => layout.Survives);
         NodeGauge("nasgate.volume.node.up", "1 if the node responds and accepts writes", static node => node.State == "up" ? 1 : 0);
         NodeGauge("nasgate.volume.node.journal", "Last journal index durable on the node", static node => (long)node.MatchIndex);
         NodeGauge("nasgate.volume.node.owed", "Slices missing on the node", static node => node.OwedSlices);
@@ -52,6 +58,11 @@ internal sealed class VolumeMetrics : IDisposable
 
     private void OwnedCounter(string name, string description, Func<VolumeStatus, long> read, string? unit = null) =>
         _meter.CreateObservableCounter(name, () => Owned(read), unit, description);
+
+    private void LayoutGauge(string name, string description, Func<LayoutStatus, long> read, string? unit = null) =>
+        _meter.CreateObservableGauge(
+            name, () => _volumes.Read().Where(one => one.Layout is { Nodes.Count: > 0 }).Select(one => Of(read(one.Layout!), one)), unit,
+            description);
 
     private void NodeGauge(string name, string description, Func<NodeStanding, long> read, string? unit = null) =>
         _meter.CreateObservableGauge(name, () => Nodes(read), unit, description);

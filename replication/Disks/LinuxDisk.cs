@@ -42,6 +42,9 @@ public sealed class LinuxDisk : IDisk, IDisposable
         }
     }
 
+    /// <inheritdoc cref="FileSystemId"/>
+    public Guid FindFileSystem() => FileSystemId.Of(MountTable.Read(), RealPath, FileSystemId.ReadBootId(), Space.TotalBytes);
+
     public IReadOnlyList<string> List()
     {
         try

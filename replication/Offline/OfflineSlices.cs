@@ -66,7 +66,8 @@ internal sealed class OfflineSlices : ISliceStorage
         return new(TryRead(slice, offset, destination.Span) ? StoreOutcome.Ok : StoreOutcome.Damaged);
     }
 
-    public ValueTask<SliceWriteResult> WriteSliceAsync(ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation) =>
+    public ValueTask<SliceWriteResult> WriteSliceAsync(
+        ReadOnlyMemory<byte> data, IPayloadSource? source, byte contentClass, CancellationToken cancellation) =>
         throw new NotSupportedException();
 
     public ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(ReadOnlyMemory<byte> data, CancellationToken cancellation) =>

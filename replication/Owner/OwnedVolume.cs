@@ -73,7 +73,14 @@ public sealed class OwnedVolume : IAsyncDisposable
     /// <summary>Completes when the volume is no longer owned, or no longer served.</summary>
     public Task<JournalStop> Stopped => _stopped.Task;
 
-    public VolumeStatus Status => _status.Read() with { Change = _change.Progress, Layout = _trays.Status };
+    public VolumeStatus Status => _status.Read() with
+    {
+        Change = _change.Progress,
+        Layout = _trays.Status,
+        Disks = _site.Peers.Select(peer => peer.FreeSpace?.FileSystem ?? Guid.Empty).ToHashSet() is var disks && !disks.Contains(Guid.Empty)
+            ? disks.Count
+            : 0,
+    };
 
     /// <summary>The control record, as this owner has last read or written it.</summary>
     public VolumeRecord Record => _site.Record;

@@ -10,6 +10,9 @@ namespace Gateway.Replication.Owner;
 /// <summary>A node and its address.</summary>
 public sealed record NodeAddress(string Node, INodeConnector Connector)
 {
+    /// <summary>The <see cref="Host"/> of the nodes that are reached on this machine.</summary>
+    public const string OwnHost = "localhost";
+
     public NodeAddress(string node, string host, int port)
         : this(node, new TcpNodeConnector(host, port))
     {
@@ -22,7 +25,7 @@ public sealed record NodeAddress(string Node, INodeConnector Connector)
     public string Host => Connector.Address[..Math.Max(0, Connector.Address.LastIndexOf(':'))].Trim('[', ']') is { Length: > 0 } host
         && !(IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address))
             ? host
-            : "localhost";
+            : OwnHost;
 
     /// <summary>The node as a member of a new volume.</summary>
     public VolumeMember ToMember() => new(Node, 0) { Witness = Witness };

@@ -10,6 +10,9 @@ public sealed record VolumeStatus
 {
     public required string Volume { get; init; }
 
+    /// <summary>The number of file systems that the nodes are on; 0 unless all have reported theirs.</summary>
+    public int Disks { get; init; }
+
     public required ulong Epoch { get; init; }
 
     /// <summary>"recovering", "waiting" (without the owner lease, because no majority answers), "serving" or "stopped".</summary>

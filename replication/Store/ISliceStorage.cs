@@ -1,4 +1,5 @@
 using Gateway.Replication.Slices;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Store;
@@ -17,11 +18,14 @@ public interface ISliceStorage
     /// </summary>
     bool HasEnoughNodes { get; }
 
+    /// <inheritdoc cref="IVolumeStore.Classes"/>
+    IReadOnlyList<ContentClass> Classes => [];
+
     /// <summary>
     /// See <see cref="IVolumeStore.WriteSliceAsync"/>. Ids are dense within the epoch and never reused.
     /// </summary>
     ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation);
+        ReadOnlyMemory<byte> data, IPayloadSource? source, byte contentClass, CancellationToken cancellation);
 
     /// <summary>
     /// As <see cref="WriteSliceAsync"/>, and never by way of the journal: a checkpoint is what the journal is trimmed

@@ -1,6 +1,7 @@
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Store;
@@ -23,6 +24,9 @@ public interface IVolumeStore
 
     /// <summary>The space of the volume, as its nodes have reported it.</summary>
     StoreSpace Space { get; }
+
+    /// <summary>The directories whose files are written with a protection of their own.</summary>
+    IReadOnlyList<ContentClass> Classes => [];
 
     /// <summary>
     /// NoSpace if so many bytes do not fit. If the history can give up space, completes when it has done so, or with Unavailable if that
@@ -65,7 +69,7 @@ public interface IVolumeStore
     /// up.
     /// </remarks>
     ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source = null, CancellationToken cancellation = default);
+        ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default);
 
     /// <summary>Reads part of a slice from any node that has an intact copy. Damaged copies that it meets are repaired.</summary>
     ValueTask<StoreOutcome> ReadSliceAsync(

@@ -33,10 +33,10 @@ public sealed class MemorySlices : ISliceStorage
     public Action<SliceId, LentPayload>? LateNode { get; set; }
 
     public ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(
-        ReadOnlyMemory<byte> data, CancellationToken cancellation) => WriteSliceAsync(data, null, cancellation);
+        ReadOnlyMemory<byte> data, CancellationToken cancellation) => WriteSliceAsync(data, null, 0, cancellation);
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation)
+        ReadOnlyMemory<byte> data, IPayloadSource? source, byte contentClass, CancellationToken cancellation)
     {
         cancellation.ThrowIfCancellationRequested();
         if (data.IsEmpty || data.Length > SliceLimits.BytesMax)

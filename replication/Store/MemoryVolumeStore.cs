@@ -92,12 +92,12 @@ public sealed class MemoryVolumeStore : IVolumeStore
     }
 
     public async ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source = null, CancellationToken cancellation = default)
+        ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default)
     {
         var interference = await MeetAsync(StoreCall.WriteSlice, cancellation);
         if (interference is { Outcome: not StoreOutcome.Ok })
             return new SliceWriteResult(interference.Outcome, default);
-        return await Slices.WriteSliceAsync(data, source, cancellation);
+        return await Slices.WriteSliceAsync(data, source, contentClass, cancellation);
     }
 
     public async ValueTask<StoreOutcome> ReadSliceAsync(

@@ -33,7 +33,7 @@ public abstract class ReadOnlyStore(IVolumeStore present) : IVolumeStore
         IsIncomplete ? ValueTask.FromResult(StoreOutcome.Unavailable) : present.ConfirmReadAsync(cancellation);
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source = null, CancellationToken cancellation = default) =>
+        ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
         ValueTask.FromResult(new SliceWriteResult(StoreOutcome.ReadOnly, default));
 
     public ValueTask<StoreOutcome> ReadSliceAsync(

@@ -4,6 +4,7 @@ using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 using Microsoft.Extensions.Logging;
 
@@ -75,6 +76,8 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
 
     public StoreSpace Space => _slices.Space;
 
+    public IReadOnlyList<ContentClass> Classes => _slices.Classes;
+
     /// <summary>True when the start of this epoch is applied and mutations run; false when the store stopped before that.</summary>
     public Task<bool> Ready => _sequencer.Ready;
 
@@ -109,8 +112,8 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
         _reads.ConfirmAsync(cancellation);
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source = null, CancellationToken cancellation = default) =>
-        _slices.WriteSliceAsync(data, source, cancellation);
+        ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
+        _slices.WriteSliceAsync(data, source, contentClass, cancellation);
 
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>

@@ -13,6 +13,9 @@ public sealed record Tray(TrayId Id, long OpenedSecond, ImmutableArray<Shard> Sh
     /// <summary>No shard has had this number or a higher one.</summary>
     public uint NextNumber { get; init; } = 1;
 
+    /// <summary>The number of its <see cref="ContentClass"/>.</summary>
+    public byte Class { get; init; }
+
     public Protection Protection => new(Shards[0].DataColumns, Shards.Length - Shards[0].DataColumns);
 
     public IEnumerable<Shard> AllShards => Shards.Concat(Pending);

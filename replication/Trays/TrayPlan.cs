@@ -17,9 +17,8 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
     /// <summary>Bytes that the changes of this round add to each node.</summary>
     private readonly Dictionary<string, long> _planned = [];
 
-    /// <summary>The protection that a tray should have. A coded one stays coded if the cold age is raised.</summary>
-    public static Protection Wanted(Tray tray, bool isCold, Protection protection) =>
-        isCold || tray.Protection.IsCoded ? protection : protection.AsCopies;
+    /// <summary>Trays of these have another protection than that of the volume.</summary>
+    public IReadOnlyList<ContentClass> Classes { get; init; } = [];
 
     /// <summary>Why a tray should change, whether that is possible or not; null if it is as it should be.</summary>
     public MoveReason? FindReason(Tray tray, bool isCold)
@@ -27,7 +26,7 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
         if (tray.Shards.Any(shard => map[shard.Node].Presence == Presence.Gone)) return MoveReason.Rebuild;
         if (tray.Shards.Any(shard => !map[shard.Node].Stays)) return MoveReason.Drain;
 
-        var wanted = Wanted(tray, isCold, protection);
+        var wanted = Wanted(tray, isCold);
         if (wanted != tray.Protection) return wanted.IsCoded && !tray.Protection.IsCoded ? MoveReason.Code : MoveReason.Protect;
 
         var crowd = tray.Shards.CountBy(shard => map.DomainOf(shard.Node)).Max(domain => domain.Value);
@@ -37,7 +36,7 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
     /// <summary>Null if nothing can be done now.</summary>
     public TrayChange? Decide(Tray tray, long bytes, bool isCold, MoveReason reason)
     {
-        var (wanted, present) = (Wanted(tray, isCold, protection), tray.Protection);
+        var (wanted, present) = (Wanted(tray, isCold), tray.Protection);
         var target = wanted.DataColumns == present.DataColumns ? Repair(tray, wanted, bytes) : Replace(tray, wanted, bytes);
 
         // Too few nodes for another code: the present one is kept up meanwhile.
@@ -79,6 +78,13 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
 
     private static IEnumerable<int> ColumnsOf(Protection shape) =>
         Enumerable.Range(0, shape.Width).Select(column => shape.IsCoded ? column : 0);
+
+    // A coded tray stays coded if the cold age is raised.
+    private Protection Wanted(Tray tray, bool isCold)
+    {
+        var final = Classes.FirstOrDefault(own => own.Number == tray.Class)?.Protection ?? protection;
+        return isCold || tray.Protection.IsCoded ? final : final.AsCopies;
+    }
 
     private int SurvivesOf(Tray tray) => map.Survives(tray.Shards.Select(shard => shard.Node), tray.Protection.DataColumns);
 

@@ -8,7 +8,7 @@ namespace Gateway.Replication.Trays;
 /// <summary>
 /// The rows of trays. The key ends with epoch (8) and number (4). The value:
 /// <code>
-/// version (1) | opened (8) | next number (4) | count (1) | shards | count (1) | pending shards
+/// version (1) | opened (8) | next number (4) | count (1) | shards | count (1) | pending shards | class (1), unless 0
 /// shard: number (4) | k (1) | column (1) | length (1) | node
 /// </code>
 /// </summary>
@@ -55,6 +55,7 @@ public static class TrayRows
         writer.Write(tray.NextNumber);
         Write(writer, tray.Shards);
         Write(writer, tray.Pending);
+        if (tray.Class != 0) writer.Write(tray.Class);
         return value.ToArray();
     }
 
@@ -68,6 +69,7 @@ public static class TrayRows
         {
             NextNumber = BinaryPrimitives.ReadUInt32LittleEndian(value[9..]),
             Pending = ReadShards(ref rest),
+            Class = rest.IsEmpty ? (byte)0 : rest[0],
         };
     }
 

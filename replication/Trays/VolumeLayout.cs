@@ -17,6 +17,19 @@ public sealed record VolumeLayout
 
     public required IReadOnlyList<StorageNode> Nodes { get; init; }
 
+    /// <summary>Directories with a protection of their own.</summary>
+    public IReadOnlyList<ContentClass> Classes { get => field ?? []; init; }
+
+    /// <summary>The highest number that a class has had.</summary>
+    public byte LastClass { get; init; }
+
+    /// <summary>The protection that needs the most nodes.</summary>
+    public Protection FindWidest() => Classes.Select(own => own.Protection).Prepend(Protection).MaxBy(protection => protection.Width);
+
+    /// <summary>A class that has been removed has the protection and the age of the volume.</summary>
+    public ContentClass ClassOf(byte number) =>
+        Classes.FirstOrDefault(own => own.Number == number) ?? new ContentClass(number, 0, 0, Protection, ColdAfterSeconds);
+
     public StorageNode? Find(string node) => Nodes.FirstOrDefault(known => known.Name == node);
 
     /// <summary>Adds a node, or replaces the one with its name.</summary>

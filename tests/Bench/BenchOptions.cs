@@ -15,6 +15,8 @@ internal sealed record BenchOptions
         bench flush  --directory DIR
         bench idle   --target ... --pid PID [--rounds 5]
         bench degraded --target ... --pid PID --status URI [--rounds 5]
+        bench write|read --target ... [--megabytes 200] [--depth 16]
+        bench durable --target ...
         The first --target is Nasgate; ratios are to the others. --check: exit 1 when a performance target is missed.
         """;
 
@@ -66,8 +68,8 @@ internal sealed record BenchOptions
     /// <exception cref="FormatException">A wrong option or value.</exception>
     public static BenchOptions Parse(ReadOnlySpan<string> arguments)
     {
-        if (arguments is not [("nfs" or "history" or "single" or "flush" or "idle" or "growth" or "degraded") and var command, ..])
-            throw new FormatException("the command is nfs, history, single, flush, idle, growth or degraded");
+        if (arguments is not [("nfs" or "history" or "single" or "flush" or "idle" or "growth" or "degraded" or "write" or "read" or "durable") and var command, ..])
+            throw new FormatException("the command is nfs, history, single, flush, idle, growth, degraded, write, read or durable");
 
         var options = new BenchOptions { Command = command };
         if (command == "growth")

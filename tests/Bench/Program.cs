@@ -25,6 +25,8 @@ var met = options.Command switch
     "idle" => await new Idle(options.Targets[0], options.Size, options.Pid, options.Rounds).RunAsync(Console.Out, xid),
     "degraded" => await new Degraded(options.Targets[0], options.Pid, options.Status!, options.Rounds).RunAsync(Console.Out, xid),
     "flush" => PrintFlush(options.Directory!),
+    "write" or "read" => PrintRate(options, xid),
+    "durable" => await PrintDurableAsync(options, xid),
     _ => await CompareAsync(options, xid) == 0 || !options.Check,
 };
 return met ? ExitSuccess : ExitMissed;
@@ -34,6 +36,24 @@ static bool PrintFlush(string directory)
 {
     using var disk = new DiskFlushes(directory);
     Console.Out.WriteLine((long)Quantile.Of(disk.Run(1000).Select(time => time.TotalNanoseconds), 0.5));
+    return true;
+}
+
+// In MiB/s, for scripts.
+static bool PrintRate(BenchOptions options, uint xid)
+{
+    using var share = options.Targets[0].Mount(xid);
+    var file = new LargeFile(share, options.Size);
+    Console.Out.WriteLine((long)(options.Command == "write" ? file.Write() : file.Read()));
+    return true;
+}
+
+// For each line of input, one turn of the load, and its rounds a second.
+static async Task<bool> PrintDurableAsync(BenchOptions options, uint xid)
+{
+    using var load = new DurableLoad(options.Targets[0], xid);
+    while (await Console.In.ReadLineAsync() is not null)
+        Console.Out.WriteLine((long)(await load.RunAsync(TimeSpan.FromSeconds(6))).Rate(DurableOperation.Write));
     return true;
 }
 

@@ -15,6 +15,9 @@ internal static class TargetRatio
     /// <summary>The product without quotas, beside one with them.</summary>
     public const string UnlimitedName = "no quotas";
 
+    /// <summary>GlusterFS with <c>disperse 6 redundancy 2</c>.</summary>
+    public const string DispersedName = "disperse";
+
     /// <summary>Least ratio to <paramref name="peer"/>, or null if there is no target.</summary>
     /// <param name="isInMemory">The servers write to tmpfs. Only sequential writes have a target there.</param>
     public static double? Of(string product, string peer, Phase phase, bool isInMemory)
@@ -36,7 +39,7 @@ internal static class TargetRatio
         (BareServer.Name, Phase.SequentialWrite) => 0.85,
         (GlusterName, Phase.Create or Phase.SmallWriteSync or Phase.Remove or Phase.Lookup) => 5,
         (GlusterName, Phase.SequentialWrite) => 1.3,
-        (GlusterName, _) => 1,
+        (GlusterName or DispersedName, _) => 1,
         (GaneshaName, Phase.RandomWriteSync or Phase.Create or Phase.Remove) => 1.1,
         (GaneshaName, Phase.SmallWriteSync) => 1.3,
         (GaneshaName, Phase.SequentialRead or Phase.RandomRead or Phase.SmallRead) => 1.5,

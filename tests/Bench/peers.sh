@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # The peers of a comparison, inside the network namespace of the caller (root). ADDRESS is one of it.
 #   peers.sh start DIRECTORY ADDRESS   prints a --target for each peer that is installed
+#   peers.sh disperse DIRECTORY ADDRESS   the same for GlusterFS alone, with disperse 6 redundancy 2
 #   peers.sh stop DIRECTORY            ends what start began
 # Ganesha on a local directory, not replicated; GlusterFS replica 3 behind Ganesha. All on the disk of DIRECTORY.
 set -euo pipefail
@@ -39,9 +40,10 @@ start_rpcbind() {
   if wait_for 111 rpcbind "$pid" || kill -0 "$pid" 2>/dev/null; then echo "$pid" >"$directory/rpcbind.pid"; fi
 }
 
-gluster_volume() {
-  local i
-  mkdir -p "$directory"/brick{1,2,3} "$directory/glusterd" /var/run/gluster
+gluster_volume() { # replica|disperse BRICKS [OPTION...]
+  local i bricks=()
+  for ((i = 1; i <= $2; i++)); do bricks+=("$address:$directory/brick$i"); done
+  mkdir -p "${bricks[@]#*:}" "$directory/glusterd" /var/run/gluster
   cat >"$directory/glusterd.vol" <<VOL
 volume management
     type mgmt/glusterd
@@ -55,8 +57,7 @@ VOL
     gluster --mode=script volume list >/dev/null 2>&1 && break
     sleep 1
   done
-  gluster --mode=script volume create gv0 replica 3 "$address:$directory/brick1" "$address:$directory/brick2" \
-    "$address:$directory/brick3" force >"$directory/volume.log" 2>&1 &&
+  gluster --mode=script volume create gv0 "$@" "${bricks[@]}" force >"$directory/volume.log" 2>&1 &&
     gluster --mode=script volume start gv0 >>"$directory/volume.log" 2>&1
 }
 
@@ -67,11 +68,15 @@ start() {
   if ganesha local 3049 33049 /local "$directory/local" "Name = VFS;" && wait_for 3049 ganesha && wait_for 33049 ganesha; then
     echo "--target ganesha=$address:3049:33049:/local"
   fi
+  start_gluster gluster3 replica 3
+}
+
+start_gluster() { # NAME TYPE...
   gluster_installed || { echo "peers: GlusterFS is not installed" >&2; return 0; }
-  if gluster_volume &&
+  if gluster_volume "${@:2}" &&
     ganesha gluster 4049 34049 /gv0 /gv0 "Name = GLUSTER; Hostname = \"$address\"; Volume = \"gv0\";" &&
     wait_for 4049 gluster && wait_for 34049 gluster; then
-    echo "--target gluster3=$address:4049:34049:/gv0"
+    echo "--target $1=$address:4049:34049:/gv0"
   else
     cat "$directory/volume.log" >&2
   fi
@@ -83,10 +88,16 @@ start)
   address=$3
   start
   ;;
+disperse)
+  address=$3
+  mkdir -p /var/run/ganesha
+  start_rpcbind
+  start_gluster disperse disperse 6 redundancy 2
+  ;;
 stop)
   for file in "$directory"/*.pid; do
     [ ! -s "$file" ] || kill "$(cat "$file")" 2>/dev/null || true
   done
   ;;
-*) sed -n 2,6p "$0"; exit 2 ;;
+*) sed -n 2,7p "$0"; exit 2 ;;
 esac

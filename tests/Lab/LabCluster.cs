@@ -8,7 +8,7 @@ internal sealed class LabCluster : IDisposable
 {
     public const int NodeCount = 3;
 
-    private const int NodesMax = 6;
+    private const int NodesMax = 9;
 
     private const int FirstPort = 7001;
 

@@ -105,6 +105,15 @@ internal sealed class LabMachines : IDisposable
         return output;
     }
 
+    /// <summary>Runs lines of bash in which <c>nasgate</c> has the machine's <c>--data</c>. All must succeed.</summary>
+    public async Task ShellAsync(int machine, string script)
+    {
+        using var shell = new HostProcess(
+            [.. PrefixOf(machine), "bash", "-ec", $"data=$1; nasgate() {{ \"$0\" \"$@\" --data \"$data\"; }}\n{script}", LabRun.Program, DataOf(machine)],
+            new Dictionary<string, string> { ["NASGATE_LOGIN"] = Directory["login.json"] });
+        Assert.That(await shell.EndAsync(StepMax), Is.Zero, () => $"{script}\n{shell.Tail}\n{Tails}");
+    }
+
     public async Task<JsonElement> AskAsync(int machine, params string[] arguments) => Parse(await RunAsync(machine, [.. arguments, "--json"]));
 
     /// <summary>Repeats a command until it succeeds and its JSON is as wanted.</summary>

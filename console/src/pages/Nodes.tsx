@@ -8,8 +8,10 @@ import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Badge, Card } from "../ui/parts";
 import { Table } from "../ui/Table";
+import { Disks } from "./Disks";
 import { Gateways } from "./Gateways";
 import { Layout, protect } from "./Layout";
+import { Protections } from "./Protections";
 import { Volumes } from "./Volumes";
 
 type Node = Api["NodeReport"];
@@ -132,6 +134,8 @@ export function Nodes({ cluster, volume }: PageProps) {
   return (
     <>
       {volume.layout ? <Layout volume={volume} of={volume.layout} tools={tools} /> : <Members volume={volume} tools={tools} />}
+      {volume.layout && <Protections volume={volume.name} />}
+      <Disks isSpread={!!volume.layout} />
       <Gateways cluster={cluster} volume={volume} />
       <Volumes cluster={cluster} />
     </>

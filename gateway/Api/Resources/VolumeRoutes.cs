@@ -32,8 +32,6 @@ internal static class VolumeRoutes
             .Does(call => call.Operations.Volumes.AbandonAsync(call["volume"], call.Aborted)).FailsWith409(),
         new Route("POST volumes/{volume}/members", Role.Administrator, "node add", "Add, replace or drain a node, or cancel that")
             .AtOwner().Does<MemberChange>(ChangeMembersAsync).FailsWith409(),
-        new Route("POST volumes/{volume}/layout", Role.Administrator, "volume set", "Spread the volume, or change its protection or nodes")
-            .AtOwner().Does<LayoutChange>(ChangeLayoutAsync),
     ];
 
     public static VolumeReport Find(ApiCall call) =>
@@ -47,19 +45,7 @@ internal static class VolumeRoutes
         return call.Operations.Volumes.AddAsync(volume.Name, volume.Owner, call.Aborted, volume.Force);
     }
 
-    private static Task ChangeLayoutAsync(ApiCall call, LayoutChange change)
-    {
-        RequireRate(change.BytesPerSecond);
-        (string Name, object? Value)[] parts =
-        [
-            ("dry run", change.DryRun ? "yes" : null), ("protection", change.Protection), ("cold after", change.ColdAfterSeconds),
-            ("voters", change.Voters), ("joins", change.Joins), ("drains", change.Drains), ("lost", change.Lost),
-        ];
-        call.Subject = string.Join(", ", parts.Where(part => part.Value is not null).Select(part => $"{part.Name} '{part.Value}'"));
-        return call.Operations.Layouts.ChangeAsync(call["volume"], change, call.Aborted);
-    }
-
-    private static void RequireRate(long? bytesPerSecond)
+    public static void RequireRate(long? bytesPerSecond)
     {
         if (bytesPerSecond is < 1 << 20 or > 1L << 40) throw ApiException.Invalid("the rate must be from 1 MiB to 1 TiB per second");
     }

@@ -22,7 +22,10 @@ internal sealed class JoinPlace(UpSettings up)
     private readonly Option<int?> _port = Verbs.Option<int?>(
         "--port", $"the first of {MachinePorts.Count} TCP ports for the other machines [default: {MachinePorts.UsualFirst}]", "PORT");
 
-    public IEnumerable<Option> Options => [_witness, _name, _address, _port];
+    private readonly Option<string?> _location = Verbs.Option<string?>(
+        "--location", "RACK or ZONE/RACK: spread volumes keep their copies apart by these", "PLACE");
+
+    public IEnumerable<Option> Options => [_witness, _name, _address, _port, _location];
 
     public async Task<MachineIdentity> JoinAsync(
         ParseResult parse, SettingSources sources, string host, JoinToken token, JoinDirectory directory, CancellationToken stop)
@@ -31,7 +34,10 @@ internal sealed class JoinPlace(UpSettings up)
         var server = await JoinAddresses.ResolveAsync(host, stop);
         var address = JoinAddresses.ChooseOwn(parse.GetValue(_address), server);
         var place = new MachinePlace(
-            parse.GetValue(_name) ?? MachinePlace.UsualName, address, new(parse.GetValue(_port) ?? MachinePorts.UsualFirst));
+            parse.GetValue(_name) ?? MachinePlace.UsualName, address, new(parse.GetValue(_port) ?? MachinePorts.UsualFirst))
+        {
+            Location = parse.GetValue(_location),
+        };
         var isWitness = parse.GetValue(_witness);
         var joiner = new Joiner(server, token, place, isWitness, TimeProvider.System)
         {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Gateway.Admin;
 using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
 using Gateway.Operations;
 using Gateway.Replication.Trays;
 using Gateway.Settings;
@@ -14,6 +15,9 @@ internal sealed class LayoutCommands(Verbs verbs)
     private readonly Option<string> _protect = ProtectOption();
     private readonly Option<TimeSpan?> _coldAfter =
         ValueOptions.Duration("--cold-after", "the age at which content is coded; one day at first");
+    private readonly Option<string> _directory =
+        Verbs.Option<string>("--directory", "set protection and age only for files that are created below it from now on", "PATH");
+    private readonly Option<bool> _inherit = Verbs.Option<bool>("--inherit", "the directory and its files follow the volume again");
     private readonly Option<int?> _voters = ValueOptions.Count("--voters", "how many nodes keep the journal: 3, 5 or 7");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
     private readonly Option<bool> _wait = Verbs.Option<bool>("--wait", "wait until the change is complete");
@@ -30,47 +34,72 @@ internal sealed class LayoutCommands(Verbs verbs)
     }
 
     /// <summary>Sends a change. Before one that spreads the volume or lowers its protection, it asks.</summary>
-    public static async Task ChangeAsync(Invocation run, string name, LayoutChange change, bool isConfirmed, bool waits)
+    /// <param name="directory">Gets the protection in place of the volume.</param>
+    public static async Task ChangeAsync(
+        Invocation run, string name, LayoutChange change, bool isConfirmed, bool waits, string? directory = null)
     {
-        if (!isConfirmed && FindQuestion(await run.AskAsync<VolumeReport>($"GET volumes/{name}"), change) is { } question)
+        var route = directory is null ? (FormattableString)$"POST volumes/{name}/layout" : $"POST volumes/{name}/layout?path={directory}";
+        if (!isConfirmed && await FindQuestionAsync(run, name, directory, change) is { } question)
         {
-            await run.SendAsync($"POST volumes/{name}/layout", change with { DryRun = true });
-            await (run.IsJson ? Console.Error : Console.Out).WriteAsync($"{question} Type its name to confirm: ");
-            if (Console.In.ReadLine()?.Trim() != name) throw new SettingException("the name does not match: nothing was changed");
+            await run.SendAsync(route, change with { DryRun = true });
+            await ConfirmAsync(run, question, name);
         }
 
-        await run.SendAsync($"POST volumes/{name}/layout", change with { Spreads = true });
+        await run.SendAsync(route, change with { Spreads = true });
         var volume = waits ? await MembershipChange.WaitAsync(run, name) : await run.AskAsync<VolumeReport>($"GET volumes/{name}");
         var progress = volume.Layout?.Work is null ? [] : new[] { $"To follow the moves: {run.FormatCommand($"volume show {name}")}" };
-        run.Report(volume, [MembershipChange.Describe(volume), .. progress]);
+        var note = directory is null || change.Inherits ? [] : new[] { $"Files that exist in {directory} already keep their protection." };
+        var directories = directory is null ? [] : await DescribeDirectoriesAsync(run, volume);
+        run.Report(volume, [MembershipChange.Describe(volume), .. directories, .. note, .. progress]);
     }
+
+    /// <exception cref="SettingException">The answer is not the name.</exception>
+    public static async Task ConfirmAsync(Invocation run, string question, string name)
+    {
+        await (run.IsJson ? Console.Error : Console.Out).WriteAsync($"{question} Type {name} to confirm: ");
+        if (Console.In.ReadLine()?.Trim() != name) throw new SettingException("the name does not match: nothing was changed");
+    }
+
+    public static string DescribeSpreading(string volume) =>
+        $"This spreads volume {volume}: no node will have all its files, and older versions can no longer serve it. That cannot be undone.";
+
+    /// <summary>A line for each directory with a protection of its own.</summary>
+    public static async Task<IEnumerable<string>> DescribeDirectoriesAsync(Invocation run, VolumeReport volume) =>
+        (await ListDirectoriesAsync(run, volume))
+            .Select(one => PlainText.Of($"new files in {one.Path}: {LayoutTables.Describe(one.Protection, one.ColdAfterSeconds)}"));
 
     public Command Set() => verbs.Make(
         "set", "Spread a volume over its nodes, or change its protection",
-        [_volume, _protect, _coldAfter, _voters, _yes, _wait, verbs.Json], run =>
+        [_volume, _protect, _coldAfter, _directory, _inherit, _voters, _yes, _wait, verbs.Json], run =>
         {
             var change = new LayoutChange
             {
                 Protection = run.Get(_protect),
                 ColdAfterSeconds = (long?)run.Get(_coldAfter)?.TotalSeconds,
+                Inherits = run.Get(_inherit),
                 Voters = run.Get(_voters),
             };
             return change == new LayoutChange()
                 ? throw new SettingException("nothing to change: give --protect, --cold-after or --voters")
-                : ChangeAsync(run, run.Get(_volume), change, run.Get(_yes), run.Get(_wait));
+                : ChangeAsync(run, run.Get(_volume), change, run.Get(_yes), run.Get(_wait), run.Get(_directory));
         });
 
-    private static string? FindQuestion(VolumeReport volume, LayoutChange change)
+    private static async Task<IReadOnlyList<DirectoryProtection>> ListDirectoriesAsync(Invocation run, VolumeReport volume) =>
+        volume.Layout is not { Directories: > 0 }
+            ? []
+            : (await run.AskAsync<DirectoryProtectionList>($"GET volumes/{volume.Name}/protections")).Items;
+
+    private static async Task<string?> FindQuestionAsync(Invocation run, string name, string? directory, LayoutChange change)
     {
-        var before = volume.Layout is { } layout ? SparesOf(layout.Protection) : volume.Nodes.Count(node => node.Role == "member") - 1;
-        var lower = change.Protection is { } text && SparesOf(text) < before
-            ? $"The content of {volume.Name} will survive the loss of {CountText.Format(SparesOf(text), "node")} instead of {before}. "
+        var volume = await run.AskAsync<VolumeReport>($"GET volumes/{name}");
+        var own = (await ListDirectoriesAsync(run, volume)).FirstOrDefault(one => one.Path.Trim('/') == directory?.Trim('/'));
+        var usual = volume.Layout?.Protection ?? $"{volume.Nodes.Count(node => node.Role == "member")}";
+        var before = own?.Protection ?? usual;
+        var (had, has) = (SparesOf(before), SparesOf(change.Protection ?? (change.Inherits ? usual : before)));
+        var lower = has < had
+            ? $"The content of {directory ?? name} will survive the loss of {CountText.Format(has, "node")} instead of {had}. "
             : "";
-        var spreads = volume.Layout is null
-            ? $"This spreads volume {volume.Name}: no node will have all its files, and older versions can no longer serve it. "
-                + "That cannot be undone."
-            : "";
-        return (lower + spreads).Trim() is { Length: > 0 } question ? question : null;
+        return (lower + (volume.Layout is null ? DescribeSpreading(name) : "")).Trim() is { Length: > 0 } question ? question : null;
     }
 
     private static int SparesOf(string protection) => Protection.TryParse(protection, out var parsed) ? parsed.Spares : 0;

@@ -29,6 +29,8 @@ internal sealed class RecoverCommand(CommonSettings common, Func<string, string?
         var sources = SettingSources.Open(parse.GetValue(common.Config), environment);
         var (request, data) = (_options.Read(parse, sources), _place.Files.FindData(parse, sources));
         var dialog = new RecoveryDialog(parse.GetValue(common.Json), parse.GetValue(_options.DryRun), parse.GetValue(_options.Yes));
+        using var disks = new FoundDisks(data);
+        disks.Link(parse.GetValue(_options.Disks)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []);
         var secretFile = _place.Files.FindSecretFile(parse, sources, data);
         try
         {
@@ -39,6 +41,7 @@ internal sealed class RecoverCommand(CommonSettings common, Func<string, string?
             await using var run = _place.Open(parse, sources, data, tls is null ? new LinkTrust(secret) : new LinkTrust(tls));
             var report = await run.PlanAsync(request, secret, stop);
             if (dialog.Confirm(report)) report = report with { SetAside = await run.ApplyAsync(CreateCluster(secretFile), stop) };
+            if (!parse.GetValue(_options.DryRun)) disks.Keep();
             dialog.Finish(report);
             return report.IsComplete() ? ExitCode.Success : ExitCode.Failure;
         }

@@ -17,6 +17,9 @@ internal sealed class RecoveryOptions
     private readonly Option<string?> _names = Verbs.Option<string?>(
         "--name", "names for volumes whose own are unknown or taken, by the first characters of their ids", "ID=NAME,…");
 
+    public Option<string?> Disks { get; } = Verbs.Option<string?>(
+        "--disk", "the added disks of this machine, if its data directory is lost", "PATH,…");
+
     public Option<bool> NewSecret { get; } = new("--new-secret")
     {
         Description = "the secret is lost: assign the data to the secret file, which is created if it is missing",
@@ -26,7 +29,7 @@ internal sealed class RecoveryOptions
 
     public Option<bool> Yes { get; } = new("--yes") { Description = "do not ask for confirmation" };
 
-    public IEnumerable<Option> Options => [DryRun, _from, _volume, NewSecret, _names, Yes];
+    public IEnumerable<Option> Options => [DryRun, _from, _volume, Disks, NewSecret, _names, Yes];
 
     /// <exception cref="SettingException">A value is invalid.</exception>
     public RecoveryRequest Read(ParseResult parse, SettingSources sources)

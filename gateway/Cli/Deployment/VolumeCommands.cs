@@ -4,6 +4,7 @@ using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.Settings;
+using Spectre.Console;
 
 namespace Gateway.Cli.Deployment;
 
@@ -42,7 +43,12 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
     {
         var volume = (await Reports.GetStatusAsync(run)).Volumes.FirstOrDefault(one => one.Name == run.Get(_volume))
             ?? throw OperationException.NotFound("volume", run.Get(_volume));
-        run.Show(volume, console => StatusTables.Write(console, volume));
+        var directories = run.IsJson ? [] : await LayoutCommands.DescribeDirectoriesAsync(run, volume);
+        run.Show(volume, console =>
+        {
+            StatusTables.Write(console, volume);
+            foreach (var line in directories) console.WriteLine(line);
+        });
     }
 
     private async Task MoveAsync(Invocation run)

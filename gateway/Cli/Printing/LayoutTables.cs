@@ -56,9 +56,11 @@ internal static class LayoutTables
     }
 
     /// <summary>Such as "protection 4+2 after 3 days".</summary>
-    public static string Describe(LayoutReport layout) => layout.Protection.Contains('+', StringComparison.Ordinal)
-        ? $"protection {layout.Protection} after {AgeOf(layout.ColdAfterSeconds)}"
-        : $"{layout.Protection} {(layout.Protection == "1" ? "copy" : "copies")}";
+    public static string Describe(string protection, long coldAfterSeconds) => protection.Contains('+', StringComparison.Ordinal)
+        ? $"protection {protection} after {AgeOf(coldAfterSeconds)}"
+        : $"{protection} {(protection == "1" ? "copy" : "copies")}";
+
+    public static string Describe(LayoutReport layout) => Describe(layout.Protection, layout.ColdAfterSeconds);
 
     public static string Describe(LayoutReport layout, LayoutWorkReport work)
     {

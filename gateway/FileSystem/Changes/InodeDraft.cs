@@ -63,7 +63,7 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
             inode.NextCookie = FileSystemLimits.FirstEntryCookie;
         }
 
-        if (type == InodeType.File && changes.Size is { } size) inode.Size = size;
+        if (type == InodeType.File) (inode.Size, inode.ContentClass) = (changes.Size ?? 0, volume.FindClass(context, directory));
         if (type is InodeType.BlockDevice or InodeType.CharacterDevice) inode.Device = Device;
         return inode;
     }

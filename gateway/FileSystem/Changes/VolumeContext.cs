@@ -4,6 +4,7 @@ using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Quotas;
 using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
@@ -49,4 +50,21 @@ internal sealed class VolumeContext(
     public required QuotaGuard Quotas { get; init; }
 
     public required TreeAudit Audit { get; init; }
+
+    /// <summary>The class of a new file: that of the nearest directory with a protection of its own, or 0.</summary>
+    public byte FindClass(IRowReader rows, ulong directory)
+    {
+        var classes = store.Classes;
+        if (classes.Count == 0) return 0;
+
+        foreach (var (number, inode) in Ancestors.Attached(rows, directory))
+        {
+            foreach (var own in classes)
+            {
+                if (own.Directory == number && own.Generation == inode.Generation) return own.Number;
+            }
+        }
+
+        return 0;
+    }
 }

@@ -199,11 +199,11 @@ internal sealed partial class WriteBack
         {
             if (!buffer.IsSealed || buffer.IsPlaced) continue;
             buffer.IsPlaced = true;
-            if (buffer.Filled > options.InlineBytesMax || !settler.TakesInline) buffer.Writing = WriteSliceAsync(buffer);
+            if (buffer.Filled > options.InlineBytesMax || !settler.TakesInline) buffer.Writing = WriteSliceAsync(file.Inode, buffer);
         }
     }
 
-    private async Task<SliceWriteResult> WriteSliceAsync(WriteBuffer buffer)
+    private async Task<SliceWriteResult> WriteSliceAsync(InodeId inode, WriteBuffer buffer)
     {
         await _sliceWrites.WaitAsync();
         try
@@ -212,7 +212,7 @@ internal sealed partial class WriteBack
 
             // The limits for slow nodes count the bytes of slices, so a buffer that is mostly empty is copied.
             var source = buffer.Filled >= buffer.Capacity / 2 ? new BufferLoan(this, buffer) : null;
-            return await store.WriteSliceAsync(buffer.Written, source);
+            return await store.WriteContentAsync(inode, buffer.Written, source, CancellationToken.None);
         }
         finally
         {

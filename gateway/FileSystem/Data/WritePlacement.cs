@@ -29,7 +29,7 @@ internal sealed class WritePlacement(IVolumeStore store, VolumeContext volume, F
         SliceRef? slice = null;
         if (!inline)
         {
-            var written = await WriteSliceAsync(bytes, source, cancellation);
+            var written = await WriteSliceAsync(inode, bytes, source, cancellation);
             if (written.Outcome != StoreOutcome.Ok) return (StoreStatus.Of(written.Outcome), null);
             slice = written.Slice;
         }
@@ -46,14 +46,14 @@ internal sealed class WritePlacement(IVolumeStore store, VolumeContext volume, F
     }
 
     private async ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlySequence<byte> bytes, IPayloadSource? source, CancellationToken cancellation)
+        InodeId inode, ReadOnlySequence<byte> bytes, IPayloadSource? source, CancellationToken cancellation)
     {
-        if (bytes.IsSingleSegment) return await store.WriteSliceAsync(bytes.First, source, cancellation);
+        if (bytes.IsSingleSegment) return await store.WriteContentAsync(inode, bytes.First, source, cancellation);
 
         var length = (int)bytes.Length;
         var rented = ArrayPool<byte>.Shared.Rent(length);
         bytes.CopyTo(rented);
-        var written = await store.WriteSliceAsync(rented.AsMemory(0, length), null, cancellation);
+        var written = await store.WriteContentAsync(inode, rented.AsMemory(0, length), null, cancellation);
         ArrayPool<byte>.Shared.Return(rented);
         return written;
     }

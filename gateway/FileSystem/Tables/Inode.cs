@@ -47,6 +47,9 @@ internal struct Inode
     /// <summary>The nearest directory with a quota, which may be this inode; 0 for none. Null if the inode is not counted.</summary>
     public ulong? QuotaDirectory;
 
+    /// <summary>Files: the <see cref="Replication.Trays.ContentClass.Number"/> with which content is written. It never changes.</summary>
+    public byte ContentClass;
+
     /// <summary>From the clock, regardless of what clients declare.</summary>
     public long ChangeTime
     {
@@ -130,7 +133,7 @@ internal struct Inode
 
         var hasTimes = row.Length == BytesWithTimes;
         if (row.Length is not (Bytes or BytesWithAttributes or BytesWithTimes) || !(isCounted || row[0] == Version)
-            || row[3] != (hasTimes ? 1 : 0))
+            || (row[3] & 1) != (hasTimes ? 1 : 0))
         {
             throw new InvalidDataException($"An inode row of {row.Length} bytes is malformed or of a newer version.");
         }
@@ -156,6 +159,7 @@ internal struct Inode
             _word2 = BinaryPrimitives.ReadUInt64LittleEndian(row[88..]),
             ExtendedAttributeBytes = row.Length == Bytes ? 0 : BinaryPrimitives.ReadUInt32LittleEndian(row[Bytes..]),
             QuotaDirectory = quotaDirectory,
+            ContentClass = (byte)(row[3] >> 1),
         };
         if (hasTimes) InodeTimes.Read(row[BytesWithAttributes..], ref inode);
         return inode;
@@ -180,10 +184,11 @@ internal struct Inode
 
     private readonly int WriteUncounted(Span<byte> row)
     {
+        var hasTimes = InodeTimes.AreNeeded(this);
         row[0] = Version;
         row[1] = (byte)Type;
         row[2] = (byte)Flags;
-        row[3] = InodeTimes.AreNeeded(this) ? (byte)1 : (byte)0;
+        row[3] = (byte)((ContentClass << 1) | (hasTimes ? 1 : 0));
         BinaryPrimitives.WriteUInt16LittleEndian(row[4..], Mode);
         BinaryPrimitives.WriteUInt16LittleEndian(row[6..], (ushort)Dos);
         BinaryPrimitives.WriteUInt32LittleEndian(row[8..], Generation);
@@ -199,10 +204,10 @@ internal struct Inode
         BinaryPrimitives.WriteUInt64LittleEndian(row[72..], _word0);
         BinaryPrimitives.WriteUInt64LittleEndian(row[80..], _word1);
         BinaryPrimitives.WriteUInt64LittleEndian(row[88..], _word2);
-        if (ExtendedAttributeBytes == 0 && row[3] == 0) return Bytes;
+        if (ExtendedAttributeBytes == 0 && !hasTimes) return Bytes;
 
         BinaryPrimitives.WriteUInt32LittleEndian(row[Bytes..], ExtendedAttributeBytes);
-        if (row[3] == 0) return BytesWithAttributes;
+        if (!hasTimes) return BytesWithAttributes;
 
         InodeTimes.Write(row[BytesWithAttributes..], this);
         return BytesWithTimes;

@@ -47,6 +47,7 @@ internal static class StreamRows
         {
             Type = InodeType.File,
             Flags = InodeFlags.IsStream,
+            ContentClass = inode.ContentClass,
             Generation = Inode.GenerationAt(clock),
             Links = 1,
             StreamOf = file,

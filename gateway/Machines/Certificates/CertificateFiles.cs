@@ -18,7 +18,10 @@ internal sealed class CertificateFiles(MachineDirectory directory)
     private static readonly TimeSpan TemporaryLife = TimeSpan.FromDays(45);
 
     private static readonly string[] Names =
-        [Machine, Gateway, .. Enumerable.Range(0, MachinePorts.NodesMax).Select(MachineNode.NameOf)];
+        [Machine, Gateway, .. Enumerable.Range(0, MachineNode.SlotsMax).Select(MachineNode.NameOf)];
+
+    /// <summary>Certificates are installed when their record changes, and when a disk is added.</summary>
+    private static readonly Lock Installing = new();
 
     private string SealedKeyFile => Path.Combine(directory.Root, "authority.key");
 
@@ -63,6 +66,7 @@ internal sealed class CertificateFiles(MachineDirectory directory)
     /// <exception cref="CertificateException">A certificate is not from the cluster's authority, or not for this machine's key.</exception>
     public void Install(IssuedRecord issued, string key)
     {
+        using var alone = Installing.EnterScope();
         foreach (var name in Names.Where(issued.Certificates.ContainsKey))
         {
             var (pem, present) = (issued.Certificates[name], File.Exists(FileOf(name)) ? File.ReadAllText(FileOf(name)) : null);

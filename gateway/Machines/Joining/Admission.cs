@@ -52,6 +52,7 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
                 State = MachineState.Joining,
                 Key = key,
                 Witness = request.Witness,
+                Location = request.Location,
                 Joined = time.GetUtcNow(),
             },
             cancellation);

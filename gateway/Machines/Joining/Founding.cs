@@ -13,7 +13,7 @@ namespace Gateway.Machines.Joining;
 /// <param name="nodes">The nodes of the process.</param>
 /// <param name="restart">Stops the gateway, after which the process calls <see cref="SwitchAsync"/>.</param>
 internal sealed class Founding(
-    MachineDirectory directory, ClusterSecret secret, IReadOnlyList<MachineNode> nodes, Action restart, TimeProvider time,
+    MachineDirectory directory, ClusterSecret secret, Func<IReadOnlyList<MachineNode>> nodes, Action restart, TimeProvider time,
     ILoggerFactory loggers) : IInvitingMachine, IAsyncDisposable
 {
     private readonly SemaphoreSlim _preparing = new(1);
@@ -22,7 +22,9 @@ internal sealed class Founding(
 
     public MachineRecord? Member => null;
 
-    public IReadOnlyList<MachineNode> Nodes => nodes;
+    public IReadOnlyList<MachineNode> Nodes => nodes();
+
+    public bool HasBegun => _preparing.CurrentCount == 0 || _prepared is not null;
 
     public async Task<(MachineRecord Machine, string Authority)> PrepareAsync(
         Func<Task<FirstMachine>> describe, CancellationToken cancellation)
@@ -71,10 +73,10 @@ internal sealed class Founding(
     private async Task<Prepared> CreateAsync(FirstMachine first, CancellationToken cancellation)
     {
         EtcdProgram.Find();
-        first.Place.RequireFree(nodes.Count);
+        first.Place.RequireFree(Nodes[^1].Slot + 1);
         if (Directory.Exists(directory.Root) && !directory.IsMember) Directory.Delete(directory.Root, recursive: true);
 
-        var founder = Founder.Create(directory, secret, first, nodes, time.GetUtcNow());
+        var founder = Founder.Create(directory, secret, first, Nodes, time.GetUtcNow());
         var etcd = await ManagedEtcd.FoundAsync(directory, founder.Identity, founder.StoreAsync, time, loggers, cancellation);
         return new Prepared(founder.Identity, etcd);
     }

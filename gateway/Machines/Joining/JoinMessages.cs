@@ -17,6 +17,9 @@ internal sealed record JoinRequest
 
     public required bool Witness { get; init; }
 
+    /// <inheritdoc cref="MachineRecord.Location"/>
+    public string? Location { get; init; }
+
     /// <summary>The version of its program, for messages.</summary>
     public required string Version { get; init; }
 

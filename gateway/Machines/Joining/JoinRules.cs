@@ -18,6 +18,7 @@ internal static class JoinRules
     public static void RequireCompatible(JoinRequest request, string inviter, DateTimeOffset now)
     {
         MachinePlace.Require(request.Name, request.Port);
+        MachinePlace.RequireLocation(request.Location);
         if (request.Ports.Count > MachinePorts.Count || request.Ports.Any(port => port is < 1 or > IPEndPoint.MaxPort))
             throw OperationException.Invalid("the ports to check are invalid");
 

@@ -74,6 +74,7 @@ internal sealed class Joiner(IPEndPoint server, JoinToken token, MachinePlace pl
         Name = place.Name,
         Port = place.Ports.First,
         Witness = isWitness,
+        Location = place.Location,
         Version = ProcessVersions.OwnVersion,
         Format = FormatNeed.Newest,
         Time = time.GetUtcNow(),

@@ -57,7 +57,7 @@ internal sealed record MachineSurvey(MachineView View, IReadOnlyList<VolumeRepor
 
         if (record.Layout is { } layout)
         {
-            var losses = layout.Nodes.Select(node => View.LocationOf(node.Name)).Intersect(lost).Count();
+            var losses = layout.Nodes.Select(node => View.MachineOf(node.Name)?.Name).Intersect(lost).Count();
             var survives = OwnerReportOf(volume)?.Layout is { IsCurrent: true } report
                 ? (report.Domain == "host" ? report.Survives : Math.Min(0, report.Survives))
                 : layout.Protection.Spares;

@@ -1,5 +1,7 @@
 using Gateway.Replication.Control;
+using Gateway.Replication.Owner;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Machines.Members;
 
@@ -52,8 +54,10 @@ internal sealed record MachineView(
     /// <summary>Null if no machine has the node.</summary>
     public MachineRecord? MachineOf(string node) => Machines.FirstOrDefault(machine => machine.Nodes.Any(own => own.Name == node));
 
-    /// <summary>The default location of a node in a layout; null if no machine has the node.</summary>
-    public string? LocationOf(string node) => MachineOf(node)?.Name;
+    /// <summary>The default location of a node: that of its machine's other nodes in the layout. Null if no machine has the node.</summary>
+    public string? LocationOf(string node, VolumeLayout? layout) => MachineOf(node) is not { } machine ? null
+        : machine.Nodes.Select(own => layout?.Find(own.Name)?.Location).FirstOrDefault(known => known is not (null or NodeAddress.OwnHost))
+            ?? (machine.Location is null ? machine.Name : $"{machine.Location}/{machine.Name}");
 
     /// <summary>True if the machine may be given copies and volumes now.</summary>
     public bool IsAvailable(MachineRecord machine) =>
@@ -67,7 +71,7 @@ internal sealed record MachineView(
         // Without volumes the first one is still to be created, and a machine alone has nothing that could replace its nodes.
         if (Volumes.Count == 0 || Machines.Count(other => other.State == MachineState.Member) < 2) return [];
 
-        var unused = machine.Nodes.Where(node => CountUses(node.Name) == 0).ToList();
-        return unused.Count == machine.Nodes.Count ? [.. unused.Skip(1)] : unused;
+        var unused = machine.FirstNodes.Where(node => CountUses(node.Name) == 0).ToList();
+        return unused.Count == machine.FirstNodes.Count ? [.. unused.Skip(1)] : unused;
     }
 }

@@ -12,7 +12,8 @@ internal sealed class MemberChoice(MachineView view, IReadOnlySet<string> up)
     public static IReadOnlyList<VolumeMember> ForNewVolume(MachineView view)
     {
         var available = view.Machines.Where(view.IsAvailable).ToList();
-        var own = available.Where(machine => machine.Nodes.Count > 1).SelectMany(machine => machine.Nodes).Select(node => node.Name);
+        var own = available.Select(machine => machine.FirstNodes).Where(nodes => nodes.Count > 1).SelectMany(nodes => nodes)
+            .Select(node => node.Name);
         return new MemberChoice(view, new HashSet<string>()).Choose([.. own.Select(node => new VolumeMember(node, 0))], available);
     }
 

@@ -14,11 +14,11 @@ internal static class SpreadRemoval
         var layout = survey.View.Volumes[volume].Layout!;
         var left = layout.Nodes.Where(node => node.State == StorageState.Active)
             .Where(node => leaving.MachineOf(node.Name) is not { State: MachineState.Leaving }).ToList();
-        if (left.Count < layout.Protection.Width)
+        if (layout.FindWidest() is var widest && left.Count < widest.Width)
         {
             throw MachineChecks.Refuse(
                 machine,
-                $"protection {layout.Protection} of volume {volume} needs {layout.Protection.Width} nodes, and {left.Count} would be left",
+                $"protection {widest} of volume {volume} needs {widest.Width} nodes, and {left.Count} would be left",
                 "add a machine first, or lower it with nasgate volume set");
         }
 

@@ -2,6 +2,7 @@ using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Epochs;
@@ -19,6 +20,8 @@ internal sealed class MajorityReads(IVolumeStore store) : IVolumeStore
     public ulong WriteVerifier => store.WriteVerifier;
 
     public StoreSpace Space => store.Space;
+
+    public IReadOnlyList<ContentClass> Classes => store.Classes;
 
     public async ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default)
     {
@@ -39,8 +42,8 @@ internal sealed class MajorityReads(IVolumeStore store) : IVolumeStore
         store.ExecuteAsync(new ReadMark(), cancellation);
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source = null, CancellationToken cancellation = default) =>
-        store.WriteSliceAsync(data, source, cancellation);
+        ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
+        store.WriteSliceAsync(data, source, contentClass, cancellation);
 
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>

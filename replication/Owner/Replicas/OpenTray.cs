@@ -28,5 +28,7 @@ internal sealed class OpenTray(Tray tray, SliceNodes nodes, long bytesMax)
 
     public bool IsFull => Given == TrayId.Slices || Bytes >= bytesMax;
 
+    public bool Takes(byte contentClass) => IsReady && !IsSealed && tray.Class == contentClass;
+
     public bool IsLessBusyThan(OpenTray other) => (Writing, Bytes).CompareTo((other.Writing, other.Bytes)) < 0;
 }

@@ -12,6 +12,7 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
     private readonly Lock _gate = new();
     private readonly List<OpenTray> _trays = [];
     private Task<StoreOutcome>? _opening;
+    private byte _openingClass;
     private VolumeLayout? _layout;
     private uint _nextNumber = TrayId.FirstOpened;
 
@@ -19,7 +20,7 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
     public IVolumeStore? Store { get; set; }
 
     /// <summary>Takes a number in the least busy tray; null if no tray is open. <see cref="End"/> must follow.</summary>
-    public (OpenTray Tray, SliceId Slice)? TryTake(int bytes)
+    public (OpenTray Tray, SliceId Slice)? TryTake(int bytes, byte contentClass)
     {
         lock (_gate)
         {
@@ -27,7 +28,7 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
             OpenTray? best = null;
             foreach (var tray in _trays)
             {
-                if (tray is { IsReady: true, IsSealed: false } && (best is null || tray.IsLessBusyThan(best))) best = tray;
+                if (tray.Takes(contentClass) && (best is null || tray.IsLessBusyThan(best))) best = tray;
             }
 
             if (best is null) return null;
@@ -46,15 +47,15 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
     }
 
     /// <summary>Opens trays, or waits for the caller that does. Unavailable if too few nodes answer at the moment.</summary>
-    public Task<StoreOutcome> OpenAsync()
+    public Task<StoreOutcome> OpenAsync(byte contentClass)
     {
         lock (_gate)
         {
-            if (_opening is { IsCompleted: false }) return _opening;
+            if (_opening is { IsCompleted: false }) return _openingClass == contentClass ? _opening : OpenAfterAsync(_opening, contentClass);
+            if (_trays.Exists(tray => tray.Takes(contentClass))) return Task.FromResult(StoreOutcome.Ok);
 
-            return _trays.Exists(tray => tray is { IsReady: true, IsSealed: false })
-                ? Task.FromResult(StoreOutcome.Ok)
-                : _opening = Task.Run(OpenNowAsync);
+            _openingClass = contentClass;
+            return _opening = Task.Run(() => OpenNowAsync(contentClass));
         }
     }
 
@@ -92,10 +93,16 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
         _trays.RemoveAll(tray => tray is { IsReady: true, IsSealed: true, Writing: 0 });
     }
 
-    private async Task<StoreOutcome> OpenNowAsync()
+    private async Task<StoreOutcome> OpenAfterAsync(Task other, byte contentClass)
+    {
+        await other;
+        return await OpenAsync(contentClass);
+    }
+
+    private async Task<StoreOutcome> OpenNowAsync(byte contentClass)
     {
         var layout = peers.Record.Layout!;
-        var (outcome, opened) = opening.Plan(layout, new TrayId(volume.Epoch, _nextNumber));
+        var (outcome, opened) = opening.Plan(layout, contentClass, new TrayId(volume.Epoch, _nextNumber));
         if (outcome != StoreOutcome.Ok) return outcome;
 
         // Before their rows exist, or these would be deleted like those of empty trays.

@@ -1,6 +1,7 @@
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Replicas;
@@ -74,15 +75,17 @@ internal sealed class SliceClient : ISliceStorage
 
     public StoreSpace Space => _space.Current;
 
+    public IReadOnlyList<ContentClass> Classes => _peers.Record.Layout?.Classes ?? [];
+
     public bool HasEnoughNodes => !_peers.Layout.WouldSpill;
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation) =>
-        _writer.WriteAsync(data, source, isContent: true, cancellation);
+        ReadOnlyMemory<byte> data, IPayloadSource? source, byte contentClass, CancellationToken cancellation) =>
+        _writer.WriteAsync(data, source, contentClass, cancellation);
 
     public ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(
         ReadOnlyMemory<byte> data, CancellationToken cancellation) =>
-        _writer.WriteAsync(data, null, isContent: false, cancellation);
+        _writer.WriteAsync(data, null, contentClass: null, cancellation);
 
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation) =>

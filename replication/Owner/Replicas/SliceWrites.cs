@@ -53,9 +53,9 @@ internal sealed class SliceWrites(
     /// <summary>Writes a slice. See <see cref="IVolumeStore.WriteSliceAsync"/>.</summary>
     /// <param name="data">The content of the slice.</param>
     /// <param name="source">Lends the bytes; null to copy them.</param>
-    /// <param name="isContent">False for a checkpoint, which is neither spilled nor in a tray. See <see cref="ISliceStorage"/>.</param>
+    /// <param name="contentClass">Null for a checkpoint, which is neither spilled nor in a tray. See <see cref="ISliceStorage"/>.</param>
     public async ValueTask<SliceWriteResult> WriteAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source, bool isContent, CancellationToken cancellation)
+        ReadOnlyMemory<byte> data, IPayloadSource? source, byte? contentClass, CancellationToken cancellation)
     {
         ArgumentOutOfRangeException.ThrowIfZero(data.Length, nameof(data));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(data.Length, SliceLimits.BytesMax, nameof(data));
@@ -73,9 +73,9 @@ internal sealed class SliceWrites(
 
         var buffer = source is null ? new SliceBuffer(data.Span) : new SliceBuffer(source.Lend(data));
 
-        var written = isContent && peers.Record.Layout is not null
-            ? await trays.WriteAsync(buffer, data.Length, either.Token)
-            : await WriteToMembersAsync(buffer, data, isContent, either.Token);
+        var written = contentClass is { } number && peers.Record.Layout is not null
+            ? await trays.WriteAsync(buffer, data.Length, number, either.Token)
+            : await WriteToMembersAsync(buffer, data, maySpill: contentClass is not null, either.Token);
         _undecided.Give(data.Length);
         if (written.Outcome != StoreOutcome.Ok)
         {

@@ -55,7 +55,7 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
 
         // A node that is down gets its copies later, so it counts with its last report. Without one, nothing is known of it.
         var known = new NodeMap([.. map.Nodes.Where(node => peers.Find(node.Name)?.FreeSpace is not null)]);
-        if (known.Nodes.Count < TrayOpening.CopiesNeeded(peers.Record, layout)) return null;
+        if (known.Nodes.Count < TrayOpening.CopiesNeeded(peers.Record, layout.Protection)) return null;
 
         var used = (long)(map.Nodes.Sum(node => node.UsedBytes) / (DiskPerByte > 0 ? DiskPerByte : layout.Protection.AsCopies.Width));
         var fits = known.Fits(layout.Protection);

@@ -16,17 +16,18 @@ internal sealed class TrayOpening(VolumePeers peers, StorageSurvey survey, long 
     private const int NodeShare = 64;
 
     /// <summary>W: content is to survive as many losses as the journal, as far as the protection goes.</summary>
-    public static int CopiesNeeded(VolumeRecord record, VolumeLayout layout) =>
-        1 + Math.Min(layout.Protection.Spares, record.Members.Count - QuorumRule.Majority(record.Members.Count));
+    public static int CopiesNeeded(VolumeRecord record, Protection protection) =>
+        1 + Math.Min(protection.Spares, record.Members.Count - QuorumRule.Majority(record.Members.Count));
 
     /// <summary>True if a new tray could do without the nodes of this one that are slow.</summary>
     public bool HasAlternative(OpenTray tray) => peers.Record.Layout is { } layout && survey.Read(layout).Nodes
-        .Count(node => RankOf(node) == 0) >= Math.Max(CopiesNeeded(peers.Record, layout), tray.Nodes.Peers.Length - 1);
+        .Count(node => RankOf(node) == 0) >= Math.Max(CopiesNeeded(peers.Record, tray.Tray.Protection), tray.Nodes.Peers.Length - 1);
 
     /// <summary>Plans enough trays to use all nodes, numbered from the first on. Unavailable if too few nodes answer.</summary>
-    public (StoreOutcome Outcome, List<OpenTray> Trays) Plan(VolumeLayout layout, TrayId first)
+    public (StoreOutcome Outcome, List<OpenTray> Trays) Plan(VolumeLayout layout, byte contentClass, TrayId first)
     {
-        var (map, needed, copies) = (survey.Read(layout), CopiesNeeded(peers.Record, layout), layout.Protection.AsCopies);
+        var copies = layout.ClassOf(contentClass).Protection.AsCopies;
+        var (map, needed) = (survey.Read(layout), CopiesNeeded(peers.Record, copies));
         var (choice, trays, used) = (new NodeChoice(map, random), new List<OpenTray>(), new HashSet<string>());
         var count = Math.Clamp(map.Nodes.Count(node => RankOf(node) == 0) / copies.Width, 1, OpenMax);
         while (trays.Count < count)
@@ -41,7 +42,7 @@ internal sealed class TrayOpening(VolumePeers peers, StorageSurvey survey, long 
             }
 
             used.UnionWith(nodes);
-            trays.Add(Create(first with { Number = first.Number + (uint)trays.Count }, map, nodes, areEnough));
+            trays.Add(Create(first with { Number = first.Number + (uint)trays.Count }, contentClass, map, nodes, areEnough));
         }
 
         return (StoreOutcome.Ok, trays);
@@ -65,10 +66,10 @@ internal sealed class TrayOpening(VolumePeers peers, StorageSurvey survey, long 
         return holders => holders.ToList() is var all && all.Count >= needed && all.DistinctBy(map.DomainOf).Count() >= domains;
     }
 
-    private OpenTray Create(TrayId id, NodeMap map, List<string> nodes, Func<IEnumerable<string>, bool> areEnough)
+    private OpenTray Create(TrayId id, byte contentClass, NodeMap map, List<string> nodes, Func<IEnumerable<string>, bool> areEnough)
     {
         var smallest = nodes.Select(node => map[node]).Where(node => node.Answers).Min(node => node.UsedBytes + node.FreeBytes);
-        var tray = new Tray(id, time.GetUtcNow().ToUnixTimeSeconds(), [.. nodes.Select(Shard.FirstCopy)]);
+        var tray = new Tray(id, time.GetUtcNow().ToUnixTimeSeconds(), [.. nodes.Select(Shard.FirstCopy)]) { Class = contentClass };
         var bytesMax = Math.Min(trayBytesMax, Math.Max(SliceLimits.BytesMax, smallest / NodeShare));
         return new OpenTray(tray, new SliceNodes(tray, peers.Find) { AreEnough = areEnough }, bytesMax)
         {

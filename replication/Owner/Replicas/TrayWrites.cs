@@ -20,14 +20,14 @@ internal sealed class TrayWrites(
 
     /// <summary>Releases the buffer. Unavailable when cancelled.</summary>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<SliceWriteResult> WriteAsync(SliceBuffer buffer, int length, CancellationToken cancellation)
+    public async ValueTask<SliceWriteResult> WriteAsync(SliceBuffer buffer, int length, byte contentClass, CancellationToken cancellation)
     {
         try
         {
             while (true)
             {
                 cancellation.ThrowIfCancellationRequested();
-                if (trays.TryTake(length) is var (tray, id))
+                if (trays.TryTake(length, contentClass) is var (tray, id))
                 {
                     var slice = new SliceRef(id, length, buffer.Crc32C);
                     var state = await WriteAsync(tray, slice, buffer, cancellation);
@@ -37,7 +37,7 @@ internal sealed class TrayWrites(
                     continue;
                 }
 
-                var opened = await trays.OpenAsync().WaitAsync(cancellation);
+                var opened = await trays.OpenAsync(contentClass).WaitAsync(cancellation);
                 if (opened == StoreOutcome.NoSpace) return new SliceWriteResult(opened, default);
                 if (opened != StoreOutcome.Ok) await Task.Delay(RetryPause, time, cancellation);
             }

@@ -29,7 +29,7 @@ internal sealed class LayoutProgress(TimeProvider time)
             Survives = census.Survives
                 ?? map.Survives(places.OrderBy(place => place.at).Take(layout.Protection.AsCopies.Width).Select(place => place.Name), 1),
             JournalSurvives = map.Survives(voters.Where(node => map[node].Answers), QuorumRule.Majority(voters.Count)),
-            Warnings = [.. Warn(layout.Protection, map)],
+            Warnings = [.. Warn(layout, map)],
             Nodes = [.. map.Nodes.Select(node => new StorageStanding(node, voters.Contains(node.Name), census.TraysOn(node.Name)))],
         };
     }
@@ -51,9 +51,10 @@ internal sealed class LayoutProgress(TimeProvider time)
         return _work = new LayoutWork(reason, left, Math.Max(left, _work?.Reason == reason ? _work.BytesTotal : 0), rate, waits);
     }
 
-    private static IEnumerable<string> Warn(Protection protection, NodeMap map)
+    private static IEnumerable<string> Warn(VolumeLayout layout, NodeMap map)
     {
-        if (StorageSurvey.CountAway(map) > protection.Spares)
+        var protection = layout.FindWidest();
+        if (StorageSurvey.CountAway(map) > layout.Protection.Spares)
         {
             yield return $"{map.Nodes.Count(node => node.Presence == Presence.Down)} of {map.Nodes.Count} nodes are away: "
                 + "nothing is rebuilt until they return or are said to be lost";

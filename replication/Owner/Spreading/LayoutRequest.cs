@@ -11,6 +11,12 @@ public sealed record LayoutRequest
 
     public TimeSpan? ColdAfter { get; init; }
 
+    /// <summary>The directory that gets the protection and the age, in place of the volume.</summary>
+    public (ulong Number, uint Generation)? Directory { get; init; }
+
+    /// <summary>The numbers of the classes that end. Their content gets the protection of the volume.</summary>
+    public IReadOnlyList<byte> EndsClasses { get; init; } = [];
+
     public int? Voters { get; init; }
 
     /// <summary>Nodes that join. One that has joined already is changed, and is no longer drained or removed.</summary>

@@ -29,13 +29,9 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
         if (request.Leaves.FirstOrDefault(leaves => before.Find(leaves.Node) is null).Node is { } unknown)
             return (null, new($"{unknown} is not a node of the volume", MemberRefusalKind.UnknownNode));
         if (request.Cancels && !before.Nodes.Any(IsGoing)) return (null, new("no node is being drained or removed"));
+        if (ClassRules.Check(before, request) is { } limit) return (null, new(limit));
 
-        var layout = ChangeNodes(before, request) with
-        {
-            Protection = request.Protection ?? before.Protection,
-            ColdAfterSeconds = (long?)request.ColdAfter?.TotalSeconds ?? before.ColdAfterSeconds,
-            Voters = request.Voters ?? before.Voters,
-        };
+        var layout = ClassRules.Apply(ChangeNodes(before, request), request) with { Voters = request.Voters ?? before.Voters };
         return CheckResult(layout, request) is { } conflict ? (null, new(conflict)) : (layout, null);
     }
 
@@ -124,7 +120,8 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
     private string? CheckResult(VolumeLayout layout, LayoutRequest request)
     {
         if (layout.Nodes.Count > VolumeLayout.NodesMax) return $"a volume has at most {VolumeLayout.NodesMax} nodes";
-        if (layout is { Protection.Spares: 0, Voters: > 1 }) return "one copy would not survive the loss of a node: use 2 or more";
+        if (layout.Voters > 1 && (request.Protection ?? layout.Protection).Spares == 0)
+            return "one copy would not survive the loss of a node: use 2 or more";
 
         var map = survey(layout);
         var active = map.Places(int.MaxValue);
@@ -133,6 +130,6 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
         if (request.Protection is { } protection && CheckFit(map, protection, "has") is { } misfit) return misfit;
 
         var going = request.Leaves.Select(leaves => leaves.Node).Where(node => IsGoing(layout.Find(node)!)).ToList();
-        return going.Count == 0 ? null : CheckLeaving(map, layout.Protection, going);
+        return going.Count == 0 ? null : CheckLeaving(map, layout.FindWidest(), going);
     }
 }

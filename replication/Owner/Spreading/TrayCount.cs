@@ -17,9 +17,8 @@ internal sealed class TrayCount(RecoveredVolume recovered, TraySizes sizes, Tray
     public (List<Tray> Open, List<Tray> Adopted, bool IsBlocked) Run(VolumeLayout layout, TrayCensus census, Predicate<TrayId> isBusy)
     {
         var (now, space) = (time.GetUtcNow().ToUnixTimeSeconds(), recovered.Slices.Space);
-        var hurried = Math.Min(layout.ColdAfterSeconds, HurriedSeconds);
-        var coldAfter = space.AvailableBytes < space.TotalBytes / 5 ? hurried : layout.ColdAfterSeconds;
-        Trays.Seal(tray => now - tray.Tray.OpenedSecond > hurried);
+        var coldAfterMax = space.AvailableBytes < space.TotalBytes / 5 ? HurriedSeconds : long.MaxValue;
+        Trays.Seal(tray => now - tray.Tray.OpenedSecond > Math.Min(layout.ClassOf(tray.Tray.Class).ColdAfterSeconds, HurriedSeconds));
         sizes.Refresh();
 
         // Before the rows are read, so that no tray in them seems closed and is not.
@@ -28,7 +27,7 @@ internal sealed class TrayCount(RecoveredVolume recovered, TraySizes sizes, Tray
         foreach (var tray in TrayRows.ReadAll(rows))
         {
             var isClosed = tray.Id < next && !open.Exists(other => other.Id == tray.Id);
-            var isCold = now - tray.OpenedSecond >= coldAfter;
+            var isCold = now - tray.OpenedSecond >= Math.Min(layout.ClassOf(tray.Class).ColdAfterSeconds, coldAfterMax);
             var reason = census.Add(tray, sizes.Of(tray.Id, isClosed), isCold, isClosed && !isBusy(tray.Id));
             if (!isClosed && reason is MoveReason.Rebuild) Trays.Seal(other => other.Tray.Id == tray.Id);
         }

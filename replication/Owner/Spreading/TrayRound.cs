@@ -50,7 +50,7 @@ internal sealed class TrayRound
         var began = _volume.Time.GetTimestamp();
         var map = _recovered.Slices.Survey.Read(record.Layout!);
         var era = (uint)Math.Min(record.ConfigGeneration / RecoveryEra.Step * NumbersPerEra, Shard.NumberMax);
-        var plan = new TrayPlan(map, record.Layout!.Protection, era, _random);
+        var plan = new TrayPlan(map, record.Layout!.Protection, era, _random) { Classes = record.Layout.Classes };
         var census = new TrayCensus(map, plan, node => IsWhole(map, node));
         var (open, adopted, isBlocked) = _count.Run(record.Layout, census, _moves.IsBusy);
         Publish(record, map, census, isStuck: _moves.Start(census.Due, plan, cancellation));

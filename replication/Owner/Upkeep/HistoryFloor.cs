@@ -41,7 +41,7 @@ internal sealed class HistoryFloor(IVolumeStore store)
         if (open.Count == 0) return;
 
         // This slice gets an id behind those of all slices that were written until then.
-        var written = await store.WriteSliceAsync(new byte[1], null, CancellationToken.None);
+        var written = await store.WriteSliceAsync(new byte[1], null, 0, CancellationToken.None);
         if (written.Outcome == StoreOutcome.Ok) await store.ExecuteAsync(new CloseMarks(open, written.Slice));
     }
 }

@@ -4,6 +4,7 @@ using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Upkeep;
@@ -91,6 +92,8 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
             : store.ExecuteAsync(mutation, cancellation);
     }
 
+    public IReadOnlyList<ContentClass> Classes => store.Classes;
+
     public IRowView OpenSnapshot() => store.OpenSnapshot();
 
     public StoreOutcome OpenHistory(in Moment moment, out IRowView? rows) => store.OpenHistory(moment, out rows);
@@ -98,8 +101,10 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     public ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default) => store.ConfirmReadAsync(cancellation);
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source = null, CancellationToken cancellation = default) =>
-        _isKept ? WriteLaterAsync(data, source, cancellation) : store.WriteSliceAsync(data, source, cancellation);
+        ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
+        _isKept
+            ? WriteLaterAsync(data, source, contentClass, cancellation)
+            : store.WriteSliceAsync(data, source, contentClass, cancellation);
 
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
@@ -154,7 +159,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SliceWriteResult> WriteLaterAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation)
+        ReadOnlyMemory<byte> data, IPayloadSource? source, byte contentClass, CancellationToken cancellation)
     {
         var (began, look) = (time.GetTimestamp(), NeededLook);
         while (true)
@@ -162,7 +167,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
             // The nodes may also refuse what seems to fit: a fast writer fills them between two reports of their space.
             var written = store.Space.AvailableBytes < data.Length && MayGive(look)
                 ? new SliceWriteResult(StoreOutcome.NoSpace, default)
-                : await store.WriteSliceAsync(data, source, cancellation);
+                : await store.WriteSliceAsync(data, source, contentClass, cancellation);
             if (written.Outcome != StoreOutcome.NoSpace || !MayGive(look)) return written;
             if (!await WaitAsync(data.Length, began, cancellation)) return new SliceWriteResult(StoreOutcome.Unavailable, default);
         }

@@ -291,8 +291,8 @@ public sealed class ServiceAddressesTests : TreeFixture
         }
 
         public ValueTask<SliceWriteResult> WriteSliceAsync(
-            ReadOnlyMemory<byte> data, IPayloadSource? source = null, CancellationToken cancellation = default) =>
-            store.WriteSliceAsync(data, source, cancellation);
+            ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
+            store.WriteSliceAsync(data, source, contentClass, cancellation);
 
         public ValueTask<StoreOutcome> ReadSliceAsync(
             Gateway.Replication.Slices.SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>

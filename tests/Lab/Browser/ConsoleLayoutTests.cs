@@ -9,6 +9,7 @@ namespace Gateway.Lab.Browser;
 public sealed partial class ConsoleLayoutTests
 {
     private const string Space = "Space of files";
+    private const string Directories = "Directories of files";
 
     [Test]
     public async Task A_volume_is_spread_and_a_node_is_drained()
@@ -17,10 +18,7 @@ public sealed partial class ConsoleLayoutTests
         await machines.UpAsync(1, "--listen", "0.0.0.0");
         var file = machines.Directory["content"];
         await File.WriteAllBytesAsync(file, new byte[8 << 20]);
-        using var put = new HostProcess(
-            [.. machines.PrefixOf(1), "sh", "-c", "exec \"$0\" file put /content --data \"$1\" < \"$2\"", LabRun.Program, machines.DataOf(1), file],
-            new Dictionary<string, string> { ["NASGATE_LOGIN"] = machines.Directory["login.json"] });
-        Assert.That(await put.EndAsync(LabMachines.StepMax), Is.Zero, () => put.Tail);
+        await machines.ShellAsync(1, $"nasgate file put /content < {file}; nasgate file mkdir /old");
         await using var browser = await LabBrowser.StartAsync(machines.Network, machines.Directory);
         await using var page = await browser.OpenAsync(Link().Match(await machines.RunAsync(1, "console")).Value);
         await page.GoAsync("Nodes");
@@ -35,6 +33,15 @@ public sealed partial class ConsoleLayoutTests
         await page.InspectAsync("Nodes-spread");
         await page.DoAsync(RowOf("node3"), "Use again");
         await Expect(RowOf("node3")).Not.ToContainTextAsync("draining");
+
+        await page.DoAsync(page.Main, "Add directory", "Directory=/old", "Protection=2+1");
+        await Expect(page.Row(Directories, "/old")).ToContainTextAsync("2+1");
+        Assert.That(await page.TryAsync(page.Main, "Add disk", "Path=/var/tmp"), Does.Contain("same file system"));
+        await page.DoAsync(page.Main, "Add disk", $"Path={machines.Directory.MountSmall("disk", 400)}");
+        await Expect(RowOf("node4")).ToContainTextAsync("up");
+        await page.InspectAsync("Nodes-disks");
+        await page.DoAsync(page.Row(Directories, "/old"), "Inherit");
+        await Expect(page.Card(Directories)).Not.ToContainTextAsync("/old");
 
         ILocator RowOf(string node) => page.Row("Nodes of files", node);
     }

@@ -2,6 +2,13 @@
 # Writes files, overwrites some after a snapshot, and then compares both states again and again until the host has had enough.
 . "$LAB_WORK/guest/common.sh"
 
+timed() {
+  local began
+  began=$(date +%s%3N)
+  "$@"
+  echo $(($(date +%s%3N) - began)) >> "$LAB_WORK/times"
+}
+
 work() {
   mount_ports 'timeo=50'
   mkdir /tmp/before "$share/data"
@@ -19,8 +26,10 @@ work() {
   round=0
   until [ -e "$LAB_WORK/go.stop" ] && [ $round -gt 1 ]; do
     echo 3 > /proc/sys/vm/drop_caches
-    diff -r /tmp/after "$share/data"
-    diff -r /tmp/before "$share/.snapshots/before/data"
+    for file in 1 2 3 4 5 6; do
+      timed cmp "/tmp/after/$file" "$share/data/$file"
+      timed cmp "/tmp/before/$file" "$share/.snapshots/before/data/$file"
+    done
     round=$((round + 1))
     [ $round != 1 ] || mark compared
   done
@@ -28,3 +37,4 @@ work() {
 }
 
 check spread work
+measured "the slowest comparison of a file took $(sort -n "$LAB_WORK/times" | tail -1) ms"

@@ -85,11 +85,11 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>Writes a slice of random bytes and commits an entry that refers to it.</summary>
-    public static async Task<(SliceRef Slice, byte[] Bytes)> WriteAsync(IVolumeStore store, int bytes, int seed)
+    public static async Task<(SliceRef Slice, byte[] Bytes)> WriteAsync(IVolumeStore store, int bytes, int seed, byte contentClass = 0)
     {
         var data = new byte[bytes];
         new Random(seed).NextBytes(data);
-        var written = await store.WriteSliceAsync(data);
+        var written = await store.WriteSliceAsync(data, null, contentClass);
         Assert.That(written.Outcome, Is.EqualTo(StoreOutcome.Ok));
         Assert.That(await store.ExecuteAsync(new ReferTo(written.Slice)), Is.EqualTo(StoreOutcome.Ok));
         return (written.Slice, data);

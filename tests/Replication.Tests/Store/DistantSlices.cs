@@ -16,8 +16,8 @@ internal sealed class DistantSlices(ISliceStorage slices) : ISliceStorage, IDisp
     public bool HasEnoughNodes => slices.HasEnoughNodes;
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation) =>
-        slices.WriteSliceAsync(data, source, cancellation);
+        ReadOnlyMemory<byte> data, IPayloadSource? source, byte contentClass, CancellationToken cancellation) =>
+        slices.WriteSliceAsync(data, source, contentClass, cancellation);
 
     public ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(ReadOnlyMemory<byte> data, CancellationToken cancellation) =>
         slices.WriteCheckpointSliceAsync(data, cancellation);

@@ -74,7 +74,7 @@ internal sealed class SimulatedSlices(FloorWatch floor, Faults faults, Simulated
     }
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source, CancellationToken cancellation)
+        ReadOnlyMemory<byte> data, IPayloadSource? source, byte contentClass, CancellationToken cancellation)
     {
         var slice = Store(data);
         if (nodes.TryWrite(slice.Id)) return ValueTask.FromResult(new SliceWriteResult(StoreOutcome.Ok, slice));
@@ -85,7 +85,7 @@ internal sealed class SimulatedSlices(FloorWatch floor, Faults faults, Simulated
     public ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(ReadOnlyMemory<byte> data, CancellationToken cancellation)
     {
         meanwhile();
-        return WriteSliceAsync(data, null, cancellation);
+        return WriteSliceAsync(data, null, 0, cancellation);
     }
 
     public ValueTask<StoreOutcome> ReadSliceAsync(SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation)
@@ -114,7 +114,7 @@ internal sealed class SimulatedSlices(FloorWatch floor, Faults faults, Simulated
 
     private SliceRef Store(ReadOnlyMemory<byte> data)
     {
-        var slice = Completed.Result(_slices.WriteSliceAsync(data, null, default)).Slice;
+        var slice = Completed.Result(_slices.WriteSliceAsync(data, null, 0, default)).Slice;
         LastId = slice.Id;
         Written.Begin(slice);
         Written.Durable(slice);

@@ -129,8 +129,8 @@ internal sealed class VolumeOwner : IVolumeStore
     public ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default) => ValueTask.FromResult(StoreOutcome.Ok);
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
-        ReadOnlyMemory<byte> data, IPayloadSource? source = null, CancellationToken cancellation = default) =>
-        _slices.WriteSliceAsync(data, source, cancellation);
+        ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
+        _slices.WriteSliceAsync(data, source, contentClass, cancellation);
 
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
@@ -148,7 +148,7 @@ internal sealed class VolumeOwner : IVolumeStore
     // Without any old value.
     private ReplaceRun Empty(SlicedRun run)
     {
-        var slice = Completed.Result(_slices.WriteSliceAsync(new CheckpointSlice().Finish(), null, default)).Slice;
+        var slice = Completed.Result(_slices.WriteSliceAsync(new CheckpointSlice().Finish(), null, 0, default)).Slice;
         return new ReplaceRun(run, new SlicedRun(run.Number, [slice]));
     }
 

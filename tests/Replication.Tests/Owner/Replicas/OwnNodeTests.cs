@@ -107,7 +107,7 @@ public sealed class OwnNodeTests
 
     private async Task<SliceRef> WriteAsync()
     {
-        var (_, slice) = await _client.WriteSliceAsync(Content, null, default);
+        var (_, slice) = await _client.WriteSliceAsync(Content, null, 0, default);
         await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have the slice");
         return slice;
     }

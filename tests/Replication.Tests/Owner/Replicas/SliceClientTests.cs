@@ -89,7 +89,7 @@ public sealed class SliceClientTests(LinkKind kind)
         var data = new byte[1 << 20];
         for (var at = 0; at < 30; at++)
         {
-            var written = await _client.WriteSliceAsync(data, null, default).AsTask().WaitAsync(TimeSpan.FromSeconds(30));
+            var written = await _client.WriteSliceAsync(data, null, 0, default).AsTask().WaitAsync(TimeSpan.FromSeconds(30));
             Assert.That(written.Outcome, Is.EqualTo(StoreOutcome.Ok));
             Assert.That(written.Slice.Id, Is.EqualTo(new SliceId(3, (ulong)at + 1)), "ids are dense");
         }
@@ -106,7 +106,7 @@ public sealed class SliceClientTests(LinkKind kind)
         (_nodes[2].Gate, _nodes[2].IsFull) = (gate.Task, true);
         var pendingWhenOwed = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
         _owed.Added = peer => pendingWhenOwed.SetResult(peer.Stragglers.Taken);
-        Assert.That((await _client.WriteSliceAsync(new byte[100], null, default)).Outcome, Is.EqualTo(StoreOutcome.Ok));
+        Assert.That((await _client.WriteSliceAsync(new byte[100], null, 0, default)).Outcome, Is.EqualTo(StoreOutcome.Ok));
         Assert.That(_owed.CountOf(_peers[2]), Is.Zero);
 
         gate.SetResult();
@@ -140,7 +140,7 @@ public sealed class SliceClientTests(LinkKind kind)
         var source = new Source();
         var data = new byte[200_000];
         new Random(7).NextBytes(data);
-        var (outcome, slice) = await _client.WriteSliceAsync(data, source, default);
+        var (outcome, slice) = await _client.WriteSliceAsync(data, source, 0, default);
         Assert.That(outcome, Is.EqualTo(StoreOutcome.Ok));
         Assert.That(slice.Crc32C, Is.EqualTo(Crc32C.Compute(data)));
         await TestCluster.UntilAsync(() => _nodes[..2].All(node => node.Slices.ContainsKey(slice.Id)), "two have it");
@@ -159,7 +159,7 @@ public sealed class SliceClientTests(LinkKind kind)
         _listeners.Clear();
         await TestCluster.UntilAsync(() => _peers.All(peer => !peer.IsUp), "the links are down");
         var source = new Source();
-        var (outcome, _) = await _client.WriteSliceAsync(new byte[200_000], source, default);
+        var (outcome, _) = await _client.WriteSliceAsync(new byte[200_000], source, 0, default);
         Assert.That(outcome, Is.EqualTo(StoreOutcome.Unavailable));
         await TestCluster.UntilAsync(() => source.Released == 1, "the bytes went back");
     }
@@ -168,7 +168,7 @@ public sealed class SliceClientTests(LinkKind kind)
     public async Task What_a_lost_node_did_not_answer_is_owed()
     {
         _nodes[1].Gate = new TaskCompletionSource().Task;
-        var written = await _client.WriteSliceAsync(new byte[1000], null, default);
+        var written = await _client.WriteSliceAsync(new byte[1000], null, 0, default);
         Assert.That(_owed.Owes(_peers[1], written.Slice.Id), Is.False, "it may still arrive");
         await _listeners[1].DisposeAsync();
         _listeners.RemoveAt(1);
@@ -180,7 +180,7 @@ public sealed class SliceClientTests(LinkKind kind)
     {
         var data = new byte[200_000];
         new Random(1).NextBytes(data);
-        var (_, slice) = await _client.WriteSliceAsync(data, null, default);
+        var (_, slice) = await _client.WriteSliceAsync(data, null, 0, default);
         await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have it");
         foreach (var node in _nodes[..2]) node.Slices[slice.Id][150_000] ^= 1;
         for (var offset = 0; offset < data.Length; offset += 50_000)
@@ -202,7 +202,7 @@ public sealed class SliceClientTests(LinkKind kind)
     {
         var data = new byte[200_000];
         new Random(4).NextBytes(data);
-        var (_, slice) = await _client.WriteSliceAsync(data, null, default);
+        var (_, slice) = await _client.WriteSliceAsync(data, null, 0, default);
         await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have it");
         foreach (var node in _nodes) node.HasRottenMemory = true;
         var read = new byte[1000];
@@ -217,7 +217,7 @@ public sealed class SliceClientTests(LinkKind kind)
     {
         for (var at = 0; at < 9; at++)
         {
-            var (_, slice) = await _client.WriteSliceAsync(new byte[300_000], null, default);
+            var (_, slice) = await _client.WriteSliceAsync(new byte[300_000], null, 0, default);
             await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have it");
             var (_, run) = await _client.Fetch.FetchAsync(slice, 0, slice.Length, null, default);
             run!.Release();
@@ -229,7 +229,7 @@ public sealed class SliceClientTests(LinkKind kind)
     [Test]
     public async Task A_slice_that_only_one_node_has_is_found()
     {
-        var (_, slice) = await _client.WriteSliceAsync(new byte[40_000], null, default);
+        var (_, slice) = await _client.WriteSliceAsync(new byte[40_000], null, 0, default);
         await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have it");
         _nodes[0].Slices.Clear();
         _nodes[1].Slices.Clear();
@@ -239,7 +239,7 @@ public sealed class SliceClientTests(LinkKind kind)
     [Test]
     public async Task A_slice_that_was_freed_is_owed_to_nobody_however_late_a_node_failed()
     {
-        var (_, slice) = await _client.WriteSliceAsync(new byte[40_000], null, default);
+        var (_, slice) = await _client.WriteSliceAsync(new byte[40_000], null, 0, default);
         await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have it");
         _client.Discard([slice.Id]);
         foreach (var node in _nodes) node.Slices.Clear();
@@ -251,7 +251,7 @@ public sealed class SliceClientTests(LinkKind kind)
     [Test]
     public async Task A_slice_that_an_entry_may_come_to_refer_to_is_brought_to_who_lacks_it()
     {
-        var (_, slice) = await _client.WriteSliceAsync(new byte[40_000], null, default);
+        var (_, slice) = await _client.WriteSliceAsync(new byte[40_000], null, 0, default);
         await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have it");
         _nodes[0].Slices.Clear();
         _owed.Add(_peers[0], slice);
@@ -264,7 +264,7 @@ public sealed class SliceClientTests(LinkKind kind)
     public async Task Without_a_majority_a_write_gives_up_in_time()
     {
         foreach (var node in _nodes[..2]) node.Gate = new TaskCompletionSource().Task;
-        var written = await _client.WriteSliceAsync(new byte[1000], null, default)
+        var written = await _client.WriteSliceAsync(new byte[1000], null, 0, default)
             .AsTask().WaitAsync(TimeSpan.FromSeconds(30));
         Assert.That(written.Outcome, Is.EqualTo(StoreOutcome.Unavailable));
     }
@@ -274,7 +274,7 @@ public sealed class SliceClientTests(LinkKind kind)
     {
         var data = new byte[SliceLimits.BytesMax];
         new Random(2).NextBytes(data);
-        var (_, slice) = await _client.WriteSliceAsync(data, null, default);
+        var (_, slice) = await _client.WriteSliceAsync(data, null, 0, default);
         var read = new byte[data.Length];
         for (var round = 0; round < 3; round++)
         {
@@ -370,7 +370,7 @@ public sealed class SliceClientTests(LinkKind kind)
         var data = new byte[(1 << 20) + 777];
         new Random(3).NextBytes(data);
         foreach (var node in _nodes) node.HasPageCache = true;
-        var (_, slice) = await _client.WriteSliceAsync(data, null, default);
+        var (_, slice) = await _client.WriteSliceAsync(data, null, 0, default);
         await TestCluster.UntilAsync(() => _nodes.All(node => node.Slices.ContainsKey(slice.Id)), "all have the slice");
         return (slice, data);
     }

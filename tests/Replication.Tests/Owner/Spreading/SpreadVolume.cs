@@ -87,12 +87,12 @@ internal sealed class SpreadVolume : IAsyncDisposable
 
     public Task LeaveAsync(string node, StorageState state) => ChangeAsync(new LayoutRequest { Leaves = [(node, state)] });
 
-    public async Task WriteAsync(int slices, int bytes = 200_000)
+    public async Task WriteAsync(int slices, int bytes = 200_000, byte contentClass = 0)
     {
         for (var at = 0; at < slices; at++)
         {
             var seed = Interlocked.Increment(ref _seed);
-            var written = await TestCluster.WriteAsync(Host.Store, bytes + seed % 7 * 4099, seed);
+            var written = await TestCluster.WriteAsync(Host.Store, bytes + seed % 7 * 4099, seed, contentClass);
             lock (_written) _written.Add(written);
         }
     }

@@ -1,0 +1,87 @@
+using System.CommandLine;
+using Gateway.Admin;
+using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
+using Gateway.Operations;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Deployment;
+
+/// <summary>The commands under <c>disk</c>.</summary>
+internal sealed class DiskCommands(Verbs verbs)
+{
+    private readonly Argument<string> _path = Verbs.Argument("PATH", "the directory at which the disk is mounted");
+    private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
+
+    public Command Disk() => new("disk", "Manage the disks of this machine")
+    {
+        verbs.Make("add", "Store content on a further disk, and spread the volume", [_path, verbs.Volume, _yes, verbs.Json], AddAsync),
+        verbs.Make("list", "List the disks of this machine", [verbs.Json], ListAsync),
+        verbs.Make("remove", "Move the content off a disk, or rebuild it, and forget the disk", [_path, _yes, verbs.Json], RemoveAsync),
+    };
+
+    private static async Task ListAsync(Invocation run)
+    {
+        var list = await run.AskAsync<DiskList>($"GET disks");
+        run.Print(list, "disk,nodes,size,free", list.Items.Select(disk => (object?[])
+        [
+            disk.Path, string.Join(' ', disk.Nodes), disk.TotalBytes is { } total ? StatusTables.Size(total) : "missing",
+            disk.FreeBytes is { } free ? StatusTables.Size(free) : "",
+        ]));
+    }
+
+    // The owner of each volume knows its nodes.
+    private static async Task<List<VolumeReport>> FindUsersAsync(Invocation run, string node)
+    {
+        var volumes = new List<VolumeReport>();
+        foreach (var known in (await run.AskAsync<StatusReport>($"GET status")).Volumes)
+            volumes.Add(await run.AskAsync<VolumeReport>($"GET volumes/{known.Name}"));
+        return volumes.FindAll(volume => volume.Nodes.Any(one => one.Id == node) || volume.Layout?.Nodes.Any(one => one.Id == node) == true);
+    }
+
+    private string PathOf(Invocation run) =>
+        Path.TrimEndingDirectorySeparator(run.IsLocal && run.Get(_path) != "" ? Path.GetFullPath(run.Get(_path)) : run.Get(_path));
+
+    private async Task AddAsync(Invocation run)
+    {
+        var (path, volume) = (PathOf(run), await run.AskAsync<VolumeReport>($"GET volumes/{run.Volume}"));
+        await run.SendAsync($"POST disks", new NewDisk(path, DryRun: true));
+        if (volume.Layout is null) await run.SendAsync($"POST volumes/{volume.Name}/layout", new LayoutChange { DryRun = true });
+        if (volume.Layout is null && !run.Get(_yes))
+            await LayoutCommands.ConfirmAsync(run, LayoutCommands.DescribeSpreading(volume.Name), volume.Name);
+
+        var disk = (await run.AskAsync<DiskList>($"POST disks", new NewDisk(path))).Items[0];
+        await run.SendAsync($"POST volumes/{volume.Name}/layout", new LayoutChange { Spreads = true, Joins = disk.Nodes[0] });
+        var port = disk.Port is { } number ? new[] { $"The other machines must reach TCP port {number} of this one." } : [];
+        run.Report(
+            disk,
+            [
+                $"Added {disk.Path} as {disk.Nodes[0]}. Have it mounted at every start of this machine.", .. port,
+                $"To see the space and the protection: {run.FormatCommand($"volume show {volume.Name}")}",
+            ]);
+    }
+
+    private async Task RemoveAsync(Invocation run)
+    {
+        var disk = (await run.AskAsync<DiskList>($"GET disks")).Items
+            .FirstOrDefault(one => one.Path == PathOf(run) || one.Nodes.Contains(run.Get(_path)))
+            ?? throw new OperationException(ErrorCode.NotFound, $"{PathOf(run)} is not a disk of this machine", "see nasgate disk list");
+        if (!disk.IsAdded) throw new SettingException($"{disk.Path} is the data directory, which cannot be removed");
+
+        var node = disk.Nodes[0];
+        if (!run.Get(_yes))
+            await LayoutCommands.ConfirmAsync(run, $"The other disks take over the content of {disk.Path}, and {node} is deleted.", node);
+
+        foreach (var volume in await FindUsersAsync(run, node))
+        {
+            var isLost = volume.Layout is not null && volume.Nodes.FirstOrDefault(one => one.Id == node)?.State is null or "down" or "failed";
+            await (isLost
+                ? run.SendAsync($"POST volumes/{volume.Name}/layout", new LayoutChange { Lost = node })
+                : run.SendAsync($"POST volumes/{volume.Name}/members", new MemberChange(Leaves: node)));
+            await MembershipChange.WaitAsync(run, volume.Name);
+        }
+
+        await run.SendAsync($"DELETE disks/{node}");
+        run.Report(new { Done = true }, $"Removed {disk.Path}. It can be unmounted.");
+    }
+}

@@ -1,0 +1,86 @@
+using Gateway.Replication.Disks;
+
+namespace Gateway.Machines.Disks;
+
+/// <summary>
+/// The added disks of a machine. The node <c>node4</c> is in <c>DISK/nasgate-node4</c>, and the data directory has a symbolic link to that.
+/// So it is found like any other node, and nothing is written below the mount point while the disk is not mounted.
+/// </summary>
+/// <remarks>Calls throw <see cref="IOException"/> or <see cref="UnauthorizedAccessException"/>.</remarks>
+internal sealed class DiskLinks(string data)
+{
+    private const string Prefix = "nasgate-";
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+
+    private static IEnumerable<MachineNode> Slots =>
+        Enumerable.Range(0, MachineNode.SlotsMax).Select(slot => new MachineNode(MachineNode.NameOf(slot), slot));
+
+    /// <summary>The nodes whose directories are on a disk, under the names of their slots.</summary>
+    public static IReadOnlyList<MachineNode> FindOn(string disk) =>
+        [.. Slots.Select(node => node with { Disk = disk }).Where(node => Directory.Exists(TargetOf(node)))];
+
+    public static string TargetOf(MachineNode node) => Path.Combine(node.Disk!, Prefix + MachineNode.NameOf(node.Slot));
+
+    /// <summary>The nodes that have links, under the names of their slots. Their disks may be missing.</summary>
+    public IReadOnlyList<MachineNode> List() =>
+    [
+        .. from node in Slots
+           let target = new FileInfo(LinkOf(node)).LinkTarget
+           where Path.GetFileName(target) == Prefix + node.Name
+           select node with { Disk = Path.GetDirectoryName(target) },
+    ];
+
+    /// <summary>The first slot that has neither a node nor a file; null if there is none.</summary>
+    public MachineNode? FindFree(IReadOnlyList<MachineNode> nodes) =>
+        Slots.FirstOrDefault(free => nodes.All(node => node.Slot != free.Slot) && !IsTaken(free));
+
+    public bool IsTaken(MachineNode node) => Path.Exists(LinkOf(node)) || new FileInfo(LinkOf(node)).LinkTarget is not null;
+
+    /// <summary>Creates the directory and the link durably, unless they exist.</summary>
+    public void Create(MachineNode node)
+    {
+        Directory.CreateDirectory(TargetOf(node), OwnerOnly);
+        Sync(node.Disk!);
+        Directory.CreateDirectory(data, OwnerOnly);
+        if (new FileInfo(LinkOf(node)).LinkTarget != TargetOf(node)) File.CreateSymbolicLink(LinkOf(node), TargetOf(node));
+        Sync(data);
+    }
+
+    /// <summary>Deletes the link, and leaves the directory.</summary>
+    public void Unlink(MachineNode node)
+    {
+        File.Delete(LinkOf(node));
+        Sync(data);
+    }
+
+    /// <summary>Deletes the link, and the directory unless its disk is missing or broken.</summary>
+    /// <returns>False if the directory is left.</returns>
+    public bool Delete(MachineNode node)
+    {
+        Unlink(node);
+        try
+        {
+            Directory.Delete(TargetOf(node), recursive: true);
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private static void Sync(string directory)
+    {
+        try
+        {
+            using var disk = new LinuxDisk(directory);
+            disk.SyncDirectory();
+        }
+        catch (DiskException error)
+        {
+            throw new IOException(error.Message, error);
+        }
+    }
+
+    private string LinkOf(MachineNode node) => Path.Combine(data, MachineNode.NameOf(node.Slot));
+}

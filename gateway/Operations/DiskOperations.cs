@@ -1,0 +1,112 @@
+using Gateway.Hosting;
+using Gateway.Machines;
+using Gateway.Machines.Disks;
+using Gateway.Replication.Owner.Spreading;
+
+namespace Gateway.Operations;
+
+/// <summary>Lists, adds and removes the disks of this machine.</summary>
+internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
+{
+    private readonly SemaphoreSlim _changing = new(1);
+
+    private string Data => gateway.Options.Process.DataDirectory;
+
+    private IMachineDisks Disks => gateway.Disks ?? throw OperationException.Conflict(
+        "this gateway has no nodes of its own", "start nasgate node on the disk, and add it with nasgate node add --for space");
+
+    /// <summary>Empty if the gateway has no nodes of its own.</summary>
+    public DiskList List() => new([.. gateway.Disks?.Nodes.GroupBy(node => node.Disk).Select(disk => Describe([.. disk])) ?? []]);
+
+    /// <summary>The spread volumes take the disk: those of this gateway at once, and the others within seconds.</summary>
+    /// <returns>The new disk alone; nothing after a dry run.</returns>
+    public async Task<DiskList> AddAsync(NewDisk disk, CancellationToken cancellation)
+    {
+        await _changing.WaitAsync(cancellation);
+        try
+        {
+            var node = new DiskChoice(Data).Choose(disk.Path, Disks.Nodes);
+            if (disk.DryRun) return new DiskList([]);
+
+            node = await StartAsync(node, cancellation);
+            await JoinAsync(node.Name, cancellation);
+            return new DiskList([Describe([node])]);
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
+
+    public async Task RemoveAsync(string name, CancellationToken cancellation)
+    {
+        await _changing.WaitAsync(cancellation);
+        try
+        {
+            var node = Disks.Nodes.FirstOrDefault(own => own.Name == name && own.Disk is not null)
+                ?? throw OperationException.NotFound("added disk", name);
+            if ((await VolumeNodes.ListAsync(gateway.Control, cancellation)).FirstOrDefault(use => use.Node == name).Volume is { } volume)
+                throw OperationException.Conflict($"volume {volume} uses {name}", "remove the node from the volume first");
+
+            await Disks.RemoveAsync(node, cancellation);
+        }
+        catch (Exception error) when (error is StartException or IOException or UnauthorizedAccessException)
+        {
+            throw OperationException.Conflict(error.Message);
+        }
+        finally
+        {
+            _changing.Release();
+        }
+    }
+
+    public void Dispose() => _changing.Dispose();
+
+    private async Task<MachineNode> StartAsync(MachineNode node, CancellationToken cancellation)
+    {
+        var links = new DiskLinks(Data);
+        var isNew = !links.IsTaken(node);
+        try
+        {
+            links.Create(node);
+            return await Disks.AddAsync(node, cancellation);
+        }
+        catch (Exception error) when (error is StartException or IOException or UnauthorizedAccessException)
+        {
+            if (isNew) links.Delete(node);
+            throw OperationException.Conflict(error.Message);
+        }
+    }
+
+    private async Task JoinAsync(string node, CancellationToken cancellation)
+    {
+        foreach (var (volume, lifecycle) in gateway.Volumes.Lifecycles)
+        {
+            if (lifecycle.Owned is not { Record.Layout: { } layout } owned) continue;
+
+            // The machine is known by its other nodes: the new one may not be in the view yet.
+            var location = gateway.Machines.View.LocationOf(Disks.Nodes[0].Name, layout)
+                ?? Disks.Nodes.Select(own => layout.Find(own.Name)?.Location).FirstOrDefault(known => known is not null);
+            var request = new LayoutRequest { Joins = [new JoiningNode(node)], Locate = _ => location };
+            if (await owned.ChangeLayoutAsync(request, cancellation) is { } refusal)
+                throw OperationException.Conflict($"the disk was added as {node}, but volume {volume} does not use it: {refusal.Message}");
+        }
+    }
+
+    private DiskReport Describe(IReadOnlyList<MachineNode> nodes)
+    {
+        var isAdded = nodes[0].Disk is not null;
+        var space = DiskChoice.Inspect(isAdded ? DiskLinks.TargetOf(nodes[0]) : Data)?.Space;
+        return new DiskReport(
+            nodes[0].Disk ?? Data, isAdded, [.. nodes.Select(node => node.Name)], Disks.PortOf(nodes[0]), space?.TotalBytes,
+            space?.AvailableBytes);
+    }
+}
+
+internal sealed record NewDisk(string Path, bool DryRun = false);
+
+internal sealed record DiskList(IReadOnlyList<DiskReport> Items);
+
+/// <param name="IsAdded">False for the data directory.</param>
+/// <param name="TotalBytes">Null if the disk is missing.</param>
+internal sealed record DiskReport(string Path, bool IsAdded, IReadOnlyList<string> Nodes, int? Port, long? TotalBytes, long? FreeBytes);

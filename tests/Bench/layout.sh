@@ -1,0 +1,202 @@
+# ./bench layout: spread and coded volumes. Sourced by ./bench, whose variables and functions it uses.
+# shellcheck shell=bash disable=SC2154
+
+layout_parts=(coding writes disks reads rebuild gluster nodes)
+declare -A node_pids gateway_pids
+groups=()
+mounts=()
+
+clean_up_layout() {
+  local one
+  for one in ${groups[@]+"${groups[@]}"}; do rmdir "$one" || true; done
+  for one in ${mounts[@]+"${mounts[@]}"}; do umount "$one" || true; done
+  groups=() mounts=()
+}
+
+median() { sort -n | awk '{ all[NR] = $1 } END { print all[int((NR + 1) / 2)] }'; }
+ratio() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.2f", a / b }'; }
+
+# Clusters have the numbers 1 to 9, from which their directories and ports follow.
+ask() { NASGATE_SECRET_FILE=$work/secret "${inside[@]}" "$nasgate" "${@:2}" --http-port $((18100 + $1)); }
+target() { echo "$2=$address:$((12100 + $1)):$((12100 + $1)):/files"; }
+load() { "${inside[@]}" dotnet "$program" "$2" --target "$(target "$1" nasgate)" "${@:3}"; }
+status_of() { "${inside[@]}" curl -fs "http://127.0.0.1:$((18100 + $1))/api/status"; }
+until_status() { until status_of "$1" | jq -e ".volumes[0] | $2" >/dev/null; do sleep 0.2; done; }
+
+start_node() { # CLUSTER NODE
+  local log=$work/c$1/n$2.log
+  mkdir -p "$work/c$1"
+  NASGATE_SECRET_FILE=$work/secret "${inside[@]}" "$nasgate" node --id "n$2" --data "$work/c$1/n$2/data" \
+    --listen "127.0.0.1:$((20000 + $1 * 1000 + $2))" >"$log" 2>&1 &
+  node_pids[$1.$2]=$!
+  processes+=($!)
+  until grep -qs '^nasgate: ready' "$log"; do kill -0 $! || { cat "$log" >&2; exit 1; }; sleep 0.05; done
+}
+
+serve() { # CLUSTER [OPTION...]
+  local node list=
+  for node in 1 2 3; do list+=${list:+,}n$node=127.0.0.1:$((20000 + $1 * 1000 + node)); done
+  rm -f "$work/c$1/gateway.log"
+  data=c$1/gateway nfs_port=$((12100 + $1)) http_port=$((18100 + $1)) start_gateway serve --nodes "$list" --smb-port none "${@:2}"
+  gateway_pids[$1]=$product
+}
+
+start_spread() { # CLUSTER NODES [OPTION OF THE GATEWAY...]
+  local node
+  for ((node = 1; node <= $2; node++)); do start_node "$1" $node; done
+  serve "$1" "${@:3}"
+  for ((node = 4; node <= $2; node++)); do
+    ask "$1" node add "n$node=127.0.0.1:$((20000 + $1 * 1000 + node))" --for space --yes >/dev/null
+  done
+}
+
+# code CLUSTER MEBIBYTES: waits until that much is coded. Newer content stays in copies, as it does in use.
+code() {
+  ask "$1" volume set files --protect 4+2 --cold-after 1s --yes >/dev/null
+  until_status "$1" ".layout | .work == null and .codedBytes >= $(($2 << 20))"
+  ask "$1" volume set files --cold-after 1d >/dev/null
+}
+
+end_clusters() {
+  kill "${gateway_pids[@]}" 2>/dev/null || true
+  wait "${gateway_pids[@]}" 2>/dev/null || true
+  kill "${node_pids[@]}" 2>/dev/null || true
+  wait "${node_pids[@]}" 2>/dev/null || true
+  node_pids=() gateway_pids=() processes=()
+  clean_up_layout
+  rm -rf --one-file-system "$work"/c?
+}
+
+layout_coding() { dotnet run -c Release --project "$root/tests/RowsBench" -p:RunAnalyzers=false -- coding; }
+
+layout_writes() {
+  echo "Nine nodes beside a volume on three that is not spread:"
+  start_spread 1 9
+  start_spread 2 3
+  load 1 nfs --target "$(target 2 'three nodes')" --rounds "$rounds" --rest 7 --files 1000 2>/dev/null
+}
+
+layout_disks() {
+  local device cluster node group round
+  device=$(findmnt -no MAJ:MIN -T "$work" | tr -d ' ')
+  [ -w /sys/fs/cgroup/blkio ] || { echo "disks: left out, as it needs the blkio controller of cgroup v1"; return; }
+  for cluster in 3 6 9; do
+    start_spread $cluster $cluster
+    for ((node = 1; node <= cluster; node++)); do
+      group=/sys/fs/cgroup/blkio/ngb-$$-$node
+      mkdir "$group"
+      groups+=("$group")
+      echo "$device $((20 << 20))" >"$group/blkio.throttle.write_bps_device"
+      echo "${node_pids[$cluster.$node]}" >"$group/cgroup.procs"
+    done
+    echo "$cluster nodes, each limited to 20 MiB/s: sequential writes at" \
+      "$(for round in 1 2 3; do load $cluster write --megabytes $((cluster * 32)); done | median) MiB/s"
+    end_clusters
+  done
+}
+
+layout_reads() {
+  local cluster round copies coded missing
+  # The file is larger than the gateway's cache, and is in the page cache of the nodes.
+  for cluster in 1 2 3; do
+    start_spread $cluster 6 --memory 256M
+    load $cluster write --megabytes 512 >/dev/null
+    [ $cluster = 1 ] || code $cluster 512
+  done
+  kill -KILL "${node_pids[3.5]}"
+  for ((round = -2; round < rounds; round++)); do
+    for cluster in 1 2 3; do
+      [ $round != 0 ] || rm "$work/c$cluster/rates"
+      load $cluster read --megabytes 512 >>"$work/c$cluster/rates"
+    done
+  done
+  copies=$(median <"$work/c1/rates") coded=$(median <"$work/c2/rates") missing=$(median <"$work/c3/rates")
+  echo "Sequential reads: copies $copies MiB/s; 4+2 $coded MiB/s ($(ratio "$coded" "$copies"), target 0.8);" \
+    "with a node missing $missing MiB/s ($(ratio "$missing" "$copies"), target 0.5)"
+}
+
+layout_rebuild() {
+  local node whole during work_left
+  start_spread 1 9
+  load 1 write --megabytes 2048 >/dev/null
+  code 1 2048
+  coproc clients { load 1 durable; }
+  turn() { echo >&"${clients[1]}"; read -r "$1" <&"${clients[0]}"; }
+  turn whole
+  for node in 9 8 7; do
+    turn whole
+    turn whole
+    kill -KILL "${node_pids[1.$node]}"
+    ask 1 node lost "n$node" >/dev/null
+    turn during
+    work_left=$(status_of 1 | jq -r '.volumes[0].layout.work | if . then "\(.bytesPerSecond / 1048576 | floor) MiB/s" else "ended" end')
+    echo "Rebuild of n$node ($work_left): clients $during/s, before $whole/s ($(ratio "$during" "$whole"), target 0.7)"
+    until_status 1 ".layout.nodes | length < $node"
+  done
+  eval "exec ${clients[1]}>&-"
+}
+
+layout_gluster() {
+  local peer before after
+  used() { sync; du -scm "$@" | tail -1 | cut -f1; }
+  start_spread 1 6
+  ask 1 history on >/dev/null
+  ask 1 quota set directory / --hard 1T >/dev/null
+  before=$(used "$work"/c1/n?)
+  load 1 write --megabytes 2048 >/dev/null
+  code 1 2048
+  # Until the nodes have given back the segments of the copies.
+  after=$(used "$work"/c1/n?)
+  while sleep 15 && [ "$(used "$work"/c1/n?)" -lt "$after" ]; do after=$(used "$work"/c1/n?); done
+  echo "Disk for a byte of content: nasgate $(ratio $((after - before)) 2048), beside $before MiB of journals and reserves"
+  read -r -a peer <<<"$("${inside[@]}" "$root/tests/Bench/peers.sh" disperse "$work" "$address")"
+  [ ${#peer[@]} -gt 0 ] || return 0
+  "${inside[@]}" dotnet "$program" write "${peer[@]}" --megabytes 512 >/dev/null
+  echo "Disk for a byte of content: GlusterFS $(ratio "$(used "$work"/brick?)" 512)"
+  load 1 nfs "${peer[@]}" --rounds "$rounds" --rest 7 --files 500 --megabytes 128 2>/dev/null
+}
+
+layout_nodes() {
+  local cluster count node round began
+  for cluster in 1 2; do
+    count=$((cluster == 1 ? 3 : 100))
+    for ((node = 1; node <= count; node++)); do
+      mkdir -p "$work/c$cluster/n$node"
+      mount -t tmpfs -o "size=$((cluster == 1 ? 1024 : 160))m" tmpfs "$work/c$cluster/n$node"
+      mounts+=("$work/c$cluster/n$node")
+    done
+    start_spread $cluster $count
+    load $cluster write --megabytes 512 >/dev/null
+    [ $cluster = 1 ] || code $cluster 512
+    load $cluster read --megabytes 512 >/dev/null
+    echo "$count nodes: the gateway has $(awk '/RssAnon/ { print int($2 / 1024) }' "/proc/$product/status") MiB of its own"
+    for ((round = 0; round < rounds; round++)); do
+      kill -KILL "$product"
+      wait "$product" 2>/dev/null || true
+      sleep 4 # the lease
+      began=$(date +%s%3N)
+      serve $cluster
+      load $cluster read --megabytes 1 >/dev/null
+      echo $(($(date +%s%3N) - began)) >>"$work/c$cluster/times"
+    done
+    echo "$count nodes: a new gateway starts, takes over and serves a read in $(median <"$work/c$cluster/times") ms"
+    end_clusters
+  done
+}
+
+bench_layout() {
+  local part parts=()
+  rounds=5 nasgate=${NASGATE_COMMAND:-$root/nasgate}
+  while [ $# -gt 0 ]; do
+    case " ${layout_parts[*]} --rounds " in *" $1 "*) ;; *) echo "bench: $1 is none of ${layout_parts[*]}" >&2; exit 2 ;; esac
+    if [ "$1" = --rounds ]; then rounds=$2; shift; else parts+=("$1"); fi
+    shift
+  done
+  [ ${#parts[@]} -gt 0 ] || parts=("${layout_parts[@]}")
+  [ "${parts[*]}" = coding ] || [ ${#inside[@]} -gt 0 ] || { echo "bench layout needs root, except for coding" >&2; exit 1; }
+  trap 'end_clusters; report_steal || true; clean_up' EXIT
+  for part in "${parts[@]}"; do
+    "layout_$part"
+    end_clusters
+  done
+}

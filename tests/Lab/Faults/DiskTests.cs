@@ -1,0 +1,108 @@
+using System.Text.Json;
+
+namespace Gateway.Lab.Faults;
+
+/// <summary>Machines with several disks, each a file system on a loop device.</summary>
+[TestFixture, Category("Faults")]
+public sealed class DiskTests
+{
+    private static readonly string[] Show = ["volume", "show", "files"];
+
+    private LabMachines _machines = null!;
+
+    private string Content => _machines.Directory["content"];
+
+    [SetUp]
+    public async Task PrepareAsync()
+    {
+        _machines = new LabMachines();
+        var content = new byte[12 << 20];
+        new Random(1).NextBytes(content);
+        await File.WriteAllBytesAsync(Content, content);
+    }
+
+    [TearDown]
+    public void Remove() => _machines.Dispose();
+
+    [Test]
+    public async Task ASingleMachineSurvivesTheLossOfEachKindOfDisk()
+    {
+        string[] disks = [.. "abc".Select(name => _machines.Directory.MountSmall($"{name}", 400))];
+        await _machines.UpAsync(1);
+        await _machines.ShellAsync(1, $"nasgate file put /before < {Content}");
+        await SaysAsync("They share one disk, and the files do not survive its loss.");
+        Assert.That((await _machines.TryAsync(1, "disk", "add", disks[0])).Output, Does.Contain("cannot be undone").And.Contain("nothing was changed"));
+        Assert.That(Directory.GetDirectories(disks[0], "nasgate*"), Is.Empty);
+
+        await _machines.RunAsync(1, "disk", "add", disks[0], "--yes");
+        await SaysAsync("they need a third");
+        await _machines.RunAsync(1, "disk", "add", disks[1]);
+        await SaysAsync("The files survive the loss of 1 disk.");
+        await _machines.ShellAsync(1, $"nasgate file put /after < {Content}");
+
+        // An added disk: the machine starts without it, and another takes its place.
+        _machines.PowerOff(1);
+        Directory.Delete(Path.Combine(disks[0], "nasgate-node4"), recursive: true);
+        await _machines.UpAsync(1);
+        await CompareAsync();
+        Assert.That(await _machines.RunAsync(1, "disk", "list"), Does.Contain("missing"));
+        Assert.That(Directory.GetDirectories(disks[0], "nasgate*"), Is.Empty);
+        await _machines.RunAsync(1, "disk", "add", disks[2]);
+        await _machines.RunAsync(1, "disk", "remove", disks[0], "--yes");
+        await SaysAsync("The files survive the loss of 1 disk.");
+
+        // The disk of the data directory, with the secret and the control plane.
+        _machines.PowerOff(1);
+        Directory.Delete(_machines.DataOf(1), recursive: true);
+        await _machines.RunAsync(1, "recover", "--disk", $"{disks[1]},{disks[2]}", "--new-secret", "--yes");
+        await _machines.UpAsync(1);
+        await CompareAsync();
+        await SaysAsync("The files survive the loss of 1 disk.");
+        await _machines.AwaitAsync(1, ["verify"], verified => verified.GetProperty("clean").GetBoolean());
+    }
+
+    [Test]
+    public async Task DisksFromBeforeAndAfterTheInvitationCountAsTheirMachine()
+    {
+        string[] disks = [.. "abc".Select(name => _machines.Directory.MountSmall($"{name}", 400))];
+        await _machines.UpAsync(1, "--listen", "0.0.0.0");
+        await _machines.ShellAsync(1, $"nasgate file put /before < {Content}");
+        await _machines.RunAsync(1, "disk", "add", disks[0], "--yes");
+        var token = await _machines.InviteAsync(1, "--name", "m1", "--machines", "2");
+        await _machines.JoinAsync(2, token, 1, "--location", "z1/r2");
+        await _machines.JoinAsync(3, token);
+        await _machines.RunAsync(1, "disk", "add", disks[1]);
+        Assert.That(await _machines.RunAsync(2, "disk", "add", disks[2]), Does.Contain("as m2-2").And.Contain("TCP port 7444"));
+        await LocatedAsync("m1 m1 m1 m1 m1 m3 z1/r2/m2 z1/r2/m2");
+        await _machines.SettleAsync(1, 2, 3);
+        await _machines.ShellAsync(1, $"nasgate file put /after < {Content}");
+
+        _machines.PowerOff(2);
+        await _machines.UpAsync(2);
+        await _machines.AwaitAsync(2, Show, volume => volume.GetProperty("nodes").EnumerateArray().All(node => node.GetProperty("state").GetString() == "up"));
+        await _machines.RunAsync(2, "disk", "remove", disks[2], "--yes");
+        Assert.That(Directory.GetDirectories(disks[2], "nasgate*"), Is.Empty);
+        await LocatedAsync("m1 m1 m1 m1 m1 m3 z1/r2/m2");
+        await _machines.SettleAsync(1, 2, 3);
+
+        _machines.PowerOff(1);
+        await _machines.AwaitAsync(3, Show, volume => volume.GetProperty("state").GetString() == "serving");
+        await CompareAsync(3);
+
+        Task LocatedAsync(string locations) => _machines.AwaitAsync(1, Show, volume => volume.TryGetProperty("layout", out var layout)
+            && string.Join(' ', layout.GetProperty("nodes").EnumerateArray().Select(LocationOf).Order(StringComparer.Ordinal)) == locations);
+    }
+
+    private static string? LocationOf(JsonElement node) => node.GetProperty("location").GetString();
+
+    private Task CompareAsync(int machine = 1) =>
+        _machines.ShellAsync(machine, $"nasgate file get /before | cmp - {Content}; nasgate file get /after | cmp - {Content}");
+
+    private async Task SaysAsync(string text)
+    {
+        var last = "";
+        var says = await Poll.UntilAsync(
+            async () => (last = (await _machines.TryAsync(1, "status")).Output.ReplaceLineEndings(" ")).Contains(text, StringComparison.Ordinal), LabMachines.StepMax);
+        Assert.That(says, () => $"{last}\n{_machines.Tails}");
+    }
+}
