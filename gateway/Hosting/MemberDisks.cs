@@ -10,7 +10,8 @@ namespace Gateway.Hosting;
 
 /// <summary>Adds and removes the disks of a member. It changes the machine's record, which <see cref="MachineUpdates"/> follows.</summary>
 internal sealed class MemberDisks(
-    MachineDirectory directory, MachineUpdates updates, MachineAuthority authority, IControlPlane control, TimeProvider time) : IMachineDisks
+    MachineDirectory directory, MachineUpdates updates, MachineAuthority authority, IControlPlane control, TimeProvider time)
+    : IMachineDisks
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(50);
@@ -30,7 +31,8 @@ internal sealed class MemberDisks(
 
         MachinePlace.Use.Try(Own.EndPoint(Own.Ports.Node(node.Slot)), SocketType.Stream);
         var all = await _machines.ListAsync(cancellation);
-        node = all.FirstOrDefault(machine => machine.Key == Own.Key)?.Nodes.FirstOrDefault(begun => begun == node with { Name = begun.Name })
+        var recorded = all.Where(machine => machine.Key == Own.Key).SelectMany(machine => machine.Nodes);
+        node = recorded.FirstOrDefault(begun => begun == node with { Name = begun.Name })
             ?? node with { Name = await VolumeNodes.ChooseNameAsync(control, Own.Name, all, cancellation) };
         await IssueAsync(Own with { Nodes = [.. Own.Nodes, node] }, cancellation);
         await ChangeAsync(nodes => nodes.Union([node]), cancellation);
@@ -55,8 +57,9 @@ internal sealed class MemberDisks(
         files.Install(issued!, machine.Key);
     }
 
-    private Task<MachineRecord?> ChangeAsync(Func<IEnumerable<MachineNode>, IEnumerable<MachineNode>> change, CancellationToken cancellation) =>
-        _machines.ChangeAsync(Own.Name, found => found.Key == Own.Key ? found with { Nodes = [.. change(found.Nodes)] } : found, cancellation);
+    private Task<MachineRecord?> ChangeAsync(
+        Func<IEnumerable<MachineNode>, IEnumerable<MachineNode>> change, CancellationToken cancellation) => _machines.ChangeAsync(
+        Own.Name, found => found.Key == Own.Key ? found with { Nodes = [.. change(found.Nodes)] } : found, cancellation);
 
     private async Task WaitAsync(Func<bool> isDone, CancellationToken cancellation)
     {

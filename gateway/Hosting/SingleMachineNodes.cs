@@ -28,8 +28,8 @@ internal sealed class SingleMachineNodes(MachineDirectory directory, int count, 
 
     /// <exception cref="StartException">The directory of a node that is not on an added disk cannot be used.</exception>
     public Task OpenAsync() => Parallel.ForEachAsync(
-        _links.List().UnionBy(Enumerable.Range(0, count).Select(slot => new MachineNode(MachineNode.NameOf(slot), slot)), node => node.Slot),
-        NodeHost.Openings, (node, _) => new ValueTask(StartAsync(node)));
+        _links.List().UnionBy(MachineNode.Slots.Take(count), node => node.Slot), NodeHost.Openings,
+        (node, _) => new ValueTask(StartAsync(node)));
 
     public async Task<MachineNode> AddAsync(MachineNode node, CancellationToken cancellation)
     {

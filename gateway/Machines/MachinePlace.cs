@@ -38,7 +38,7 @@ internal sealed record MachinePlace(string Name, IPAddress Address, MachinePorts
     public static void RequireLocation(string? location)
     {
         if (location is not null && !StorageNode.IsLocation($"{location}/host"))
-            throw OperationException.Invalid("a machine's location is RACK or ZONE/RACK, each of up to 64 letters, digits, '-', '_' and '.'");
+            throw OperationException.Invalid("--location is RACK or ZONE/RACK, each of up to 64 letters, digits, '-', '_' and '.'");
     }
 
     /// <summary>Whether this machine has the address.</summary>

@@ -53,6 +53,9 @@ internal sealed record MachineNode(string Name, int Slot)
     /// <summary>The most nodes of a machine, with those of added disks.</summary>
     public const int SlotsMax = 32;
 
+    /// <summary>A node for each slot, under the name of the slot.</summary>
+    public static IEnumerable<MachineNode> Slots => Enumerable.Range(0, SlotsMax).Select(slot => new MachineNode(NameOf(slot), slot));
+
     /// <summary>The directory that <c>disk add</c> was given; null for a node in the data directory.</summary>
     public string? Disk { get; init; }
 

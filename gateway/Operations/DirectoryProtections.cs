@@ -40,7 +40,7 @@ internal sealed class DirectoryProtections(GatewayParts gateway)
         FileErrors.Require(found.Status, path);
         var id = found.Attributes.Inode;
         return found.Attributes.Type != InodeType.Directory ? throw OperationException.Invalid($"{PlainText.Of(path)} is not a directory")
-            : id.Number == InodeId.RootInode ? throw OperationException.Invalid("the root has the protection of the volume: give no directory")
+            : id.Number == InodeId.RootInode ? throw OperationException.Invalid("for the whole volume, give no directory")
             : request with { Directory = (id.Number, id.Generation) };
     }
 

@@ -65,8 +65,8 @@ internal static class UpProcess
 
         List<NodeAddress> Addresses()
         {
-            var first = nodes.Value.Nodes.Where(node => node.Disk is null).ToList();
-            return [.. first.Select(one => new NodeAddress(one.Name, nodes.Value.Find(one.Name)!) { Witness = witness && one == first[^1] })];
+            var first = nodes.Value.Nodes.Where(node => node.Disk is null).Select(node => node.Name).ToList();
+            return [.. first.Select(id => new NodeAddress(id, nodes.Value.Find(id)!) { Witness = witness && id == first[^1] })];
         }
     }
 

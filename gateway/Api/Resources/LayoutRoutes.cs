@@ -39,7 +39,7 @@ internal static class LayoutRoutes
     {
         var (volume, mask) = (call.RequireServedVolume(), new PathMask(call));
         var all = await call.Operations.Layouts.Directories.ListAsync(volume, call.Aborted);
-        return new DirectoryProtectionList([.. all.Select(one => one.Path == "?" ? one : one with { Path = mask.Apply(volume, one.Path) })]);
+        return new([.. all.Select(one => one.Path == "?" ? one : one with { Path = mask.Apply(volume, one.Path) })]);
     }
 
     private static Task<DiskList> AddDiskAsync(ApiCall call, NewDisk disk)

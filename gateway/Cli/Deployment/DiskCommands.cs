@@ -36,7 +36,8 @@ internal sealed class DiskCommands(Verbs verbs)
         var volumes = new List<VolumeReport>();
         foreach (var known in (await run.AskAsync<StatusReport>($"GET status")).Volumes)
             volumes.Add(await run.AskAsync<VolumeReport>($"GET volumes/{known.Name}"));
-        return volumes.FindAll(volume => volume.Nodes.Any(one => one.Id == node) || volume.Layout?.Nodes.Any(one => one.Id == node) == true);
+        return volumes.FindAll(
+            volume => volume.Nodes.Any(one => one.Id == node) || volume.Layout?.Nodes.Any(one => one.Id == node) == true);
     }
 
     private string PathOf(Invocation run) =>
@@ -74,7 +75,8 @@ internal sealed class DiskCommands(Verbs verbs)
 
         foreach (var volume in await FindUsersAsync(run, node))
         {
-            var isLost = volume.Layout is not null && volume.Nodes.FirstOrDefault(one => one.Id == node)?.State is null or "down" or "failed";
+            var isLost = volume.Layout is not null
+                && volume.Nodes.FirstOrDefault(one => one.Id == node)?.State is null or "down" or "failed";
             await (isLost
                 ? run.SendAsync($"POST volumes/{volume.Name}/layout", new LayoutChange { Lost = node })
                 : run.SendAsync($"POST volumes/{volume.Name}/members", new MemberChange(Leaves: node)));

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Gateway.Admin;
+using Gateway.Replication.Owner.Spreading;
 using Gateway.Settings;
 using Spectre.Console;
 
@@ -12,6 +13,7 @@ internal static class LayoutTables
 
     public static void WriteSummary(IAnsiConsole console, VolumeReport volume)
     {
+        if (volume is { Layout: null, Disks: 1 }) console.MarkupLine($"  {LayoutStatus.OneDisk}");
         if (volume.Layout is not { } layout) return;
         if (layout.Nodes.Count == 0)
         {

@@ -12,19 +12,16 @@ internal sealed class DiskLinks(string data)
     private const string Prefix = "nasgate-";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
-    private static IEnumerable<MachineNode> Slots =>
-        Enumerable.Range(0, MachineNode.SlotsMax).Select(slot => new MachineNode(MachineNode.NameOf(slot), slot));
-
     /// <summary>The nodes whose directories are on a disk, under the names of their slots.</summary>
     public static IReadOnlyList<MachineNode> FindOn(string disk) =>
-        [.. Slots.Select(node => node with { Disk = disk }).Where(node => Directory.Exists(TargetOf(node)))];
+        [.. MachineNode.Slots.Select(node => node with { Disk = disk }).Where(node => Directory.Exists(TargetOf(node)))];
 
     public static string TargetOf(MachineNode node) => Path.Combine(node.Disk!, Prefix + MachineNode.NameOf(node.Slot));
 
     /// <summary>The nodes that have links, under the names of their slots. Their disks may be missing.</summary>
     public IReadOnlyList<MachineNode> List() =>
     [
-        .. from node in Slots
+        .. from node in MachineNode.Slots
            let target = new FileInfo(LinkOf(node)).LinkTarget
            where Path.GetFileName(target) == Prefix + node.Name
            select node with { Disk = Path.GetDirectoryName(target) },
@@ -32,7 +29,7 @@ internal sealed class DiskLinks(string data)
 
     /// <summary>The first slot that has neither a node nor a file; null if there is none.</summary>
     public MachineNode? FindFree(IReadOnlyList<MachineNode> nodes) =>
-        Slots.FirstOrDefault(free => nodes.All(node => node.Slot != free.Slot) && !IsTaken(free));
+        MachineNode.Slots.FirstOrDefault(free => nodes.All(node => node.Slot != free.Slot) && !IsTaken(free));
 
     public bool IsTaken(MachineNode node) => Path.Exists(LinkOf(node)) || new FileInfo(LinkOf(node)).LinkTarget is not null;
 

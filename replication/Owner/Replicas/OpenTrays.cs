@@ -51,7 +51,8 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
     {
         lock (_gate)
         {
-            if (_opening is { IsCompleted: false }) return _openingClass == contentClass ? _opening : OpenAfterAsync(_opening, contentClass);
+            if (_opening is { IsCompleted: false })
+                return _openingClass == contentClass ? _opening : OpenAfterAsync(_opening, contentClass);
             if (_trays.Exists(tray => tray.Takes(contentClass))) return Task.FromResult(StoreOutcome.Ok);
 
             _openingClass = contentClass;

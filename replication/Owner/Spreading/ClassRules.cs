@@ -9,7 +9,8 @@ internal static class ClassRules
     public static string? Check(VolumeLayout layout, LayoutRequest request) =>
         request.Directory is null || Find(layout, request) is not null ? null
         : layout.Classes.Count >= ContentClass.CountMax ? $"at most {ContentClass.CountMax} directories have a protection of their own"
-        : layout.LastClass >= ContentClass.NumberMax ? $"{ContentClass.NumberMax} directories have had their own protection, which is the limit"
+        : layout.LastClass >= ContentClass.NumberMax
+            ? $"{ContentClass.NumberMax} directories have had a protection of their own, which is the limit"
         : null;
 
     public static VolumeLayout Apply(VolumeLayout layout, LayoutRequest request)

@@ -66,6 +66,7 @@ internal sealed class LayoutProgress(TimeProvider time)
             yield return $"protection {protection} needs {protection.Width} nodes, and {map.Places(perDomain)} are left: add a node";
         else if (protection.IsCoded && spare < Math.Min(perDomain, map.DomainSizes.Max()))
             yield return $"with {map.DomainSizes.Count} {unit}s, none is left to rebuild {protection} on when one is lost";
-        if (map.Domain == FailureDomain.Node) yield return "all nodes are on one disk: the volume does not survive the loss of that disk";
+        if (map.Domain == FailureDomain.Node) yield return LayoutStatus.OneDisk;
+        if (map is { Domain: FailureDomain.Disk, DomainSizes.Count: 2 }) yield return "to survive the loss of any disk, add a third";
     }
 }

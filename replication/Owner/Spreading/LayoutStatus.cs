@@ -5,6 +5,8 @@ namespace Gateway.Replication.Owner.Spreading;
 /// <summary>How a volume is spread over its nodes, as its owner has last counted.</summary>
 public sealed record LayoutStatus
 {
+    public const string OneDisk = "all nodes are on one disk: the volume does not survive the loss of that disk";
+
     public required VolumeLayout Layout { get; init; }
 
     /// <summary>False until the trays have been counted after a takeover or a change of the layout.</summary>

@@ -92,7 +92,7 @@ public sealed class CapacityTests
         await UntilAsync(layout => layout.GetProperty("codedBytes").GetInt64() == 8 * Mebibyte && layout.GetProperty("copiedBytes").GetInt64() >= 4 * Mebibyte);
         Assert.That(await RunAsync("volume", "show", "files"), Does.Contain("new files in /archive: protection 2+1 after 1 second"));
 
-        await RunAsync("volume", "stop", "files", "--yes");
+        await RunAsync("volume", "stop", "files", "--force");
         guest.Go("stopped");
         Assert.That(await guest.MarkedAsync("reading", StepMax));
         Assert.That((await VolumeAsync()).GetProperty("isStopped").GetBoolean());

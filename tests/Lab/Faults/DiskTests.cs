@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Gateway.Lab.Faults;
 
@@ -6,6 +7,8 @@ namespace Gateway.Lab.Faults;
 [TestFixture, Category("Faults")]
 public sealed class DiskTests
 {
+    private const string Survives = @"survives [12] disks?; its journal 1 \(3 voters\)";
+
     private static readonly string[] Show = ["volume", "show", "files"];
 
     private LabMachines _machines = null!;
@@ -30,14 +33,14 @@ public sealed class DiskTests
         string[] disks = [.. "abc".Select(name => _machines.Directory.MountSmall($"{name}", 400))];
         await _machines.UpAsync(1);
         await _machines.ShellAsync(1, $"nasgate file put /before < {Content}");
-        await SaysAsync("They share one disk, and the files do not survive its loss.");
+        await SaysAsync("all nodes are on one disk: the volume does not survive");
         Assert.That((await _machines.TryAsync(1, "disk", "add", disks[0])).Output, Does.Contain("cannot be undone").And.Contain("nothing was changed"));
         Assert.That(Directory.GetDirectories(disks[0], "nasgate*"), Is.Empty);
 
         await _machines.RunAsync(1, "disk", "add", disks[0], "--yes");
-        await SaysAsync("they need a third");
+        await SaysAsync("add a third");
         await _machines.RunAsync(1, "disk", "add", disks[1]);
-        await SaysAsync("The files survive the loss of 1 disk.");
+        await SaysAsync(Survives);
         await _machines.ShellAsync(1, $"nasgate file put /after < {Content}");
 
         // An added disk: the machine starts without it, and another takes its place.
@@ -49,7 +52,7 @@ public sealed class DiskTests
         Assert.That(Directory.GetDirectories(disks[0], "nasgate*"), Is.Empty);
         await _machines.RunAsync(1, "disk", "add", disks[2]);
         await _machines.RunAsync(1, "disk", "remove", disks[0], "--yes");
-        await SaysAsync("The files survive the loss of 1 disk.");
+        await SaysAsync(Survives);
 
         // The disk of the data directory, with the secret and the control plane.
         _machines.PowerOff(1);
@@ -57,7 +60,7 @@ public sealed class DiskTests
         await _machines.RunAsync(1, "recover", "--disk", $"{disks[1]},{disks[2]}", "--new-secret", "--yes");
         await _machines.UpAsync(1);
         await CompareAsync();
-        await SaysAsync("The files survive the loss of 1 disk.");
+        await SaysAsync(Survives);
         await _machines.AwaitAsync(1, ["verify"], verified => verified.GetProperty("clean").GetBoolean());
     }
 
@@ -98,11 +101,11 @@ public sealed class DiskTests
     private Task CompareAsync(int machine = 1) =>
         _machines.ShellAsync(machine, $"nasgate file get /before | cmp - {Content}; nasgate file get /after | cmp - {Content}");
 
-    private async Task SaysAsync(string text)
+    private async Task SaysAsync(string pattern)
     {
         var last = "";
         var says = await Poll.UntilAsync(
-            async () => (last = (await _machines.TryAsync(1, "status")).Output.ReplaceLineEndings(" ")).Contains(text, StringComparison.Ordinal), LabMachines.StepMax);
+            async () => Regex.IsMatch(last = (await _machines.TryAsync(1, "status")).Output, pattern), LabMachines.StepMax);
         Assert.That(says, () => $"{last}\n{_machines.Tails}");
     }
 }
