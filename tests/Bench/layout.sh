@@ -57,11 +57,12 @@ code() {
   ask "$1" volume set files --cold-after 1d >/dev/null
 }
 
+kill_process() { { kill -KILL "$1"; wait "$1" || true; } 2>/dev/null; }
+end_processes() { [ $# = 0 ] || { kill "$@" || true; wait "$@" || true; } 2>/dev/null; }
+
 end_clusters() {
-  kill "${gateway_pids[@]}" 2>/dev/null || true
-  wait "${gateway_pids[@]}" 2>/dev/null || true
-  kill "${node_pids[@]}" 2>/dev/null || true
-  wait "${node_pids[@]}" 2>/dev/null || true
+  end_processes "${gateway_pids[@]}"
+  end_processes "${node_pids[@]}"
   node_pids=() gateway_pids=() processes=()
   clean_up_layout
   rm -rf --one-file-system "$work"/c?
@@ -99,11 +100,11 @@ layout_reads() {
   local cluster round copies coded missing
   # The file is larger than the gateway's cache, and is in the page cache of the nodes.
   for cluster in 1 2 3; do
-    start_spread $cluster 6 --memory 256M
+    start_spread $cluster 6 --memory 600M
     load $cluster write --megabytes 512 >/dev/null
     [ $cluster = 1 ] || code $cluster 512
   done
-  kill -KILL "${node_pids[3.5]}"
+  kill_process "${node_pids[3.5]}"
   for ((round = -2; round < rounds; round++)); do
     for cluster in 1 2 3; do
       [ $round != 0 ] || rm "$work/c$cluster/rates"
@@ -126,7 +127,7 @@ layout_rebuild() {
   for node in 9 8 7; do
     turn whole
     turn whole
-    kill -KILL "${node_pids[1.$node]}"
+    kill_process "${node_pids[1.$node]}"
     ask 1 node lost "n$node" >/dev/null
     turn during
     work_left=$(status_of 1 | jq -r '.volumes[0].layout.work | if . then "\(.bytesPerSecond / 1048576 | floor) MiB/s" else "ended" end')
@@ -171,8 +172,7 @@ layout_nodes() {
     load $cluster read --megabytes 512 >/dev/null
     echo "$count nodes: the gateway has $(awk '/RssAnon/ { print int($2 / 1024) }' "/proc/$product/status") MiB of its own"
     for ((round = 0; round < rounds; round++)); do
-      kill -KILL "$product"
-      wait "$product" 2>/dev/null || true
+      kill_process "$product"
       sleep 4 # the lease
       began=$(date +%s%3N)
       serve $cluster

@@ -55,7 +55,7 @@ internal sealed class DiskChoice(string data)
         if (!Directory.Exists(disk)) throw OperationException.Invalid($"{disk} is not a directory on this machine: mount the disk first");
 
         var (id, space) = Inspect(disk) ?? throw Unwritable(disk);
-        var others = nodes.Select(node => node.Disk).OfType<string>().Prepend(data);
+        var others = nodes.Select(node => node.Disk ?? Path.Combine(data, MachineNode.NameOf(node.Slot))).Prepend(data);
         if (id != Guid.Empty && others.FirstOrDefault(other => Inspect(other)?.Id == id) is { } same)
             throw OperationException.Conflict($"{disk} is on the same file system as {same}", "mount the new disk there first");
         if (space.AvailableBytes < FreeBytesMin) throw OperationException.Conflict($"{disk} has less than {FreeBytesMin >> 20} MiB free");

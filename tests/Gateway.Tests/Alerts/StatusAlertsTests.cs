@@ -3,6 +3,8 @@ using System.Text.RegularExpressions;
 using Gateway.Admin;
 using Gateway.Alerts;
 using Gateway.Replication.Owner;
+using Gateway.Replication.Owner.Spreading;
+using Gateway.Replication.Trays;
 using Gateway.Settings;
 using Gateway.Tests.Api;
 
@@ -63,6 +65,22 @@ public sealed class StatusAlertsTests
     {
         var volume = With(Up) with { Nodes = [.. nodes.Split(' ').Select((host, at) => Up with { Address = $"{host}:{7001 + at}" })] };
         Assert.That(Health.Of([volume], [], gateways.Split(' ')).Reason, Is.EqualTo($"Every file is on {volume.Nodes.Count} nodes. {expected}"));
+    }
+
+    [TestCase(1, null, "They share one disk, and the files do not survive its loss.")]
+    [TestCase(2, 0, "To survive the loss of any disk, they need a third: nasgate disk add")]
+    [TestCase(3, 1, "The files survive the loss of 1 disk.")]
+    public void A_single_machine_says_whether_it_survives_the_loss_of_a_disk(int disks, int? journalSurvives, string expected)
+    {
+        var layout = new VolumeLayout { Protection = Protection.Copies(3), Voters = 3, Nodes = [] };
+        var status = new LayoutStatus { Layout = layout, IsCurrent = true, Domain = FailureDomain.Disk, Survives = 2, JournalSurvives = journalSurvives ?? 0 };
+        var volume = With(Up) with
+        {
+            Nodes = [.. Enumerable.Repeat(Up with { Address = NodeReport.InProcess }, 3)],
+            Disks = disks,
+            Layout = journalSurvives is null ? null : LayoutReport.Of(status),
+        };
+        Assert.That(Health.Of([volume], [], [null]).Reason, Does.EndWith($"All nodes are on this machine. {expected}"));
     }
 
     [Test]

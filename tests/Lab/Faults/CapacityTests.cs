@@ -76,7 +76,7 @@ public sealed class CapacityTests
     }
 
     [Test]
-    public async Task OnlyTheFilesOfADirectoryAreCodedAndAClientWaitsWhileTheVolumeIsStopped()
+    public async Task OnlyTheFilesOfADirectoryAreCodedAndAMountOutlastsAStopOfTheVolume()
     {
         await _cluster.StartAsync();
         using var guest = await GuestKernel.BootAsync(_network, _directory, "classes.sh");
@@ -94,9 +94,10 @@ public sealed class CapacityTests
 
         await RunAsync("volume", "stop", "files", "--force");
         guest.Go("stopped");
-        Assert.That(await guest.MarkedAsync("reading", StepMax));
+        Assert.That(await guest.MarkedAsync("refused", StepMax));
         Assert.That((await VolumeAsync()).GetProperty("isStopped").GetBoolean());
         await RunAsync("volume", "start", "files");
+        guest.Go("started");
         (await guest.ReportAsync(StepMax)).AssertPassed("classes");
 
         await RunAsync("volume", "set", "files", "--directory", "archive", "--inherit");

@@ -1,5 +1,5 @@
 #!/bin/bash
-# Writes files in and beside a directory with its own protection, and waits through a stop of the volume.
+# Writes files in and beside a directory with its own protection, and reads them on the same mount after a stop of the volume.
 . "$LAB_WORK/guest/common.sh"
 
 work() {
@@ -17,7 +17,9 @@ work() {
   mark written
   await stopped
   echo 3 > /proc/sys/vm/drop_caches
-  mark reading
+  if cat "$share/new/plain" > /dev/null; then false; fi
+  mark refused
+  await started
   for file in archive/before/buffered new/moved new/plain; do cmp /tmp/random "$share/$file"; done
   umount "$share"
 }
