@@ -35,7 +35,7 @@ start_node() { # CLUSTER NODE
 
 serve() { # CLUSTER [OPTION...]
   local node list=
-  for node in 1 2 3; do list+=${list:+,}n$node=127.0.0.1:$((20000 + $1 * 1000 + node)); done
+  for node in 1 2 3; do list+=${list:+,}n$node=127.0.0.1:$((20000 + ${nodes_of:-$1} * 1000 + node)); done
   rm -f "$work/c$1/gateway.log"
   data=c$1/gateway nfs_port=$((12100 + $1)) http_port=$((18100 + $1)) start_gateway serve --nodes "$list" --smb-port none "${@:2}"
   gateway_pids[$1]=$product
@@ -45,6 +45,7 @@ start_spread() { # CLUSTER NODES [OPTION OF THE GATEWAY...]
   local node
   for ((node = 1; node <= $2; node++)); do start_node "$1" $node; done
   serve "$1" "${@:3}"
+  until_status "$1" '.state == "serving"'
   for ((node = 4; node <= $2; node++)); do
     ask "$1" node add "n$node=127.0.0.1:$((20000 + $1 * 1000 + node))" --for space --yes >/dev/null
   done
@@ -157,29 +158,33 @@ layout_gluster() {
   load 1 nfs "${peer[@]}" --rounds "$rounds" --rest 7 --files 500 --megabytes 128 2>/dev/null
 }
 
+# The gateways have the numbers of two clusters, and the nodes that of the first.
 layout_nodes() {
-  local cluster count node round began
-  for cluster in 1 2; do
-    count=$((cluster == 1 ? 3 : 100))
+  local count node round owner options
+  for count in 3 100; do
+    mkdir -p "$work/c1" "$work/c2"
+    "${inside[@]}" etcd --data-dir "$work/c1/etcd" >"$work/c1/etcd.log" 2>&1 &
+    node_pids[etcd]=$!
     for ((node = 1; node <= count; node++)); do
-      mkdir -p "$work/c$cluster/n$node"
-      mount -t tmpfs -o "size=$((cluster == 1 ? 1024 : 160))m" tmpfs "$work/c$cluster/n$node"
-      mounts+=("$work/c$cluster/n$node")
+      mkdir "$work/c1/n$node"
+      mount -t tmpfs -o "size=$((count == 3 ? 1024 : 160))m" tmpfs "$work/c1/n$node"
+      mounts+=("$work/c1/n$node")
     done
-    start_spread $cluster $count
-    load $cluster write --megabytes 512 >/dev/null
-    [ $cluster = 1 ] || code $cluster 512
-    load $cluster read --megabytes 512 >/dev/null
-    echo "$count nodes: the gateway has $(awk '/RssAnon/ { print int($2 / 1024) }' "/proc/$product/status") MiB of its own"
-    for ((round = 0; round < rounds; round++)); do
-      kill_process "$product"
-      sleep 4 # the lease
-      began=$(date +%s%3N)
-      serve $cluster
-      load $cluster read --megabytes 1 >/dev/null
-      echo $(($(date +%s%3N) - began)) >>"$work/c$cluster/times"
+    options=(--memory 600M --control etcd=http://127.0.0.1:2379)
+    start_spread 1 $count "${options[@]}" --id g1
+    load 1 write --megabytes 512 >/dev/null
+    [ $count = 3 ] || code 1 512
+    load 1 read --megabytes 512 >/dev/null
+    echo "$count nodes: the owner has $(awk '/RssAnon/ { print int($2 / 1024) }' "/proc/$product/status") MiB of its own"
+    for ((round = 0, owner = 1; round < rounds; round++, owner = 3 - owner)); do
+      nodes_of=1 serve $((3 - owner)) "${options[@]}" --id g$((3 - owner))
+      sleep 12 # until the lease is short
+      kill_process "${gateway_pids[$owner]}"
+      until_status $((3 - owner)) '.role == "owner" and .state == "serving"'
+      load $((3 - owner)) read --megabytes 16 >/dev/null
+      ask $((3 - owner)) status | sed -n 's/.*last takeover.* \([0-9]*\) ms.*/\1/p' >>"$work/c1/takeovers"
     done
-    echo "$count nodes: a new gateway starts, takes over and serves a read in $(median <"$work/c$cluster/times") ms"
+    echo "$count nodes: a standby takes over in $(median <"$work/c1/takeovers") ms"
     end_clusters
   done
 }

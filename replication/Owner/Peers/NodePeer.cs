@@ -19,6 +19,7 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
     private long _availableBytes;
     private long _damageFound;
     private long _damageRepaired;
+    private long _answeredWrites;
     private ulong _incarnation;
     private int _busy;
     private volatile bool _isOverdue;
@@ -120,6 +121,15 @@ internal sealed class NodePeer : INodeLinkEvents, IAsyncDisposable
     public long DamageFound => Interlocked.Read(ref _damageFound);
 
     public long DamageRepaired => Interlocked.Read(ref _damageRepaired);
+
+    /// <summary>Grows with each write of a slice that the node answers.</summary>
+    public long AnsweredWrites => Interlocked.Read(ref _answeredWrites);
+
+    public void WriteAnswered()
+    {
+        Interlocked.Increment(ref _answeredWrites);
+        _isOverdue = false;
+    }
 
     public void ReadBegins() => Interlocked.Increment(ref _busy);
 

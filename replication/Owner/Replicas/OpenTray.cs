@@ -19,6 +19,9 @@ internal sealed class OpenTray(Tray tray, SliceNodes nodes, long bytesMax)
     /// <summary>Some of its nodes did not answer when it was opened, because there were no others.</summary>
     public bool IsDegraded { get; init; }
 
+    /// <summary>The trays that were opened together with it, and itself.</summary>
+    public IReadOnlyList<OpenTray> Batch { get; set; } = [];
+
     public int Given { get; set; }
 
     public long Bytes { get; set; }

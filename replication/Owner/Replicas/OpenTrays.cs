@@ -88,6 +88,9 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
         foreach (var tray in _trays)
         {
             if (!ReferenceEquals(layout, _layout) || !tray.IsDegraded && !tray.Nodes.Peers.All(Answers)) tray.IsSealed = true;
+
+            // New trays are opened only when none is left, and the last few would send all writes to their few disks.
+            if (tray.Batch.Count(static other => other.IsSealed) * 4 >= tray.Batch.Count) tray.IsSealed = true;
         }
 
         _layout = layout;
@@ -110,7 +113,7 @@ internal sealed class OpenTrays(VolumeEpoch volume, VolumePeers peers, TrayOpeni
         lock (_gate)
         {
             SealOutdated();
-            foreach (var tray in opened) tray.IsSealed = !ReferenceEquals(layout, _layout);
+            foreach (var tray in opened) (tray.IsSealed, tray.Batch) = (!ReferenceEquals(layout, _layout), opened);
             _trays.AddRange(opened);
             _nextNumber += (uint)opened.Count;
         }

@@ -40,6 +40,7 @@ internal sealed class ReplicaWrite
     private readonly Lock _gate = new();
     private readonly Stage[] _stages;
     private TaskCompletionSource<ReplicaWriteState> _decided = NewDecision();
+    private TaskCompletionSource? _answered;
     private bool _finished;
     private bool _spilled;
 
@@ -103,6 +104,23 @@ internal sealed class ReplicaWrite
         }
     }
 
+    /// <summary>The nodes that have not answered yet, each with its <see cref="NodePeer.AnsweredWrites"/>.</summary>
+    public List<(NodePeer Peer, long Answers)> FindSilent()
+    {
+        lock (_gate) return [.. _nodes.Peers.Where((_, slot) => _stages[slot] == Stage.Sent).Select(peer => (peer, peer.AnsweredWrites))];
+    }
+
+    /// <summary>Completes when no node is receiving the slice. It must not be sent again.</summary>
+    public Task WhenAnswered()
+    {
+        lock (_gate)
+        {
+            return Array.IndexOf(_stages, Stage.Sent) < 0
+                ? Task.CompletedTask
+                : (_answered ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+    }
+
     /// <summary>The nodes that have refused the slice for lack of space.</summary>
     public List<NodePeer> FindFull()
     {
@@ -143,7 +161,7 @@ internal sealed class ReplicaWrite
             var keeper = _nodes.Keeper(_slice.Id);
             var payload = _buffer.Share() with { IsSpare = keeper is not null && peer != keeper };
             var answer = await peer.Slices.WriteSliceAsync(request, payload, CancellationToken.None);
-            if (answer.Answered) peer.IsOverdue = false;
+            if (answer.Answered) peer.WriteAnswered();
             stage = !answer.Answered ? Stage.Failed : answer.Reply.Outcome switch
             {
                 NodeOutcome.Ok => Stage.Durable,
@@ -158,6 +176,7 @@ internal sealed class ReplicaWrite
             _stages[slot] = stage;
             if (_finished) OweUnless(slot);
             if (isSent) peer.Stragglers.Give(_slice.Length);
+            if (Array.IndexOf(_stages, Stage.Sent) < 0) _answered?.TrySetResult();
             Decide();
         }
     }

@@ -11,10 +11,21 @@ internal sealed class TrayWrites(
     VolumeEpoch volume, OpenTrays trays, TrayOpening opening, StorageSurvey survey, OwedSlices owed, SliceDiscards discards,
     TimeProvider time)
 {
+    /// <summary>
+    /// Durable slices that some node is still receiving. Beyond this, a write waits for all its nodes. It is more than one node may have
+    /// outstanding, so that one that hangs slows nothing down.
+    /// </summary>
+    private const long TrailingBytesMax = 64 << 20;
+
+    /// <summary>How many times the <see cref="Patience"/> is renewed for nodes that answer other writes meanwhile.</summary>
+    private const int RenewalsMax = 3;
+
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Longer than a busy disk needs: a slice that is written again adds to the load.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+
+    private long _trailingBytes;
 
     public WrittenSlices Written { get; } = new();
 
@@ -61,11 +72,15 @@ internal sealed class TrayWrites(
         var state = ReplicaWriteState.Short;
         try
         {
-            return state = await WaitAsync(tray, write, cancellation);
+            var decided = await DecideAsync(tray, write, cancellation);
+            if (decided == ReplicaWriteState.Durable && Interlocked.Read(ref _trailingBytes) > TrailingBytesMax)
+                await IsInTimeAsync(write.WhenAnswered(), write, cancellation);
+            return state = decided;
         }
         finally
         {
             write.Finish();
+            _ = CountTrailingAsync(write, slice.Length);
             var full = write.FindFull();
             full.ForEach(survey.NoteFull);
             if (state == ReplicaWriteState.Durable)
@@ -82,20 +97,38 @@ internal sealed class TrayWrites(
         }
     }
 
-    private async Task<ReplicaWriteState> WaitAsync(OpenTray tray, ReplicaWrite write, CancellationToken cancellation)
+    private async Task<ReplicaWriteState> DecideAsync(OpenTray tray, ReplicaWrite write, CancellationToken cancellation)
     {
         var decided = write.SendAsync();
-        while (true)
+        while (!await IsInTimeAsync(decided, write, cancellation))
         {
-            try
-            {
-                return await decided.WaitAsync(Patience, time, cancellation);
-            }
-            catch (TimeoutException)
-            {
-                write.GiveUpWaiting();
-                if (opening.HasAlternative(tray)) return ReplicaWriteState.Short;
-            }
+            if (opening.HasAlternative(tray)) return ReplicaWriteState.Short;
         }
+
+        return await decided;
+    }
+
+    // A slow disk with a queue is no reason to go elsewhere: the others are probably as busy.
+    private async Task<bool> IsInTimeAsync(Task awaited, ReplicaWrite write, CancellationToken cancellation)
+    {
+        for (var renewals = 0; renewals <= RenewalsMax; renewals++)
+        {
+            var before = write.FindSilent();
+            await awaited.WaitAsync(Patience, time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (awaited.IsCompleted) return true;
+
+            cancellation.ThrowIfCancellationRequested();
+            if (write.FindSilent().Exists(before.Contains)) break;
+        }
+
+        write.GiveUpWaiting();
+        return false;
+    }
+
+    private async Task CountTrailingAsync(ReplicaWrite write, int bytes)
+    {
+        Interlocked.Add(ref _trailingBytes, bytes);
+        await write.WhenAnswered();
+        Interlocked.Add(ref _trailingBytes, -bytes);
     }
 }
