@@ -62,7 +62,7 @@ internal sealed class DiskChoice(string data)
 
         try
         {
-            using var probe = File.Create(Path.Combine(disk, $".nasgate-{Guid.NewGuid():N}"), 1, FileOptions.DeleteOnClose);
+            using var probe = File.Create(Path.Combine(disk, $".nasgate-{Path.GetRandomFileName()}"), 1, FileOptions.DeleteOnClose);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

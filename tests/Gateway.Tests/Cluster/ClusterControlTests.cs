@@ -1,11 +1,9 @@
-using System.Net;
 using Gateway.Cluster;
 using Gateway.EtcdServer;
 using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Replication.Control.Etcd;
 using Gateway.Settings;
-using Gateway.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Cluster;
