@@ -91,6 +91,7 @@ internal sealed record VolumeReport
     public bool IsStopped { get; init; }
 
     /// <inheritdoc cref="Replication.Owner.VolumeStatus.Disks"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Disks { get; init; }
 
     /// <summary>Missing unless the volume is spread and this gateway serves it.</summary>

@@ -17,6 +17,7 @@ internal sealed class DiskCommands(Verbs verbs)
     {
         verbs.Make("add", "Store content on a further disk, and spread the volume", [_path, verbs.Volume, _yes, verbs.Json], AddAsync),
         verbs.Make("list", "List the disks of this machine", [verbs.Json], ListAsync),
+        verbs.Make("show", "Show a disk of this machine", [_path, verbs.Json], ShowAsync),
         verbs.Make("remove", "Move the content off a disk, or rebuild it, and forget the disk", [_path, _yes, verbs.Json], RemoveAsync),
     };
 
@@ -62,11 +63,22 @@ internal sealed class DiskCommands(Verbs verbs)
             ]);
     }
 
+    private async Task<DiskReport> FindAsync(Invocation run) => (await run.AskAsync<DiskList>($"GET disks")).Items
+        .FirstOrDefault(one => one.Path == PathOf(run) || one.Nodes.Contains(run.Get(_path)))
+        ?? throw new OperationException(ErrorCode.NotFound, $"{PathOf(run)} is not a disk of this machine", "see nasgate disk list");
+
+    private async Task ShowAsync(Invocation run)
+    {
+        var disk = await FindAsync(run);
+        run.PrintFields(
+            disk, ("disk", disk.Path), ("nodes", string.Join(' ', disk.Nodes)), ("port", disk.Port),
+            ("size", disk.TotalBytes is { } total ? StatusTables.Size(total) : "missing"),
+            ("free", disk.FreeBytes is { } free ? StatusTables.Size(free) : ""));
+    }
+
     private async Task RemoveAsync(Invocation run)
     {
-        var disk = (await run.AskAsync<DiskList>($"GET disks")).Items
-            .FirstOrDefault(one => one.Path == PathOf(run) || one.Nodes.Contains(run.Get(_path)))
-            ?? throw new OperationException(ErrorCode.NotFound, $"{PathOf(run)} is not a disk of this machine", "see nasgate disk list");
+        var disk = await FindAsync(run);
         if (!disk.IsAdded) throw new SettingException($"{disk.Path} is the data directory, which cannot be removed");
 
         var node = disk.Nodes[0];

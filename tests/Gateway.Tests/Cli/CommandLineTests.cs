@@ -77,6 +77,8 @@ public sealed class CommandLineTests
         ("node", "control", ["etcd", "etcd=", "h1:2379", "etcd=ftp://h1:1", "etcd=https://h1:2379,", "etcd=http://h1:1/x", "etcd=http://u@h1:1",
             "etcd=h1:2379,h1:2379", "consul=http://h1:1"]),
         ("node", "witness", ["perhaps"]),
+        ("node", "location", ["a/b/c/d", "a b", "a//b"]),
+        ("node", "weight", ["0", "101", "heavy"]),
         ("node", "log-level", ["9"]),
         ("status", "http-port", ["0", "http"]),
         ("verify", "http-port", ["0", "http"]),

@@ -66,7 +66,7 @@ public sealed class PartOrderTests : IDisposable
         using (var client = new TcpClient()) await client.ConnectAsync(IPAddress.Loopback, options.NfsPort);
 
         await StopAsync(
-            running, ["link trust", "node1", "open nodes", "node metrics", .. GatewayParts, "check client ports", "HTTPS port", "machine upkeep", "serve volumes"]);
+            running, ["link trust", "nodes", "open nodes", "node metrics", .. GatewayParts, "check client ports", "HTTPS port", "machine upkeep", "serve volumes"]);
     }
 
     [Test]
