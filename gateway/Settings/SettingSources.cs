@@ -14,6 +14,7 @@ internal sealed class SettingSources
         "data", "listen", "nfs-port", "http-port", "nodes", "id", "secret-file", "log-level", "portmap", "exports",
         "smb-port", "shares", "smb-encrypt", "smb-signing", "allow-anonymous-list", "smb-test-fsctl",
         "control", "control-ca", "control-cert", "control-key", "control-credentials", "advertise", "replicas", "witness",
+        "location", "weight",
         "tls-ca", "tls-cert", "tls-key", "address", "on-acquire", "on-release", "ready-port", "metrics-port", "majority-reads",
         "owner", "memory", "https-port", "https-cert", "https-key", "log-output",
     ];
