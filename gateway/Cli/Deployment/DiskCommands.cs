@@ -41,6 +41,13 @@ internal sealed class DiskCommands(Verbs verbs)
             volume => volume.Nodes.Any(one => one.Id == node) || volume.Layout?.Nodes.Any(one => one.Id == node) == true);
     }
 
+    // In a cluster, the other machines have the other copies.
+    private static async Task<string> DescribeRiskAsync(Invocation run, DiskReport leaving)
+    {
+        var left = (await run.AskAsync<DiskList>($"GET disks")).Items.Count(one => one.Path != leaving.Path && one.TotalBytes is not null);
+        return leaving.Port is null && left < 3 ? $" With {CountText.Format(left, "disk")} left, the loss of one can lose files." : "";
+    }
+
     private string PathOf(Invocation run) =>
         Path.TrimEndingDirectorySeparator(run.IsLocal && run.Get(_path) != "" ? Path.GetFullPath(run.Get(_path)) : run.Get(_path));
 
@@ -81,10 +88,11 @@ internal sealed class DiskCommands(Verbs verbs)
         var disk = await FindAsync(run);
         if (!disk.IsAdded) throw new SettingException($"{disk.Path} is the data directory, which cannot be removed");
 
-        var node = disk.Nodes[0];
-        if (!run.Get(_yes))
-            await LayoutCommands.ConfirmAsync(run, $"The other disks take over the content of {disk.Path}, and {node} is deleted.", node);
+        var (node, risk) = (disk.Nodes[0], await DescribeRiskAsync(run, disk));
+        var question = $"The other disks take over the content of {disk.Path}, and {node} is deleted.{risk}";
+        if (!run.Get(_yes)) await LayoutCommands.ConfirmAsync(run, question, node);
 
+        await Console.Error.WriteLineAsync("The content is being moved. That goes on if you interrupt this; repeat the command to finish.");
         foreach (var volume in await FindUsersAsync(run, node))
         {
             var isLost = volume.Layout is not null
@@ -96,6 +104,6 @@ internal sealed class DiskCommands(Verbs verbs)
         }
 
         await run.SendAsync($"DELETE disks/{node}");
-        run.Report(new { Done = true }, $"Removed {disk.Path}. It can be unmounted.");
+        run.Report(new { Done = true }, $"Removed {disk.Path}. It can be unmounted.{risk}");
     }
 }

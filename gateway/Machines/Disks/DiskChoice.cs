@@ -58,6 +58,10 @@ internal sealed class DiskChoice(string data)
         var others = nodes.Select(node => node.Disk ?? Path.Combine(data, MachineNode.NameOf(node.Slot))).Prepend(data);
         if (id != Guid.Empty && others.FirstOrDefault(other => Inspect(other)?.Id == id) is { } same)
             throw OperationException.Conflict($"{disk} is on the same file system as {same}", "mount the new disk there first");
+
+        // A forgotten mount would put the content on the disk below, where the later mount hides it.
+        if (id != Guid.Empty && Path.GetDirectoryName(disk) is { } parent && Inspect(parent)?.Id == id)
+            throw OperationException.Conflict($"no disk is mounted at {disk}", "mount it first, and name its mount point");
         if (space.AvailableBytes < FreeBytesMin) throw OperationException.Conflict($"{disk} has less than {FreeBytesMin >> 20} MiB free");
 
         try

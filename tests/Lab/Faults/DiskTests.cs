@@ -37,11 +37,16 @@ public sealed class DiskTests
         Assert.That((await _machines.TryAsync(1, "disk", "add", disks[0])).Output, Does.Contain("cannot be undone").And.Contain("nothing was changed"));
         Assert.That(Directory.GetDirectories(disks[0], "nasgate*"), Is.Empty);
 
+        var below = Directory.CreateDirectory(Path.Combine(disks[0], "below")).FullName;
+        Assert.That((await _machines.TryAsync(1, "disk", "add", below, "--yes")).Output, Does.Contain("no disk is mounted at"));
+
         await _machines.RunAsync(1, "disk", "add", disks[0], "--yes");
         await SaysAsync("add a third");
         await _machines.RunAsync(1, "disk", "add", disks[1]);
         await SaysAsync(Survives);
         await _machines.ShellAsync(1, $"nasgate file put /after < {Content}");
+
+        Assert.That((await _machines.TryAsync(1, "disk", "remove", disks[1])).Output, Does.Contain("With 2 disks left").And.Contain("nothing was changed"));
 
         // An added disk: the machine starts without it, and another takes its place.
         _machines.PowerOff(1);
