@@ -15,6 +15,9 @@ public sealed partial class ConsoleLayoutTests
     public async Task A_volume_is_spread_and_a_node_is_drained()
     {
         using var machines = new LabMachines();
+
+        // Before the start: the process has a mount namespace of its own.
+        var disk = machines.Directory.MountSmall("disk", 400);
         await machines.UpAsync(1, "--listen", "0.0.0.0");
         var file = machines.Directory["content"];
         await File.WriteAllBytesAsync(file, new byte[8 << 20]);
@@ -37,7 +40,7 @@ public sealed partial class ConsoleLayoutTests
         await page.DoAsync(page.Main, "Add directory", "Directory=/old", "Protection=2+1");
         await Expect(page.Row(Directories, "/old")).ToContainTextAsync("2+1");
         Assert.That(await page.TryAsync(page.Main, "Add disk", "Path=/var/tmp"), Does.Contain("same file system"));
-        await page.DoAsync(page.Main, "Add disk", $"Path={machines.Directory.MountSmall("disk", 400)}");
+        await page.DoAsync(page.Main, "Add disk", $"Path={disk}");
         await Expect(RowOf("node4")).ToContainTextAsync("up");
         await page.InspectAsync("Nodes-disks");
         await page.DoAsync(page.Row(Directories, "/old"), "Inherit");
