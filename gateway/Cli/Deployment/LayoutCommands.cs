@@ -93,7 +93,7 @@ internal sealed class LayoutCommands(Verbs verbs)
     {
         var volume = await run.AskAsync<VolumeReport>($"GET volumes/{name}");
         var own = (await ListDirectoriesAsync(run, volume)).FirstOrDefault(one => one.Path.Trim('/') == directory?.Trim('/'));
-        var usual = volume.Layout?.Protection ?? $"{volume.Nodes.Count(node => node.Role == "member")}";
+        var usual = volume.Layout?.Protection ?? $"{Math.Min(volume.Nodes.Count(node => node.Role == "member"), Protection.CopiesMax)}";
         var before = own?.Protection ?? usual;
         var (had, has) = (SparesOf(before), SparesOf(change.Protection ?? (change.Inherits ? usual : before)));
         var lower = has < had
