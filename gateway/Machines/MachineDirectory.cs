@@ -89,7 +89,9 @@ internal sealed class MachineDirectory(string data)
         if (isNew) Sync(Path.GetDirectoryName(directory)!);
     }
 
-    private static void Sync(string directory)
+    /// <summary>Makes the entries of a directory durable.</summary>
+    /// <exception cref="IOException">The disk is missing or broken.</exception>
+    public static void Sync(string directory)
     {
         try
         {

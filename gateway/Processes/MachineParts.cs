@@ -28,16 +28,14 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
     public MachineIdentity Identity =>
         field ??= directory.ReadIdentity() ?? throw new StartException($"{directory.IdentityFile} is missing");
 
-    /// <summary>Set by <see cref="Add"/>.</summary>
-    public Part<MachineUpdates>? Updates { get; private set; }
-
     public bool IsRemoved => _isRemoved;
 
     public string RemovalNote =>
         $"the machine {Identity.Name} was removed from its cluster; to use this computer again, delete {directory.DataDirectory}";
 
     /// <param name="revoke">Gets all revoked keys, at the start and after each change.</param>
-    public (Part<MachineNodes> Nodes, Part<ManagedEtcd> Etcd, Part<ClusterControl> Control) Add(Action<IReadOnlySet<string>> revoke)
+    public (Part<MachineNodes> Nodes, Part<ManagedEtcd> Etcd, Part<ClusterControl> Control, Part<MachineUpdates> Updates) Add(
+        Action<IReadOnlySet<string>> revoke)
     {
         var (time, logger) = (options.Time, host.Logger);
         host.AddStep("check machine", stop => CheckAsync(revoke, stop));
@@ -48,7 +46,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
         host.Add("node metrics", () => new NodeMetrics(nodes.Value.Copies, time));
         var etcd = host.Add("etcd", StartEtcdAsync).FailsBy(etcd => etcd.Failure, Log.EtcdFailed);
         var control = host.Add("control plane", () => ClusterControl.Borrow(etcd.Value.Plane, Identity.Cluster, time, host.Loggers));
-        var updates = Updates = host.Add("machine updates", () => new MachineUpdates(
+        var updates = host.Add("machine updates", () => new MachineUpdates(
             directory, Identity, control.Value, nodes.Value, keys =>
             {
                 nodes.Value.Revoke(keys);
@@ -62,7 +60,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
             updates.Value.FollowCertificatesAsync, time, logger));
         host.Add("removal inquiry", () => new RemovalInquiry(() => updates.Value.Identity, _files.ReadAuthority(), Leave, time));
         host.Add("machine presence", () => new MachinePresence(control.Value.Plane, Identity.Name, time));
-        return (nodes, etcd, control);
+        return (nodes, etcd, control, updates);
     }
 
     public ValueTask DisposeAsync() => _founded?.DisposeAsync() ?? ValueTask.CompletedTask;

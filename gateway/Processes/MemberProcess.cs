@@ -53,14 +53,14 @@ internal static class MemberProcess
         });
         var tls = host.Add("link certificate", () => LinkCredentials.Open(
             files.LinkFilesOf(CertificateFiles.Gateway), LinkRole.Gateway, identity.Name, identity.Cluster, time, loggers));
-        var (nodes, etcd, control) = parts.Add(revoked => tls.Value.Revoke(revoked));
+        var (nodes, etcd, control, updates) = parts.Add(revoked => tls.Value.Revoke(revoked));
         host.Add("certificate upkeep", () => new Reconciler(
             "renew or revoke certificates", control.Value.Plane, MachineRecord.Prefix, CertificateUpkeep.Interval,
             new CertificateUpkeep(control.Value.Plane, authority.Value, time, host.Logger).RunAsync, time, host.Logger));
         var setup = new GatewaySetup(secret, host.Add("link trust", () => new LinkTrust(tls.Value)))
         {
             FindOwnNode = node => nodes.Value.Find(node),
-            Disks = () => new MemberDisks(parts.Directory, parts.Updates!.Value, authority.Value, control.Value.Plane, time),
+            Disks = () => new MemberDisks(parts.Directory, updates.Value, authority.Value, control.Value.Plane, time),
             Control = control,
             Etcd = etcd,
             Inviter = new InvitingMember(identity.Own, files.ReadAuthority()),

@@ -58,6 +58,24 @@ internal sealed class Nasgate(LabNetwork network, LabDirectory directory)
         return (code ?? -1, string.Join('\n', process.Lines));
     }
 
+    /// <summary>Runs a command that must succeed, and returns its output.</summary>
+    public async Task<string> RequireAsync(params string[] arguments)
+    {
+        var (code, output) = await RunAsync(arguments);
+        Assert.That(code, Is.Zero, output);
+        return output;
+    }
+
+    /// <summary>The status of the first volume.</summary>
+    public async Task<JsonElement> VolumeAsync() => (await StatusAsync()).GetProperty("volumes")[0];
+
+    /// <summary>Waits until the layout of the first volume is as wanted.</summary>
+    public async Task AwaitLayoutAsync(Func<JsonElement, bool> holds, TimeSpan within)
+    {
+        var last = default(JsonElement);
+        Assert.That(await Poll.UntilAsync(async () => holds(last = (await VolumeAsync()).GetProperty("layout")), within), () => last.ToString());
+    }
+
     /// <summary>Runs lines of bash in which <c>nasgate</c> is the product, and returns their output. All must succeed.</summary>
     public async Task<string> ShellAsync(string script)
     {

@@ -24,12 +24,15 @@ internal sealed class DiskCommands(Verbs verbs)
     private static async Task ListAsync(Invocation run)
     {
         var list = await run.AskAsync<DiskList>($"GET disks");
-        run.Print(list, "disk,nodes,size,free", list.Items.Select(disk => (object?[])
-        [
-            disk.Path, string.Join(' ', disk.Nodes), disk.TotalBytes is { } total ? StatusTables.Size(total) : "missing",
-            disk.FreeBytes is { } free ? StatusTables.Size(free) : "",
-        ]));
+        run.Print(
+            list, "disk,nodes,size,free", list.Items.Select(disk => (object?[])[disk.Path, NodesOf(disk), SizeOf(disk), FreeOf(disk)]));
     }
+
+    private static string NodesOf(DiskReport disk) => string.Join(' ', disk.Nodes);
+
+    private static string SizeOf(DiskReport disk) => disk.TotalBytes is { } total ? StatusTables.Size(total) : "missing";
+
+    private static string FreeOf(DiskReport disk) => disk.FreeBytes is { } free ? StatusTables.Size(free) : "";
 
     // The owner of each volume knows its nodes.
     private static async Task<List<VolumeReport>> FindUsersAsync(Invocation run, string node)
@@ -42,9 +45,9 @@ internal sealed class DiskCommands(Verbs verbs)
     }
 
     // In a cluster, the other machines have the other copies.
-    private static async Task<string> DescribeRiskAsync(Invocation run, DiskReport leaving)
+    private static string DescribeRisk(DiskList all, DiskReport leaving)
     {
-        var left = (await run.AskAsync<DiskList>($"GET disks")).Items.Count(one => one.Path != leaving.Path && one.TotalBytes is not null);
+        var left = all.Items.Count(one => one.Path != leaving.Path && one.TotalBytes is not null);
         return leaving.Port is null && left < 3 ? $" With {CountText.Format(left, "disk")} left, the loss of one can lose files." : "";
     }
 
@@ -70,25 +73,24 @@ internal sealed class DiskCommands(Verbs verbs)
             ]);
     }
 
-    private async Task<DiskReport> FindAsync(Invocation run) => (await run.AskAsync<DiskList>($"GET disks")).Items
+    private DiskReport Find(Invocation run, DiskList all) => all.Items
         .FirstOrDefault(one => one.Path == PathOf(run) || one.Nodes.Contains(run.Get(_path)))
         ?? throw new OperationException(ErrorCode.NotFound, $"{PathOf(run)} is not a disk of this machine", "see nasgate disk list");
 
     private async Task ShowAsync(Invocation run)
     {
-        var disk = await FindAsync(run);
+        var disk = Find(run, await run.AskAsync<DiskList>($"GET disks"));
         run.PrintFields(
-            disk, ("disk", disk.Path), ("nodes", string.Join(' ', disk.Nodes)), ("port", disk.Port),
-            ("size", disk.TotalBytes is { } total ? StatusTables.Size(total) : "missing"),
-            ("free", disk.FreeBytes is { } free ? StatusTables.Size(free) : ""));
+            disk, ("disk", disk.Path), ("nodes", NodesOf(disk)), ("port", disk.Port), ("size", SizeOf(disk)), ("free", FreeOf(disk)));
     }
 
     private async Task RemoveAsync(Invocation run)
     {
-        var disk = await FindAsync(run);
+        var all = await run.AskAsync<DiskList>($"GET disks");
+        var disk = Find(run, all);
         if (!disk.IsAdded) throw new SettingException($"{disk.Path} is the data directory, which cannot be removed");
 
-        var (node, risk) = (disk.Nodes[0], await DescribeRiskAsync(run, disk));
+        var (node, risk) = (disk.Nodes[0], DescribeRisk(all, disk));
         var question = $"The other disks take over the content of {disk.Path}, and {node} is deleted.{risk}";
         if (!run.Get(_yes)) await LayoutCommands.ConfirmAsync(run, question, node);
 

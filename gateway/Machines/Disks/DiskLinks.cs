@@ -1,5 +1,3 @@
-using Gateway.Replication.Disks;
-
 namespace Gateway.Machines.Disks;
 
 /// <summary>
@@ -37,17 +35,17 @@ internal sealed class DiskLinks(string data)
     public void Create(MachineNode node)
     {
         Directory.CreateDirectory(TargetOf(node), OwnerOnly);
-        Sync(node.Disk!);
+        MachineDirectory.Sync(node.Disk!);
         Directory.CreateDirectory(data, OwnerOnly);
         if (new FileInfo(LinkOf(node)).LinkTarget != TargetOf(node)) File.CreateSymbolicLink(LinkOf(node), TargetOf(node));
-        Sync(data);
+        MachineDirectory.Sync(data);
     }
 
     /// <summary>Deletes the link, and leaves the directory.</summary>
     public void Unlink(MachineNode node)
     {
         File.Delete(LinkOf(node));
-        Sync(data);
+        MachineDirectory.Sync(data);
     }
 
     /// <summary>Deletes the link, and the directory unless its disk is missing or broken.</summary>
@@ -63,19 +61,6 @@ internal sealed class DiskLinks(string data)
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             return false;
-        }
-    }
-
-    private static void Sync(string directory)
-    {
-        try
-        {
-            using var disk = new LinuxDisk(directory);
-            disk.SyncDirectory();
-        }
-        catch (DiskException error)
-        {
-            throw new IOException(error.Message, error);
         }
     }
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using Gateway.Cluster;
-using Gateway.Replication.Disks;
 
 namespace Gateway.Machines.Etcd;
 
@@ -56,15 +55,7 @@ internal sealed class EtcdFiles(MachineDirectory directory)
         var earlier = ListAside();
         var number = earlier.Select(NumberOf).FirstOrDefault() + 1;
         Directory.Move(Data, Path.Combine(directory.EtcdDirectory, AsidePrefix + number.ToString(CultureInfo.InvariantCulture)));
-        try
-        {
-            using var disk = new LinuxDisk(directory.EtcdDirectory);
-            disk.SyncDirectory();
-        }
-        catch (DiskException error)
-        {
-            throw new IOException(error.Message, error);
-        }
+        MachineDirectory.Sync(directory.EtcdDirectory);
 
         foreach (var old in earlier.Skip(AsideMax - 1)) Directory.Delete(old, recursive: true);
     }

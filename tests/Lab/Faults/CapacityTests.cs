@@ -129,20 +129,11 @@ public sealed class CapacityTests
         Assert.That(share.Commit(file).Status, Is.EqualTo(Nfs3Status.Ok));
     }
 
-    private async Task<string> RunAsync(params string[] arguments)
-    {
-        var (code, output) = await _cluster.Nasgate.RunAsync(arguments);
-        Assert.That(code, Is.Zero, output);
-        return output;
-    }
+    private Task<string> RunAsync(params string[] arguments) => _cluster.Nasgate.RequireAsync(arguments);
 
-    private async Task<JsonElement> VolumeAsync() => (await _cluster.Nasgate.StatusAsync()).GetProperty("volumes")[0];
+    private Task<JsonElement> VolumeAsync() => _cluster.Nasgate.VolumeAsync();
 
-    private async Task UntilAsync(Func<JsonElement, bool> holds)
-    {
-        var last = default(JsonElement);
-        Assert.That(await Poll.UntilAsync(async () => holds(last = (await VolumeAsync()).GetProperty("layout")), StepMax), () => last.ToString());
-    }
+    private Task UntilAsync(Func<JsonElement, bool> holds) => _cluster.Nasgate.AwaitLayoutAsync(holds, StepMax);
 
     private async Task VerifyAsync() =>
         Assert.That(await Poll.UntilAsync(async () => (await _cluster.Nasgate.VerifyAsync()).Clean, StepMax), () => _cluster.Gateway.Tail);

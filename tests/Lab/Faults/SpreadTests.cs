@@ -26,7 +26,7 @@ public sealed class SpreadTests
 
         await RunAsync("volume", "set", "files", "--protect", "4+2", "--cold-after", "1s");
         await UntilAsync(layout => layout.GetProperty("codedBytes").GetInt64() >= 40 << 20 && layout.GetProperty("work").ValueKind == JsonValueKind.Null);
-        var content = (await LayoutAsync()).GetProperty("codedBytes").GetInt64();
+        var content = (await cluster.Nasgate.VolumeAsync()).GetProperty("layout").GetProperty("codedBytes").GetInt64();
         await UntilAsync(layout => layout.GetProperty("nodes").EnumerateArray().Sum(node => node.GetProperty("usedBytes").GetInt64()) < 1.6 * content);
         TestContext.Progress.WriteLine(await RunAsync("volume", "show", "files"));
 
@@ -46,20 +46,9 @@ public sealed class SpreadTests
         Assert.That(compared, report.Output);
         report.AssertPassed("spread");
 
-        async Task<string> RunAsync(params string[] arguments)
-        {
-            var (code, output) = await cluster.Nasgate.RunAsync(arguments);
-            Assert.That(code, Is.Zero, output);
-            return output;
-        }
+        Task<string> RunAsync(params string[] arguments) => cluster.Nasgate.RequireAsync(arguments);
 
-        async Task<JsonElement> LayoutAsync() => (await cluster.Nasgate.StatusAsync()).GetProperty("volumes")[0].GetProperty("layout");
-
-        async Task UntilAsync(Func<JsonElement, bool> holds)
-        {
-            var last = default(JsonElement);
-            Assert.That(await Poll.UntilAsync(async () => holds(last = await LayoutAsync()), StepMax), () => last.ToString());
-        }
+        Task UntilAsync(Func<JsonElement, bool> holds) => cluster.Nasgate.AwaitLayoutAsync(holds, StepMax);
     }
 
     [Test]
