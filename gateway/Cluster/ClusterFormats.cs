@@ -17,7 +17,11 @@ internal sealed class ClusterFormats : IAsyncDisposable
     /// <summary>Changes of membership and the end of <see cref="Memory"/> are noticed within this time.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-    private static readonly FormatNeed Newest = new("this version", FormatNeed.Newest);
+    private static readonly FormatNeed[] Raisable =
+    [
+        .. Enumerable.Range(ClusterRecord.FormatRaisedMin, FormatNeed.Newest - ClusterRecord.FormatRaisedMin + 1).Reverse()
+            .Select(format => new FormatNeed("this version", format)),
+    ];
 
     private readonly Channel<bool> _changed =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -80,16 +84,18 @@ internal sealed class ClusterFormats : IAsyncDisposable
         foreach (var need in RecordNeeds.OfChange(key, before?.Json, after)) await RequireAsync(need, cancellation);
     }
 
-    /// <summary>Makes sure that no older gateway can start. With the embedded control plane, that happens only on this call.</summary>
+    /// <summary>
+    /// Makes sure that no gateway without the feature can start. With the embedded control plane, that happens only on this call.
+    /// </summary>
     /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
-    public async Task RaiseAsync(IControlPlane control, CancellationToken cancellation)
+    public async Task RaiseAsync(IControlPlane control, FormatNeed need, CancellationToken cancellation)
     {
         while (await control.ReadAsync(ClusterRecord.Key, cancellation) is { } value
-            && ClusterJson.Read(ClusterRecord.Key, value, ClusterJson.Default.ClusterRecord) is { Format: < FormatNeed.Newest } record)
+            && ClusterJson.Read(ClusterRecord.Key, value, ClusterJson.Default.ClusterRecord) is var record && record.Format < need.Format)
         {
-            var json = ClusterJson.Write(record with { Format = FormatNeed.Newest }, ClusterJson.Default.ClusterRecord);
+            var json = ClusterJson.Write(record with { Format = need.Format }, ClusterJson.Default.ClusterRecord);
             if (await control.CompareAndSetAsync(ClusterRecord.Key, value.Version, json, cancellation) is not null)
-                Log.FormatRaised(_logger, FormatNeed.Newest);
+                Log.FormatRaised(_logger, need.Format);
         }
     }
 
@@ -125,7 +131,7 @@ internal sealed class ClusterFormats : IAsyncDisposable
                     // Reading comes first, because a control plane that is full still answers.
                     var known = _known = (await ProcessVersions.ReadAsync(control, _stopping.Token)).WithOwn(_own);
                     await RememberGatewaysAsync(control, _stopping.Token);
-                    if (known.Allows(Newest)) await RaiseAsync(control, _stopping.Token);
+                    if (Raisable.FirstOrDefault(known.Allows) is { } common) await RaiseAsync(control, common, _stopping.Token);
                 }
                 catch (Exception error) when (error is ControlPlaneException or StartException)
                 {

@@ -66,6 +66,9 @@ internal sealed record ClusterRecord
     /// <summary>The format of a new control plane, and the only one that versions before format 4 accept.</summary>
     public const int FormatNow = 1;
 
+    /// <summary>The first format that is written here.</summary>
+    public const int FormatRaisedMin = 4;
+
     /// <summary>Marks a control file that is out of use, because its values have moved to the managed etcd.</summary>
     public const int FormatMoved = 0;
 
@@ -74,7 +77,7 @@ internal sealed record ClusterRecord
 
     public required Guid Cluster { get; init; }
 
-    public bool IsSupported() => Format is FormatNow or FormatNeed.Newest;
+    public bool IsSupported() => Format is FormatNow or (>= FormatRaisedMin and <= FormatNeed.Newest);
 }
 
 /// <summary>Keys <c>nodes/NAME</c>: a node that volumes may use, and its address.</summary>

@@ -45,6 +45,6 @@ internal sealed class LayoutOperations(GatewayParts gateway, NodeRegistry regist
             throw OperationException.Conflict($"this would spread volume {volume}, which cannot be undone", "confirm it with 'spreads'");
 
         // An older version would take the shards for orphans, and delete them.
-        await gateway.Formats.RaiseAsync(gateway.Control, cancellation);
+        await gateway.Formats.RaiseAsync(gateway.Control, Trays, cancellation);
     }
 }
