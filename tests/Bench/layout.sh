@@ -139,18 +139,19 @@ layout_rebuild() {
 }
 
 layout_gluster() {
-  local peer before after
+  local peer size totals=()
   used() { sync; du -scm "$@" | tail -1 | cut -f1; }
   start_spread 1 6
   ask 1 history on >/dev/null
   ask 1 quota set directory / --hard 1T >/dev/null
-  before=$(used "$work"/c1/n?)
-  load 1 write --megabytes 2048 >/dev/null
-  code 1 2048
-  # Until the nodes have given back the segments of the copies.
-  after=$(used "$work"/c1/n?)
-  while sleep 15 && [ "$(used "$work"/c1/n?)" -lt "$after" ]; do after=$(used "$work"/c1/n?); done
-  echo "Disk for a byte of content: nasgate $(ratio $((after - before)) 2048), beside $before MiB of journals and reserves"
+  # Each node has a journal and an open segment, whatever it stores. So content costs what the nodes grow by between two sizes.
+  for size in 2048 4096; do
+    head -c 2G /dev/urandom | ask 1 file put "/content$size" >/dev/null
+    code 1 $size
+    totals[size]=$(used "$work"/c1/n?)
+    while sleep 12 && [ "$(used "$work"/c1/n?)" -lt "${totals[size]}" ]; do totals[size]=$(used "$work"/c1/n?); done
+  done
+  echo "Disk for a byte of content: nasgate $(ratio $((totals[4096] - totals[2048])) 2048); all of it for 4 GiB: ${totals[4096]} MiB"
   read -r -a peer <<<"$("${inside[@]}" "$root/tests/Bench/peers.sh" disperse "$work" "$address")"
   [ ${#peer[@]} -gt 0 ] || return 0
   "${inside[@]}" dotnet "$program" write "${peer[@]}" --megabytes 512 >/dev/null
@@ -182,6 +183,7 @@ layout_nodes() {
       kill_process "${gateway_pids[$owner]}"
       until_status $((3 - owner)) '.role == "owner" and .state == "serving"'
       load $((3 - owner)) read --megabytes 16 >/dev/null
+      status_of $((3 - owner)) | jq -c '.volumes[0] | .. | objects | select(has("fenceMilliseconds"))'
       ask $((3 - owner)) status | sed -n 's/.*last takeover.* \([0-9]*\) ms.*/\1/p' >>"$work/c1/takeovers"
     done
     echo "$count nodes: a standby takes over in $(median <"$work/c1/takeovers") ms"
