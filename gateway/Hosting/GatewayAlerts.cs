@@ -24,7 +24,8 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
     public List<Alert> Find(IReadOnlyList<VolumeReport> volumes)
     {
         var survey = gateway.Machines.Survey([.. volumes.Where(volume => volume.Role == "owner")]);
-        return [.. MachineAlerts.Restate(FindByRules(volumes), survey)];
+        var own = gateway.Disks?.Nodes ?? [];
+        return [.. MachineAlerts.Restate(FindByRules(volumes), survey).Select(alert => DiskAlerts.Restate(alert, own))];
     }
 
     private List<Alert> FindByRules(IEnumerable<VolumeReport> volumes)

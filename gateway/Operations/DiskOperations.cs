@@ -98,9 +98,13 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
         var isAdded = nodes[0].Disk is not null;
         var space = DiskChoice.Inspect(isAdded ? DiskLinks.TargetOf(nodes[0]) : Data)?.Space;
         return new DiskReport(
-            nodes[0].Disk ?? Data, isAdded, [.. nodes.Select(node => node.Name)], Disks.PortOf(nodes[0]), space?.TotalBytes,
-            space?.AvailableBytes);
+            nodes[0].Disk ?? Data, isAdded, space is null ? "missing" : nodes.Any(HasFailed) ? "failed" : "up",
+            [.. nodes.Select(node => node.Name)], Disks.PortOf(nodes[0]), space?.TotalBytes, space?.AvailableBytes);
     }
+
+    // A node of this process refuses links only if it cannot use its disk. A new link is down too, but has no problem.
+    private bool HasFailed(MachineNode node) => gateway.Volumes.Statuses.SelectMany(volume => volume.Nodes)
+        .Any(known => known.Node == node.Name && known is { State: "failed" } or { State: "down", Problem.Length: > 0 });
 }
 
 internal sealed record NewDisk(string Path, bool DryRun = false);
@@ -108,5 +112,7 @@ internal sealed record NewDisk(string Path, bool DryRun = false);
 internal sealed record DiskList(IReadOnlyList<DiskReport> Items);
 
 /// <param name="IsAdded">False for the data directory.</param>
+/// <param name="State">"up", "missing" or "failed".</param>
 /// <param name="TotalBytes">Null if the disk is missing.</param>
-internal sealed record DiskReport(string Path, bool IsAdded, IReadOnlyList<string> Nodes, int? Port, long? TotalBytes, long? FreeBytes);
+internal sealed record DiskReport(
+    string Path, bool IsAdded, string State, IReadOnlyList<string> Nodes, int? Port, long? TotalBytes, long? FreeBytes);

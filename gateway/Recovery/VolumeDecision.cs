@@ -56,7 +56,8 @@ internal sealed class VolumeDecision(string name, FoundVolume found, VolumeRecor
         if (_current is null)
             return $"its nodes have no record of its members. If it has no other nodes than {Names(latest)}, or those are lost: {option}";
 
+        var remedy = request.OwnsNodes && _current.Layout is not null ? "Name all added disks with --disk" : "Start the other nodes";
         return $"it needs intact copies on a majority of {Names(_current.AllMembers().Select(member => member.NodeId))}, "
-            + $"but has them on {Names(Intact())}. Start the other nodes. If they are lost for good: {option}";
+            + $"but has them on {Names(Intact())}. {remedy}. If they are lost for good: {option}";
     }
 }

@@ -42,11 +42,11 @@ export function Disks({ isSpread }: { isSpread: boolean }) {
         columns={{
           Disk: (disk) => disk.path,
           Nodes: (disk) => disk.nodes.join(", "),
-          Full: ({ path, totalBytes, freeBytes }) =>
-            totalBytes ? (
+          Full: ({ path, state, totalBytes, freeBytes }) =>
+            totalBytes && state === "up" ? (
               <Meter label={`Used on ${path}`} used={totalBytes - (freeBytes ?? 0)} of={totalBytes} />
             ) : (
-              <Badge tone="bad" text="missing" />
+              <Badge tone="bad" text={state} />
             ),
           Free: ({ totalBytes, freeBytes }) => (totalBytes ? `${size(freeBytes ?? 0)} of ${size(totalBytes)}` : ""),
         }}

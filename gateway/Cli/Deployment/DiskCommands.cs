@@ -25,7 +25,8 @@ internal sealed class DiskCommands(Verbs verbs)
     {
         var list = await run.AskAsync<DiskList>($"GET disks");
         run.Print(
-            list, "disk,nodes,size,free", list.Items.Select(disk => (object?[])[disk.Path, NodesOf(disk), SizeOf(disk), FreeOf(disk)]));
+            list, "disk,nodes,size,free,state",
+            list.Items.Select(disk => (object?[])[disk.Path, NodesOf(disk), SizeOf(disk), FreeOf(disk), disk.State]));
     }
 
     private static string NodesOf(DiskReport disk) => string.Join(' ', disk.Nodes);
@@ -47,7 +48,7 @@ internal sealed class DiskCommands(Verbs verbs)
     // In a cluster, the other machines have the other copies.
     private static string DescribeRisk(DiskList all, DiskReport leaving)
     {
-        var left = all.Items.Count(one => one.Path != leaving.Path && one.TotalBytes is not null);
+        var left = all.Items.Count(one => one.Path != leaving.Path && one.State == "up");
         return leaving.Port is null && left < 3 ? $" With {CountText.Format(left, "disk")} left, the loss of one can lose files." : "";
     }
 
@@ -64,11 +65,14 @@ internal sealed class DiskCommands(Verbs verbs)
 
         var disk = (await run.AskAsync<DiskList>($"POST disks", new NewDisk(path))).Items[0];
         await run.SendAsync($"POST volumes/{volume.Name}/layout", new LayoutChange { Spreads = true, Joins = disk.Nodes[0] });
-        var port = disk.Port is { } number ? new[] { $"The other machines must reach TCP port {number} of this one." } : [];
+        var count = (await run.AskAsync<DiskList>($"GET disks")).Items.Count(one => one.State == "up");
+        string[] note = disk.Port is { } port ? [$"The other machines must reach TCP port {port} of this one."]
+            : count < 3 ? ["To survive the loss of any disk, this machine needs three."]
+            : [];
         run.Report(
             disk,
             [
-                $"Added {disk.Path} as {disk.Nodes[0]}. Have it mounted at every start of this machine.", .. port,
+                $"Added {disk.Path} as {disk.Nodes[0]}. Have it mounted at every start of this machine.", .. note,
                 $"To see the space and the protection: {run.FormatCommand($"volume show {volume.Name}")}",
             ]);
     }
@@ -81,7 +85,8 @@ internal sealed class DiskCommands(Verbs verbs)
     {
         var disk = Find(run, await run.AskAsync<DiskList>($"GET disks"));
         run.PrintFields(
-            disk, ("disk", disk.Path), ("nodes", NodesOf(disk)), ("port", disk.Port), ("size", SizeOf(disk)), ("free", FreeOf(disk)));
+            disk, ("disk", disk.Path), ("nodes", NodesOf(disk)), ("port", disk.Port), ("size", SizeOf(disk)), ("free", FreeOf(disk)),
+            ("state", disk.State));
     }
 
     private async Task RemoveAsync(Invocation run)

@@ -69,7 +69,7 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
         var needs = protection.IsCoded ? $"{protection} needs" : $"{protection} copies need";
         return map.DomainSizes.All(size => size == 1)
             ? $"{needs} {protection.Width} {unit}s, and the volume {count} {map.DomainSizes.Count}"
-            : $"{needs} {protection.Width} nodes with at most {perDomain} on a {unit}, and the volume {count} {map.Places(perDomain)} such";
+            : $"{needs} {protection.Width} nodes. Only {perDomain} on each {unit} count, so the volume {count} {map.Places(perDomain)}";
     }
 
     private static string? CheckLeaving(NodeMap map, Protection protection, List<string> going)

@@ -40,7 +40,7 @@ public sealed class DiskTests
         var below = Directory.CreateDirectory(Path.Combine(disks[0], "below")).FullName;
         Assert.That((await _machines.TryAsync(1, "disk", "add", below, "--yes")).Output, Does.Contain("no disk is mounted at"));
 
-        await _machines.RunAsync(1, "disk", "add", disks[0], "--yes");
+        Assert.That(await _machines.RunAsync(1, "disk", "add", disks[0], "--yes"), Does.Contain("needs three"));
         await SaysAsync("add a third");
         await _machines.RunAsync(1, "disk", "add", disks[1]);
         await SaysAsync(Survives);
@@ -54,6 +54,7 @@ public sealed class DiskTests
         await _machines.UpAsync(1);
         await CompareAsync();
         Assert.That(await _machines.RunAsync(1, "disk", "list"), Does.Contain("missing"));
+        await SaysAsync($@"node4 of volume files is down \(disk\s+{Regex.Escape(disks[0])}");
         Assert.That(Directory.GetDirectories(disks[0], "nasgate*"), Is.Empty);
         await _machines.RunAsync(1, "disk", "add", disks[2]);
         await _machines.RunAsync(1, "disk", "remove", disks[0], "--yes");
@@ -62,6 +63,7 @@ public sealed class DiskTests
         // The disk of the data directory, with the secret and the control plane.
         _machines.PowerOff(1);
         Directory.Delete(_machines.DataOf(1), recursive: true);
+        Assert.That((await _machines.TryAsync(1, "recover", "--disk", disks[1], "--new-secret", "--dry-run")).Output, Does.Contain("Name all added disks"));
         await _machines.RunAsync(1, "recover", "--disk", $"{disks[1]},{disks[2]}", "--new-secret", "--yes");
         await _machines.UpAsync(1);
         await CompareAsync();

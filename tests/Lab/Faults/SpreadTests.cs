@@ -45,6 +45,7 @@ public sealed class SpreadTests
         var report = await guest.ReportAsync(StepMax);
         Assert.That(compared, report.Output);
         report.AssertPassed("spread");
+        foreach (var line in report.Measured) TestContext.Out.WriteLine(line);
 
         Task<string> RunAsync(params string[] arguments) => cluster.Nasgate.RequireAsync(arguments);
 

@@ -14,7 +14,7 @@ public sealed class LayoutRulesTests
     {
         yield return new(new LayoutRequest { Protection = new(4, 2) }, "4+2 needs 6 hosts, and the volume has 5");
         yield return new(new LayoutRequest { Protection = new(4, 2), Joins = [new("n6", "n5"), new("n7", "n5"), new("n4", "n5")] },
-            "4+2 needs 6 nodes with at most 2 on a host, and the volume has 5 such");
+            "4+2 needs 6 nodes. Only 2 on each host count, so the volume has 5");
         yield return new(new LayoutRequest { Protection = new(1, 0) }, "one copy would not survive the loss of a node: use 2 or more");
         yield return new(new LayoutRequest { Protection = new(9, 4) }, $"a protection is {Protection.Syntax}");
         yield return new(new LayoutRequest { Voters = 7 }, "7 voters need as many nodes, and the volume has 5");
