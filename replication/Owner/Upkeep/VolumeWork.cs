@@ -12,6 +12,10 @@ namespace Gateway.Replication.Owner.Upkeep;
 /// <summary>The background work of a served volume: heal, scrub, housekeeping.</summary>
 internal sealed class VolumeWork : IAsyncDisposable
 {
+    private const int NodesAtOnce = 12;
+
+    private static readonly TimeSpan NodeStagger = TimeSpan.FromMilliseconds(50);
+
     private readonly VolumePeers _peers;
     private readonly Housekeeping _housekeeping;
     private readonly RecoveredVolume _recovered;
@@ -61,7 +65,9 @@ internal sealed class VolumeWork : IAsyncDisposable
     public void Start(Func<CancellationToken, Task> change, Func<CancellationToken, Task> history, Func<CancellationToken, Task> trays)
     {
         Slices.MissedDiscard = NodeCameBack;
-        foreach (var peer in _peers.Holders) Serve(peer);
+
+        // Comparing the inventories of a hundred nodes at once would keep the gateway from its waiting clients for a second.
+        foreach (var (at, peer) in _peers.Holders.Index()) Serve(peer, at < NodesAtOnce ? TimeSpan.Zero : at * NodeStagger);
         _running = Task.WhenAll(
             GuardAsync(Heal.RecordAsync, _closing.Token),
             GuardAsync(_housekeeping.RunAsync, _closing.Token),
@@ -75,18 +81,24 @@ internal sealed class VolumeWork : IAsyncDisposable
     /// Starts to heal and scrub a node. Healing begins with a comparison of the node's inventory. A witness is only scrubbed,
     /// because it has nothing but the journal.
     /// </summary>
-    public void Serve(NodePeer peer)
+    /// <param name="delay">Before both begin.</param>
+    public void Serve(NodePeer peer, TimeSpan delay = default)
     {
         peer.CameBack = NodeCameBack;
         if (!peer.IsWitness) Heal.Compare(peer);
         if (_nodes.ContainsKey(peer)) return;
 
         var leaving = CancellationTokenSource.CreateLinkedTokenSource(_closing.Token);
-        var healing = peer.IsWitness
-            ? Task.CompletedTask
-            : GuardAsync(cancellation => Heal.RunAsync(peer, cancellation), leaving.Token);
-        _nodes[peer] = new NodeWork(leaving, Task.WhenAll(
-            healing, GuardAsync(cancellation => Scrub.RunAsync(peer, cancellation), leaving.Token)));
+        var healing = peer.IsWitness ? Task.CompletedTask : StartAsync(Heal.RunAsync);
+        _nodes[peer] = new NodeWork(leaving, Task.WhenAll(healing, StartAsync(Scrub.RunAsync)));
+
+        Task StartAsync(Func<NodePeer, CancellationToken, Task> work) => GuardAsync(
+            async cancellation =>
+            {
+                await Task.Delay(delay, _time, cancellation);
+                await work(peer, cancellation);
+            },
+            leaving.Token);
     }
 
     /// <summary>Ends the work for a node that is no longer a member.</summary>
