@@ -22,7 +22,9 @@ public sealed class SecurityToken
 
         if (IsAdministrator) groups.Add(WellKnownSids.Administrators);
         Groups = groups;
-        _all = [User, .. groups];
+
+        // Guests own files and are named in POSIX ACLs by their uid.
+        _all = [User, sids.OfUser(caller.Uid), .. groups];
     }
 
     public Caller Caller { get; }

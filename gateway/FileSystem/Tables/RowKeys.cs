@@ -66,6 +66,9 @@ internal static class RowKeys
     /// <summary>The restore that is running.</summary>
     public static ReadOnlySpan<byte> RestoreJob => "#restore"u8;
 
+    /// <summary>The change of a tree's permissions that is running.</summary>
+    public static ReadOnlySpan<byte> PermissionJob => "#permissions"u8;
+
     /// <summary>State number of NSM.</summary>
     public static ReadOnlySpan<byte> MonitorState => "#nsm"u8;
 

@@ -8,7 +8,7 @@ namespace Gateway.FileSystem.Trees;
 /// <summary>
 /// The background work of a volume. It flushes buffered data and access times, frees what removed files left behind, moves small writes out
 /// of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old tombstones, and finishes an
-/// interrupted restore.
+/// interrupted restore or change of permissions.
 /// </summary>
 internal sealed partial class BackgroundWork : IAsyncDisposable
 {
@@ -28,7 +28,7 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
         _logger = logger;
         _rounds = period == TimeSpan.Zero
             ? Task.CompletedTask
-            : RepeatAsync(period, [WriteOutAsync, ReclaimAsync, SettleAsync, SnapshotAsync, CountAsync, SweepAsync, ResumeAsync]);
+            : RepeatAsync(period, [WriteOutAsync, ReclaimAsync, SettleAsync, SnapshotAsync, CountAsync, SweepAsync, ResumeAsync, GrantAsync]);
     }
 
     /// <summary>Null in a historical tree.</summary>
@@ -40,11 +40,15 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
     /// <summary>Null in a historical tree.</summary>
     public TreeRestore? Restore { private get; init; }
 
+    /// <summary>Null in a historical tree.</summary>
+    public TreePermissions? Grants { private get; init; }
+
     /// <summary>Runs every task once.</summary>
     public async Task RunRoundAsync()
     {
         await WriteOutAsync();
         await ResumeAsync();
+        await GrantAsync();
         await ReclaimAsync();
         await SettleAsync();
         await SnapshotAsync();
@@ -74,6 +78,8 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
     private Task SnapshotAsync() => Snapshots?.RunAsync() ?? Task.CompletedTask;
 
     private Task ResumeAsync() => Restore?.ResumeAsync() ?? Task.CompletedTask;
+
+    private Task GrantAsync() => Grants?.ResumeAsync() ?? Task.CompletedTask;
 
     private Task SweepAsync() => Tombstones?.RunAsync(_stopping.Token) ?? Task.CompletedTask;
 

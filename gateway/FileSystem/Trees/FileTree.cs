@@ -38,10 +38,12 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         opens.Tree = this;
         Changes.Add(new NameFollower(opens));
         if (origin is null) History = new TreeHistory(store, new HistoryTrees(this, store, volume.Identity, clock, OpenHistory), clock);
+        Grants = new TreePermissions(this, clock);
         _background = new BackgroundWork(Content, Quotas, options.BackgroundPeriod, clock, logger)
         {
             Snapshots = History is null ? null : new ScheduledSnapshots(History.Snapshots, clock),
             Restore = History?.Restore,
+            Grants = History is null ? null : Grants,
             Tombstones = History is null ? null : new TombstoneSweep(store, clock),
         };
 
@@ -58,6 +60,9 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
 
     /// <summary>The history of the volume. Null in a historical tree.</summary>
     internal TreeHistory? History { get; }
+
+    /// <summary>Changes of permissions by administrators.</summary>
+    internal TreePermissions Grants { get; }
 
     /// <summary>Null for the live tree.</summary>
     internal HistoryOrigin? Origin { get; }
@@ -110,6 +115,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
     {
         Opens.StopWaiting();
         if (History is not null) await History.Restore.DisposeAsync();
+        await Grants.DisposeAsync();
         await _background.DisposeAsync();
     }
 

@@ -53,6 +53,17 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         unavailable,
         CancellationToken.None);
 
+    /// <summary>For another change that history is to undo. The second shows everything before this call, and nothing after it.</summary>
+    public Task<(FileStatus Status, long Second)> MarkUndoAsync(CancellationToken cancellation) => TakeTurnAsync(
+        async () =>
+        {
+            var status = StoreStatus.Of(await Store.ExecuteAsync(new MomentMutation(), cancellation));
+            await PassAsync(Now, cancellation);
+            return (status, _lastUndo = Now);
+        },
+        (FileStatus.Unavailable, 0),
+        cancellation);
+
     /// <summary>A running restore stops after its current mutation, and keeps its row.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -1,0 +1,110 @@
+using System.Text;
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows;
+using Gateway.Replication.Rows.History;
+
+namespace Gateway.FileSystem.Grants;
+
+/// <summary>
+/// A change of permissions. That of a tree has a row from its first step to its last, so the next owner of the volume can finish it.
+/// </summary>
+/// <param name="Top">The file or directory.</param>
+/// <param name="Path">For reports.</param>
+internal sealed record PermissionJob(InodeId Top, string Path)
+{
+    private const byte Version = 1;
+
+    /// <summary>Tells jobs apart.</summary>
+    public long Id { get; init; }
+
+    /// <summary>History shows the state before the change at this second; 0 without history.</summary>
+    public long Undo { get; init; }
+
+    public bool IsRecursive { get; init; }
+
+    public IReadOnlyList<Grant> Grants { get; init; } = [];
+
+    /// <summary>All other entries are removed, also in what is private.</summary>
+    public bool Replaces { get; init; }
+
+    public uint? Owner { get; init; }
+
+    /// <summary>Instead of the above, the permissions of this moment are restored. Only its number and its run are used.</summary>
+    public Moment? Source { get; init; }
+
+    /// <summary>Who could read the top before. What one of them cannot read is private, and is not opened to anybody else.</summary>
+    public IReadOnlyList<Trustee> Readers { get; init; } = [];
+
+    /// <summary>The inodes of directories that are left out, with all that is in them.</summary>
+    public IReadOnlyList<ulong> Excluded { get; init; } = [];
+
+    public static PermissionJob? Find(IRowReader rows)
+    {
+        if (!rows.TryGet(RowKeys.PermissionJob, out var row)) return null;
+        if (row.IsEmpty || row[0] != Version) throw new InvalidDataException("The row of a change of permissions is malformed.");
+
+        using var reader = new BinaryReader(new MemoryStream(row[1..].ToArray()), Encoding.UTF8);
+        return new PermissionJob(new InodeId(reader.ReadUInt64(), reader.ReadUInt32()), reader.ReadString())
+        {
+            IsRecursive = true,
+            Id = reader.ReadInt64(),
+            Undo = reader.ReadInt64(),
+            Replaces = reader.ReadBoolean(),
+            Owner = reader.ReadBoolean() ? reader.ReadUInt32() : null,
+            Source = reader.ReadBoolean() ? new Moment(0, reader.ReadUInt32(), 0, reader.ReadUInt32()) : null,
+            Grants = ReadList(() => new Grant(ReadTrustee(), reader.ReadBoolean() ? (AccessLevel)reader.ReadByte() : null)),
+            Readers = ReadList(ReadTrustee),
+            Excluded = ReadList(reader.ReadUInt64),
+        };
+
+        Trustee ReadTrustee() => new((TrusteeKind)reader.ReadByte(), reader.ReadUInt32());
+        List<T> ReadList<T>(Func<T> read) => [.. Enumerable.Range(0, reader.ReadUInt16()).Select(_ => read())];
+    }
+
+    public byte[] ToRow()
+    {
+        using var row = new MemoryStream();
+        using var writer = new BinaryWriter(row, Encoding.UTF8);
+        writer.Write(Version);
+        writer.Write(Top.Number);
+        writer.Write(Top.Generation);
+        writer.Write(Path);
+        writer.Write(Id);
+        writer.Write(Undo);
+        writer.Write(Replaces);
+        WriteOptional(Owner, writer.Write);
+        WriteOptional(Source, moment =>
+        {
+            writer.Write(moment.Number);
+            writer.Write(moment.Run);
+        });
+        WriteList(Grants, grant =>
+        {
+            WriteTrustee(grant.Trustee);
+            WriteOptional((byte?)grant.Level, writer.Write);
+        });
+        WriteList(Readers, WriteTrustee);
+        WriteList(Excluded, writer.Write);
+        return row.ToArray();
+
+        void WriteTrustee(Trustee trustee)
+        {
+            writer.Write((byte)trustee.Kind);
+            writer.Write(trustee.Id);
+        }
+
+        void WriteOptional<T>(T? value, Action<T> write)
+            where T : struct
+        {
+            writer.Write(value is not null);
+            if (value is { } present) write(present);
+        }
+
+        void WriteList<T>(IReadOnlyList<T> items, Action<T> write)
+        {
+            writer.Write(checked((ushort)items.Count));
+            foreach (var item in items) write(item);
+        }
+    }
+}

@@ -1,0 +1,146 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.History;
+using Gateway.FileSystem.Services;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows;
+
+namespace Gateway.FileSystem.Grants;
+
+/// <summary>
+/// Walks the tree of a job, and changes each inode. A directory is changed before it is listed, so what is created meanwhile inherits the
+/// new permissions. One thread runs it; any may read <see cref="Progress"/>.
+/// </summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Reads current and earlier rows, and makes two kinds of changes.")]
+internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
+{
+    /// <summary>The inodes that are changed together, so that they share flushes of the journal.</summary>
+    private const int Together = 256;
+
+    /// <summary>Files beyond this that wait for their other hard links are kept as they are.</summary>
+    private const int LinkedMax = 250_000;
+
+    private readonly Dictionary<ulong, (Item First, long Seen)> _linked = [];
+    private readonly HashSet<ulong> _excluded = [.. job.Excluded];
+    private volatile PermissionProgress _progress = new(job);
+
+    public PermissionProgress Progress => _progress;
+
+    public void End(FileStatus outcome) => _progress = _progress with { Outcome = outcome };
+
+    public async Task<FileStatus> RunAsync(CancellationToken cancellation)
+    {
+        var left = new Stack<(Item Directory, ulong Cookie)>();
+        var status = await ChangeAsync([new Item(job.Top, 0, job.Path, job.IsRecursive, IsPrivate: false)], left, cancellation);
+        _progress = _progress with { Done = 1, Total = job.IsRecursive ? Count(cancellation) : 1 };
+        while (status == FileStatus.Ok && left.TryPop(out var place))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            var items = List(place.Directory, place.Cookie, out var count, out var next);
+            if (count == Together) left.Push((place.Directory, next));
+            status = await ChangeAsync(items, left, cancellation);
+            _progress = _progress with { Done = _progress.Done + count, Total = Math.Max(_progress.Total, _progress.Done + count) };
+        }
+
+        foreach (var (first, _) in status == FileStatus.Ok ? _linked.Values.ToList() : []) Keep(first.Path, KeptReason.HardLink);
+        return status;
+    }
+
+    private void Keep(string path, KeptReason reason) => _progress = _progress.Keep(path, reason);
+
+    private long Count(CancellationToken cancellation)
+    {
+        var total = 1L;
+        var left = new Stack<(ulong Directory, ulong Cookie)>([(job.Top.Number, 0)]);
+        while (left.TryPop(out var place))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            using var rows = tree.Store.OpenSnapshot();
+            var entries = InodeRows.ListEntries(rows, place.Directory, Together, place.Cookie);
+            total += entries.Count;
+            if (entries.Count == Together) left.Push((place.Directory, entries[^1].Link.Cookie + 1));
+            foreach (var (_, link) in entries)
+            {
+                if (link.Type == InodeType.Directory && !_excluded.Contains(link.Inode)) left.Push((link.Inode, 0));
+            }
+        }
+
+        return total;
+    }
+
+    private List<Item> List(Item directory, ulong cookie, out int count, out ulong next)
+    {
+        using var rows = tree.Store.OpenSnapshot();
+        var (entries, items) = (InodeRows.ListEntries(rows, directory.Id.Number, Together, cookie), new List<Item>());
+        (count, next) = (entries.Count, entries.Count == 0 ? 0 : entries[^1].Link.Cookie + 1);
+        foreach (var (name, link) in entries)
+        {
+            if (!InodeRows.TryGet(rows, link.Inode, out var inode)) continue;
+
+            var (id, path) = (new InodeId(link.Inode, inode.Generation), InodePath.Join(directory.Path, name));
+            var item = new Item(id, directory.Id.Number, path, inode.IsDirectory, directory.IsPrivate);
+            if (_excluded.Contains(link.Inode)) Keep(path, KeptReason.Share);
+            else if (inode.IsDirectory || inode.Links == 1) items.Add(item);
+            else if (Meet(item, inode.Links) is { } complete) items.Add(complete);
+        }
+
+        return items;
+    }
+
+    // A user could link a file of somebody else into the tree, and wait for an administrator to open it.
+    private Item? Meet(Item link, long links)
+    {
+        if (_linked.Remove(link.Id.Number, out var known)) link = known.First with { IsPrivate = known.First.IsPrivate || link.IsPrivate };
+        if (known.Seen + 1 >= links) return link;
+
+        if (_linked.Count < LinkedMax) _linked[link.Id.Number] = (link, known.Seen + 1);
+        else Keep(link.Path, KeptReason.HardLink);
+        return null;
+    }
+
+    private async Task<FileStatus> ChangeAsync(List<Item> items, Stack<(Item, ulong)> left, CancellationToken cancellation)
+    {
+        var status = Plan(items, out var mutations);
+        if (status != FileStatus.Ok) return status;
+
+        var results = await Task.WhenAll(mutations.Select(mutation => tree.Mutations.RunAsync(mutation, cancellation).AsTask()));
+        foreach (var (item, mutation, result) in items.Zip(mutations, results))
+        {
+            // Files come and go meanwhile.
+            if (result.Status == FileStatus.Stale && item.Id != job.Top) continue;
+            if (result.Status == FileStatus.TooManyLinks) Keep(item.Path, KeptReason.Full);
+            else if (result.Status != FileStatus.Ok) return result.Status;
+            else if (mutation.IsPrivate && !item.IsPrivate && job.Grants.Any(grant => grant.Bits != 0)) Keep(item.Path, KeptReason.Private);
+
+            if (item.IsWalked) left.Push((item with { IsPrivate = mutation.IsPrivate }, 0));
+        }
+
+        _progress = _progress with { Changed = _progress.Changed + mutations.Count(mutation => mutation.HasChanged) };
+        return FileStatus.Ok;
+    }
+
+    private FileStatus Plan(List<Item> items, out List<PermissionMutation> mutations)
+    {
+        var volume = tree.Mutations.Volume;
+        if (job.Source is not { } moment)
+        {
+            mutations = [.. items.Select(item => new GrantMutation(volume, item.Id, job) { IsPrivate = item.IsPrivate })];
+            return FileStatus.Ok;
+        }
+
+        mutations = [];
+        using var then = HistoricalRows.Open(tree.Store, new PointInTime(0, moment), out var isIncomplete);
+        if (isIncomplete) return FileStatus.Unavailable;
+
+        // Once the history has let go of the moment, everything would look new.
+        if (Find(then, job.Top) is null) return FileStatus.NoEntry;
+
+        mutations.AddRange(items.Select(item => new RevertMutation(volume, item.Id, Find(then, item.Id), item.Directory)));
+        return FileStatus.Ok;
+    }
+
+    private static InodePermissions? Find(IRowReader rows, InodeId id) =>
+        InodeRows.TryGet(rows, id, out var inode) ? InodePermissions.Read(rows, id.Number, inode) : null;
+
+    /// <param name="IsPrivate">It is in a private directory.</param>
+    private sealed record Item(InodeId Id, ulong Directory, string Path, bool IsWalked, bool IsPrivate);
+}

@@ -1,0 +1,81 @@
+namespace Gateway.FileSystem.Security;
+
+/// <summary>A POSIX ACL as rwx bits by trustee, with its mask applied. For one thread.</summary>
+/// <remarks>
+/// The entry of the owning group cannot be left out of an ACL, and keeps the entry for others from its members. So it stands for "not
+/// listed" while it equals that entry, and follows it.
+/// </remarks>
+internal sealed class GrantList
+{
+    private const uint All = 7;
+
+    private readonly Dictionary<Trustee, uint> _named = [];
+    private readonly uint _gid;
+    private uint _owningGroup;
+    private uint _others;
+
+    /// <param name="gid">The owning group.</param>
+    public GrantList(PosixAcl list, uint gid)
+    {
+        (_gid, OwnerBits) = (gid, list.Mode >> 6);
+        var mask = (list.Mode >> 3) & All;
+        foreach (var entry in list.Entries)
+        {
+            if (entry.Tag == PosixTag.Others) _others = entry.Permissions;
+            else if (entry.Tag == PosixTag.OwningGroup) _owningGroup = entry.Permissions & mask;
+            else if (entry.Tag == PosixTag.User) _named[Trustee.User(entry.Id)] = entry.Permissions & mask;
+            else if (entry.Tag == PosixTag.Group) _named[Trustee.Group(entry.Id)] = entry.Permissions & mask;
+        }
+    }
+
+    public uint OwnerBits { get; }
+
+    /// <summary>Users, then groups, then everyone.</summary>
+    public IEnumerable<(Trustee Trustee, uint Bits)> Entries =>
+        from trustee in _named.Keys.Union([Trustee.Group(_gid), Trustee.Everyone])
+        let bits = Find(trustee)
+        where bits is not null
+        orderby trustee.Kind, trustee.Id
+        select (trustee, bits.Value);
+
+    /// <summary>Null if the trustee is not listed.</summary>
+    public uint? Find(Trustee trustee)
+    {
+        if (trustee.Kind == TrusteeKind.Everyone) return _others;
+
+        uint? bits = _named.TryGetValue(trustee, out var named) ? named : null;
+        return trustee == Trustee.Group(_gid) && (bits is not null || _owningGroup != _others) ? (bits ?? 0) | _owningGroup : bits;
+    }
+
+    /// <summary>True if the trustee may read by its own entry, or has none and everyone may read.</summary>
+    public bool Admits(Trustee trustee) => ((Find(trustee) ?? _others) & Permissions.Read) != 0;
+
+    /// <param name="bits">Null removes the entry.</param>
+    public void Set(Trustee trustee, uint? bits)
+    {
+        if (trustee.Kind == TrusteeKind.Everyone)
+        {
+            if (_owningGroup == _others) _owningGroup = bits ?? 0;
+            _others = bits ?? 0;
+            return;
+        }
+
+        if (trustee == Trustee.Group(_gid)) _owningGroup = bits is null ? _others : _owningGroup & bits.Value;
+        if (bits is null) _named.Remove(trustee);
+        else _named[trustee] = bits.Value;
+    }
+
+    /// <summary>Null if there are too many entries.</summary>
+    public PosixAcl? ToAcl()
+    {
+        List<PosixEntry> entries =
+        [
+            new(PosixTag.Owner, OwnerBits), new(PosixTag.OwningGroup, _owningGroup), new(PosixTag.Others, _others),
+            .. _named.Select(one => new PosixEntry(TagOf(one.Key), one.Value, one.Key.Id)),
+        ];
+        if (_named.Count > 0) entries.Add(new PosixEntry(PosixTag.Mask, _named.Values.Aggregate(_owningGroup, (all, bits) => all | bits)));
+        return PosixAcl.TryMake(entries, out var list) ? list : null;
+    }
+
+    private static PosixTag TagOf(Trustee trustee) => trustee.Kind == TrusteeKind.User ? PosixTag.User : PosixTag.Group;
+}

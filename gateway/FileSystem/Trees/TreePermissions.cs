@@ -1,0 +1,124 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Grants;
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Store;
+
+namespace Gateway.FileSystem.Trees;
+
+/// <summary>Changes permissions for administrators, one job at a time (ADR 43). Thread-safe.</summary>
+[SuppressMessage("Usage", "CA2213", Justification = "Neither has a timer or a wait handle, and requests may outlive the tree.")]
+internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyncDisposable
+{
+    private const int RunsMax = 16;
+
+    /// <summary>How long a job waits for the one before it.</summary>
+    private static readonly TimeSpan TurnWait = TimeSpan.FromSeconds(5);
+
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly CancellationTokenSource _stopping = new();
+    private volatile PermissionRun[] _runs = [];
+
+    /// <summary>The last jobs, newest first.</summary>
+    public IReadOnlyList<PermissionProgress> List()
+    {
+        // One that an earlier owner has left is about to be resumed.
+        List<PermissionProgress> known = [.. _runs.Select(run => run.Progress)];
+        return FindJob() is { } left && !known.Exists(one => one.Job.Id == left.Id) ? [new PermissionProgress(left), .. known] : known;
+    }
+
+    /// <summary>Begins a job. It goes on if the caller does not wait for its end.</summary>
+    /// <param name="marksUndo">False saves the wait for the next second.</param>
+    /// <returns>Null while another job runs.</returns>
+    public async Task<(PermissionRun Run, Task Ended)?> BeginAsync(PermissionJob job, bool marksUndo, CancellationToken cancellation)
+    {
+        await ResumeAsync(waits: false);
+        if (!await _turn.WaitAsync(TurnWait, cancellation)) return null;
+        try
+        {
+            var (status, undo) = FindJob() is not null ? (FileStatus.Unavailable, 0)
+                : marksUndo && tree.History!.IsKept ? await tree.History.Restore.MarkUndoAsync(cancellation)
+                : (FileStatus.Ok, job.Undo);
+            job = job with { Id = clock.GetUtcNow().ToUnixTimeMilliseconds(), Undo = undo, Readers = FindReaders(job.Top) };
+            if (_runs is [var last, ..] && job.Id <= last.Progress.Job.Id) job = job with { Id = last.Progress.Job.Id + 1 };
+            if (status == FileStatus.Ok && job.IsRecursive)
+                status = StoreStatus.Of(await tree.Store.ExecuteAsync(new PermissionJobMutation(job), CancellationToken.None));
+
+            var run = Add(job);
+            return (run, FinishAsync(run, status));
+        }
+        catch
+        {
+            _turn.Release();
+            throw;
+        }
+    }
+
+    /// <summary>Finishes an interrupted job. Called by the background work.</summary>
+    public Task ResumeAsync() => ResumeAsync(waits: true);
+
+    /// <summary>A running job stops after its current mutations, and keeps its row.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _turn.WaitAsync();
+        _turn.Release();
+    }
+
+    private async Task ResumeAsync(bool waits)
+    {
+        if (FindJob() is null || !await _turn.WaitAsync(TimeSpan.Zero)) return;
+
+        if (FindJob() is not { } job) _turn.Release();
+        else if (FinishAsync(Add(job), FileStatus.Ok) is var ended && waits) await ended;
+    }
+
+    private PermissionJob? FindJob()
+    {
+        using var rows = tree.Store.OpenSnapshot();
+        return PermissionJob.Find(rows);
+    }
+
+    private List<Trustee> FindReaders(InodeId top)
+    {
+        using var rows = tree.Store.OpenSnapshot();
+        if (!InodeRows.TryGet(rows, top, out var inode)) return [];
+
+        var list = new GrantList(tree.Mutations.Volume.Access.AclsOf(rows, top.Number, inode).Access, inode.Gid);
+        return [.. list.Entries.Select(entry => entry.Trustee).Where(list.Admits)];
+    }
+
+    private PermissionRun Add(PermissionJob job)
+    {
+        var run = new PermissionRun(tree, job);
+        _runs = [run, .. _runs.Where(other => other.Progress.Job.Id != job.Id).Take(RunsMax - 1)];
+        return run;
+    }
+
+    // Takes over the turn.
+    private async Task FinishAsync(PermissionRun run, FileStatus begun)
+    {
+        var status = FileStatus.Unavailable;
+        try
+        {
+            await Task.Yield();
+            status = begun == FileStatus.Ok ? await run.RunAsync(_stopping.Token) : begun;
+
+            // A job that has failed must not be resumed later: it would undo what has been set since.
+            if (status != FileStatus.Unavailable && run.Progress.Job.IsRecursive
+                && await tree.Store.ExecuteAsync(new PermissionJobMutation(null)) != StoreOutcome.Ok)
+            {
+                status = FileStatus.Unavailable;
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The volume is being closed. Its next owner continues.
+        }
+        finally
+        {
+            run.End(status);
+            _turn.Release();
+        }
+    }
+}
