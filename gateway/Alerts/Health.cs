@@ -5,6 +5,9 @@ namespace Gateway.Alerts;
 /// <summary>The state of the cluster in one sentence, with its reason or the next step.</summary>
 internal sealed record Health(HealthState State, string Summary, string Reason)
 {
+    /// <summary>A risk in the set-up. It does not change the state, on which scripts and load balancers act.</summary>
+    public string? Warning { get; init; }
+
     /// <param name="volumes">As their owners see them.</param>
     /// <param name="gateways">The host of each running gateway; null if it cannot be reached from elsewhere.</param>
     /// <param name="tolerance">What a cluster that knows its machines tolerates; null to judge that by addresses.</param>

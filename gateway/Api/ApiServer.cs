@@ -80,6 +80,7 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
                 403, $"this needs the role {ApiJson.NameOf(route.Role)}", "an administrator can grant it: nasgate user set");
         }
 
+        if (route.BodyBytesMax is { } max) RequestLimits.AllowBody(call, max);
         using var transfer = route.IsTransfer ? api.Limits.BeginTransfer(call) : null;
         if (await api.Peers.TryForwardAsync(call, route.Place(call), route.HintIfUnreachable)) return;
 

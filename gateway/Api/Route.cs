@@ -29,6 +29,9 @@ internal sealed record Route(string Form, Role Role, string Command, string Summ
     /// <summary>The hint for the error if that gateway does not respond.</summary>
     public string HintIfUnreachable { get; init; } = "try again; if it has failed, another gateway will take over";
 
+    /// <summary>For a request that may be larger than usual.</summary>
+    public long? BodyBytesMax { get; init; }
+
     /// <summary>True for uploads and downloads.</summary>
     public bool IsTransfer => Body == typeof(Stream) || Query.Contains("ticket");
 

@@ -17,6 +17,6 @@ internal static class Routes
         .. LayoutRoutes.All,
         .. GroupRoutes.All, .. SharingRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,
         .. QuotaRoutes.All, .. FileRoutes.All, .. ClientRoutes.All, .. AuditRoutes.All, .. SettingRoutes.All,
-        .. InvitationRoutes.All, .. AddressRoutes.All,
+        .. InvitationRoutes.All, .. AddressRoutes.All, .. PermissionRoutes.All,
     ];
 }

@@ -11,11 +11,15 @@ internal static class RecordNeeds
     private static readonly FormatNeed SyslogCertificate = new("a client certificate for syslog", 3);
 
     /// <summary>The fields of a share that format 1 does not have.</summary>
-    private static readonly (string Field, bool Default, FormatNeed Need)[] ShareFields =
+    private static readonly (string Field, string Default, FormatNeed Need)[] ShareFields =
     [
-        ("followLinks", true, new("a share that does not follow links", 2)),
-        ("macModes", false, new("the share option macmodes", 3)),
-        ("bypassTraverse", false, new("the share option bypasstraverse", 3)),
+        ("followLinks", "true", new("a share that does not follow links", 2)),
+        ("macModes", "false", new("the share option macmodes", 3)),
+        ("bypassTraverse", "false", new("the share option bypasstraverse", 3)),
+        ("guest", "false", new("a share for guests", 5)),
+        ("guestWrite", "false", new("a share in which guests write", 5)),
+        ("perUser", "false", new("a share with a folder for each user", 5)),
+        ("userQuota", "0", new("a quota for each user of a share", 5)),
     ];
 
     /// <summary>What a record needs after a change, and did not need before it.</summary>
@@ -30,7 +34,7 @@ internal static class RecordNeeds
         {
             foreach (var (field, usual, _) in ShareFields)
             {
-                if ((bool)share[field]! == usual) share.Remove(field);
+                if (share[field]!.ToJsonString() == usual) share.Remove(field);
             }
         }
 

@@ -36,6 +36,9 @@ internal sealed class FileServer(
     /// <summary>Finds the owners of the root directories of new volumes; without it they belong to root.</summary>
     public VolumeRoots? Roots { private get; init; }
 
+    /// <summary>Raised when the shares have changed, or a further volume is served. Handlers must not block or throw.</summary>
+    public event Action? SharesChanged;
+
     public AuditTrail? Audit { private get; init; }
 
     /// <inheritdoc cref="FileTreeOptions.Allows"/>
@@ -161,6 +164,7 @@ internal sealed class FileServer(
             _options = _options with { Smb = _options.Smb with { Shares = shares } };
             foreach (var (volume, tree) in _volumes) GuardRoots(volume, tree);
             if (_protocols is { } protocols) await protocols.ShareAsync(shares);
+            SharesChanged?.Invoke();
         }
         finally
         {
@@ -229,6 +233,7 @@ internal sealed class FileServer(
             await protocols.OpenAsync(volume, tree, cancellation);
             if (protocols.Smb is { } smb) smb.IsShareExpected = IsShareExpected;
             _volumes[volume] = tree;
+            SharesChanged?.Invoke();
         }
         catch
         {

@@ -73,6 +73,9 @@ internal static partial class Log
     [LoggerMessage(5012, LogLevel.Warning, "Node {Node} is down: {Problem}. It starts as soon as its disk can be used.")]
     public static partial void DiskUnusable(ILogger logger, string node, string problem);
 
+    [LoggerMessage(5033, LogLevel.Warning, "User {User} has no folder in share {Share}: {Problem}.")]
+    public static partial void NoPersonalFolder(ILogger logger, string user, string share, string problem);
+
     [LoggerMessage(5013, LogLevel.Warning, "The directory {Directory} of a removed disk is missing or could not be deleted.")]
     public static partial void DiskLeft(ILogger logger, string directory);
 

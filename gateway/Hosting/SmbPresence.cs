@@ -68,6 +68,7 @@ internal sealed class SmbPresence : IAsyncDisposable
         var authenticator = new Authenticator(users, Dns.GetHostName(), metrics, time, loggers.CreateLogger<Authenticator>())
         {
             Audit = audit,
+            AdmitsGuests = AdmitsGuests(options.Smb.Shares),
         };
         var server = new SmbServer(
             OptionsOf(options.Smb, secret, authenticator),
@@ -148,10 +149,13 @@ internal sealed class SmbPresence : IAsyncDisposable
         var ended = before.Where(share => !after.Exists(share.GivesTheSameAs)).Select(share => share.Name);
         (_shares, _stopped) = (shares, stopped);
         Server.OffersPersistent = shares.Any(share => share.Continuous);
+        Server.Authenticator.AdmitsGuests = AdmitsGuests(shares);
         return Server.ReplaceSharesAsync(
             [.. _volumes.SelectMany(volume => SharesOf(shares, stopped, volume.Key, volume.Value))],
             ended.ToHashSet(StringComparer.OrdinalIgnoreCase));
     }
+
+    private static bool AdmitsGuests(IReadOnlyList<ShareOptions> shares) => shares.Any(share => share.Guest || share.GuestWrite);
 
     private static ClientPort Listen(GatewayOptions options, SmbConnectionHandler connections, ILoggerFactory loggers)
     {
@@ -224,5 +228,8 @@ internal sealed class SmbPresence : IAsyncDisposable
         HasAppleModes = options.MacModes,
         IsApple = options.MacOS,
         IsTimeMachine = options.TimeMachine,
+        Guests = options.GuestAccess(),
+        IsPerUser = options.PerUser,
+        UserQuotaBytes = options.UserQuota,
     };
 }

@@ -43,6 +43,8 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public QuotaOperations Quotas { get; } = new(gateway);
 
+    public PermissionOperations Permissions { get; } = new(gateway);
+
     public UserOperations Users { get; } = new(gateway.Users, gateway.Formats);
 
     public GroupOperations Groups { get; } = new(gateway.Users, gateway.Administration);

@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Security;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
 
@@ -17,6 +18,8 @@ internal static class SharingReview
     {
         ["bypasstraverse"] = "the traverse check of parent directories",
         ["macmodes"] = "the protection of inherited permissions from macOS",
+        ["guest"] = "the need for a password to read",
+        ["guestwrite"] = "the need for a password to read and write",
         ["writeback"] = "the wait until a write is durable",
     };
 
@@ -33,7 +36,10 @@ internal static class SharingReview
             where lacking.Count > 0
             let gains = lacking.Select(option => option == "ro" ? "is writable" : "does not require encryption")
             select $"the same files are also in the share '{other.Name}', which {string.Join(" and ", gains)}";
-        return new(share, [.. removed], [.. warnings]);
+        string[] whole = share.GuestAccess() != AccessLevel.None && share.Directory.Length == 0
+            ? ["guests reach all files of the volume that everyone may read, which new files allow by default"]
+            : [];
+        return new(share, [.. removed], [.. whole, .. warnings]);
     }
 
     /// <param name="before">Null for a new export.</param>

@@ -127,6 +127,7 @@ internal sealed class GatewayProcess
         });
         if (early.Readiness is { } readiness) _host.AddStep("readiness answers", () => readiness.Value.AnswerBy(server.Value.ServesAsync));
         _host.Add("sharing watch", () => new SharingWatch(Control(), _options, server.Value, _time, _logger));
+        _host.Add("personal folders", () => new PersonalFolderUpkeep(server.Value, users.Value, _time, _logger));
         var addresses = _host.Add("service addresses", () => new ServiceAddresses(
             _options.Addresses, _options.Name, _options.Listen, new LinuxNetwork { Ports = server.Value.Ports }, server.Value.Find, _time,
             _loggers.CreateLogger("Gateway.Addresses.ServiceAddresses")));

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Gateway.FileSystem.Security;
 using Gateway.Smb.Names;
 using Gateway.Users;
 
@@ -11,6 +12,7 @@ internal static partial class ShareSettings
     private const string Section = "shares";
 
     private const string HideOption = "hide=";
+    private const string QuotaOption = "quota=";
 
     private static readonly Dictionary<string, Func<ShareOptions, ShareOptions>> Switches = new()
     {
@@ -26,14 +28,17 @@ internal static partial class ShareSettings
         ["macmodes"] = share => share with { MacModes = true },
         ["nomacos"] = share => share with { MacOS = false },
         ["notimemachine"] = share => share with { TimeMachine = false },
+        ["guest"] = share => share with { Guest = true },
+        ["guestwrite"] = share => share with { GuestWrite = true },
+        ["peruser"] = share => share with { PerUser = true },
     };
 
     /// <summary>The form of the setting's value, for error messages.</summary>
     public static string Form { get; } =
-        $"NAME[=DIRECTORY{string.Concat(Switches.Keys.Select(option => $"[:{option}]"))}[:{HideOption}PATTERN]…],…";
+        $"NAME[=DIRECTORY{string.Concat(Switches.Keys.Select(option => $"[:{option}]"))}[:{QuotaOption}SIZE][:{HideOption}PATTERN]…],…";
 
     /// <summary>The options, for messages.</summary>
-    public static string Options { get; } = $"{string.Join(", ", Switches.Keys)}, {HideOption}PATTERN";
+    public static string Options { get; } = $"{string.Join(", ", Switches.Keys)}, {QuotaOption}SIZE, {HideOption}PATTERN";
 
     public static IReadOnlyList<ShareOptions> Default { get; } = [new ShareOptions { Name = GatewayOptions.FirstVolume }];
 
@@ -71,6 +76,9 @@ internal static partial class ShareSettings
     public static bool IsNamed(this ShareOptions share, string name) =>
         share.Name.Equals(ComposedLetters.Compose(name), StringComparison.OrdinalIgnoreCase);
 
+    public static AccessLevel GuestAccess(this ShareOptions share) =>
+        share.GuestWrite ? AccessLevel.Write : share.Guest ? AccessLevel.Read : AccessLevel.None;
+
     /// <summary>Why these shares are not valid together; null when they are.</summary>
     public static string? Problem(IReadOnlyList<ShareOptions> shares)
     {
@@ -85,6 +93,7 @@ internal static partial class ShareSettings
                 return $"share '{share.Name}' cannot be both continuous and write-back: acknowledged writes must be durable";
             if (share.Hide.Count > HiddenNames.PatternsMax || !share.Hide.All(HiddenNames.IsPattern))
                 return $"share '{share.Name}' has an invalid hide pattern, or more than {HiddenNames.PatternsMax}";
+            if (ProblemWithPeople(share) is { } problem) return $"share '{share.Name}' {problem}";
         }
 
         return null;
@@ -94,7 +103,9 @@ internal static partial class ShareSettings
     public static string OptionsOf(ShareOptions share) => string.Join(':', ListOptions(share));
 
     public static IEnumerable<string> ListOptions(ShareOptions share) =>
-        Switches.Where(one => one.Value(share) == share).Select(one => one.Key).Concat(share.Hide.Select(name => HideOption + name));
+        Switches.Where(one => one.Value(share) == share).Select(one => one.Key)
+            .Concat(share.UserQuota == 0 ? [] : [QuotaOption + FormatSize(share.UserQuota)])
+            .Concat(share.Hide.Select(name => HideOption + name));
 
     /// <summary>A share that has these options and nothing else. Commas separate them too, except within a pattern.</summary>
     /// <exception cref="SettingException">An option is unknown, or contradicts another.</exception>
@@ -129,7 +140,25 @@ internal static partial class ShareSettings
     /// <summary>Null for an unknown option.</summary>
     private static ShareOptions? With(ShareOptions share, string option) => option.StartsWith(HideOption, StringComparison.Ordinal)
         ? share with { Hide = [.. share.Hide, option[HideOption.Length..]] }
+        : option.StartsWith(QuotaOption, StringComparison.Ordinal) && SizeText.TryParse(option[QuotaOption.Length..], out var bytes)
+            ? share with { UserQuota = bytes }
         : Switches.GetValueOrDefault(option)?.Invoke(share);
+
+    private static string FormatSize(long bytes)
+    {
+        var unit = Math.Min((int)long.TrailingZeroCount(bytes) / 10, "KMGT".Length);
+        return unit == 0 ? $"{bytes}" : $"{bytes >> (10 * unit)}{"KMGT"[unit - 1]}";
+    }
+
+    private static string? ProblemWithPeople(ShareOptions share) => share switch
+    {
+        { Encrypt: true } when share.GuestAccess() != AccessLevel.None => "cannot require encryption and admit guests, who have no key",
+        { PerUser: true } when share.GuestAccess() != AccessLevel.None => "has a folder for each user, so it cannot admit guests",
+        { PerUser: true } when share.Directory.Trim('/').Length == 0 => "has a folder for each user, so it needs a directory of its own",
+        { UserQuota: < 0 } => "has a negative quota",
+        { UserQuota: > 0, PerUser: false } => "has a quota for each user, but no folder for each; for one limit, see nasgate quota set",
+        _ => null,
+    };
 
     // Excludes what Windows forbids in the name of a share, and what could be mistaken for a path.
     [GeneratedRegex("""^[^\x00-\x1f"\\/\[\]:|<>+=;,*?\s][^\x00-\x1f"\\/\[\]:|<>+=;,*?]{0,79}\z""", RegexOptions.CultureInvariant)]

@@ -88,4 +88,16 @@ internal sealed record ShareOptions
 
     /// <summary>macOS can offer the share for Time Machine backups.</summary>
     public bool TimeMachine { get; init; } = true;
+
+    /// <summary>Clients without a password may read, as far as the permissions of the files allow.</summary>
+    public bool Guest { get; init; }
+
+    /// <summary>They may also write.</summary>
+    public bool GuestWrite { get; init; }
+
+    /// <summary>Each user gets a private subdirectory, and sees only that.</summary>
+    public bool PerUser { get; init; }
+
+    /// <summary>The limit in bytes of each user's subdirectory; 0 for none.</summary>
+    public long UserQuota { get; init; }
 }

@@ -44,6 +44,9 @@ internal sealed partial class SmbServer(
 
     public Authenticator Authenticator { get; } = authenticator;
 
+    /// <summary>Clients may log on without a password.</summary>
+    public bool AdmitsAnonymous => Options.AllowsAnonymousList || Authenticator.AdmitsGuests;
+
     /// <summary>Maps users and groups to SIDs.</summary>
     public SidMap Sids { get; } = sids;
 
@@ -104,9 +107,11 @@ internal sealed partial class SmbServer(
     }
 
     /// <summary>The user's identity for access checks.</summary>
-    public SecurityToken TokenOf(AuthenticatedUser user, SmbSession session) => new(
-        new Caller(user.Uid, user.Gid, user.Groups.ToArray()) { Origin = new("SMB", user.Name, session.ClientAddress.ToPlainText()) },
-        Sids, user.IsAnonymous);
+    public SecurityToken TokenOf(AuthenticatedUser user, SmbSession session)
+    {
+        var origin = new Origin("SMB", user.IsAnonymous ? AuthenticatedUser.GuestName : user.Name, session.ClientAddress.ToPlainText());
+        return new SecurityToken(user.ToCaller() with { Origin = origin }, Sids, user.IsAnonymous);
+    }
 
     /// <summary>
     /// Ends a session, once: new requests are refused, its trees are disconnected, and its opens are closed or kept for a reconnect

@@ -16,6 +16,12 @@ internal sealed record AuthenticatedUser
         IsAnonymous = true,
     };
 
+    /// <summary>The name that clients without an account send, unless a user has it.</summary>
+    public const string GuestName = "guest";
+
+    /// <summary>An anonymous client that has sent <see cref="GuestName"/>.</summary>
+    public static readonly AuthenticatedUser Guest = Anonymous with { IsGuest = true };
+
     /// <summary>The name as it is stored, not as the client wrote it.</summary>
     public required string Name { get; init; }
 
@@ -27,6 +33,8 @@ internal sealed record AuthenticatedUser
 
     public bool IsAnonymous { get; init; }
 
+    public bool IsGuest { get; init; }
+
     /// <summary>The stored secret at the time of the logon. It shows whether the password has been changed since.</summary>
     public ReadOnlyMemory<byte> Secret { get; init; }
 
@@ -34,5 +42,7 @@ internal sealed record AuthenticatedUser
         new() { Name = user.Name, Uid = user.Uid, Gid = user.Gid, Groups = user.Groups, Secret = user.Secret };
 
     /// <summary>The identity for the access checks of a volume. Uid 0 is the volume's administrator.</summary>
-    public SecurityToken ToToken(SidMap sids) => new(new Caller(Uid, Gid, Groups.ToArray()), sids, IsAnonymous);
+    public SecurityToken ToToken(SidMap sids) => new(ToCaller(), sids, IsAnonymous);
+
+    public Caller ToCaller() => new(Uid, Gid, Groups.ToArray());
 }

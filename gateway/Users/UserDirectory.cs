@@ -42,6 +42,9 @@ internal sealed class UserDirectory
     /// </summary>
     public event Action<UserRecord>? Revoked;
 
+    /// <summary>Raised when a newer list is known. Handlers must not block or throw.</summary>
+    public event Action? Changed;
+
     /// <summary>The known users, without a new read.</summary>
     public KnownUsers Known => _known;
 
@@ -222,6 +225,8 @@ internal sealed class UserDirectory
         {
             if (!user.Disabled && !IsCurrent(AuthenticatedUser.Of(user))) Revoked?.Invoke(user);
         }
+
+        Changed?.Invoke();
     }
 
     private byte[] SealPassword(string name, string password) =>

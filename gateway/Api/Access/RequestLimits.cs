@@ -28,10 +28,14 @@ internal sealed class RequestLimits
         }
     }
 
+    /// <param name="bytesMax">Null for any size.</param>
+    public static void AllowBody(ApiCall call, long? bytesMax) =>
+        call.Http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = bytesMax;
+
     /// <summary>Admits an upload or a download, of any size.</summary>
     public IDisposable BeginTransfer(ApiCall call)
     {
-        call.Http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = null;
+        AllowBody(call, null);
         return _transfers.TryTake(call.Identity.Origin.User!)
             ?? throw new ApiException(429, "too many uploads and downloads are in progress");
     }

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Gateway.Admin;
 using Gateway.Alerts;
 using Gateway.Api.Transport;
+using Gateway.Operations;
 using Gateway.Telemetry;
 using Gateway.Users;
 
@@ -40,7 +41,8 @@ internal static class ClusterRoutes
         var running = call.Gateway.Gateways.Others.Where(other => other.GoneSince is null).Select(other => other.Record.Console);
         List<string?> hosts = [.. running.Append(call.Api.SharedAddress).Select(console => console is null ? null : new Uri(console).Host)];
         var tolerance = call.Gateway.Machines.View.Machines.Count > 0 ? call.Operations.Machines.List(volumes).Summary : null;
-        return new Overview(Health.Of(volumes, alerts, hosts, tolerance), volumes, alerts, gateways, silent);
+        var warning = NfsExposure.Describe(call.Gateway.Options, volumes.Select(volume => volume.Name));
+        return new Overview(Health.Of(volumes, alerts, hosts, tolerance) with { Warning = warning }, volumes, alerts, gateways, silent);
     }
 
     private static async Task<StatusReport> GetStatusAsync(ApiCall call) =>

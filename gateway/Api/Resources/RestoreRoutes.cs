@@ -49,7 +49,7 @@ internal static class RestoreRoutes
     }
 
     /// <summary>Null for the name of a snapshot, which may look like a time: <c>10m</c>, <c>today</c>.</summary>
-    private static long? SecondOf(ApiCall call, string at) =>
+    public static long? SecondOf(ApiCall call, string at) =>
         call.Tree.History!.Snapshots.Find(Encoding.UTF8.GetBytes(at)) is null
         && PointInTimeText.TryParseUtc(at, call.Gateway.Time, out var second)
             ? second

@@ -28,6 +28,8 @@ internal static class SettingRoutes
             .Does<Switch>((call, reads) => call.ChangeAsync(known => known with { AuditsReads = reads.On })),
         new Route("PUT settings/network", Role.Administrator, "setting set network", "Serve the network, or only the gateway's machine")
             .Does<Switch>(SetNetworkAsync),
+        new Route("PUT settings/nfs", Role.Administrator, "setting set nfs", "Choose the computers that may mount whole volumes over NFS")
+            .Answers<NfsChoice, NfsReport>(NfsSetting.SetAsync),
         new Route("PUT settings/balance", Role.Administrator, "setting set balance", "Enable or disable moves of volumes by load")
             .Does<Switch>((call, balance) => call.Operations.Balance.SetAsync(balance.On, call.Aborted)),
         new Route("DELETE settings/{name}", Role.Administrator, "setting remove", "Turn mail, webhook or syslog off")
@@ -52,7 +54,10 @@ internal static class SettingRoutes
             known.Syslog is null ? null : known.Syslog with { Key = null },
             known.AuditsReads, !IPAddress.IsLoopback(options.Listen), options.MayChooseNetwork,
             webhook is null ? null : known.WebhookFormat ?? WebhookBody.FormatOf(webhook),
-            await call.Operations.Balance.IsOnAsync(call.Aborted));
+            await call.Operations.Balance.IsOnAsync(call.Aborted))
+        {
+            Nfs = await NfsSetting.ShowAsync(call),
+        };
     }
 
     private static Task SetWebhookAsync(ApiCall call, Webhook webhook) =>
@@ -80,7 +85,11 @@ internal static class SettingRoutes
 /// <param name="MayChooseNetwork">False if <c>--listen</c> decides.</param>
 internal sealed record SettingsReport(
     MailSettings? Mail, string? WebhookHost, SyslogTarget? Syslog, bool AuditsReads, bool ServesNetwork, bool MayChooseNetwork,
-    WebhookFormat? WebhookFormat = null, bool Balances = false);
+    WebhookFormat? WebhookFormat = null, bool Balances = false)
+{
+    /// <summary>Gateways of earlier versions do not send it.</summary>
+    public NfsReport? Nfs { get; init; }
+}
 
 /// <param name="Format">Null lets the host of the URL decide.</param>
 internal sealed record Webhook(

@@ -21,7 +21,7 @@ internal static class ShareChanges
 
     public static async Task<SharingChange<ShareOptions>> AddAsync(ApiCall call, ShareOptions share)
     {
-        call.Subject = share.Name;
+        call.Subject ??= share.Name;
         return await ReviewAsync(call, await List.AddAsync(call, share.Name, Complete(call, share)));
     }
 

@@ -29,6 +29,24 @@ internal sealed class SharingList<T>(string key, string noun)
         ? entry
         : throw OperationException.AlreadyExists(noun, name, $"nasgate {noun} set changes it"));
 
+    /// <summary>Fails as <see cref="AddAsync"/> would, and changes nothing. Returns the entries that there are.</summary>
+    public async Task<IReadOnlyList<T>> CheckNewAsync(ApiCall call, string name, T entry)
+    {
+        var value = await call.Gateway.Control.ReadAsync(key, call.Aborted);
+        var list = List(call, value);
+        if (list.Any(other => IsNamed(other, name))) throw OperationException.AlreadyExists(noun, name, $"nasgate {noun} set changes it");
+
+        await call.Gateway.Formats.RequireAsync(key, value, Check(call, [.. list, entry]), call.Aborted);
+        return list;
+    }
+
+    /// <summary>Returns the list after the change.</summary>
+    public Task<List<T>> ChangeAllAsync(ApiCall call, Func<T, T> change) => WriteAsync(call, list =>
+    {
+        for (var at = 0; at < list.Count; at++) list[at] = change(list[at]);
+        return list;
+    });
+
     public Task ReplaceAsync(ApiCall call, string name, T entry) => EditAsync(call, name, _ => entry);
 
     /// <param name="change">Called again if the list is changed concurrently.</param>

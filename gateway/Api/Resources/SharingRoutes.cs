@@ -1,4 +1,5 @@
 using Gateway.Hosting;
+using Gateway.Importing;
 using Gateway.Nfs.Exports;
 using Gateway.Operations;
 using Gateway.Settings;
@@ -14,6 +15,8 @@ internal static class SharingRoutes
         new Route("GET shares", Role.Viewer, "share list", "List the SMB shares").Answers(ShareChanges.List.ListAsync),
         new Route("POST shares", Role.Administrator, "share add", "Add a share")
             .Answers<ShareOptions, SharingChange<ShareOptions>>(ShareChanges.AddAsync),
+        new Route("POST volumes/{volume}/shares", Role.Administrator, "share add", "Add a share with its directory and its people")
+            .AtOwner().Answers<NewShare, ShareMade>(ShareSetup.RunAsync),
         new Route("PUT shares/{name}", Role.Administrator, "share set", "Add or replace a share. Absent fields get their defaults")
             .Does<ShareOptions>(ShareChanges.ReplaceAsync),
         new Route("PATCH shares/{name}", Role.Administrator, "share set", "Change a share. Absent fields stay as they are")
@@ -33,6 +36,10 @@ internal static class SharingRoutes
         }.Answers(ExportChanges.PatchAsync),
         new Route("DELETE exports?path", Role.Administrator, "export remove", "Remove an export. Its files are kept")
             .Does(call => ExportChanges.List.RemoveAsync(call, call["path"])),
+        new Route("POST volumes/{volume}/import", Role.Administrator, "import", "Make the shares and exports of another server")
+        {
+            BodyBytesMax = 4 * ConfigText.LettersMax,
+        }.AtOwner().Answers<ImportRequest, ImportReport>(ServerImport.RunAsync),
         new Route("GET folder-check?kind&volume&path", Role.Administrator, "share set", "Check a directory for a share or export")
             .Answers(call => SharingFolders.CheckAsync(call, FolderOf(call))),
     ];

@@ -17,7 +17,8 @@ internal static class HealthCheck
             var first = health.State == HealthState.Well
                 ? new Finding(Verdict.Ok, "health", $"{health.Summary}. {health.Reason}")
                 : new Finding(Verdict.Problem, "health", health.Summary, health.Reason);
-            return alerts.Select(alert => new Finding(Verdict.Warning, "alert", alert.Summary, alert.Advice)).Prepend(first)
+            Finding[] risks = health.Warning is null ? [] : [new Finding(Verdict.Warning, "exports", health.Warning)];
+            return alerts.Select(alert => new Finding(Verdict.Warning, "alert", alert.Summary, alert.Advice)).Prepend(first).Concat(risks)
                 .DistinctBy(one => one.Text);
         }
         catch (Exception error) when (Failure.IsOfCall(error))

@@ -25,6 +25,7 @@ internal sealed class SharingCommands(Verbs verbs)
     private readonly Option<string> _options =
         Verbs.Option<string>("--options", $"all its options, such as ro:encrypt, or '' for none: {ShareSettings.Options}", "OPTION:…");
 
+    private readonly SharePeople _people = new();
     private readonly Argument<string> _path = Verbs.Argument("PATH", "the path that clients mount, such as /files");
     private readonly Option<bool> _noClients = Verbs.Option<bool>("--no-clients", "remove all clients, so that none can mount it");
 
@@ -36,7 +37,9 @@ internal sealed class SharingCommands(Verbs verbs)
         Symbol[] symbols = [_name, _volume, _directory, _comment, _options, verbs.Json];
         return new Command("share", "Manage SMB shares")
         {
-            verbs.Make("add", "Add a share", symbols, run => SetShareAsync(run, mayExist: false)),
+            verbs.Make(
+                "add", "Add a share; with people, also its directory and its permissions", [.. symbols, .. _people.OfAdd],
+                run => SetShareAsync(run, mayExist: false)),
             verbs.Make("list", "List the shares", [verbs.Json], run => run.ListAsync<ShareOptions>(
                 $"GET shares", "name,volume,directory,options,comment",
                 share => [share.Name, share.Volume, "/" + share.Directory, ShareSettings.OptionsOf(share), share.Comment])),
@@ -44,9 +47,11 @@ internal sealed class SharingCommands(Verbs verbs)
             {
                 var share = (await run.AskAsync<List<ShareOptions>>($"GET shares")).Find(one => one.IsNamed(run.Get(_name)))
                     ?? throw OperationException.NotFound("share", run.Get(_name));
-                run.Report(share, SharingText.Describe(share));
+                run.Report(share, [.. SharingText.Describe(share), .. await SharePeople.DescribeAsync(run, share)]);
             }),
-            verbs.Make("set", "Change a share, or add it if it does not exist", symbols, run => SetShareAsync(run, mayExist: true)),
+            verbs.Make(
+                "set", "Change a share, or add it if it does not exist", [.. symbols, .. _people.OfSet],
+                run => SetShareAsync(run, mayExist: true)),
             verbs.Change(
                 "remove", "Remove a share; its files are kept", [_name], run => run.SendAsync($"DELETE shares/{run.Get(_name)}"),
                 run => $"removed share {run.Get(_name)}"),
@@ -87,15 +92,26 @@ internal sealed class SharingCommands(Verbs verbs)
         fields["name"] = name;
         AddPlace(run, fields);
         if (run.Get(_comment) is { } comment) fields["comment"] = comment;
+        _people.AddFields(run, fields);
 
         var shares = mayExist ? await run.AskAsync<List<ShareOptions>>($"GET shares") : [];
-        var exists = shares.Exists(share => share.IsNamed(name));
-        if (mayExist && !exists) WholeVolumeGuard.Check(run, name, fields, shares);
-        var change = exists
-            ? await run.AskAsync<SharingChange<ShareOptions>>($"PATCH shares/{name}", fields)
-            : await run.AskAsync<SharingChange<ShareOptions>>($"POST shares", fields);
-        SharingText.Report(run, change, SharingText.Describe(change.Result));
-        if (mayExist && !exists) SharingText.NoteAdded("share", name);
+        if (shares.Find(share => share.IsNamed(name)) is { } known)
+        {
+            var people = _people.PlanChange(run, known with { Directory = ((string?)fields["directory"] ?? known.Directory).Trim('/') });
+            var changed = await run.AskAsync<SharingChange<ShareOptions>>($"PATCH shares/{name}", fields);
+            var lines = await SharePeople.ChangeAsync(run, changed.Result, people);
+            SharingText.Report(run, changed, [.. SharingText.Describe(changed.Result), .. lines]);
+            return;
+        }
+
+        if (mayExist) WholeVolumeGuard.Check(run, name, fields, shares);
+        if (!await _people.TryAddAsync(run, fields))
+        {
+            var change = await run.AskAsync<SharingChange<ShareOptions>>($"POST shares", fields);
+            SharingText.Report(run, change, SharingText.Describe(change.Result));
+        }
+
+        if (mayExist) SharingText.NoteAdded("share", name);
     }
 
     private async Task SetExportAsync(Invocation run, bool mayExist)

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Gateway.Alerts;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
 
 namespace Gateway.Cli.Monitoring;
 
@@ -9,7 +11,7 @@ internal sealed class SettingCommands(Verbs verbs)
 {
     public Command Setting()
     {
-        var any = Verbs.Argument("NAME", "mail, webhook, syslog, audit-reads, network or balance");
+        var any = Verbs.Argument("NAME", "mail, webhook, syslog, audit-reads, network, nfs or balance");
         var name = Verbs.Argument("NAME", "mail, webhook or syslog");
         return new Command("setting", "Manage the settings that change at run time")
         {
@@ -22,6 +24,7 @@ internal sealed class SettingCommands(Verbs verbs)
                 new SyslogCommand(verbs).Make(),
                 Switch("audit-reads", "Record reads in the audit trail too"),
                 Switch("network", "Make nasgate up serve the network (on) or only this machine (off)"),
+                Nfs(),
                 Switch("balance", "Move volumes that have their own address between gateways, by load"),
             },
             verbs.Change(
@@ -41,6 +44,7 @@ internal sealed class SettingCommands(Verbs verbs)
                 ["syslog", all.Syslog?.Server ?? "off"],
                 ["audit-reads", all.AuditsReads ? "on" : "off"],
                 ["network", all.ServesNetwork ? "on" : "off"],
+                ["nfs", all.Nfs is { Clients: [_, ..] clients } ? string.Join(' ', clients) : "off"],
                 ["balance", all.Balances ? "on" : "off"],
             ]);
     }
@@ -57,6 +61,7 @@ internal sealed class SettingCommands(Verbs verbs)
             "webhook" => Plain(false),
             "audit-reads" => Plain(all.AuditsReads),
             "network" => Plain(all.ServesNetwork),
+            "nfs" => (all.Nfs is { Clients: [_, ..] }, all.Nfs, all.Nfs is null ? [] : Describe(all.Nfs)),
             "balance" => Plain(all.Balances),
             _ => throw OperationException.NotFound("setting", name),
         };
@@ -68,6 +73,27 @@ internal sealed class SettingCommands(Verbs verbs)
     private Command Switch(string name, string description)
     {
         var state = Verbs.Argument("STATE", "on or off").AcceptOnlyFromAmong("on", "off");
-        return verbs.Change(name, description, [state], run => run.SendAsync($"PUT settings/{name}", new Switch(run.Get(state) == "on")));
+        return verbs.Change(name, description, [state], async run =>
+        {
+            await run.SendAsync($"PUT settings/{name}", new Switch(run.Get(state) == "on"));
+            if (name == "network" && (await run.AskAsync<Health>($"GET health")).Warning is { } warning) SharingText.Warn([warning]);
+        });
     }
+
+    private Command Nfs()
+    {
+        var clients = Verbs.Argument("ADDRESS,…", "the computers, whose root is squashed; or off for only this machine");
+        return verbs.Make("nfs", "Choose the computers that may mount whole volumes over NFS", [clients, verbs.Json], async run =>
+        {
+            var choice = new NfsChoice(run.Get(clients) == "off" ? [] : run.Get(clients).Split(',', StringSplitOptions.TrimEntries));
+            var report = await run.AskAsync<NfsReport>($"PUT settings/nfs", choice);
+            run.Report(report, Describe(report));
+        });
+    }
+
+    private static IEnumerable<string> Describe(NfsReport report) =>
+    [
+        $"NFS clients of whole volumes: {string.Join(", ", report.Clients.Prepend("this machine"))}",
+        .. report.OtherExports.Select(path => $"the export {path} has clients of its own; see nasgate export list"),
+    ];
 }

@@ -11,7 +11,12 @@ internal static class SharingText
     public static void Report<T>(Invocation run, SharingChange<T> change, params IEnumerable<string> result)
     {
         run.Report(change, result.Concat(change.Removed.Select(restriction => $"removed: {restriction}")));
-        foreach (var warning in change.Warnings) Console.Error.WriteLine(PlainText.Of($"nasgate: warning: {warning}"));
+        Warn(change.Warnings);
+    }
+
+    public static void Warn(IEnumerable<string> warnings)
+    {
+        foreach (var warning in warnings) Console.Error.WriteLine(PlainText.Of($"nasgate: warning: {warning}"));
     }
 
     public static void NoteAdded(string kind, string name) =>

@@ -36,6 +36,11 @@ internal sealed class AddressRange
     /// <summary>An IPv4 network larger than any that is assigned, as when a digit of /24 is lost. /0 is deliberate.</summary>
     public bool IsImplausiblyWide => _network.Length == 4 && _prefixBits is > 0 and < 8;
 
+    public bool IsSingle => !IsEverybody && _prefixBits == _network.Length * 8;
+
+    public bool IsLoopback =>
+        !IsEverybody && IPAddress.IsLoopback(new IPAddress(_network)) && (IsSingle || (_network.Length == 4 && _prefixBits >= 8));
+
     private bool IsEverybody => _network.Length == 0;
 
     /// <summary>Host bits after the prefix are ignored, and may be set.</summary>

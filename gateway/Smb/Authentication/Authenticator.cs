@@ -46,6 +46,9 @@ internal sealed class Authenticator
 
     public AuditTrail? Audit { private get; init; }
 
+    /// <summary>A share is open to clients without a password.</summary>
+    public bool AdmitsGuests { get; set; }
+
     public string NetBiosName { get; }
 
     public string DnsName { get; }
@@ -68,6 +71,7 @@ internal sealed class Authenticator
     public async ValueTask<LogonResult> LogOnAsync(LogonAttempt attempt, IPAddress client, CancellationToken cancellation)
     {
         if (attempt.IsAnonymous) return AdmitAnonymous(attempt);
+        if (await IsGuestAsync(attempt, cancellation)) return AdmitGuest(attempt);
 
         var throttled = UserName.CommonPart(attempt.User);
         if (_throttle.Reserve(throttled, client) is not { } wait)
@@ -138,6 +142,29 @@ internal sealed class Authenticator
         _logger.LoggedOn(user.Name, client);
         Audit?.Note(new Origin("SMB", user.Name, client.ToPlainText()), "logon", "ok");
         return new LogonResult(NtStatus.Success, AuthenticatedUser.Of(user), attempt.SessionKey);
+    }
+
+    // Other unknown names stay errors. Windows sends the name of its local user first, and asks for a password only when that fails.
+    private async ValueTask<bool> IsGuestAsync(LogonAttempt attempt, CancellationToken cancellation)
+    {
+        if (!AdmitsGuests || !attempt.User.Equals(AuthenticatedUser.GuestName, StringComparison.OrdinalIgnoreCase)) return false;
+        try
+        {
+            return await _users.FindAsync(AuthenticatedUser.GuestName, cancellation) is null;
+        }
+        catch (ControlPlaneException)
+        {
+            // The logon fails as that of a user does.
+            return false;
+        }
+    }
+
+    // Any password will do. Linux signs its requests even as a guest, and the key for that is known if the password is empty.
+    private LogonResult AdmitGuest(LogonAttempt attempt)
+    {
+        attempt.Verify(NtHash.Of(""));
+        _metrics.LoggedOnAnonymously();
+        return new LogonResult(NtStatus.Success, AuthenticatedUser.Guest, attempt.SessionKey);
     }
 
     private LogonResult AdmitAnonymous(LogonAttempt attempt)

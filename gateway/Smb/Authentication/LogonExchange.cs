@@ -115,7 +115,7 @@ internal sealed class LogonExchange(Authenticator authenticator, IPAddress clien
         if (result.Status != NtStatus.Success) return LogonStep.Failed(result.Status);
         if (_isRaw) return new LogonStep(NtStatus.Success, [], result.User, result.SessionKey);
 
-        return TryCountersign(attempt, listMic, out var ourMic)
+        return TryCountersign(attempt, listMic, out var ourMic) || result.User!.IsGuest
             ? new LogonStep(
                 NtStatus.Success,
                 SpnegoWriter.Response(SpnegoState.AcceptCompleted, namesNtlm: false, default, ourMic),

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Gateway.Protocol.Smb2;
+using Gateway.Smb.Sessions;
 using Gateway.Telemetry;
 
 namespace Gateway.Smb.Connections;
@@ -73,8 +74,8 @@ internal static class MessageInspection
             var length = header.NextCommand == 0 ? rest.Length : (int)header.NextCommand;
             if (!header.IsRelated || element == 0) sessionId = header.SessionId;
             if (request.Opener is { } opener && sessionId != opener.Id) return "a request encrypted with another session's key";
-            if (header.IsSigned && !request.IsEncrypted)
-                request.NoteSignature(element, Verify(request, sessionId, header.Command, rest[..length]));
+            if (header.IsSigned && !request.IsEncrypted && Verify(request, sessionId, header.Command, rest[..length]) is { } isRight)
+                request.NoteSignature(element, isRight);
             if (header.NextCommand == 0) return null;
 
             rest = rest[length..];
@@ -85,7 +86,8 @@ internal static class MessageInspection
         nextCommand == 0
         || (nextCommand % ElementAlignment == 0 && nextCommand >= Smb2Header.Bytes && nextCommand <= rest - Smb2Header.Bytes);
 
-    private static bool Verify(SmbRequest request, ulong sessionId, Smb2Command command, Span<byte> element)
+    /// <summary>Null if the element counts as unsigned.</summary>
+    private static bool? Verify(SmbRequest request, ulong sessionId, Smb2Command command, Span<byte> element)
     {
         var connection = request.Connection;
         if (!connection.Server.Sessions.TryGet(sessionId, out var session)) return false;
@@ -95,6 +97,13 @@ internal static class MessageInspection
         if (signer is null && command == Smb2Command.SessionSetup) signer = session.Signer;
         if (signer is null) return false;
         if (signer.Verify(element)) return true;
+
+        // Linux signs as a guest too, with a key that it does not tell the server. Such a session accepts unsigned requests anyway.
+        if (session is { State: SmbSessionState.Valid, SigningRequired: false, IsAnonymous: true }
+            && connection.Server.Authenticator.AdmitsGuests)
+        {
+            return null;
+        }
 
         connection.Server.ReportRefusal(connection, SmbRefusal.WrongSignature);
         return false;

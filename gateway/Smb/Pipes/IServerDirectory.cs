@@ -22,8 +22,8 @@ internal interface IServerDirectory
     /// <summary>Anonymous callers may list the shares.</summary>
     bool AllowsAnonymousList { get; }
 
-    /// <summary>All shares, including those whose type hides them from users.</summary>
-    IReadOnlyList<ShareEntry> ListShares();
+    /// <summary>The shares that a caller may ask about, including those that are not listed to it.</summary>
+    ValueTask<IReadOnlyList<ShareEntry>> ListSharesAsync(PipeCaller caller, CancellationToken cancellation);
 
     IReadOnlyList<SessionEntry> ListSessions();
 

@@ -1,7 +1,6 @@
 using Gateway.FileSystem.Security;
 using Gateway.Protocol.Srvsvc;
 using Gateway.Smb.Sessions;
-using Gateway.Smb.Trees;
 
 namespace Gateway.Smb.Pipes;
 
@@ -19,9 +18,10 @@ internal sealed class SmbServerDirectory(SmbServer server) : IServerDirectory
 
     public TimeProvider Time => server.Time;
 
-    public bool AllowsAnonymousList => server.Options.AllowsAnonymousList;
+    public bool AllowsAnonymousList => server.AdmitsAnonymous;
 
-    public IReadOnlyList<ShareEntry> ListShares() => [.. server.Shares.All.Select(Describe)];
+    public ValueTask<IReadOnlyList<ShareEntry>> ListSharesAsync(PipeCaller caller, CancellationToken cancellation) =>
+        new ShareListing(server, caller).ListAsync(cancellation);
 
     public IReadOnlyList<SessionEntry> ListSessions() =>
     [
@@ -34,23 +34,6 @@ internal sealed class SmbServerDirectory(SmbServer server) : IServerDirectory
     {
         var users = await server.Authenticator.Users.ListAsync(cancellation);
         return [.. users.Select(user => new LocalAccount(user.Name, user.Uid))];
-    }
-
-    private static ShareEntry Describe(Share share)
-    {
-        var kind = share.Type == ShareType.Pipe ? ShareKind.Pipe : ShareKind.Disk;
-        return new ShareEntry
-        {
-            Name = share.Name,
-            Kind = share.Name.EndsWith('$') ? kind | ShareKind.Special : kind,
-            IsListed = share.IsListed || share.Type == ShareType.Pipe,
-            Remark = share.Comment,
-
-            // The real location is not disclosed, but programs expect a path on a drive.
-            Path = share.Type == ShareType.Pipe ? "" : "C:\\" + share.Name,
-            Options = (share.EncryptData ? ShareOptions.EncryptData : ShareOptions.None)
-                | (share.IsAccessBased ? ShareOptions.AccessBasedEnumeration : ShareOptions.None),
-        };
     }
 
     private SessionEntry Describe(SmbSession session) => new()

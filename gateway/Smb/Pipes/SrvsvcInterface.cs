@@ -11,19 +11,17 @@ internal sealed class SrvsvcInterface(IServerDirectory directory) : IRpcInterfac
 
     public bool AllowsAnonymous => true;
 
-    public ValueTask<DceFaultStatus> CallAsync(PipeCall call, CancellationToken cancellation) => new(Call(call));
-
-    private DceFaultStatus Call(PipeCall call)
+    public async ValueTask<DceFaultStatus> CallAsync(PipeCall call, CancellationToken cancellation)
     {
         var operation = (SrvsvcOperation)call.Operation;
         if (call.Caller.IsAnonymous && !IsForAnonymous(operation)) return DceFaultStatus.AccessDenied;
 
         return operation switch
         {
-            SrvsvcOperation.ShareEnum => ShareEnum(call, ShareEntry.IsEnumerable),
-            SrvsvcOperation.ShareEnumSticky => ShareEnum(call, ShareEntry.IsEnumerableSticky),
-            SrvsvcOperation.ShareCheck => ShareCheck(call),
-            SrvsvcOperation.ShareGetInfo => ShareGetInfo(call),
+            SrvsvcOperation.ShareEnum => ShareEnum(call, await ListAsync(), ShareEntry.IsEnumerable),
+            SrvsvcOperation.ShareEnumSticky => ShareEnum(call, await ListAsync(), ShareEntry.IsEnumerableSticky),
+            SrvsvcOperation.ShareCheck => ShareCheck(call, await ListAsync()),
+            SrvsvcOperation.ShareGetInfo => ShareGetInfo(call, await ListAsync()),
             SrvsvcOperation.ServerGetInfo => ServerGetInfo(call),
             SrvsvcOperation.SessionEnum => SessionEnum(call),
             SrvsvcOperation.ConnectionEnum => Refused(call, names: 2),
@@ -38,6 +36,8 @@ internal sealed class SrvsvcInterface(IServerDirectory directory) : IRpcInterfac
             SrvsvcOperation.SetFileSecurity => Status(call, Win32Error.NotSupported),
             _ => DceFaultStatus.OperationRange,
         };
+
+        ValueTask<IReadOnlyList<ShareEntry>> ListAsync() => directory.ListSharesAsync(call.Caller, cancellation);
     }
 
     private static bool IsForAnonymous(SrvsvcOperation operation) => operation
@@ -50,21 +50,21 @@ internal sealed class SrvsvcInterface(IServerDirectory directory) : IRpcInterfac
         return call.Caller.IsAnonymous && !isPublic(level) ? Win32Error.AccessDenied : Win32Error.Success;
     }
 
-    private DceFaultStatus ShareEnum(PipeCall call, Func<uint, bool> isKnown)
+    private static DceFaultStatus ShareEnum(PipeCall call, IReadOnlyList<ShareEntry> shares, Func<uint, bool> isKnown)
     {
         if (!EnumRequest.TryParse(call.Stub.Span, 1, out var request)) return DceFaultStatus.BadStubData;
 
         var error = CheckLevel(call, request.Level, isKnown, ShareEntry.IsListPublic);
         if (error != Win32Error.Success) EnumReply.WriteError(call.Reply, request, error);
-        else EnumReply.Write(call.Reply, request, [.. directory.ListShares().Where(share => share.IsListed)]);
+        else EnumReply.Write(call.Reply, request, [.. shares.Where(share => share.IsListed)]);
         return DceFaultStatus.None;
     }
 
-    private DceFaultStatus ShareGetInfo(PipeCall call)
+    private static DceFaultStatus ShareGetInfo(PipeCall call, IReadOnlyList<ShareEntry> shares)
     {
         if (!GetInfoRequest.TryParse(call.Stub.Span, named: true, out var request)) return DceFaultStatus.BadStubData;
 
-        var share = directory.ListShares().FirstOrDefault(each => each.Name.Equals(request.Name, StringComparison.OrdinalIgnoreCase));
+        var share = shares.FirstOrDefault(each => each.Name.Equals(request.Name, StringComparison.OrdinalIgnoreCase));
         var error = CheckLevel(call, request.Level, ShareEntry.IsKnown, ShareEntry.IsPublic);
         if (error != Win32Error.Success) LevelReply.WriteError(call.Reply, request.Level, error);
         else if (share is null) LevelReply.WriteError(call.Reply, request.Level, Win32Error.NetNameNotFound);
@@ -72,11 +72,11 @@ internal sealed class SrvsvcInterface(IServerDirectory directory) : IRpcInterfac
         return DceFaultStatus.None;
     }
 
-    private DceFaultStatus ShareCheck(PipeCall call)
+    private static DceFaultStatus ShareCheck(PipeCall call, IReadOnlyList<ShareEntry> shares)
     {
         if (!ShareCheckRequest.TryParse(call.Stub.Span, out var request)) return DceFaultStatus.BadStubData;
 
-        var share = directory.ListShares().FirstOrDefault(each => each.Path.Equals(request.Device, StringComparison.OrdinalIgnoreCase));
+        var share = shares.FirstOrDefault(each => each.Path.Equals(request.Device, StringComparison.OrdinalIgnoreCase));
         call.Reply.WriteUInt32((uint)(share?.Kind ?? ShareKind.Disk));
         return Status(call, share is null ? Win32Error.DeviceNotShared : Win32Error.Success);
     }

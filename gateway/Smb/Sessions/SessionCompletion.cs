@@ -28,7 +28,7 @@ internal static class SessionCompletion
         }
 
         var flags = SessionFlags.None;
-        if (setup.Kind == SetupKind.New && session.IsAnonymous) flags |= SessionFlags.IsAnonymous;
+        if (setup.Kind == SetupKind.New && session.IsAnonymous) flags |= user.IsGuest ? SessionFlags.IsGuest : SessionFlags.IsAnonymous;
         if (session.EncryptData) flags |= SessionFlags.EncryptData;
         SessionSetupResponse.Write(request.Response, flags, step.Token);
         return NtStatus.Success;
@@ -41,7 +41,7 @@ internal static class SessionCompletion
         var server = request.Server;
         var session = setup.Session;
         var user = step.User!;
-        if (user.IsAnonymous && !server.Options.AllowsAnonymousList) return NtStatus.AccessDenied;
+        if (user.IsAnonymous && !server.AdmitsAnonymous) return NtStatus.AccessDenied;
         if (HasOtherDialect(server, session, user, asked.PreviousSessionId)) return NtStatus.UserSessionDeleted;
 
         var negotiation = connection.Negotiation;

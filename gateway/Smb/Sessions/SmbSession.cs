@@ -42,7 +42,7 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
     /// <summary>The user's identity for access checks. Created at each logon.</summary>
     public SecurityToken Token => Volatile.Read(ref _identity)!.Token;
 
-    /// <summary>An anonymous session, which may only list the shares.</summary>
+    /// <summary>An anonymous session, which may only list shares and use those for guests.</summary>
     public bool IsAnonymous => User.IsAnonymous;
 
     /// <summary>When the session was begun, as a timestamp of the clock.</summary>

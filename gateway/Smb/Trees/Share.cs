@@ -1,12 +1,17 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Trees;
 using Gateway.Smb.Names;
+using Gateway.Users;
 
 namespace Gateway.Smb.Trees;
 
 /// <summary>A directory of a volume, or the pipes, under a name that clients connect to (MS-SMB2 3.3.1.6).</summary>
 internal sealed record Share
 {
+    /// <summary>A share of this name that has a directory for each user is also reached by the user's name.</summary>
+    public const string HomesName = "homes";
+
     public required string Name { get; init; }
 
     public string Comment { get; init; } = "";
@@ -20,6 +25,17 @@ internal sealed record Share
     public IReadOnlyList<byte[]> Directory { get; init; } = [];
 
     public bool IsReadOnly { get; init; }
+
+    /// <summary>The most that clients without a password may do.</summary>
+    public AccessLevel Guests { get; init; }
+
+    /// <summary>Each user gets the subdirectory with their name.</summary>
+    public bool IsPerUser { get; init; }
+
+    /// <summary>The limit of each user's directory; 0 for none.</summary>
+    public long UserQuotaBytes { get; init; }
+
+    public bool IsHomes => IsPerUser && Name.Equals(HomesName, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Only encrypted requests are accepted.</summary>
     public bool EncryptData { get; init; }
@@ -78,4 +94,32 @@ internal sealed record Share
         var root = await RootWalk.FindAsync(Files!, Directory, cancellation);
         return root.Status == FileStatus.Ok && RootWalk.IsVirtual(root.Tree) ? root with { Status = FileStatus.NoEntry } : root;
     }
+
+    /// <summary>The same for one user, whose own directory is created if the share has one for each.</summary>
+    public async ValueTask<ServedRoot> FindRootAsync(AuthenticatedUser user, CancellationToken cancellation)
+    {
+        var root = await FindRootAsync(cancellation);
+        if (!IsPerUser || root.Status != FileStatus.Ok) return root;
+
+        return await IsReadableAsync(root, user.ToCaller(), cancellation)
+            ? await new PersonalFolder(user.Name, user.Uid, user.Gid, UserQuotaBytes).EnsureAsync(root, cancellation)
+            : root with { Status = FileStatus.AccessDenied };
+    }
+
+    /// <summary>True if the user can do anything in it. So can one who may only drop files there.</summary>
+    public async ValueTask<bool> AdmitsAsync(SecurityToken token, CancellationToken cancellation)
+    {
+        if (token.IsAnonymous && Guests == AccessLevel.None) return false;
+
+        var root = await FindRootAsync(cancellation);
+        if (root.Status != FileStatus.Ok) return false;
+        if (IsPerUser) return await IsReadableAsync(root, token.Caller, cancellation);
+
+        var access = await root.Tree.Security.AccessAsync(root.Inode, AccessRights.Read | AccessRights.Modify, token.Caller, cancellation);
+        return access.Granted != AccessRights.None;
+    }
+
+    /// <summary>Who may list the directory of a share with one for each user gets one.</summary>
+    public static async ValueTask<bool> IsReadableAsync(ServedRoot root, Caller caller, CancellationToken cancellation) =>
+        (await root.Tree.Security.AccessAsync(root.Inode, AccessRights.Read, caller, cancellation)).Granted != AccessRights.None;
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using Gateway.Protocol.Smb2;
+using Gateway.Users;
 
 namespace Gateway.Smb.Trees;
 
@@ -22,11 +23,14 @@ internal static class SharePath
         if (name is null) return (null, NtStatus.BadNetworkName);
 
         var (server, began) = (request.Server, request.Server.Time.GetTimestamp());
+        var (user, mayWait) = (request.Session.User, !request.Session.IsAnonymous || server.Authenticator.AdmitsGuests);
+        var isOwn = !user.IsAnonymous && UserName.Comparer.Equals(name, user.Name);
         while (true)
         {
             // In this order, a share that arrives between the two is found.
-            var isExpected = !request.Session.IsAnonymous && server.IsShareExpected(name);
+            var isExpected = mayWait && (server.IsShareExpected(name) || (isOwn && server.IsShareExpected(Share.HomesName)));
             if (server.Shares.TryFind(name, out var share)) return (share, NtStatus.Success);
+            if (isOwn && server.Shares.TryFind(Share.HomesName, out share) && share.IsHomes) return (share, NtStatus.Success);
             if (!isExpected) break;
             if (server.Time.GetElapsedTime(began) >= WaitMax) return (null, NtStatus.ShareUnavailable);
             await Task.Delay(LookAgain, server.Time, request.Aborted);

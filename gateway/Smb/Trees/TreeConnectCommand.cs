@@ -20,22 +20,22 @@ internal static class TreeConnectCommand
 
         var (share, refusal) = await SharePath.FindAsync(request, SharePath.ShareNameOf(asked.Path));
         if (share is null) return refusal;
-        if (session.IsAnonymous && share.Type != ShareType.Pipe) return NtStatus.AccessDenied;
-        if (share.EncryptData && session.Encryptor is null) return NtStatus.AccessDenied;
+        if (!MayConnect(session, share)) return NtStatus.AccessDenied;
 
         var (root, isSnapshot) = (default(InodeId), false);
         if (share.Type == ShareType.Disk)
         {
-            var found = await share.FindRootAsync(request.Aborted);
+            var found = await share.FindRootAsync(session.User, request.Aborted);
             if (found.Status != FileStatus.Ok) return RefusalOf(found.Status);
             (root, isSnapshot) = (found.Inode, found.Tree.IsHistorical);
         }
 
+        var granted = session.IsAnonymous && share.Guests == AccessLevel.Read ? share with { IsReadOnly = true } : share;
         var tree = session.Trees.Add(
-            id => new TreeConnect(id, share, session, root)
+            id => new TreeConnect(id, granted, session, root)
             {
                 IsSnapshot = isSnapshot,
-                MaximalAccess = share.IsReadOnly || isSnapshot ? ReadOnlyAccess : AccessMask.FileAll,
+                MaximalAccess = granted.IsReadOnly || isSnapshot ? ReadOnlyAccess : AccessMask.FileAll,
             },
             request.Server.Limits.TreesOfSessionMax);
         if (tree is null) return NtStatus.InsufficientResources;
@@ -77,8 +77,15 @@ internal static class TreeConnectCommand
         return false;
     }
 
+    // Guests have no key that others could not work out.
+    private static bool MayConnect(SmbSession session, Share share) => session.IsAnonymous && share.Type != ShareType.Pipe
+        ? share is { Guests: > AccessLevel.None, EncryptData: false } && session.Server.Options.Encryption != EncryptionPolicy.Required
+        : !share.EncryptData || session.Encryptor is not null;
+
     private static NtStatus RefusalOf(FileStatus status) =>
-        status == FileStatus.Unavailable ? status.ToNtStatus() : NtStatus.BadNetworkName;
+        status is FileStatus.Unavailable or FileStatus.AccessDenied or FileStatus.NoSpace or FileStatus.QuotaExceeded
+            ? status.ToNtStatus()
+            : NtStatus.BadNetworkName;
 
     private static ShareFlags FlagsOf(Share share)
     {

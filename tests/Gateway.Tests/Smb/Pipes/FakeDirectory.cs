@@ -32,7 +32,7 @@ internal sealed class FakeDirectory : IServerDirectory
         new() { ClientName = "10.0.0.2", UserName = "eve" },
     ];
 
-    public IReadOnlyList<ShareEntry> ListShares() => Shares;
+    public ValueTask<IReadOnlyList<ShareEntry>> ListSharesAsync(PipeCaller caller, CancellationToken cancellation) => new(Shares);
 
     public IReadOnlyList<SessionEntry> ListSessions() => Sessions;
 

@@ -1,0 +1,156 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.Api.Files;
+using Gateway.FileSystem;
+using Gateway.Importing;
+using Gateway.Nfs.Exports;
+using Gateway.Operations;
+using Gateway.Settings;
+using Gateway.Smb.Trees;
+using Gateway.Users;
+
+namespace Gateway.Api.Resources;
+
+/// <summary>Makes the shares and exports of another server. What exists is left alone, so it can be repeated.</summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Joins the shares and exports with the files.")]
+internal sealed class ServerImport(ApiCall call, ImportRequest request, Trustees trustees, string[] root)
+{
+    private readonly Dictionary<string, ImportedItem> _listed = [];
+
+    private string Volume => call["volume"];
+
+    public static async Task<ImportReport> RunAsync(ApiCall call, ImportRequest request)
+    {
+        List<ImportedItem> items = [.. SambaConfig.Read(request.SmbConf), .. ExportsFile.Read(request.Exports)];
+        if (items.Count == 0) throw ApiException.Invalid("the files have no shares and no exports");
+        if (request.Root is not (null or ['/', ..])) throw ApiException.Invalid("the root must be a path of the other server, such as /srv");
+
+        call.RequireServedVolume();
+        var root = request.Root is null ? FindRoot(items) : PathNames.Of(request.Root);
+        var import = new ServerImport(call, request, await Trustees.ReadAsync(call.Gateway, call.Aborted), root);
+        var steps = new List<ImportStep>();
+        foreach (var item in items) steps.Add(await import.RunAsync(item));
+        call.Subject = request.DryRun ? "dry run" : string.Join(' ', steps.Where(step => step.State == ImportState.Made).Select(step => step.Name));
+        return new ImportReport("/" + string.Join('/', root), steps);
+    }
+
+    /// <summary>The deepest directory that is above all.</summary>
+    private static string[] FindRoot(List<ImportedItem> items) => items
+        .Where(item => item.Refusal is null && item.Path.Length > 0).Select(item => PathNames.Of(item.Path).SkipLast(1).ToArray())
+        .DefaultIfEmpty([]).Aggregate((one, other) => one[..one.AsSpan().CommonPrefixLength(other)]);
+
+    private async Task<ImportStep> RunAsync(ImportedItem item)
+    {
+        var names = PathNames.Of(item.Path);
+        if (!names.AsSpan().StartsWith(root) && item.Path.Length > 0) item.Refusal ??= $"{item.Path} is not below the root";
+        var directory = item.Path.Length == 0 ? Share.HomesName : string.Join('/', names.Skip(root.Length));
+        var state = ImportState.Skipped;
+        try
+        {
+            if (item.Refusal is null) state = await MakeAsync(item, directory);
+        }
+        catch (OperationException error) when (error.Code != ErrorCode.Unavailable)
+        {
+            item.Refusal = error.Hint is null ? error.Message : $"{error.Message}; {error.Hint}";
+        }
+        catch (ApiException error) when (error.Status < 500)
+        {
+            item.Refusal = error.Message;
+        }
+
+        string[] problems = item.Refusal is null ? [.. item.Losses] : [item.Refusal, .. item.Losses];
+        return new ImportStep(item.Kind, item.Name, item.Path, "/" + directory, state, [.. Describe(item)], problems, item.Notes);
+    }
+
+    private static IEnumerable<string> Describe(ImportedItem item)
+    {
+        (string Name, string Text)[] parts = item.Kind == ImportedItem.ExportKind
+            ? [("clients", string.Join(' ', item.Clients.Select(ExportClientText.Format)))]
+            : [("options", ShareSettings.OptionsOf(item.Share)), ("write", Join(item.Write)), ("read", Join(item.Read)), ("denied", Join(item.Deny))];
+        return parts.Where(part => part.Text.Length > 0).Select(part => $"{part.Name}: {part.Text}");
+
+        static string Join(List<string> names) => string.Join(", ", names.Select(name => name == "*" ? "everyone" : name));
+    }
+
+    private async Task<ImportState> MakeAsync(ImportedItem item, string directory)
+    {
+        var isExport = item.Kind == ImportedItem.ExportKind;
+        var exists = isExport
+            ? (await ExportChanges.List.ListAsync(call)).Any(export => export.IsAt(item.Name))
+            : (await ShareChanges.List.ListAsync(call)).Any(share => share.IsNamed(item.Name));
+        if (exists) return ImportState.Exists;
+
+        var export = new ExportOptions { Path = item.Name, Volume = Volume, Directory = directory, Clients = item.Clients };
+        item.Share = item.Share with { Name = ComposedLetters.Compose(item.Name), Volume = Volume, Directory = directory };
+        var people = await ReviewAsync(item, directory);
+        if (isExport) await ExportChanges.List.CheckNewAsync(call, export.Path, export);
+        else await ShareChanges.List.CheckNewAsync(call, item.Name, item.Share);
+        if (item.Losses.Count > 0 && !request.Force) return ImportState.Skipped;
+        if (people is not null) _listed[directory] = item;
+        if (request.DryRun) return ImportState.New;
+
+        await MakeDirectoriesAsync(directory);
+        if (people is not null) await call.Operations.Permissions.ChangeAsync(Volume, directory, people, call.Aborted);
+        item.Notes.AddRange(isExport ? (await ExportChanges.AddAsync(call, export)).Warnings : (await ShareChanges.AddAsync(call, item.Share)).Warnings);
+        return ImportState.Made;
+    }
+
+    /// <summary>Returns the list for the directory itself. The files in it keep the permissions with which they were copied.</summary>
+    private async Task<PermissionChange?> ReviewAsync(ImportedItem item, string directory)
+    {
+        var visit = FileVisit.Of(call);
+        var found = await visit.WalkAsync(directory);
+        if (found.Status is not (FileStatus.NoEntry or FileStatus.PathNotFound)) FileErrors.Require(found.Status, "/" + directory);
+        var hasContent = found.Status == FileStatus.Ok
+            && (await DirectoryPage.ReadAsync(visit, found.Attributes.Inode, 0, 1, "/" + directory)).Entries.Count > 0;
+        if (item.Share.PerUser && !item.HasPeople) item.Write.Add("*");
+        if (!item.HasPeople) return null;
+
+        var people = new PermissionChange { Write = item.Write, Read = item.Read, Deny = item.Deny, Replace = true, Owner = "0" };
+        if (item.Share.PerUser) people = people with { Write = [], Read = [.. item.Write, .. item.Read] };
+        people.ToGrants(trustees);
+        if (directory.Length == 0 || (_listed.TryGetValue(directory, out var other) && !Describe(other).SequenceEqual(Describe(item))))
+        {
+            item.Losses.Add("its users cannot be listed, because the directory is the root or has the list of another share");
+            return null;
+        }
+
+        item.Notes.Add(hasContent
+            ? $"the list replaces the permissions of /{directory} itself, and applies to NFS too"
+            : $"/{directory} has no files yet; copying them with their permissions would replace its list, so copy them first");
+        if ((hasContent || item.Share.PerUser) && item is { Read: [_, ..], Share.ReadOnly: false })
+            item.Losses.Add("those who may only read could still write in it, where the permissions of the files allow that");
+        return people;
+    }
+
+    private async Task MakeDirectoriesAsync(string directory)
+    {
+        var (visit, names) = (FileVisit.Of(call), PathNames.Of(directory));
+        for (var count = 1; count <= names.Length; count++)
+        {
+            var path = string.Join('/', names[..count]);
+            if (await visit.LocateAsync(path) is { Present: null } place)
+                FileErrors.Require((await visit.Tree.Inodes.MakeAsync(visit.Draft(place, InodeType.Directory), visit.Caller, call.Aborted)).Status, path);
+        }
+    }
+}
+
+/// <param name="Exports">The text of /etc/exports.</param>
+/// <param name="SmbConf">The text of smb.conf.</param>
+/// <param name="Root">The directory of the other server that is the root of the volume; null for the deepest one above all paths.</param>
+/// <param name="Force">Also makes what loses a restriction.</param>
+internal sealed record ImportRequest(string Exports = "", string SmbConf = "", string? Root = null, bool DryRun = false, bool Force = false);
+
+internal sealed record ImportReport(string Root, IReadOnlyList<ImportStep> Items);
+
+/// <param name="Problems">Why it is skipped, or which restrictions it loses by force.</param>
+internal sealed record ImportStep(
+    string Kind, string Name, string From, string Directory, ImportState State, IReadOnlyList<string> Details, IReadOnlyList<string> Problems,
+    IReadOnlyList<string> Notes);
+
+internal enum ImportState
+{
+    New,
+    Made,
+    Exists,
+    Skipped,
+}

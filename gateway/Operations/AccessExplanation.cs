@@ -1,0 +1,123 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
+using Gateway.Hosting;
+using Gateway.Settings;
+using Gateway.Users;
+
+namespace Gateway.Operations;
+
+/// <summary>What a user may do with a file or directory, and why. The checks of the file system decide; this finds the words.</summary>
+/// <param name="user">Null for guests, and for a uid that no user has.</param>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Reads both kinds of ACL, and the shares.")]
+internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller caller, UserRecord? user, CancellationToken cancellation)
+{
+    private const AccessRights Wanted = AccessRights.Read | AccessRights.Lookup | AccessRights.Modify;
+
+    private string Name => trustees.NameOf(Trustee.User(caller.Uid));
+
+    public static async Task<AccessReport> RunAsync(
+        GatewayParts gateway, string volume, string path, string name, CancellationToken cancellation)
+    {
+        if (path.Length == 0 || name.Length == 0) throw OperationException.Invalid("a user and a path are needed; the root directory is /");
+
+        var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
+        var trustees = await Trustees.ReadAsync(gateway, cancellation);
+        var user = gateway.Users.Known.Newest.Users.GetValueOrDefault(name);
+        var trustee = user is null ? trustees.Find(name) : Trustee.User(user.Uid);
+        if (trustee.Kind != TrusteeKind.User) throw OperationException.Invalid($"{name} is not a user: name one of its members");
+
+        user ??= gateway.Users.Known.Newest.Users.Values.FirstOrDefault(known => known.Uid == trustee.Id);
+        var caller = user is null ? new Caller(trustee.Id, Caller.Nobody) : AuthenticatedUser.Of(user).ToCaller();
+        var shares = gateway.Options.Smb.Port == 0 ? [] : SmbPresence.OptionsOf(gateway.Options.Smb.Shares, volume);
+        return await new AccessExplanation(tree, trustees, caller, user, cancellation).ExplainAsync(path, shares);
+    }
+
+    private static string Verb(uint bits) => Grant.LevelOf(bits) switch
+    {
+        AccessLevel.Write => "may write",
+        AccessLevel.Read => "may read",
+        _ => bits == 0 ? "has no access" : "may only pass through",
+    };
+
+    private static (AccessLevel Access, string Reason) Judge(List<Step> steps) => steps[..^1].Find(step => !step.Passes) is { } closed
+        ? (AccessLevel.None, $"{closed.Path} cannot be entered: {closed.Reason}")
+        : (steps[^1].Access, steps[^1].Reason);
+
+    private async Task<AccessReport> ExplainAsync(string path, List<ShareOptions> shares)
+    {
+        var (names, steps) = (VolumePath.Split(path), new List<Step>());
+        var texts = PathNames.Of(path);
+        for (var depth = 0; depth <= names.Length; depth++)
+        {
+            var found = await tree.Paths.WalkAsync(tree.Root, names[..depth], NameMatch.Exact, null, cancellation);
+            FileErrors.Require(found.Status, path);
+            steps.Add(await InspectAsync("/" + string.Join('/', texts[..depth]), found.Attributes));
+        }
+
+        var (access, reason) = Judge(steps);
+        var around = shares.Where(share => texts.AsSpan().StartsWith(PathNames.Of(share.Directory)));
+        return new AccessReport(Name, steps[^1].Path, access, reason, [.. around.Select(share => Judge(share, texts, steps))]);
+    }
+
+    private ShareAccess Judge(ShareOptions share, string[] names, List<Step> steps)
+    {
+        var (depth, isGuest) = (PathNames.Of(share.Directory).Length, caller.Uid == Caller.Nobody);
+        var (access, reason) = Judge(steps[depth..]);
+        var (most, limit) = isGuest ? (share.GuestAccess(), share.Guest ? "guests may only read in this share" : "it admits no guests")
+            : user is not { Disabled: false } ? (AccessLevel.None, $"{Name} cannot log on")
+            : share.PerUser && names.ElementAtOrDefault(depth) != user.Name ? (AccessLevel.None, "it shows each user only their own folder")
+            : (AccessLevel.Write, "");
+        if (share.ReadOnly && most == AccessLevel.Write) (most, limit) = (AccessLevel.Read, "the share is read-only");
+        return access > most ? new ShareAccess(share.Name, most, limit) : new ShareAccess(share.Name, access, reason);
+    }
+
+    private async Task<Step> InspectAsync(string path, InodeAttributes inode)
+    {
+        var access = await tree.Security.AccessAsync(inode.Inode, Wanted, caller, cancellation);
+        var (lists, stored) = (await tree.Security.ReadPosixAclsAsync(inode.Inode, cancellation),
+            await tree.Security.ReadDescriptorAsync(inode.Inode, cancellation));
+        foreach (var status in (FileStatus[])[access.Status, lists.Status, stored.Status]) FileErrors.Require(status, path);
+
+        var level = access.Granted.HasFlag(AccessRights.Modify) ? AccessLevel.Write
+            : access.Granted.HasFlag(AccessRights.Read) ? AccessLevel.Read
+            : AccessLevel.None;
+        var reason = caller.IsRoot ? "uid 0 may do everything"
+            : stored.Descriptor!.IsFromMode ? Explain(new GrantList(lists.Lists!.Access, inode.Gid), inode.Uid)
+            : Explain(stored.Descriptor);
+        return new Step(path, level, access.Granted.HasFlag(AccessRights.Lookup), reason);
+    }
+
+    // In the order of acl(5): the first class of entries that matches decides.
+    private string Explain(GrantList list, uint owner)
+    {
+        if (caller.Uid == owner) return $"{Name} is the owner, who {Verb(list.OwnerBits)}";
+        if (list.Find(Trustee.User(caller.Uid)) is not null) return $"the list has an entry for {Name}, which counts before those of groups";
+
+        var groups = list.Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group && caller.IsMember(entry.Trustee.Id)).ToList();
+        if (groups.Count > 0 && groups.MaxBy(entry => Grant.LevelOf(entry.Bits)) is var (group, bits))
+            return $"{Name} is in the group {trustees.NameOf(group)}, which {Verb(bits)}";
+
+        var others = list.Find(Trustee.Everyone)!.Value;
+        return others == 0 ? $"the list has neither {Name} nor one of their groups" : $"everyone {Verb(others)}";
+    }
+
+    private string Explain(SecurityDescriptor descriptor)
+    {
+        if (descriptor.Dacl is not { } dacl) return "its Windows ACL allows everyone everything";
+
+        var token = new SecurityToken(caller, tree.Sids, caller.Uid == Caller.Nobody);
+        var entries = dacl.Entries.ToArray().Where(entry => entry.IsEffective && token.Contains(entry.Sid))
+            .Select(entry => PermissionReport.Describe(entry, tree.Sids, trustees)).ToList();
+        return entries.Count == 0 ? $"its Windows ACL has no entry for {Name}" : $"its Windows ACL says: {string.Join("; ", entries)}";
+    }
+
+    private sealed record Step(string Path, AccessLevel Access, bool Passes, string Reason);
+}
+
+/// <param name="Access">On the way from the root of the volume, as in the console and through an export of all of it.</param>
+/// <param name="Shares">Those that contain the path. The directories above a share do not count in it.</param>
+internal sealed record AccessReport(string User, string Path, AccessLevel Access, string Reason, IReadOnlyList<ShareAccess> Shares);
+
+internal sealed record ShareAccess(string Name, AccessLevel Access, string Reason);

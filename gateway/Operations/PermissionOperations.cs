@@ -1,0 +1,99 @@
+using System.Text;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Grants;
+using Gateway.FileSystem.History;
+using Gateway.FileSystem.Trees;
+using Gateway.Hosting;
+
+namespace Gateway.Operations;
+
+/// <summary>Changes the permissions of files in volumes that this gateway serves.</summary>
+internal sealed class PermissionOperations(GatewayParts gateway)
+{
+    /// <summary>An older gateway leaves the job of an interrupted change, and a newer one would finish it at any later time.</summary>
+    private static readonly FormatNeed Need = new("changing the permissions of a tree", 5);
+
+    /// <summary>A job that takes longer is reported as running.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+
+    public async Task<PermissionJobList> ListAsync(string volume, CancellationToken cancellation) =>
+        new([.. (await OwnedFiles.RequireAsync(gateway, volume, cancellation)).Tree.Grants.List().Select(PermissionJobReport.Of)]);
+
+    public async Task<PermissionJobReport> ChangeAsync(string volume, string path, PermissionChange change, CancellationToken cancellation)
+    {
+        var trustees = await Trustees.ReadAsync(gateway, cancellation);
+        var (grants, owner) = (change.ToGrants(trustees), change.Owner is null ? (uint?)null : trustees.FindUid(change.Owner));
+        if (grants.Count == 0 && owner is null) throw OperationException.Invalid("nothing to change: name a user or group, or an owner");
+
+        var (tree, job) = await PlanAsync(volume, path, change.Recursive, cancellation);
+        if (job.IsRecursive && !change.WithoutUndo) RequireUndo(tree, volume);
+        return await RunAsync(tree, job with { Grants = grants, Owner = owner, Replaces = change.Replace }, marksUndo: true, cancellation);
+    }
+
+    /// <param name="second">Null for the name of a snapshot.</param>
+    public async Task<PermissionJobReport> RestoreAsync(
+        string volume, string path, PermissionRestore restore, long? second, CancellationToken cancellation)
+    {
+        var (tree, job) = await PlanAsync(volume, path, restore.Recursive, cancellation);
+        if (!tree.History!.IsKept) throw HistoryErrors.Disabled(volume);
+
+        var past = second is { } known ? tree.History.At(known) : tree.History.Find(Encoding.UTF8.GetBytes(restore.At));
+        if (past?.Origin?.Time is not PointInTime time)
+            throw new OperationException(ErrorCode.NotFound, $"'{restore.At}' is neither a snapshot nor a time within the history");
+
+        return await RunAsync(tree, job with { Source = time.Moment }, marksUndo: true, cancellation);
+    }
+
+    /// <summary>A job that changes nothing yet. It leaves out the directories of the shares below the path.</summary>
+    public async Task<(FileTree Tree, PermissionJob Job)> PlanAsync(
+        string volume, string path, bool isRecursive, CancellationToken cancellation)
+    {
+        if (path.Length == 0) throw OperationException.Invalid("the path is missing; the root directory is /");
+
+        var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
+        var found = await tree.Paths.WalkAsync(tree.Root, VolumePath.Split(path), NameMatch.Exact, null, cancellation);
+        FileErrors.Require(found.Status, path);
+        if (FileTree.Of(found.Attributes) is not null) throw OperationException.Invalid($"{path} is in the history, which is read-only");
+
+        var job = new PermissionJob(found.Attributes.Inode, "/" + string.Join('/', PathNames.Of(path)));
+        if (!isRecursive || found.Attributes.Type != InodeType.Directory) return (tree, job);
+
+        await gateway.Formats.RequireAsync(Need, cancellation);
+        return (tree, job with { IsRecursive = true, Excluded = await FindSharedAsync(volume, tree, job, cancellation) });
+    }
+
+    /// <exception cref="OperationException">Another job runs, or this one has failed without a change.</exception>
+    public async Task<PermissionJobReport> RunAsync(FileTree tree, PermissionJob job, bool marksUndo, CancellationToken cancellation)
+    {
+        if (await tree.Grants.BeginAsync(job, marksUndo, cancellation) is not var (run, ended))
+            throw OperationException.Conflict("another change of permissions is running", "try again when it has ended");
+
+        await (job.IsRecursive ? await Task.WhenAny(ended, Task.Delay(Patience, gateway.Time, cancellation)) : ended);
+        var report = PermissionJobReport.Of(run.Progress);
+        return report is { State: PermissionJobState.Failed, Changed: 0 }
+            ? throw new OperationException(FileErrors.CodeOf(run.Progress.Outcome!.Value), report.Problem!)
+            : report;
+    }
+
+    public static void RequireUndo(FileTree tree, string volume)
+    {
+        if (!tree.History!.IsKept)
+            throw OperationException.Conflict($"volume {volume} keeps no history, so this cannot be undone", "confirm it with --yes");
+    }
+
+    private async Task<List<ulong>> FindSharedAsync(string volume, FileTree tree, PermissionJob job, CancellationToken cancellation)
+    {
+        var excluded = new List<ulong>();
+        foreach (var share in gateway.Options.Smb.Shares.Where(share => share.Volume == volume))
+        {
+            var root = await RootWalk.FindAsync(tree, PathNames.Split(share.Directory), cancellation);
+            if (root.Status == FileStatus.Unavailable) FileErrors.Require(root.Status, job.Path);
+            if (root.Status != FileStatus.Ok || root.Tree != tree) continue;
+
+            if (root.Inode != job.Top) excluded.Add(root.Inode.Number);
+            else if (share.PerUser) throw OperationException.Conflict($"{job.Path} has a private folder for each user", "change each alone");
+        }
+
+        return excluded;
+    }
+}
