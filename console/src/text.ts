@@ -20,6 +20,12 @@ export function exactSize(bytes: number) {
   return bytes ? `${bytes / 1024 ** power}${"BKMGTP"[power]}` : "";
 }
 
+/** What `bytesOf` reads. A number without a unit would be bytes, which is rarely meant. */
+export const sizePattern = "0|\\d+(\\.\\d+)? *[KMGTkmgt]i?[Bb]?";
+
+export const bytesOf = (text: string) =>
+  Math.round((Number.parseFloat(text) || 0) * 1024 ** ("KMGT".indexOf(/[KMGT]/.exec(text.toUpperCase())?.[0] ?? "?") + 1));
+
 export function duration(seconds: number) {
   if (seconds < 90) return `${Math.max(0, Math.round(seconds))} s`;
   if (seconds < 5400) return `${Math.round(seconds / 60)} min`;

@@ -6,6 +6,7 @@ import { type Action, action } from "../ui/Form";
 import { Card } from "../ui/parts";
 import { Table } from "../ui/Table";
 import { networkField } from "./Entrance";
+import { chooseNfs, nfsCommand, nfsFields } from "./NfsChoice";
 
 type Settings = Api["SettingsReport"];
 
@@ -113,6 +114,16 @@ const setNetwork = (settings: Settings) =>
     run: ({ network }) => ask("PUT settings/network", { on: network === "on" }),
   });
 
+const setNfs = (settings: Settings) =>
+  action({
+    title: "NFS",
+    intro: "This replaces the clients of the exports of whole volumes. Other exports are under Shares.",
+    verb: "Save",
+    fields: nfsFields(settings.nfs, () => true),
+    command: nfsCommand,
+    run: chooseNfs,
+  });
+
 const disable = (name: string) =>
   action({
     title: `Disable ${name}`,
@@ -127,6 +138,7 @@ const test = action({ title: "Send a test alert", verb: "Send", command: () => c
 
 const rowsOf = (all: Settings): { change: Action; value?: string | null; name?: string }[] => [
   { change: setNetwork(all), value: all.servesNetwork ? "Local network" : "Gateway machine only" },
+  { change: setNfs(all), value: all.nfs?.isDefault ? "All private addresses, as root" : all.nfs?.clients.join(", ") || null },
   { change: setMail(all), value: all.mail?.to, name: "mail" },
   { change: setWebhook, value: all.webhookHost, name: "webhook" },
   { change: setSyslog(all), value: all.syslog?.server, name: "syslog" },

@@ -5,6 +5,7 @@ import { command } from "../text";
 import { action, Form } from "../ui/Form";
 import { Brand, Failure } from "../ui/parts";
 import { Mounts } from "./Mounts";
+import { chooseNfs, nfsCommand, nfsFields } from "./NfsChoice";
 
 const firstUser = "nas";
 
@@ -42,9 +43,7 @@ export const networkField = ({ servesNetwork, mayChooseNetwork }: Api["SettingsR
   value: servesNetwork ? "on" : "off",
   choices: Object.entries({ off: "Gateway machine only", on: "Local network" }),
   fixed: !mayChooseNetwork,
-  hint: mayChooseNetwork
-    ? "SMB requires a password. NFS trusts every client with a private IP address until you restrict the export under Shares."
-    : "Set by the gateway's --listen option.",
+  hint: mayChooseNetwork ? "SMB requires a password." : "Set by the gateway's --listen option.",
 });
 
 const setUp = (settings: Api["SettingsReport"]) =>
@@ -60,12 +59,16 @@ const setUp = (settings: Api["SettingsReport"]) =>
         hint: "At least 8 characters. Used for the SMB share and for this console.",
       },
       network: networkField(settings),
+      // Exports that somebody has chosen stay as they are.
+      ...nfsFields(settings.nfs, () => !!settings.nfs?.isDefault),
     },
-    command: ({ network }) =>
+    command: ({ network, ...nfs }) =>
       [command("user passwd", [firstUser]), command("user set", [firstUser], { role: "administrator" })]
+        .concat(settings.nfs?.isDefault ? nfsCommand(nfs) : [])
         .concat(settings.mayChooseNetwork ? command("setting set network", [network]) : [])
         .join("\n"),
-    async run({ password, network }) {
+    async run({ password, network, ...nfs }) {
+      if (settings.nfs?.isDefault) await chooseNfs(nfs);
       if (settings.mayChooseNetwork) await ask("PUT settings/network", { on: network === "on" });
       await ask(`PATCH users/${firstUser}`, { password, role: "administrator" });
       await logIn({ name: firstUser, password });

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import { type Api, ask, url } from "../api";
 import { link, type PageProps } from "../place";
 import { usePolling, useResource } from "../polling";
-import { count, number, size } from "../text";
+import { count, number, plain, size } from "../text";
 import { Chart } from "../ui/Chart";
 import { Card, Icon, Meter, Tabs } from "../ui/parts";
 import { Table } from "../ui/Table";
@@ -49,7 +49,7 @@ const useLoad = (day: boolean) =>
     return kept.concat(fresh.items);
   }).value ?? [];
 
-export function Overview({ volume }: PageProps) {
+export function Overview({ cluster, volume }: PageProps) {
   const [period, setPeriod] = useState("Minutes");
   const load = useLoad(period === "Day");
   const clients = useResource<Api["GatheredClientReport"]>("clients");
@@ -58,6 +58,7 @@ export function Overview({ volume }: PageProps) {
   const axis = { times: load.map((sample) => sample.second), span: period === "Day" ? 86400 : 120 };
   return (
     <>
+      {cluster.health.warning && <p class="note warning">{plain(cluster.health.warning)}</p>}
       <div class="figures">
         <Figure title="Free space" value={volume.totalBytes ? size(volume.availableBytes) : "?"}>
           <Meter label="Space used" used={used} of={volume.totalBytes} />

@@ -1,69 +1,20 @@
 import { Plus } from "lucide";
 import { type Api, ask, url } from "../api";
+import { openPermissions } from "../permissions/Permissions";
 import type { PageProps } from "../place";
 import { useResource } from "../polling";
-import { command } from "../text";
+import { bytesOf, command, plain, size } from "../text";
 import { Do } from "../ui/Dialog";
-import type { FieldForm } from "../ui/Field";
 import { action } from "../ui/Form";
-import { Card } from "../ui/parts";
+import { Card, Name } from "../ui/parts";
 import { Table } from "../ui/Table";
-import { Exports, placeFields } from "./Exports";
-import { changed, named, review } from "./SharingChange";
+import { Exports } from "./Exports";
+import { importServer } from "./Import";
+import { addShare, editShare, optionsOf, quotaField } from "./ShareForms";
 
 type Share = Api["ShareOptions"];
-type Change = Api["SharingChangeShareOptions"];
 
-/** The field, its default, its label, and the option of the command for the other value. */
-const switches = [
-  ["readOnly", false, "Read-only", "ro"],
-  ["encrypt", false, "Require encryption", "encrypt"],
-  ["continuous", false, "Continuous availability (open files survive a failover)", "continuous"],
-  ["accessBased", false, "Access-based enumeration (hide what a user cannot read)", "accessbased"],
-  ["timeMachine", true, "Time Machine support", "notimemachine"],
-  ["macOS", true, "macOS extensions", "nomacos"],
-  ["streams", true, "Named streams", "nostreams"],
-  ["followLinks", true, "Follow symbolic links", "nofollow"],
-  ["keepInherited", false, "Keep the auto-inherited flag of ACLs", "keepinherited"],
-  ["bypassTraverse", false, "Bypass traverse checking for Windows ACLs", "bypasstraverse"],
-  ["macModes", false, "Allow macOS to set permission bits", "macmodes"],
-  ["writeBack", false, "Write-back (acknowledge writes before they are durable)", "writeback"],
-] as const;
-type Switch = (typeof switches)[number][0];
-
-const optionsOf = (values: Record<Switch, unknown>, hide: string[]) => [
-  ...switches.filter(([name, usual]) => Boolean(values[name]) !== usual).map(([, , , option]) => option),
-  ...hide.map((pattern) => `hide=${pattern}`),
-];
-const patternsOf = (text: string) => text.split("/").filter(Boolean);
-
-const set = (cluster: Api["Overview"], old?: Share) =>
-  action({
-    title: old ? `Edit share ${old.name}` : "Add share",
-    intro: old && "Clients of this share are disconnected, unless only the comment changes.",
-    verb: "Save",
-    fields: {
-      name: { label: "Name", value: old?.name, fixed: !!old },
-      ...placeFields(cluster, old),
-      comment: { label: "Comment", value: old?.comment, optional: true },
-      hide: { label: "Hidden names", value: old?.hide.join("/"), optional: true, hint: "Patterns separated by /, such as .*/*.tmp" },
-      ...(Object.fromEntries(
-        switches.map(([name, usual, label]) => [name, { label, type: "checkbox", value: old?.[name] ?? usual }]),
-      ) as Record<Switch, FieldForm>),
-    },
-    command({ name, volume, directory, comment, hide, ...rest }) {
-      const values = { volume, directory, comment, options: optionsOf(rest, patternsOf(hide)).join(":") };
-      if (!old) return command("share add", [name], values);
-      return command("share set", [name]) + named(changed(values, { ...old, options: optionsOf(old, old.hide).join(":") }));
-    },
-    async run(values) {
-      const flags = Object.fromEntries(switches.map(([name]) => [name, Boolean(values[name])]));
-      const share = { ...values, ...flags, hide: patternsOf(values.hide) };
-      return review(
-        old ? await ask<Change>(url`PATCH shares/${old.name}`, changed<object>(share, old)) : await ask<Change>("POST shares", share),
-      );
-    },
-  });
+const homesName = "homes";
 
 const remove = ({ name }: Share) =>
   action({
@@ -75,11 +26,60 @@ const remove = ({ name }: Share) =>
     run: () => ask(url`DELETE shares/${name}`),
   });
 
-export function Shares({ cluster }: PageProps) {
+const homesOn = (volume: string, old?: Share) =>
+  action({
+    title: "Home folders",
+    intro: old ? undefined : "Each person gets a private folder, shared under their own name.",
+    verb: old ? "Save" : "Turn on",
+    fields: { quota: quotaField(old?.userQuota) },
+    command: ({ quota }) => command("homes on", [], old ? { quota: quota || "0" } : { quota, volume }),
+    run: ({ quota }) =>
+      old
+        ? ask(url`PATCH shares/${old.name}`, { userQuota: bytesOf(quota) })
+        : ask(url`POST volumes/${volume}/shares`, {
+            share: { name: homesName, perUser: true, timeMachine: false, userQuota: bytesOf(quota) },
+          }),
+  });
+
+function Homes({ volume, share }: { volume: string; share?: Share }) {
+  const tools = share ? (
+    <>
+      <Do needs="administrator" label="Change limit" action={homesOn(volume, share)} />
+      <Do needs="administrator" label="Turn off" action={{ ...remove(share), command: () => command("homes off") }} />
+    </>
+  ) : (
+    <Do needs="administrator" label="Turn on" action={homesOn(volume)} />
+  );
+  return (
+    <Card title="Home folders" tools={tools}>
+      <p>
+        {share
+          ? plain(
+              `Each person has a private folder in /${share.directory}, ${share.userQuota ? `of ${size(share.userQuota)}` : "without a limit"}.`,
+            )
+          : "Off."}
+      </p>
+    </Card>
+  );
+}
+
+function PeopleOf({ share }: { share: Share }) {
+  const { value } = useResource<Api["PermissionReport"]>(url`volumes/${share.volume}/permissions?path=${share.directory}`, 30);
+  const notes = { write: "", read: share.perUser ? "" : " (read)", none: " (denied)" };
+  return value ? <Name of={value.entries.map(({ name, access }) => name + notes[access]).join(", ") || `only ${value.owner}`} /> : null;
+}
+
+export function Shares({ cluster, volume }: PageProps) {
   const shares = useResource<Share[]>("shares", 10);
+  const tools = (
+    <>
+      <Do needs="administrator" label="Import" action={importServer(volume.name)} />
+      <Do needs="administrator" label="Add share" icon={Plus} action={addShare(cluster)} />
+    </>
+  );
   return (
     <>
-      <Card title="SMB shares" tools={<Do needs="administrator" label="Add share" icon={Plus} action={set(cluster)} />}>
+      <Card title="SMB shares" tools={tools}>
         <Table
           of={shares}
           keyOf={(share) => share.name}
@@ -87,17 +87,26 @@ export function Shares({ cluster }: PageProps) {
           columns={{
             Name: (share) => share.name,
             Folder: (share) => `${share.volume}/${share.directory}`,
-            Options: (share) => optionsOf(share, share.hide).join(", "),
+            People: (share) => (share.directory ? <PeopleOf share={share} /> : "as each folder allows"),
+            Options: (share) => optionsOf(share).join(", "),
             Comment: (share) => share.comment,
           }}
           actions={(share) => (
             <>
-              <Do needs="administrator" label="Edit" action={set(cluster, share)} />
+              {share.directory && (
+                <button type="button" onClick={() => openPermissions(share.volume, `/${share.directory}`, share.perUser)}>
+                  People
+                </button>
+              )}
+              <Do needs="administrator" label="Edit" action={editShare(cluster, share)} />
               <Do needs="administrator" label="Remove" action={remove(share)} />
             </>
           )}
         />
       </Card>
+      {shares.value && (
+        <Homes volume={volume.name} share={shares.value.find((one) => one.perUser && one.name.toLowerCase() === homesName)} />
+      )}
       <Exports cluster={cluster} />
     </>
   );

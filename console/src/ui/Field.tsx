@@ -1,3 +1,4 @@
+import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";
 import { plain } from "../text";
 
@@ -13,12 +14,20 @@ export interface FieldForm {
   autocomplete?: string;
   optional?: boolean;
   fixed?: boolean;
+  /** It is behind "Advanced". */
+  advanced?: boolean;
+  /** Decides by the values of the form whether it is shown. */
+  shown?: (values: Record<string, string>) => boolean;
+  /** Takes the place of the label and the input. */
+  editor?: (value: string, change: (value: string) => void) => ComponentChildren;
 }
 
 export const firstValue = ({ value, choices }: FieldForm) => (value === true ? "on" : `${value || [choices?.[0] ?? ""].flat()[0]}`);
 
 export function Field({ form, value, change }: { form: FieldForm; value: string; change: (value: string) => void }) {
   const id = useId();
+  if (form.editor) return <>{form.editor(value, change)}</>;
+
   const common = { id, "aria-describedby": form.hint && `${id}-hint`, disabled: form.fixed };
   const typed = { ...common, value, onInput: (event: Event) => change((event.target as HTMLInputElement).value) };
   const text = { ...typed, required: !form.optional, spellcheck: false, autocomplete: form.autocomplete ?? "off" };

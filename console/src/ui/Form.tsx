@@ -40,13 +40,28 @@ export function Form({ of, done, cancel }: { of: Action; done?: (result: Compone
     }
     refresh();
   }
+  const fieldsOf = (isAdvanced: boolean) =>
+    fields
+      .filter(([, form]) => !!form.advanced === isAdvanced && (form.shown?.(values) ?? true))
+      .map(([name, form]) => (
+        <Field
+          key={name}
+          form={form}
+          value={values[name] ?? ""}
+          change={(value) => setValues((others) => ({ ...others, [name]: value }))}
+        />
+      ));
   return (
     <form onSubmit={submit}>
       {of.intro && <p>{plain(of.intro)}</p>}
       {of.details}
-      {fields.map(([name, form]) => (
-        <Field form={form} value={values[name] ?? ""} change={(value) => setValues((others) => ({ ...others, [name]: value }))} />
-      ))}
+      {fieldsOf(false)}
+      {fields.some(([, form]) => form.advanced) && (
+        <details class="advanced">
+          <summary>Advanced</summary>
+          {fieldsOf(true)}
+        </details>
+      )}
       <Failure error={state.error} />
       <div class="tools">
         {cancel && (

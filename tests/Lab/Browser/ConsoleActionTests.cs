@@ -120,7 +120,7 @@ public sealed class ConsoleActionTests : ConsoleFixture
     public async Task Shares_and_exports_reach_clients()
     {
         await Console.GoAsync("Shares");
-        await DoAsync("Add share", "Name=archive", $"Comment={Markup}");
+        await DoAsync("Add share", "Name=archive", "Folder=/", $"Comment={Markup}");
         await SeeAsync("SMB shares", "archive", Markup);
         Assert.That(
             await Console.TryAsync(Console.Row("SMB shares", "archive"), "Edit", "Read-only=on"),

@@ -103,6 +103,7 @@ internal sealed class ConsolePage : IAsyncDisposable
         foreach (var pair in values.Select(value => value.Split('=', 2)))
         {
             var field = form.GetByLabel(pair[0], new() { Exact = true });
+            if (await field.EvaluateAsync<bool>("field => !!field.closest('details:not([open])')")) await form.GetByText("Advanced", new() { Exact = true }).ClickAsync();
             await (await field.EvaluateAsync<string>("field => field.type") switch
             {
                 "checkbox" => field.SetCheckedAsync(pair[1] == "on"),

@@ -25,7 +25,8 @@ public sealed class FirstMinuteTests
         await using var page = await browser.OpenAsync(link, "Mozilla/5.0 (Windows NT 10.0; Win64; x64)");
         await Expect(page.Main).ToContainTextAsync("Allow access from");
         await page.InspectAsync("Welcome");
-        await ConsolePage.SubmitAsync(page.Main, $"Password for \"nas\"={user.Password}", "Allow access from=Local network");
+        await ConsolePage.SubmitAsync(
+            page.Main, $"Password for \"nas\"={user.Password}", "Allow access from=Local network", "NFS=on", $"Computers={LabNetwork.HostAddress}, {LabNetwork.AddressOf(1)}");
         await Expect(page.Main).ToContainTextAsync($@"net use Z: \\{LabNetwork.HostAddress}\files /user:nas");
         await page.InspectAsync("Ready");
         await ConsolePage.PressAsync(page.Main, "Linux");

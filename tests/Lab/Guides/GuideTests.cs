@@ -85,13 +85,16 @@ public sealed class GuideTests
         var (server, client) = await StartMountedAsync();
         await server.RunAsync(WithPasswords(users["add"]) + users["role"] + permissions["group"] + "nasgate group add users --gid 100");
         Assert.That(await server.RunAsync("nasgate user show ann --json"), Does.Contain("viewer").IgnoreCase);
-        await client.RunAsync(permissions["folder"] + "echo note > /mnt/files/note; chown 1005 /mnt/files/note\n" + users["change-owner"]);
+        await client.RunAsync("echo note > /mnt/files/note; chown 1005 /mnt/files/note\n" + users["change-owner"]);
         Assert.That(await client.RunAsync("stat -c %u /mnt/files/note"), Is.EqualTo("1001\n"));
         await server.RunAsync(permissions["share"]);
 
         await client.RunAsync("echo salaries > pay\n" + OverSmb("bob", "put pay"));
         Assert.That(await client.RunAsync(OverSmb("ann", "get pay copy") + "> /dev/null 2>&1; cat copy"), Is.EqualTo("salaries\n"));
         Assert.That(await client.FailAsync(OverSmb("carol", "get pay")), Does.Contain("NT_STATUS_ACCESS_DENIED"));
+
+        Assert.That(await server.RunAsync(permissions["change"]), Does.Contain("bob may only read /hr"));
+        Assert.That(await client.FailAsync(OverSmb("bob", "put pay more")), Does.Contain("NT_STATUS_ACCESS_DENIED"));
 
         await server.RunAsync(users["disable"]);
         Assert.That(await client.FailAsync(OverSmb("bob", "ls")), Does.Contain("NT_STATUS_ACCOUNT_DISABLED"));

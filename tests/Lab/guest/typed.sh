@@ -4,7 +4,8 @@
 
 typed() {
   bash "$LAB_WORK/line"
-  echo hello > /mnt/hello
+  if touch /mnt/by-root; then return 1; fi
+  setpriv --reuid 1000 --regid 100 --clear-groups sh -c 'echo hello > /mnt/hello'
   umount /mnt
 }
 

@@ -1,0 +1,162 @@
+import { type Api, ask, Refusal, url } from "../api";
+import { Job } from "../permissions/Job";
+import { changeOf, type Levels, levelsOf, peopleField, optionsOf as peopleOptions, readOrWrite } from "../permissions/People";
+import { withoutUndoField } from "../permissions/Permissions";
+import { bytesOf, command, exactSize, sizePattern } from "../text";
+import type { FieldForm } from "../ui/Field";
+import { action } from "../ui/Form";
+import { placeFields } from "./Exports";
+import { changed, named, review } from "./SharingChange";
+
+type Share = Api["ShareOptions"];
+type Change = Api["SharingChangeShareOptions"];
+type Cluster = Api["Overview"];
+
+/** The field, its default, its label, and the option of the command for the other value. */
+const switches = [
+  ["readOnly", false, "Read-only", "ro"],
+  ["encrypt", false, "Require encryption", "encrypt"],
+  ["continuous", false, "Continuous availability (open files survive a failover)", "continuous"],
+  ["accessBased", false, "Access-based enumeration (hide what a user cannot read)", "accessbased"],
+  ["timeMachine", true, "Time Machine support", "notimemachine"],
+  ["macOS", true, "macOS extensions", "nomacos"],
+  ["streams", true, "Named streams", "nostreams"],
+  ["followLinks", true, "Follow symbolic links", "nofollow"],
+  ["keepInherited", false, "Keep the auto-inherited flag of ACLs", "keepinherited"],
+  ["bypassTraverse", false, "Bypass traverse checking for Windows ACLs", "bypasstraverse"],
+  ["macModes", false, "Allow macOS to set permission bits", "macmodes"],
+  ["writeBack", false, "Write-back (acknowledge writes before they are durable)", "writeback"],
+] as const;
+type Switch = (typeof switches)[number][0];
+
+export const optionsOf = (share: Record<Switch, unknown> & Partial<Omit<Share, Switch>>) => [
+  ...switches.filter(([name, usual]) => Boolean(share[name]) !== usual).map(([, , , option]) => option),
+  ...[share.guest && "guest", share.guestWrite && "guestwrite", share.perUser && "peruser"].filter(Boolean),
+  ...(share.userQuota ? [`quota=${exactSize(share.userQuota)}`] : []),
+  ...(share.hide ?? []).map((pattern) => `hide=${pattern}`),
+];
+
+const flagsOf = (values: Record<Switch | "hide", string>) => ({
+  ...(Object.fromEntries(switches.map(([name]) => [name, Boolean(values[name])])) as Record<Switch, boolean>),
+  hide: values.hide.split("/").filter(Boolean),
+});
+
+const guestsOf = (share: Share) => (share.guestWrite ? "write" : share.guest ? "read" : "none");
+const guestFlags = (guests: string) => ({ guest: guests === "read", guestWrite: guests === "write" });
+
+const guestsField = (value: string, shown: FieldForm["shown"]): FieldForm => ({
+  label: "Guests",
+  value,
+  choices: Object.entries({ none: "No access", read: "Read only", write: "Read and write" }),
+  hint: "Devices that log on without a password, such as media players and scanners.",
+  shown,
+});
+
+export const quotaField = (bytes?: number): FieldForm => ({
+  label: "Limit for each person",
+  value: exactSize(bytes ?? 0),
+  pattern: sizePattern,
+  optional: true,
+  hint: "With a unit, such as 500G. Leave empty for no limit.",
+});
+
+function advancedFields(cluster: Cluster, folderHint: string, old?: Share) {
+  const { volume, directory } = placeFields(cluster, old);
+  const boxes = switches.map(([name, usual, label]) => [name, { label, type: "checkbox", value: old?.[name] ?? usual, advanced: true }]);
+  return {
+    volume: { ...volume, advanced: true },
+    directory: { ...directory, hint: folderHint, advanced: true },
+    hide: {
+      label: "Hidden names",
+      value: old?.hide.join("/"),
+      optional: true,
+      advanced: true,
+      hint: "Patterns separated by /, such as .*/*.tmp",
+    },
+    ...(Object.fromEntries(boxes) as Record<Switch, FieldForm>),
+  };
+}
+
+const keepsHistory = (cluster: Cluster, volume?: string) => !!cluster.volumes.find((one) => one.name === volume)?.history;
+
+const result = (volume: string, job: Api["PermissionJobReport"], change: Parameters<typeof review>[0]) =>
+  job.recursive || change.warnings.length + change.removed.length > 0 ? (
+    <>
+      {review(change)}
+      {job.recursive && <Job volume={volume} begun={job} />}
+    </>
+  ) : null;
+
+/** In a share with a folder for each person, everybody who is listed writes. */
+function peopleOf(value: string, backups: string) {
+  const { write, read } = changeOf([], levelsOf(value).map(([name, access]) => [name, backups ? "write" : access]) as Levels);
+  return { write, read };
+}
+
+export const addShare = (cluster: Cluster) =>
+  action({
+    title: "Add share",
+    verb: "Save",
+    fields: {
+      name: { label: "Name" },
+      people: peopleField({ levels: readOrWrite }),
+      guests: guestsField("none", ({ backups }) => !backups),
+      backups: { label: "Time Machine: give each person a private folder for backups", type: "checkbox" },
+      quota: { ...quotaField(), shown: ({ backups }) => !!backups },
+      comment: { label: "Comment", optional: true },
+      withoutUndo: { ...withoutUndoField(false), shown: ({ volume, directory }) => !!directory && !keepsHistory(cluster, volume) },
+      ...advancedFields(cluster, "Empty for a new folder. People replace the permissions of an existing one. / is the whole volume."),
+    },
+    command: ({ name, people, guests, backups, quota, comment, volume, directory, withoutUndo, ...rest }) =>
+      command("share add", [name], {
+        ...peopleOptions(peopleOf(people, backups)),
+        ...(backups ? { "time-machine": true, quota } : { guests: guests !== "none" && guests }),
+        ...{ volume, directory, comment, options: optionsOf(flagsOf(rest)).join(":"), yes: !!withoutUndo },
+      }),
+    async run({ name, people, guests, backups, quota, comment, volume, directory, withoutUndo, ...rest }) {
+      const kind = backups ? { perUser: true, timeMachine: true, userQuota: bytesOf(quota) } : guestFlags(guests);
+      const share = { name, comment, volume, directory, ...flagsOf(rest), ...kind };
+      if (levelsOf(people).length === 0 && !backups && guests === "none") {
+        if (!directory) throw new Refusal(400, { detail: "choose who may use the share", hint: "or an existing folder under Advanced" });
+        return review(await ask<Change>("POST shares", share));
+      }
+      const request = { share, ...peopleOf(people, backups), withoutUndo: !!withoutUndo };
+      const { permissions, warnings } = await ask<Api["ShareMade"]>(url`POST volumes/${volume}/shares`, request);
+      return result(volume, permissions, { warnings, removed: [] });
+    },
+  });
+
+export const editShare = (cluster: Cluster, old: Share) =>
+  action({
+    title: `Edit share ${old.name}`,
+    intro: "Clients of this share are disconnected, unless only the comment changes.",
+    verb: "Save",
+    fields: {
+      comment: { label: "Comment", value: old.comment, optional: true },
+      guests: guestsField(guestsOf(old), () => !old.perUser && !!old.directory),
+      quota: { ...quotaField(old.userQuota), shown: () => old.perUser },
+      withoutUndo: { ...withoutUndoField(false), shown: ({ guests }) => guests !== guestsOf(old) && !keepsHistory(cluster, old.volume) },
+      ...advancedFields(cluster, "An existing folder. Leave empty for the whole volume.", old),
+    },
+    command({ volume, directory, comment, guests, quota, withoutUndo, ...rest }) {
+      const values = {
+        volume,
+        directory,
+        comment,
+        options: optionsOf({ ...old, ...flagsOf(rest) }).join(":"),
+        guests,
+        quota: quota || "0",
+      };
+      const before = { ...old, options: optionsOf(old).join(":"), guests: guestsOf(old), quota: exactSize(old.userQuota) || "0" };
+      return command("share set", [old.name], { yes: !!withoutUndo }) + named(changed(values, before));
+    },
+    async run({ volume, directory, comment, guests, quota, withoutUndo, ...rest }) {
+      const isForGuests = guests !== guestsOf(old);
+      const share = { volume, directory, comment, ...flagsOf(rest), userQuota: bytesOf(quota), ...(isForGuests && guestFlags(guests)) };
+      const change = await ask<Change>(url`PATCH shares/${old.name}`, changed<object>(share, old));
+      if (!isForGuests || !directory) return review(change);
+
+      const lists = { [guests === "none" ? "remove" : guests]: ["user:65534"], recursive: true, withoutUndo: !!withoutUndo };
+      return result(volume, await ask(url`PATCH volumes/${volume}/permissions?path=${directory}`, lists), change);
+    },
+  });

@@ -1,0 +1,60 @@
+import { type Api, ask, url } from "../api";
+import { usePolling } from "../polling";
+import { command, count, moment, number, plain, utc } from "../text";
+import { Do } from "../ui/Dialog";
+import { action } from "../ui/Form";
+import { Failure, Name } from "../ui/parts";
+
+type Report = Api["PermissionJobReport"];
+
+const reasons = {
+  private: "is private, so nobody was added",
+  share: "is another share",
+  hardLink: "has a hard link elsewhere",
+  full: "has no room in its list",
+};
+
+const undo = (volume: string, { path, recursive }: Report, at: string) =>
+  action({
+    title: `Undo the change of ${path}`,
+    intro: `Permissions and owners become those of ${moment(at)}, so later changes of them are undone too. The content stays.`,
+    verb: "Undo",
+    command: () => command("permission restore", [path], { at: utc(at), recursive, volume }),
+    run: async () => (
+      <Job volume={volume} begun={await ask(url`POST volumes/${volume}/permissions/restore?path=${path}`, { at: utc(at), recursive })} />
+    ),
+  });
+
+/** The progress of a change of permissions, and then its result. */
+export function Job({ volume, begun }: { volume: string; begun: Report }) {
+  const { value: job = begun, error } = usePolling<Report>(`job ${begun.id}`, 1, async (signal, last = begun) => {
+    if (last.state !== "running") return last;
+
+    const { items } = await ask<Api["PermissionJobList"]>(url`GET volumes/${volume}/permissions/jobs`, undefined, signal);
+    const lost = { ...last, state: "failed", problem: "the volume has moved, and the result is lost; repeat the change" } as const;
+    return items.find((one) => one.id === begun.id) ?? lost;
+  });
+  return (
+    <>
+      <Failure error={error} />
+      {job.state === "running" && <progress aria-label="Progress" value={job.done} max={job.total || 1} />}
+      <p role="status">
+        {job.state === "running"
+          ? `${number(job.done)} of ${number(job.total)} done. The change goes on if you close this.`
+          : `Changed the permissions of ${count(job.changed, "item")}.`}
+      </p>
+      {job.problem && <p class="note bad">{plain(job.problem)}</p>}
+      {job.keptPaths.map(({ path, reason }) => (
+        <small>
+          <Name of={path} /> {reasons[reason]}.
+        </small>
+      ))}
+      {job.kept > job.keptPaths.length && <small>{number(job.kept - job.keptPaths.length)} more were kept.</small>}
+      {job.state !== "running" && job.undo && job.changed > 0 && (
+        <div>
+          <Do needs="administrator" label="Undo" action={undo(volume, job, job.undo)} />
+        </div>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,111 @@
+import { useId, useState } from "preact/hooks";
+import type { Api } from "../api";
+import { useResource } from "../polling";
+import { plain } from "../text";
+import type { FieldForm } from "../ui/Field";
+import { Failure, Name } from "../ui/parts";
+
+type Entry = Api["PermissionEntry"];
+type Kind = Entry["kind"];
+type Row = { name: string; kind: Kind };
+
+/** The access of each name that is listed. Pairs, because a user may be called __proto__. */
+export type Levels = [name: string, access: Entry["access"]][];
+
+export const levelsOf = (value: string): Levels => JSON.parse(value || "[]");
+
+const namesWith = (levels: Levels, wanted: string) => levels.filter(([, access]) => access === wanted).map(([name]) => name);
+
+/** The lists of a request that turns the first levels into the second. */
+export function changeOf(before: Levels, after: Levels) {
+  const [old, now] = [new Map(before), new Map(after)];
+  const changed = after.filter(([name, access]) => old.get(name) !== access);
+  const remove = [...old.keys()].filter((name) => !now.has(name));
+  return { write: namesWith(changed, "write"), read: namesWith(changed, "read"), deny: namesWith(changed, "none"), remove };
+}
+
+/** The same as options of a command. */
+export const optionsOf = (lists: Record<string, string[]>) =>
+  Object.fromEntries(Object.entries(lists).map(([option, names]) => [option, names.join(",")]));
+
+/** As the gateway writes them: with a prefix only where a name has several meanings. */
+function rowsOf(users: Api["UserReport"][], groups: Api["GroupReport"][]): Row[] {
+  const named = [...groups.map((one) => ["group", one.name ?? `${one.gid}`]), ...users.map((one) => ["user", one.name])] as [
+    Kind,
+    string,
+  ][];
+  const counts = new Map<string, number>();
+  for (const name of ["everyone", "guests", ...named.map(([, name]) => name.toLowerCase())]) counts.set(name, (counts.get(name) ?? 0) + 1);
+  const isPlain = (kind: Kind, name: string) => counts.get(name.toLowerCase()) === 1 && (kind === "user" || !/^\d+$/.test(name));
+  return [
+    { name: counts.get("everyone") === 1 ? "everyone" : "*", kind: "everyone" },
+    ...named.map(([kind, name]) => ({ kind, name: isPlain(kind, name) ? name : `${kind}:${name}` })),
+  ];
+}
+
+interface Choice {
+  /** Entries that need not be among the users and groups. */
+  listed?: Entry[];
+  /** The choices beside "not listed". */
+  levels: (kind: Kind) => [Entry["access"], string][];
+}
+
+/** Beyond this, the list has a filter, and shows the first matches. */
+const rowsMax = 12;
+
+function People({ choice, value, change }: { choice: Choice; value: string; change: (value: string) => void }) {
+  const [users, groups] = [useResource<Api["UserReport"][]>("users", 0), useResource<Api["GroupReport"][]>("groups", 0)];
+  const [filter, setFilter] = useState("");
+  const id = useId();
+  if (!users.value || !groups.value) return <Failure error={users.error ?? groups.error} />;
+
+  const levels = new Map(levelsOf(value));
+  const all = [...new Map([...rowsOf(users.value, groups.value), ...(choice.listed ?? [])].map((row) => [row.name, row])).values()];
+  const matches = all.filter((row) => !levels.has(row.name) && row.name.toLowerCase().includes(filter.toLowerCase()));
+  const shown = new Set(matches.slice(0, rowsMax));
+  function set(name: string, access: string) {
+    const others = [...levels].filter(([other]) => other !== name);
+    change(JSON.stringify(access ? [...others, [name, access]] : others));
+  }
+  return (
+    <fieldset class="people">
+      <legend>People</legend>
+      {all.length > rowsMax && (
+        <input
+          type="search"
+          aria-label="Find a user or group"
+          placeholder="Find a user or group"
+          onInput={(event) => setFilter(event.currentTarget.value)}
+        />
+      )}
+      {all
+        .filter((row) => levels.has(row.name) || shown.has(row))
+        .map(({ name, kind }, at) => (
+          <div key={name}>
+            <label for={`${id}-${at}`}>
+              <Name of={name} />
+            </label>
+            <small>{kind === "everyone" ? "" : kind}</small>
+            <select id={`${id}-${at}`} value={levels.get(name) ?? ""} onInput={(event) => set(name, event.currentTarget.value)}>
+              <option value="">Not listed</option>
+              {choice.levels(kind).map(([access, label]) => (
+                <option value={access}>{plain(label)}</option>
+              ))}
+            </select>
+          </div>
+        ))}
+      {matches.length > rowsMax && <small>{matches.length - rowsMax} more; type a name to find them.</small>}
+    </fieldset>
+  );
+}
+
+export const readOrWrite: Choice["levels"] = () => [
+  ["write", "Read and write"],
+  ["read", "Read only"],
+];
+
+export const peopleField = (choice: Choice): FieldForm => ({
+  label: "People",
+  value: JSON.stringify((choice.listed ?? []).map(({ name, access }) => [name, access])),
+  editor: (value, change) => <People choice={choice} value={value} change={change} />,
+});

@@ -1,0 +1,91 @@
+import { type Api, ask, may, url } from "../api";
+import { command, plain } from "../text";
+import { begin, show, showFailure } from "../ui/Dialog";
+import { action } from "../ui/Form";
+import { Table } from "../ui/Table";
+import { Explanation } from "./Explanation";
+import { Job } from "./Job";
+import { changeOf, levelsOf, optionsOf, peopleField, readOrWrite } from "./People";
+
+type Report = Api["PermissionReport"];
+
+const words = { write: "read and write", read: "read only", none: "no access" };
+
+const Facts = ({ of }: { of: Report }) => (
+  <>
+    <small>{plain(`Owner: ${of.owner} (${words[of.ownerAccess]}). The entry of a user counts before those of groups.`)}</small>
+    {of.windowsEntries && (
+      <details>
+        <summary>This is the closest list to its Windows ACL</summary>
+        {of.windowsEntries.map((entry) => (
+          <p>{plain(entry)}</p>
+        ))}
+      </details>
+    )}
+  </>
+);
+
+/** Asked only where nothing could undo a change. */
+export const withoutUndoField = (keepsHistory: boolean) =>
+  ({ label: "Go on although this volume keeps no history to undo it", type: "checkbox", shown: () => !keepsHistory }) as const;
+
+function edit(volume: string, report: Report, keepsHistory: boolean, isPerUser: boolean) {
+  const { path } = report;
+  const people = peopleField({
+    listed: report.entries,
+    levels: (kind) => {
+      const granted: ReturnType<typeof readOrWrite> = isPerUser ? [["read", "Has a folder"]] : readOrWrite(kind);
+      return kind === "user" ? [...granted, ["none", "Denied"]] : granted;
+    },
+  });
+  const isTree = report.type === "directory" && !isPerUser;
+  const listsOf = (value: string, replace: string) => changeOf(replace ? [] : levelsOf(`${people.value}`), levelsOf(value));
+  return action({
+    title: `Permissions of ${path}`,
+    details: (
+      <>
+        <Explanation volume={volume} path={path} />
+        <Facts of={report} />
+      </>
+    ),
+    verb: "Save",
+    fields: {
+      people,
+      recursive: { label: "Also change everything inside", type: "checkbox", value: isTree, shown: () => isTree },
+      withoutUndo: withoutUndoField(keepsHistory || !isTree),
+      owner: { label: "New owner", optional: true, advanced: true },
+      replace: { label: "Give everything exactly this list, also what is private", type: "checkbox", advanced: true },
+    },
+    command: ({ people, recursive, owner, replace, withoutUndo }) =>
+      command("permission set", [path], {
+        ...optionsOf(listsOf(people, replace)),
+        ...{ owner, replace: !!replace, recursive: !!recursive, yes: !!withoutUndo, volume },
+      }),
+    async run({ people, recursive, owner, replace, withoutUndo }) {
+      const flags = { replace: !!replace, recursive: !!recursive, withoutUndo: !!withoutUndo };
+      const change = { ...listsOf(people, replace), owner: owner || undefined, ...flags };
+      return <Job volume={volume} begun={await ask(url`PATCH volumes/${volume}/permissions?path=${path}`, change)} />;
+    },
+  });
+}
+
+/** Shows who may use a file or folder. Administrators can change it. */
+export async function openPermissions(volume: string, path: string, isPerUser = false) {
+  try {
+    const report = await ask<Report>(url`GET volumes/${volume}/permissions?path=${path}`);
+    if (may("administrator")) {
+      const { history } = await ask<Api["VolumeReport"]>(url`GET volumes/${volume}`);
+      return begin(edit(volume, report, !!history, isPerUser));
+    }
+    const columns = { Name: (entry: Report["entries"][0]) => entry.name, Access: (entry: Report["entries"][0]) => words[entry.access] };
+    show(
+      `Permissions of ${path}`,
+      <>
+        <Facts of={report} />
+        <Table of={{ value: report.entries }} columns={columns} empty="Only the owner has access." />
+      </>,
+    );
+  } catch (error) {
+    showFailure(error as Error);
+  }
+}
