@@ -41,6 +41,9 @@ internal sealed class FileServer(
 
     public AuditTrail? Audit { private get; init; }
 
+    /// <inheritdoc cref="ProtocolServer.GroupNames"/>
+    public Func<IReadOnlyDictionary<string, uint>>? GroupNames { private get; init; }
+
     /// <inheritdoc cref="FileTreeOptions.Allows"/>
     public Func<FormatNeed, bool> Allows { private get; init; } = _ => true;
 
@@ -335,7 +338,12 @@ internal sealed class FileServer(
     // Publishes the new server before it copies the declared volumes. So a volume that is declared at the same time is not missed.
     private ProtocolServer Create()
     {
-        var created = new ProtocolServer(_options, secret, users, time, loggers) { ShareMissed = NoteMissedShare, Audit = Audit };
+        var created = new ProtocolServer(_options, secret, users, time, loggers)
+        {
+            ShareMissed = NoteMissedShare,
+            Audit = Audit,
+            GroupNames = GroupNames,
+        };
         _protocols = created;
         created.Expire(_expired);
         foreach (var withdrawn in _withdrawn.Keys) created.Withdraw(withdrawn);

@@ -96,6 +96,9 @@ internal sealed class ProtocolServer : IAsyncDisposable
 
     public AuditTrail? Audit { private get; init; }
 
+    /// <inheritdoc cref="SmbServer.GroupNames"/>
+    public Func<IReadOnlyDictionary<string, uint>>? GroupNames { private get; init; }
+
     /// <summary>Null without SMB.</summary>
     public SmbServer? Smb => _smb?.Server;
 
@@ -202,6 +205,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
         ListenForNfs();
         _smb = SmbPresence.Start(_options, volume, tree, _secret, _users, _memory, Metrics, _time, _loggers, Audit);
         if (_smb is not null) _smb.Server.ShareMissed = ShareMissed;
+        if (_smb is not null && GroupNames is not null) _smb.Server.GroupNames = GroupNames;
         if (_options.IsRehearsal) return;
 
         _portmap = await PortmapPresence.StartAsync(_options, Programs, Metrics, _time, _loggers, cancellation);

@@ -124,6 +124,7 @@ internal sealed class GatewayProcess
             Roots = new VolumeRoots(Control(), _options.RootOwner),
             Audit = audit.Value,
             Allows = formats.Value.Allows,
+            GroupNames = () => settings.Value.Known.Groups,
         });
         if (early.Readiness is { } readiness) _host.AddStep("readiness answers", () => readiness.Value.AnswerBy(server.Value.ServesAsync));
         _host.Add("sharing watch", () => new SharingWatch(Control(), _options, server.Value, _time, _logger));

@@ -13,12 +13,18 @@ public sealed record LookupNamesRequest(PolicyHandle Policy, IReadOnlyList<strin
         var count = reader.ReadCount(LsarpcProtocol.LookupsMax);
         if (reader.ReadCount(LsarpcProtocol.LookupsMax) != count) reader.Fail();
 
-        // RPC_UNICODE_STRING: length and maximum length in bytes, and a pointer.
+        request = new LookupNamesRequest(policy, ReadNames(ref reader, count));
+        return reader.Intact;
+    }
+
+    /// <summary>An array of RPC_UNICODE_STRING, or a single one. Fewer are returned only if the stub is broken.</summary>
+    internal static List<string> ReadNames(scoped ref NdrReader reader, int count)
+    {
+        // Each has its length and maximum length in bytes, and a pointer.
         var lengths = new List<int>();
         for (var index = 0; index < count && reader.Intact; index++)
         {
-            int bytes = reader.ReadUInt16();
-            reader.ReadUInt16();
+            var bytes = (int)(reader.ReadUInt32() & ushort.MaxValue);
             var isThere = reader.ReadPointer();
             if (bytes % sizeof(char) != 0 || (!isThere && bytes > 0)) reader.Fail();
             lengths.Add(isThere ? bytes / sizeof(char) : -1);
@@ -26,9 +32,7 @@ public sealed record LookupNamesRequest(PolicyHandle Policy, IReadOnlyList<strin
 
         var names = new List<string>();
         foreach (var length in lengths) names.Add(length < 0 ? "" : ReadCharacters(ref reader, length));
-
-        request = new LookupNamesRequest(policy, names);
-        return reader.Intact;
+        return names;
     }
 
     private static string ReadCharacters(scoped ref NdrReader reader, int length)

@@ -12,6 +12,15 @@ public sealed record LookupSidsRequest(PolicyHandle Policy, IReadOnlyList<byte[]
     {
         var reader = new NdrReader(stub);
         var policy = PolicyHandle.Read(ref reader);
+
+        // Translated names, level, count and options follow: placeholders for the reply, and how far to search.
+        request = new LookupSidsRequest(policy, ReadSids(ref reader));
+        return reader.Intact;
+    }
+
+    /// <summary>LSAPR_SID_ENUM_BUFFER, which has the form of SAMPR_PSID_ARRAY too.</summary>
+    internal static List<byte[]> ReadSids(scoped ref NdrReader reader)
+    {
         var count = reader.ReadCount(LsarpcProtocol.LookupsMax);
         var sids = new List<byte[]>();
         if (reader.ReadPointer())
@@ -31,13 +40,11 @@ public sealed record LookupSidsRequest(PolicyHandle Policy, IReadOnlyList<byte[]
             reader.Fail();
         }
 
-        // Translated names, level, count and options follow: placeholders for the reply, and how far to search.
-        request = new LookupSidsRequest(policy, sids);
-        return reader.Intact;
+        return sids;
     }
 
     /// <summary>RPC_SID, MS-DTYP 2.4.2.3, in the binary form of MS-DTYP 2.4.2.2.</summary>
-    private static byte[] ReadSid(scoped ref NdrReader reader)
+    internal static byte[] ReadSid(scoped ref NdrReader reader)
     {
         var subAuthorities = reader.ReadCount(SubAuthoritiesMax);
         var sid = reader.ReadBytes(SidHeaderBytes + (subAuthorities * sizeof(uint))).ToArray();

@@ -182,6 +182,7 @@ public enum NtStatus : uint
     RemoteResources = 0xC000013D,
     InvalidLevel = 0xC0000148,
     PipeBroken = 0xC000014B,
+    NoSuchAlias = 0xC0000151,
     LogonTypeNotGranted = 0xC000015B,
     InvalidDeviceState = 0xC0000184,
     IoDeviceError = 0xC0000185,

@@ -50,6 +50,14 @@ internal sealed class Smbclient
     /// <summary>Adds an entry, written as <see cref="ShowAccess"/> shows it.</summary>
     public string AddAccess(SmbUser user, string file, string entry) => Access(user, file, ["-a", "ACL:" + entry]);
 
+    /// <summary>Runs smbcacls, which then shows and takes names.</summary>
+    public (int Code, string Output) AccessByNames(SmbUser user, string file, params ReadOnlySpan<string> options) =>
+        RunTool("smbcacls", [$"//{LabNetwork.HostAddress}/files", file, "-A", user.CredentialsFile, .. options]);
+
+    /// <summary>Runs commands of rpcclient; anonymously without a user.</summary>
+    public (int Code, string Output) Call(SmbUser? user, string commands) =>
+        RunTool("rpcclient", [LabNetwork.HostAddress, .. user is null ? new[] { "-N", "-U%" } : ["-A", user.CredentialsFile], "-c", commands]);
+
     /// <summary>The options that leave one dialect to choose, as <c>SMB3_11</c>.</summary>
     public static string[] Only(string dialect) =>
         [$"--option=client min protocol={dialect}", $"--option=client max protocol={dialect}"];

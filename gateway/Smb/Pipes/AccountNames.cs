@@ -5,12 +5,18 @@ using Gateway.Users;
 
 namespace Gateway.Smb.Pipes;
 
-/// <summary>Maps between SIDs and names: users, every other uid and gid by its number, and well-known SIDs.</summary>
-/// <remarks>A snapshot of the accounts, built for one call. Immutable.</remarks>
-internal sealed class AccountNames(string domain, SidMap sids, IReadOnlyList<LocalAccount> accounts)
+/// <summary>Maps between SIDs and names: users, groups, every other uid and gid by its number, and well-known SIDs.</summary>
+/// <remarks>
+/// A snapshot of the accounts. Immutable. Windows has one namespace for users and groups, and we have two. So a group can also be
+/// called NAME-group, and is shown like that if its own name means something else.
+/// </remarks>
+/// <param name="groups">The gids by name.</param>
+internal sealed class AccountNames(
+    string domain, SidMap sids, IReadOnlyList<LocalAccount> accounts, IReadOnlyDictionary<string, uint> groups)
 {
     private const string UserPrefix = "user-";
     private const string GroupPrefix = "group-";
+    private const string GroupSuffix = "-group";
 
     private static readonly NamedSid[] WellKnown =
     [
@@ -31,6 +37,21 @@ internal sealed class AccountNames(string domain, SidMap sids, IReadOnlyList<Loc
     /// <summary>Groups that exist on every Linux system. 100 is the default group of files (ADR 11).</summary>
     private static readonly (string Name, uint Gid)[] Groups = [("root-group", 0), ("users-group", 100)];
 
+    private readonly ILookup<string, uint> _uids = accounts.ToLookup(user => user.Name, user => user.Uid, UserName.Comparer);
+    private readonly ILookup<uint, string> _userNames = accounts.ToLookup(user => user.Uid, user => user.Name);
+    private readonly ILookup<string, uint> _gids = groups.ToLookup(group => group.Key, group => group.Value, UserName.Comparer);
+    private readonly ILookup<uint, string> _groupNames = groups.ToLookup(group => group.Value, group => group.Key);
+
+    /// <summary>The name of the server.</summary>
+    public string Domain => domain;
+
+    public SidMap Sids => sids;
+
+    /// <summary>The server's accounts, as samr lists them.</summary>
+    public SamrDomain Own => field ??= SamrDomains.OfServer(this, accounts, groups.Values);
+
+    public SamrDomain Builtin => field ??= SamrDomains.OfBuiltin(this);
+
     /// <summary>Null for an unknown SID.</summary>
     public NamedSid? Find(Sid sid)
     {
@@ -48,8 +69,8 @@ internal sealed class AccountNames(string domain, SidMap sids, IReadOnlyList<Loc
             Same(each.Name, account) && (inDomain.Length == 0 || Same(each.Domain, inDomain)));
         if (known is not null) return known;
 
-        // A user name may be an email address.
-        if (inDomain.Length > 0 && !Same(inDomain, domain)) return FindUser(name);
+        // A name may be an email address.
+        if (inDomain.Length > 0 && !Same(inDomain, domain)) return FindAccount(name);
         if (account.Length == 0) return inDomain.Length == 0 ? null : OfDomain;
 
         // A user with the same name as the server takes precedence.
@@ -58,47 +79,40 @@ internal sealed class AccountNames(string domain, SidMap sids, IReadOnlyList<Loc
 
     private NamedSid OfDomain => new(domain, sids.Domain, "", SidNameUse.Domain);
 
-    private NamedSid? FindAccount(string account)
+    private NamedSid? FindAccount(string account) => SidOf(account) is { } sid ? Find(sid) : null;
+
+    // The names that were valid before groups had names come first, so that a new group changes the meaning of none.
+    private Sid? SidOf(string account)
     {
-        if (FindUser(account) is { } found) return found;
-        if (Same(account, "root")) return OfUser(0, sids.OfUser(0));
+        if (_uids.Contains(account)) return sids.OfUser(_uids[account].First());
+        if (Same(account, "root")) return sids.OfUser(0);
+        if (TryNumber(account, UserPrefix, out var id)) return sids.OfUser(id);
+        if (TryNumber(account, GroupPrefix, out id)) return sids.OfGroup(id);
         foreach (var (name, gid) in Groups)
         {
-            if (Same(name, account)) return OfGroup(gid, sids.OfGroup(gid));
+            if (Same(name, account)) return sids.OfGroup(gid);
         }
 
-        if (TryNumber(account, UserPrefix, out var id)) return OfUser(id, sids.OfUser(id));
-        return TryNumber(account, GroupPrefix, out id) ? OfGroup(id, sids.OfGroup(id)) : null;
+        var hasSuffix = account.EndsWith(GroupSuffix, StringComparison.OrdinalIgnoreCase);
+        return SidOfGroup(account) ?? (hasSuffix ? SidOfGroup(account[..^GroupSuffix.Length]) : null);
     }
 
-    private NamedSid? FindUser(string name)
-    {
-        foreach (var user in accounts)
-        {
-            if (Same(user.Name, name)) return OfUser(user.Uid, sids.OfUser(user.Uid));
-        }
+    // Earlier versions allowed groups that differ only by case. Those need their exact name.
+    private Sid? SidOfGroup(string name) => groups.TryGetValue(name, out var gid) ? sids.OfGroup(gid)
+        : _gids[name].ToList() is [var only] ? sids.OfGroup(only)
+        : null;
 
-        return null;
-    }
+    private NamedSid OfUser(uint uid, Sid sid) =>
+        new(domain, sid, _userNames[uid].FirstOrDefault() ?? (uid == 0 ? "root" : Numbered(UserPrefix, uid)), SidNameUse.User);
 
-    private NamedSid OfUser(uint uid, Sid sid)
-    {
-        foreach (var user in accounts)
-        {
-            if (user.Uid == uid) return new NamedSid(domain, sid, user.Name, SidNameUse.User);
-        }
-
-        return new NamedSid(domain, sid, uid == 0 ? "root" : Numbered(UserPrefix, uid), SidNameUse.User);
-    }
-
+    // The groups of a server outside a domain are aliases. Windows calls them local groups.
     private NamedSid OfGroup(uint gid, Sid sid)
     {
-        foreach (var group in Groups)
-        {
-            if (group.Gid == gid) return new NamedSid(domain, sid, group.Name, SidNameUse.Group);
-        }
+        var names = _groupNames[gid].SelectMany(name => new[] { name, name + GroupSuffix })
+            .Concat(Groups.Where(group => group.Gid == gid).Select(group => group.Name));
+        return new NamedSid(domain, sid, names.FirstOrDefault(LeadsBack) ?? Numbered(GroupPrefix, gid), SidNameUse.Alias);
 
-        return new NamedSid(domain, sid, Numbered(GroupPrefix, gid), SidNameUse.Group);
+        bool LeadsBack(string name) => !Array.Exists(WellKnown, known => Same(known.Name, name)) && sids.OfGroup(gid).Equals(SidOf(name));
     }
 
     private static (string Domain, string Account) Split(string name)

@@ -27,9 +27,9 @@ internal interface IServerDirectory
 
     IReadOnlyList<SessionEntry> ListSessions();
 
-    /// <summary>The users and their uids.</summary>
-    ValueTask<IReadOnlyList<LocalAccount>> ListAccountsAsync(CancellationToken cancellation);
+    /// <summary>The users and groups as they are now.</summary>
+    ValueTask<AccountNames> GetAccountsAsync(CancellationToken cancellation);
 }
 
 /// <summary>A user of the server.</summary>
-internal readonly record struct LocalAccount(string Name, uint Uid);
+internal readonly record struct LocalAccount(string Name, uint Uid, uint Gid, IReadOnlyList<uint> Groups, bool IsDisabled = false);

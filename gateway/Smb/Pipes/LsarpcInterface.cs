@@ -8,6 +8,9 @@ namespace Gateway.Smb.Pipes;
 /// <summary>The Local Security Authority, MS-LSAT 3.1.4 and a little of MS-LSAD: names for the SIDs of permissions.</summary>
 internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterface
 {
+    /// <summary>What every handle of this interface stands for.</summary>
+    private static readonly object Policy = new();
+
     public DceSyntax Syntax => LsarpcProtocol.Syntax;
 
     public bool AllowsAnonymous => false;
@@ -21,8 +24,7 @@ internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterfac
             return CallPolicy(call, operation);
         }
 
-        var accounts = await directory.ListAccountsAsync(cancellation);
-        var names = new AccountNames(directory.ServerName, directory.Sids, accounts);
+        var names = await directory.GetAccountsAsync(cancellation);
         return operation is LsarpcOperation.LookupSids or LsarpcOperation.LookupSids2
             ? LookupSids(call, names, operation)
             : LookupNames(call, names, operation);
@@ -54,7 +56,7 @@ internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterfac
         if (!OpenPolicyRequest.TryParse(call.Stub.Span, named, out _)) return DceFaultStatus.BadStubData;
 
         // The requested access is ignored, because all operations are read-only.
-        var handle = call.Handles.Open();
+        var handle = call.Handles.Open(Policy);
         (handle ?? default).Write(call.Reply);
         return Done(call, handle is null ? NtStatus.InsufficientResources : NtStatus.Success);
     }
@@ -62,7 +64,7 @@ internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterfac
     private DceFaultStatus QueryPolicy(PipeCall call)
     {
         if (!PolicyInformation.TryParseRequest(call.Stub.Span, out var policy, out var level)) return DceFaultStatus.BadStubData;
-        if (!call.Handles.IsOpen(policy)) return DceFaultStatus.ContextMismatch;
+        if (call.Handles.Find(policy) != Policy) return DceFaultStatus.ContextMismatch;
         if (!PolicyInformation.IsKnown(level))
         {
             call.Reply.WritePointer(false);
@@ -89,7 +91,7 @@ internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterfac
     private static DceFaultStatus LookupSids(PipeCall call, AccountNames names, LsarpcOperation operation)
     {
         if (!LookupSidsRequest.TryParse(call.Stub.Span, out var request)) return DceFaultStatus.BadStubData;
-        if (!call.Handles.IsOpen(request.Policy)) return DceFaultStatus.ContextMismatch;
+        if (call.Handles.Find(request.Policy) != Policy) return DceFaultStatus.ContextMismatch;
 
         var domains = new ReferencedDomains();
         var results = new List<TranslatedName>(request.Sids.Count);
@@ -113,7 +115,7 @@ internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterfac
     private static DceFaultStatus LookupNames(PipeCall call, AccountNames names, LsarpcOperation operation)
     {
         if (!LookupNamesRequest.TryParse(call.Stub.Span, out var request)) return DceFaultStatus.BadStubData;
-        if (!call.Handles.IsOpen(request.Policy)) return DceFaultStatus.ContextMismatch;
+        if (call.Handles.Find(request.Policy) != Policy) return DceFaultStatus.ContextMismatch;
 
         var domains = new ReferencedDomains();
         var results = new List<TranslatedSid>(request.Names.Count);

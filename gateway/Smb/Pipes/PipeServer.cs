@@ -8,10 +8,13 @@ internal sealed class PipeServer(IServerDirectory directory)
 {
     private const string Prefix = "PIPE\\";
 
-    private static readonly string[] Names = ["srvsvc", "wkssvc", "lsarpc"];
+    private static readonly string[] Names = ["srvsvc", "wkssvc", "lsarpc", "samr", "dssetup"];
 
     private readonly IRpcInterface[] _interfaces =
-        [new SrvsvcInterface(directory), new WkssvcInterface(directory), new LsarpcInterface(directory)];
+    [
+        new SrvsvcInterface(directory), new WkssvcInterface(directory), new LsarpcInterface(directory), new SamrInterface(directory),
+        new DssetupInterface(directory),
+    ];
 
     private int _open;
 

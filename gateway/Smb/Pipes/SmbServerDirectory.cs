@@ -7,6 +7,9 @@ namespace Gateway.Smb.Pipes;
 /// <summary>The information that the pipes report about a running server.</summary>
 internal sealed class SmbServerDirectory(SmbServer server) : IServerDirectory
 {
+    /// <summary>Kept, because Windows makes several calls for each account that it lists.</summary>
+    private volatile KnownAccounts? _accounts;
+
     public string ServerName => server.Options.ServerName;
 
     public string Comment => "Nasgate";
@@ -30,10 +33,15 @@ internal sealed class SmbServerDirectory(SmbServer server) : IServerDirectory
             .Select(Describe),
     ];
 
-    public async ValueTask<IReadOnlyList<LocalAccount>> ListAccountsAsync(CancellationToken cancellation)
+    public async ValueTask<AccountNames> GetAccountsAsync(CancellationToken cancellation)
     {
-        var users = await server.Authenticator.Users.ListAsync(cancellation);
-        return [.. users.Select(user => new LocalAccount(user.Name, user.Uid))];
+        var (users, groups) = (await server.Authenticator.Users.Known.ReadOrRecallAsync(cancellation), server.GroupNames());
+        if (_accounts is { } known && known.Users == users.Version && known.Groups == groups) return known.Names;
+
+        var accounts = users.Users.Values.Select(user => new LocalAccount(user.Name, user.Uid, user.Gid, user.Groups, user.Disabled));
+        var names = new AccountNames(ServerName, Sids, [.. accounts], groups);
+        _accounts = new KnownAccounts(users.Version, groups, names);
+        return names;
     }
 
     private SessionEntry Describe(SmbSession session) => new()
@@ -42,4 +50,6 @@ internal sealed class SmbServerDirectory(SmbServer server) : IServerDirectory
         UserName = session.UserName,
         ActiveSeconds = (uint)Math.Min(Time.GetElapsedTime(session.BeganTimestamp).TotalSeconds, uint.MaxValue),
     };
+
+    private sealed record KnownAccounts(long Users, IReadOnlyDictionary<string, uint> Groups, AccountNames Names);
 }

@@ -13,10 +13,10 @@ internal static class SmbPipeFuzz
     private static readonly (string Name, Guid Syntax, int Version)[] Pipes =
     [
         ("srvsvc", new("4b324fc8-1670-01d3-1278-5a47bf6ee188"), 3), ("wkssvc", new("6bffd098-a112-3610-9833-46c3f87e345a"), 1),
-        ("lsarpc", new("12345778-1234-abcd-ef00-0123456789ab"), 0),
+        ("lsarpc", new("12345778-1234-abcd-ef00-0123456789ab"), 0), ("samr", new("12345778-1234-abcd-ef00-0123456789ac"), 1),
     ];
 
-    // Numbers of calls the three know, and one that none does.
+    // Numbers of calls that they know, and one that none does.
     private static readonly int[] Calls = [0, 6, 10, 12, 14, 15, 16, 21, 28, 44, 45, 57, 58, 76, 200];
 
     /// <summary>Opens a pipe, does some of it right and some of it wrong, and closes it; the connection goes on.</summary>

@@ -18,7 +18,7 @@ internal sealed class AssociationTests : PipeFixture
     public void PipesAreFoundByEveryName(string name) => Open(name).Dispose();
 
     [TestCase("")]
-    [TestCase("samr")]
+    [TestCase("netlogon")]
     [TestCase("srvsvc2")]
     [TestCase("PIPE\\PIPE\\srvsvc")]
     public void OtherNamesAreNotThere(string name)

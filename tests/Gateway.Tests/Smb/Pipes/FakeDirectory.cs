@@ -32,12 +32,15 @@ internal sealed class FakeDirectory : IServerDirectory
         new() { ClientName = "10.0.0.2", UserName = "eve" },
     ];
 
+    public List<LocalAccount> Users { get; } = [new("nas", 1000, 100, []), new("eve", 1001, 100, [200])];
+
+    public Dictionary<string, uint> Groups { get; } = new() { ["finance"] = 200 };
+
     public ValueTask<IReadOnlyList<ShareEntry>> ListSharesAsync(PipeCaller caller, CancellationToken cancellation) => new(Shares);
 
     public IReadOnlyList<SessionEntry> ListSessions() => Sessions;
 
-    public ValueTask<IReadOnlyList<LocalAccount>> ListAccountsAsync(CancellationToken cancellation) =>
-        new([new LocalAccount("nas", 1000), new LocalAccount("eve", 1001)]);
+    public ValueTask<AccountNames> GetAccountsAsync(CancellationToken cancellation) => new(new AccountNames(ServerName, Sids, Users, Groups));
 
     private sealed class StoppedClock : TimeProvider
     {

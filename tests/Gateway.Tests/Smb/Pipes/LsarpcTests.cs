@@ -12,14 +12,15 @@ internal sealed class LsarpcTests : PipeFixture
     [Test]
     public void EveryIdOfTheVolumeHasAName()
     {
-        var names = new AccountNames("NAS", Directory.Sids, [new LocalAccount("nas", 1000)]);
+        var names = new AccountNames("NAS", Directory.Sids, Directory.Users, Directory.Groups);
         foreach (var (sid, name, use) in new[]
         {
             (Directory.Sids.OfUser(1000), "nas", SidNameUse.User),
             (Directory.Sids.OfUser(0), "root", SidNameUse.User),
             (Directory.Sids.OfUser(4711), "user-4711", SidNameUse.User),
-            (Directory.Sids.OfGroup(100), "users-group", SidNameUse.Group),
-            (Directory.Sids.OfGroup(1000), "group-1000", SidNameUse.Group),
+            (Directory.Sids.OfGroup(100), "users-group", SidNameUse.Alias),
+            (Directory.Sids.OfGroup(200), "finance", SidNameUse.Alias),
+            (Directory.Sids.OfGroup(1000), "group-1000", SidNameUse.Alias),
             (WellKnownSids.Everyone, "Everyone", SidNameUse.WellKnownGroup),
             (WellKnownSids.Administrators, "Administrators", SidNameUse.Alias),
             (Directory.Sids.Domain, "", SidNameUse.Domain),
@@ -38,6 +39,26 @@ internal sealed class LsarpcTests : PipeFixture
         Assert.That(names.Find("stranger"), Is.Null);
         Assert.That(names.Find(""), Is.Null);
         Assert.That(names.Find(Sid.Parse("S-1-5-21-1-2-3-500")), Is.Null);
+    }
+
+    [TestCase("finance", "finance")]
+    [TestCase("all@example.org", "all@example.org")]
+    [TestCase("EVE", "EVE-group")]
+    [TestCase("root", "group-300")]
+    [TestCase("users", "group-300")]
+    [TestCase("Everyone", "Everyone-group")]
+    [TestCase("group-7", "group-7-group")]
+    [TestCase("user-7", "user-7-group")]
+    [TestCase("Sales", "Sales")]
+    public void AGroupIsShownByANameThatLeadsBackToIt(string name, string shown)
+    {
+        var groups = new Dictionary<string, uint> { [name] = 300, ["sales"] = 301 };
+        var (names, sid) = (new AccountNames("NAS", Directory.Sids, Directory.Users, groups), Directory.Sids.OfGroup(300));
+
+        Assert.That(names.Find(sid)?.Name, Is.EqualTo(shown));
+        Assert.That(new[] { shown, $"nas\\{shown}", "group-300" }.Select(one => names.Find(one)?.Sid), Is.All.EqualTo(sid));
+        Assert.That(names.Find("eve")?.Sid, Is.EqualTo(Directory.Sids.OfUser(1001)));
+        Assert.That(names.Find("group-7")?.Sid, Is.EqualTo(Directory.Sids.OfGroup(7)));
     }
 
     [Test]
