@@ -11,14 +11,6 @@ namespace Gateway.Smb.Pipes;
 /// <remarks>This class has the handles of server and domains. <see cref="SamrLists"/> and <see cref="SamrAccounts"/> do the rest.</remarks>
 internal sealed class SamrInterface(IServerDirectory directory) : IRpcInterface
 {
-    /// <summary>Everybody may read, and nobody may change anything. Windows derives "cannot change the password" from it.</summary>
-    private static readonly SecurityDescriptor ReadOnly = new()
-    {
-        Owner = WellKnownSids.Administrators,
-        Group = WellKnownSids.Administrators,
-        Dacl = new AccessControlList(new AccessControlEntry(AceType.AccessAllowed, default, AccessMask.ReadControl, WellKnownSids.Everyone)),
-    };
-
     public DceSyntax Syntax => SamrProtocol.Syntax;
 
     public bool AllowsAnonymous => false;
@@ -77,7 +69,7 @@ internal sealed class SamrInterface(IServerDirectory directory) : IRpcInterface
                 default(PolicyHandle).Write(call.Reply);
                 return NtStatus.Success;
             case QuerySecurityObject:
-                SamrReplies.WriteDescriptor(call.Reply, ReadOnly.ToBytes((SecurityInformation)request.Filter & SecurityInformation.All));
+                SamrReplies.WriteDescriptor(call.Reply, SamrObject.DescriptorOf(request.Filter));
                 return NtStatus.Success;
             case RidToSid when target.Kind != SamrKind.Server:
                 SamrReplies.WriteSid(call.Reply, target.Domain.With(request.RelativeIds[0]).ToBytes());

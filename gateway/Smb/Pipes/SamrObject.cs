@@ -7,6 +7,16 @@ namespace Gateway.Smb.Pipes;
 /// <summary>What a handle of samr stands for.</summary>
 internal sealed record SamrObject(SamrKind Kind, Sid Domain, uint RelativeId = 0)
 {
+    private static readonly SecurityDescriptor ReadOnly = new()
+    {
+        Owner = WellKnownSids.Administrators,
+        Group = WellKnownSids.Administrators,
+        Dacl = new(new AccessControlEntry(AceType.AccessAllowed, default, AccessMask.ReadControl, WellKnownSids.Everyone)),
+    };
+
+    /// <summary>That of every object: nobody may change it. Windows reads it whenever it describes a user.</summary>
+    public static byte[] DescriptorOf(uint parts) => ReadOnly.ToBytes((SecurityInformation)parts & SecurityInformation.All);
+
     /// <summary>Writes a new handle as the result of a call.</summary>
     public static NtStatus Open(PipeCall call, SamrObject target)
     {

@@ -49,12 +49,11 @@ public sealed class AccountNameTests
     [TestCase("querydispinfo", @"index: 0x1 RID: 0x1388 acb: 0x00000210 Account: ann\s.*\n.*bob.*\n.*acb: 0x00000211 Account: carl.*\n.*nas")]
     [TestCase("querydispinfo2 1 0 1", @"\Aindex: 0x1 .*ann.*\nindex: 0x2 .*bob.*\nindex: 0x3 .*carl.*\nindex: 0x4 .*nas.*\n?\z")]
     [TestCase("querydispinfo3 3", "Account: ann-group.*\n.*Account: finance")]
-    [TestCase("getdispenumidx ca 1", @"idx: 2 ")]
+    [TestCase("getdispinfoidx ca 1", @"idx: 2 ")]
     [TestCase("queryuser bob", @"(?s)User Name\s+:\s+bob\n.*user_rid :\s+0x138a\s+group_rid:\s+0x4b1\s+acb_info :\s+0x00000210")]
     [TestCase("queryusergroups 0x138a", @"rid:\[0x4b1\].*\n.*rid:\[0x579\]")]
     [TestCase("querygroup 0x579", @"(?s)Group Name:\s+finance.*Num Members:1")]
     [TestCase("querygroupmem 0x579", @"rid:\[0x138a\]")]
-    [TestCase("queryaliasinfo domain 0x579", @"(?s)Alias Name:\s+finance.*Num Members:1")]
     [TestCase("queryaliasmem domain 0x579", @"-5002\]")]
     [TestCase("queryuseraliases builtin S-1-5-11", @"rid:\[0x221\]")]
     [TestCase("samlookupnames domain finance ann", @"finance: 0x579 \(4\)\n.*ann: 0x1388 \(1\)")]
@@ -66,13 +65,14 @@ public sealed class AccountNameTests
     [TestCase("deletedomuser bob", "NT_STATUS_ACCESS_DENIED")]
     public void Rpcclient_gets_its_answer(string command, string answer) => Assert.That(_client.Call(_ann, command).Output, Does.Match(answer));
 
+    // Without queryaliasinfo: rpcclient 4.17 crashes on it with any server.
     [Test]
     public void Every_level_can_be_read()
     {
         var commands = "1 2 3 4 5 6 7 8 9 10 11 12 13 14 16 17 20 21".Split(' ').Select(level => $"queryuser 0x1388 {level}")
             .Concat("1 2 3 4 5 6 7 8 9 11 12 13".Split(' ').Select(level => $"querydominfo {level}"))
             .Concat("1 2 3 4 5".Split(' ').Select(level => $"querygroup 0x579 {level}"))
-            .Concat("1 2 3".Split(' ').Select(level => $"queryaliasinfo domain 0x579 {level}; querydispinfo {level}"));
+            .Concat("1 2 3".Split(' ').Select(level => $"querydispinfo {level}"));
         var (code, output) = _client.Call(_ann, string.Join(';', commands));
         Assert.That(output, Does.Not.Contain("NT_STATUS"));
         Assert.That(code, Is.Zero, output);

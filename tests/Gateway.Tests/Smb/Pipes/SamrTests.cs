@@ -63,6 +63,20 @@ internal sealed class SamrTests : PipeFixture
     }
 
     [Test]
+    public async Task AnAliasHasItsNameAndTheNumberOfItsMembers()
+    {
+        using var pipe = await BindAsync("samr", SamrProtocol.Syntax);
+        var alias = HandleOf(await CallAsync(pipe, (ushort)OpenAlias, Stub(await OpenDomainAsync(pipe), 0, 1401)));
+        var answer = await CallAsync(pipe, (ushort)QueryInformationAlias, Stub(alias, 1));
+
+        // The pointer, the level, the head of the name, the members, the head of the comment, the two texts, the status.
+        var reader = new NdrReader(answer.AsSpan(16));
+        var members = reader.ReadUInt32();
+        reader.ReadBytes(8);
+        Assert.That((members, reader.ReadString(64), reader.ReadString(64), reader.ReadUInt32(), reader.BytesLeft), Is.EqualTo((1u, "finance", "", 0u, 0)));
+    }
+
+    [Test]
     public async Task NoLevelWithAPasswordIsAnswered([Values(18u, 23u, 24u, 25u, 26u, 31u, 32u)] uint level)
     {
         using var pipe = await BindAsync("samr", SamrProtocol.Syntax, Root);
