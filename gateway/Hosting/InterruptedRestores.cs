@@ -17,6 +17,7 @@ internal static class InterruptedRestores
     {
         FileStatus.Unavailable => "was interrupted. It resumes when the volume is served again; see nasgate event list",
         FileStatus.NoSpace => "stopped partway, because the nodes are full. Free some space and run it again",
+        FileStatus.AccessDenied => $"stopped partway, because you may no longer change {done.Changes.Refused}",
         _ => "stopped partway, because that time is no longer kept",
     } + $". To undo it, restore at {Format(done.Undo)}";
 }

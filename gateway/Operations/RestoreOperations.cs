@@ -39,6 +39,10 @@ internal sealed class RestoreOperations(GatewayParts gateway)
             "specify a later time, or a snapshot; nasgate snapshot list shows them"),
         FileStatus.Exists when done.Path == "/" =>
             OperationException.Invalid("cannot restore a copy to the root of the volume: specify a path that does not exist"),
+        FileStatus.AccessDenied => new(
+            ErrorCode.PermissionDenied, $"your permissions do not allow restoring {done.Changes.Refused}",
+            "restore single files, download them, or ask an administrator"),
+        FileStatus.QuotaExceeded => new(ErrorCode.NoSpace, "the restored files would exceed a quota", "delete other files first"),
         _ => new(FileErrors.CodeOf(done.Status), Describe(done, order)),
     };
 

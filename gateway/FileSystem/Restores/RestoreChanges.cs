@@ -23,6 +23,9 @@ internal sealed class RestoreChanges
     /// <summary>The first of those.</summary>
     public List<string> PermissionPaths { get; } = [];
 
+    /// <summary>The path at which the restore ended, because its user may not change it.</summary>
+    public string? Refused { get; set; }
+
     public long CountOf(RestoreChange kind) => _counts[(int)kind];
 
     public void Add(RestoreChange kind, RestorePlace place)

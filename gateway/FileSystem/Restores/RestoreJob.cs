@@ -29,6 +29,12 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
     /// <summary>Inodes with this number and higher ones were created after the restore began.</summary>
     public ulong FirstNew { get; init; } = ulong.MaxValue;
 
+    /// <summary>Null if the restore may change anything. It is not in the row, so a resumed restore has none (ADR 45).</summary>
+    public RestoreRights? Rights { get; init; }
+
+    /// <summary>Null if the restore may exceed quotas. It counts only before the restore begins.</summary>
+    public RestoreGrowth? Growth { get; init; }
+
     public byte[] Name => Encoding.UTF8.GetBytes(Path[(Path.LastIndexOf('/') + 1)..]);
 
     public static RestoreJob? Find(IRowReader rows)

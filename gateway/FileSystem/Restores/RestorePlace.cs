@@ -9,13 +9,18 @@ internal sealed class RestorePlace
     private readonly string? _path;
 
     /// <summary>The top of the restore.</summary>
-    public RestorePlace(RestoreJob job) => (Directory, Name, _path) = (new RestoredInode(job.Directory), job.Name, job.Path);
+    public RestorePlace(RestoreJob job) =>
+        (Directory, Name, _path, Anchor) = (new RestoredInode(job.Directory), job.Name, job.Path, job.Directory);
 
-    public RestorePlace(RestorePlace above, RestoredInode directory, byte[] name) => (_above, Directory, Name) = (above, directory, name);
+    public RestorePlace(RestorePlace above, RestoredInode directory, byte[] name) =>
+        (_above, Directory, Name, Anchor) = (above, directory, name, directory.IsNew ? above.Anchor : directory.Number);
 
     public RestoredInode Directory { get; }
 
     public byte[] Name { get; }
+
+    /// <summary>The nearest directory above the name that the restore does not create; 0 for the root itself.</summary>
+    public ulong Anchor { get; }
 
     public bool IsTop => _above is null;
 

@@ -18,6 +18,15 @@ internal sealed class RestorePlan
     /// <summary>Complete when all steps were enumerated.</summary>
     public RestoreChanges Changes { get; } = new();
 
+    /// <summary>When the steps have ended: AccessDenied or QuotaExceeded if the user of the restore may not take them all.</summary>
+    public FileStatus Outcome => Changes.Refused is not null ? FileStatus.AccessDenied
+        : Growth is { FitsQuotas: false } ? FileStatus.QuotaExceeded
+        : FileStatus.Ok;
+
+    private RestoreRights? Rights => _scope.Job.Rights;
+
+    private RestoreGrowth? Growth => _scope.Job.Undo == 0 ? _scope.Job.Growth : null;
+
     /// <summary>Each step is planned on demand, from the rows that are committed then.</summary>
     public IEnumerable<RestoreStep> Steps(CancellationToken cancellation)
     {
@@ -35,6 +44,11 @@ internal sealed class RestorePlan
             {
                 pending.Push(below.Steps.GetEnumerator());
             }
+            else if (steps.Current is Refuse refusal)
+            {
+                Changes.Refused = refusal.Place.Path;
+                yield break;
+            }
             else
             {
                 _steps++;
@@ -48,6 +62,8 @@ internal sealed class RestorePlan
     private IEnumerable<RestoreStep> Entry(RestorePlace place, ulong source, PresentInode? present)
     {
         var past = _scope.ReadHistory(source);
+        if (Rights?.AllowsEntry(_scope, place, source, past, present) == false) yield return new Refuse(place);
+        if (!past.Inode.IsDirectory) CountFile(place, source, past, present);
         if (past.Inode.IsDirectory)
         {
             yield return new Descend(Directory(place, source, past, present));
@@ -56,6 +72,12 @@ internal sealed class RestorePlan
 
         if (present is { IsDirectory: true }) yield return new Descend(Remove(place, present));
         yield return new Descend(_files.Restore(place, source, past, present is { IsDirectory: true } ? null : present));
+    }
+
+    private void CountFile(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
+    {
+        Growth?.Add(place, _scope.Historical, source, past.Inode);
+        if (present is { IsDirectory: false }) Growth?.Subtract(present, isKept: present.Number == source);
     }
 
     private IEnumerable<RestoreStep> Directory(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
@@ -99,6 +121,7 @@ internal sealed class RestorePlan
     {
         Changes.Add(RestoreChange.Added, place);
         Changes.ComparePermissions(place, past, _scope.FindLatest(source));
+        Growth?.Add(place, _scope.Historical, source, past.Inode);
         var inode = new RestoredInode(_scope.CanReturn(source) ? source : 0) { IsNew = true };
         yield return new Descend(_files.Copy(place, inode, source, past, replaced: null));
         yield return new Descend(Entries(place, inode, source));
@@ -145,8 +168,11 @@ internal sealed class RestorePlan
 
     private IEnumerable<RestoreStep> Remove(RestorePlace place, PresentInode present)
     {
+        if (Rights?.AllowsRemoval(place, present) == false) yield return new Refuse(place);
+
         var parks = present.IsDirectory && _scope.Top.Number != 0 && _scope.IsWanted(present.Number);
         if (!parks) Changes.Add(RestoreChange.Removed, place);
+        if (!parks) Growth?.Subtract(present, isKept: false);
         var directory = new RestoredInode(present.Number);
         foreach (var (name, link) in present.IsDirectory && !parks ? _scope.ListPresent(present.Number) : [])
         {

@@ -4,7 +4,7 @@ namespace Gateway.FileSystem.Restores;
 /// <param name="Status">
 /// Stale: the history does not reach back to the time. NoEntry: the path did not exist then. PathNotFound: the target directory does not
 /// exist. Exists: the target path of a copy already exists. InvalidArgument, NameTooLong: a path has an invalid name. NotPermitted: only
-/// root may change the path of a served directory.
+/// root may change the path of a served directory. AccessDenied, QuotaExceeded: see <see cref="RestoreOrder.OnBehalfOf"/>.
 /// </param>
 internal sealed record RestoreResult(FileStatus Status)
 {
@@ -39,4 +39,7 @@ internal sealed record RestoreOrder(string Path, long? Second, string? Snapshot 
 
     /// <summary>False if served directories must stay where they are.</summary>
     public bool IsByRoot { get; init; } = true;
+
+    /// <summary>The user whose permissions and quotas limit the restore; null for no limit. Not with <see cref="IsByRoot"/>.</summary>
+    public Caller? OnBehalfOf { get; init; }
 }

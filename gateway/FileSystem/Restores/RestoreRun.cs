@@ -48,7 +48,7 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
             if (await take(step) is var status and not FileStatus.Ok) return status;
         }
 
-        return FileStatus.Ok;
+        return plan.Outcome;
     }
 
     private async ValueTask<FileStatus> TakeAsync(RestoreStep step, CancellationToken cancellation)

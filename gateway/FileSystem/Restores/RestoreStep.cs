@@ -55,6 +55,9 @@ internal abstract record RestoreStep(int Bytes)
     /// <summary>No change: the steps so far must be committed before the next is planned.</summary>
     public sealed record Commit() : RestoreStep(0);
 
+    /// <summary>No change: the restore ends here, because its user may not change this name.</summary>
+    public sealed record Refuse(RestorePlace Place) : RestoreStep(0);
+
     /// <summary>No change: these steps come next. Directories may be nested more deeply than the stack allows.</summary>
     public sealed record Descend(IEnumerable<RestoreStep> Steps) : RestoreStep(0);
 }

@@ -9,7 +9,7 @@ internal static class RestoreLookup
 {
     /// <returns>The job is null unless the status is Ok. The inode is the one at the target path now.</returns>
     public static async Task<(RestoreResult Result, RestoreJob? Job, InodeId? Replaced)> FindAsync(
-        HistoryTrees trees, RestoreOrder order, CancellationToken cancellation)
+        HistoryTrees trees, RestoreOrder order, TimeProvider clock, CancellationToken cancellation)
     {
         var (source, target) = (Split(order.Path), Split(order.To ?? order.Path));
         var result = new RestoreResult(source.Concat(target).Select(Check).FirstOrDefault(status => status != FileStatus.Ok, FileStatus.Ok))
@@ -30,6 +30,8 @@ internal static class RestoreLookup
 
         var directory = target.Length == 0 ? 0 : to.Directory.Inode.Number;
         var job = new RestoreJob(time.Moment, second, from.Attributes.Inode.Number, directory, result.Path, IsCopy: order.To is not null);
+        if (order.OnBehalfOf is { } user)
+            job = job with { Rights = new(present, trees.AccessIn(null), user), Growth = new(trees.Store, clock) };
         return (result, job, result.Replaces ? to.Attributes.Inode : null);
     }
 

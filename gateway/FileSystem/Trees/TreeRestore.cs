@@ -106,7 +106,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
     private async Task<(RestoreResult Result, RestoreJob? Job, InodeId? Replaced)> PreviewAsync(
         RestoreOrder order, CancellationToken cancellation)
     {
-        var (result, job, replaced) = await RestoreLookup.FindAsync(trees, order, cancellation);
+        var (result, job, replaced) = await RestoreLookup.FindAsync(trees, order, clock, cancellation);
         if (job is null || (order.IsByRoot && !order.IsDryRun)) return (result, job, replaced);
 
         // Buffered writes count as changes.

@@ -10,6 +10,15 @@ internal sealed class ManualTime : TimeProvider
     /// <summary>How far the time of day is ahead of the right one.</summary>
     public TimeSpan IsAhead { get; set; }
 
+    /// <summary>How many timers exist.</summary>
+    public int Timers
+    {
+        get
+        {
+            lock (_gate) return _timers.Count;
+        }
+    }
+
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override long GetTimestamp()
