@@ -4,6 +4,7 @@ import {
   Folder,
   Gauge,
   History,
+  type IconNode,
   LayoutDashboard,
   LogOut,
   Menu,
@@ -12,11 +13,13 @@ import {
   ScrollText,
   Server,
   Share2,
+  UserRound,
   Users as UsersIcon,
 } from "lucide";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type Api, ask, may, origin, session } from "./api";
+import { type Api, isUser, logOut, may, origin, session } from "./api";
 import { consoles, useOverview } from "./failover";
+import { Account } from "./pages/Account";
 import { Audit } from "./pages/Audit";
 import { Clients } from "./pages/Clients";
 import { Events } from "./pages/Events";
@@ -48,6 +51,7 @@ const pages = [
   { title: "Events", icon: Bell, Page: Events, hasVolume: false },
   { title: "Audit", icon: ScrollText, Page: Audit, hasVolume: false },
   { title: "Settings", icon: Cog, Page: Settings, hasVolume: false },
+  { title: "Account", icon: UserRound, Page: Account, hasVolume: false },
 ];
 
 export function Shell() {
@@ -63,9 +67,10 @@ export function Shell() {
     main.current?.focus({ preventScroll: true });
     scrollTo(0, 0);
   }, [title]);
+  const entries = pages.filter((page) => (page.Page !== Audit || may("operator")) && (page.Page !== Account || isUser()));
   return (
     <div class="shell">
-      <Navigation key={title} here={title} alerts={cluster?.alerts.length ?? 0} />
+      <Navigation key={title} here={title} entries={entries} alerts={cluster?.alerts.length ?? 0} />
       <main ref={main} tabIndex={-1} aria-busy={!cluster}>
         <Connection overview={overview} />
         <header>
@@ -89,7 +94,7 @@ export function Shell() {
   );
 }
 
-function Navigation({ here, alerts }: { here: string; alerts: number }) {
+export function Navigation({ here, entries, alerts = 0 }: { here: string; entries: { title: string; icon: IconNode }[]; alerts?: number }) {
   const [isOpen, setOpen] = useState(false);
   return (
     <nav aria-label="Pages" class={isOpen ? "open" : ""}>
@@ -100,19 +105,17 @@ function Navigation({ here, alerts }: { here: string; alerts: number }) {
           Menu
         </button>
       </div>
-      {pages
-        .filter(({ Page }) => Page !== Audit || may("operator"))
-        .map(({ title, icon, Page }) => (
-          <a href={link(title.toLowerCase())} aria-current={title === here ? "page" : undefined}>
-            <Icon of={icon} />
-            {title}
-            {Page === Events && alerts > 0 && <Badge tone="warning" text={`${alerts}`} />}
-          </a>
-        ))}
+      {entries.map(({ title, icon }) => (
+        <a href={link(title.toLowerCase())} aria-current={title === here ? "page" : undefined}>
+          <Icon of={icon} />
+          {title}
+          {title === "Events" && alerts > 0 && <Badge tone="warning" text={`${alerts}`} />}
+        </a>
+      ))}
       <div class="visitor">
         <Person name={session.value?.name ?? ""} />
-        <small>{session.value?.role}</small>
-        <button type="button" class="quiet" onClick={() => ask("DELETE session").finally(() => session.set(null))}>
+        {may("viewer") && <small>{session.value?.role}</small>}
+        <button type="button" class="quiet" onClick={logOut}>
           <Icon of={LogOut} />
           Log out
         </button>

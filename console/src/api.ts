@@ -15,6 +15,8 @@ session.listeners.add(() => sessionStorage.setItem("session", JSON.stringify(ses
 export const origin = new Store(location.origin);
 
 export const may = (role: Role) => roles.indexOf(session.value?.role ?? "none") >= roles.indexOf(role);
+/** False for a link from the gateway machine. Every user may restore their own files, whatever their role. */
+export const isUser = () => !!session.value?.secondFactor;
 export const addressOf = (target: string, gateway = origin.value) => `${gateway}/api/v1/${target}`;
 export const authorization = () => `Bearer ${session.value?.token}`;
 
@@ -26,7 +28,7 @@ export const url = (parts: TemplateStringsArray, ...values: unknown[]) =>
 export class Refusal extends Error {
   constructor(
     readonly status: number,
-    problem?: Partial<Api["Problem"]> | null,
+    readonly problem?: Partial<Api["Problem"]> | null,
   ) {
     super([problem?.detail ?? "the gateway is not responding", problem?.hint].filter(Boolean).join("; "));
   }
@@ -41,7 +43,9 @@ export async function send(operation: string, body?: unknown, signal?: AbortSign
   const response = await fetch(addressOf(target, gateway), { method, headers, signal, body: JSON.stringify(body) }).catch(() => null);
   if (response?.ok) return response;
   if (response?.status === 401 && session.value && headers.authorization === authorization()) session.set(null);
-  throw new Refusal(response?.status ?? 0, await response?.json().catch(() => null));
+  const refusal = new Refusal(response?.status ?? 0, await response?.json().catch(() => null));
+  if (refusal.problem?.needs === "enrolment" && session.value) session.set({ ...session.value, secondFactor: "missing" });
+  throw refusal;
 }
 
 export async function ask<T = undefined>(operation: string, body?: unknown, signal?: AbortSignal): Promise<T> {
@@ -52,3 +56,5 @@ export async function ask<T = undefined>(operation: string, body?: unknown, sign
 export async function logIn(credentials: Partial<Api["Logon"]>) {
   session.set(await ask("POST session", credentials));
 }
+
+export const logOut = () => ask("DELETE session").finally(() => session.set(null));

@@ -1,5 +1,7 @@
 import { render } from "preact";
 import { logIn, session } from "./api";
+import { PersonalShell } from "./PersonalShell";
+import { Enrolment } from "./pages/Account";
 import { Login, Welcome } from "./pages/Entrance";
 import { place } from "./place";
 import { Shell } from "./Shell";
@@ -22,6 +24,8 @@ async function followLink() {
 function Console() {
   const [visitor, { pathname }, error] = [useStore(session), useStore(place), useStore(refusal)];
   if (!visitor) return <Login error={error} />;
+  if (visitor.secondFactor === "missing") return <Enrolment />;
+  if (visitor.role === "none") return <PersonalShell />;
   return pathname === "/welcome" ? <Welcome /> : <Shell />;
 }
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Gateway.Users;
 
 namespace Gateway.Admin;
@@ -5,5 +6,9 @@ namespace Gateway.Admin;
 /// <summary>A user as <c>nasgate user list --json</c> prints it. Scripts rely on the names.</summary>
 internal sealed record UserReport(string Name, uint Uid, uint Gid, IReadOnlyList<uint> Groups, bool Disabled, Role Role = Role.None)
 {
-    public static UserReport Of(UserRecord user) => new(user.Name, user.Uid, user.Gid, user.Groups, user.Disabled, user.Role);
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasSecondFactor { get; init; }
+
+    public static UserReport Of(UserRecord user) =>
+        new(user.Name, user.Uid, user.Gid, user.Groups, user.Disabled, user.Role) { HasSecondFactor = user.Factor is not null };
 }

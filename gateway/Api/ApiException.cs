@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Gateway.FileSystem;
 using Gateway.Operations;
 
@@ -6,7 +7,21 @@ namespace Gateway.Api;
 /// <summary>An error of the API (RFC 9457).</summary>
 /// <param name="Hint">The next step, if there is one.</param>
 /// <param name="Code">Null in the response of a gateway of an earlier version.</param>
-internal sealed record Problem(int Status, string Title, string Detail, string? Hint, ErrorCode? Code = null);
+internal sealed record Problem(int Status, string Title, string Detail, string? Hint, ErrorCode? Code = null)
+{
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LogonStep? Needs { get; init; }
+}
+
+/// <summary>What a user whose password was right must do next.</summary>
+internal enum LogonStep
+{
+    /// <summary>Log in again, with a one-time code.</summary>
+    Otp,
+
+    /// <summary>Set up a second factor.</summary>
+    Enrolment,
+}
 
 /// <summary>Ends a request with a <see cref="Problem"/>.</summary>
 internal sealed class ApiException(int status, string detail, string? hint = null) : Exception(detail)
@@ -14,6 +29,8 @@ internal sealed class ApiException(int status, string detail, string? hint = nul
     public int Status => status;
 
     public string? Hint => hint;
+
+    public LogonStep? Needs { get; init; }
 
     /// <summary>Needs to be set only where the status does not imply it.</summary>
     public ErrorCode Code { get; init; } = status switch

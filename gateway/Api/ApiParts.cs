@@ -23,7 +23,7 @@ internal sealed class ApiParts : IAsyncDisposable
         var gateway = operations.Gateway;
         (Operations, Certificates, _loggers) = (operations, certificates, loggers);
         Unversioned = new UnversionedRoutes(operations);
-        Logons = new Logons(gateway);
+        Logons = new Logons(gateway, operations.Accounts.Factors);
         Peers = new Peers(gateway);
         Monitor = new GatewayMonitor(gateway, ListCertificates, loggers.CreateLogger<GatewayMonitor>());
         Server = new ApiServer(this, loggers.CreateLogger<ApiServer>());

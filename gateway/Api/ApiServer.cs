@@ -46,7 +46,8 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
         var from = http.Connection.RemoteIpAddress!.ToPlainText();
         var identity = await api.Logons.IdentifyAsync(http.Request, from) ?? new Identity(IdentityKind.Nobody, "", Role.None, from);
         api.Limits.Count(identity, api.Gateway.Time);
-        if (identity.Role == Role.None && route.Role > Role.None) throw new ApiException(401, "you are not logged in", "run nasgate login");
+        if (identity.Kind == IdentityKind.Nobody && route.Role > Role.None)
+            throw new ApiException(401, "you are not logged in", "run nasgate login");
         if (http.Request.Query.Keys.Except(route.Query).FirstOrDefault() is { } unknown)
             throw ApiException.Invalid($"this operation has no parameter '{unknown}'");
 
@@ -73,11 +74,10 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
 
     private async Task RunAsync(Route route, ApiCall call)
     {
-        if (call.Identity.Role < route.Role)
+        if (PersonalRoutes.RefusalOf(route, call.Identity) is { } refusal)
         {
             Audit(call, "denied");
-            throw new ApiException(
-                403, $"this needs the role {ApiJson.NameOf(route.Role)}", "an administrator can grant it: nasgate user set");
+            throw refusal;
         }
 
         if (route.BodyBytesMax is { } max) RequestLimits.AllowBody(call, max);

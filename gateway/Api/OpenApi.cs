@@ -36,6 +36,7 @@ internal sealed class OpenApi
     private static string DescriptionOf(Route route) =>
         $"{route.Summary}. "
         + (route.Role == Role.None ? "Needs no token." : $"Needs at least the role {ApiJson.NameOf(route.Role)}.")
+        + (Access.PersonalRoutes.Includes(route) ? " Users with a lower role or none may call it for their own account and files." : "")
         + route.Method switch
         {
             "PUT" when route.Body is not null && !route.IsTransfer => " A field that is left out gets its default.",

@@ -18,7 +18,7 @@ internal static partial class Problems
         if (error.Status == 401) http.Response.Headers.WWWAuthenticate = "Bearer";
         if (error.Status is 429 or 503) http.Response.Headers.RetryAfter = "1";
         var problem = new Problem(error.Status, ReasonPhrases.GetReasonPhrase(error.Status), error.Message, error.Hint, error.Code);
-        return http.Response.WriteAsJsonAsync(problem, ApiJson.Options, "application/problem+json");
+        return http.Response.WriteAsJsonAsync(problem with { Needs = error.Needs }, ApiJson.Options, "application/problem+json");
     }
 
     public static ApiException Explain(Exception error, HttpContext http, ILogger logger)

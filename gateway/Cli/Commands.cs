@@ -28,6 +28,7 @@ internal static class Commands
             status.Status(), TopCommand.Top(verbs), status.Verify(), status.Heal(), clients.Clients(), clients.Opens(), clients.Locks(),
             EventCommands.Alert(verbs), EventCommands.Event(verbs), new AuditCommand(verbs).Audit(), new SettingCommands(verbs).Setting(),
             ConsoleCommand.Link(verbs), new LoginCommand(common, environment).Login(), LogoutCommand.Logout(common, environment),
+            new AccountCommands(verbs, environment).Account(),
             new UserCommands(verbs).User(), new GroupCommands(verbs).Group(), new TokenCommands(verbs).Token(),
             sharing.Share(), new HomeCommands(verbs).Homes(), sharing.Export(), new ImportCommand(verbs).Import(),
             new PermissionCommands(verbs).Permission(), new QuotaCommands(verbs).Quota(), new FileCommands(verbs).File(),

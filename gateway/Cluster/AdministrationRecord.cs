@@ -43,6 +43,10 @@ internal sealed record AdministrationRecord
 
     public bool AuditsReads { get; init; }
 
+    /// <summary>Left out while it is off, so that earlier versions can read the record.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public FactorRule SecondFactor { get; init; }
+
     public AdministrationRecord WithoutExpired(DateTimeOffset now) => this with
     {
         EndedSessions = EndedSessions.Where(session => session.Value > now).ToImmutableDictionary(),

@@ -47,6 +47,8 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public UserOperations Users { get; } = new(gateway.Users, gateway.Formats);
 
+    public AccountOperations Accounts { get; } = new(gateway);
+
     public GroupOperations Groups { get; } = new(gateway.Users, gateway.Administration);
 
     public TokenOperations Tokens { get; } = new(gateway.Administration, gateway.Time);

@@ -26,6 +26,8 @@ internal sealed class UserOperations(UserDirectory users, ClusterFormats? format
         await users.ChangeAsync(name, change, cancellation);
     }
 
+    public async Task RemoveFactorAsync(string name, CancellationToken cancellation) => await users.RemoveFactorAsync(name, cancellation);
+
     public async Task RemoveAsync(string name, CancellationToken cancellation) => await users.RemoveAsync(name, cancellation);
 
     private Task RequireFormatAsync(Role? role, CancellationToken cancellation) =>

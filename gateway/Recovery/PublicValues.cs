@@ -13,13 +13,14 @@ internal static class PublicValues
     private static readonly string[] Prefixes =
         [VolumeRecords.Prefix, DeletedVolumes.Prefix, StoppedVolumes.Prefix, RootRecord.Prefix, NodeRecord.Prefix];
 
-    /// <summary>What anyone with a node's disk may read. Users have neither a password nor a role in it.</summary>
+    /// <summary>What anyone with a node's disk may read. Users have no password, second factor or role in it.</summary>
     public static ControlValues Of(ControlValues values)
     {
         var open = values.Where(IsPublic);
         if (values.Find(UserDirectory.Key) is { } users)
         {
-            var list = new UserList([.. UserList.Parse(users.Json).Users.Select(user => user with { Secret = [], Role = default })]);
+            var list = new UserList(
+                [.. UserList.Parse(users.Json).Users.Select(user => user with { Secret = [], Factor = null, Role = default })]);
             open = open.With(UserDirectory.Key, JsonSerializer.Serialize(list, UserJson.Default.UserList));
         }
 
@@ -32,7 +33,13 @@ internal static class PublicValues
         if (values.Find(AdministrationRecord.Key) is not { } value) return ControlValues.None;
 
         var known = Administration.Parse(value.Json);
-        var kept = new AdministrationRecord { Groups = known.Groups, NextGid = known.NextGid, AuditsReads = known.AuditsReads };
+        var kept = new AdministrationRecord
+        {
+            Groups = known.Groups,
+            NextGid = known.NextGid,
+            AuditsReads = known.AuditsReads,
+            SecondFactor = known.SecondFactor,
+        };
         var json = ClusterJson.Write(kept, ClusterJson.TypeWithDefaults<AdministrationRecord>());
         return ControlValues.None.With(AdministrationRecord.Key, json);
     }

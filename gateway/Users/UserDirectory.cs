@@ -22,9 +22,11 @@ internal sealed class UserDirectory
     /// <summary>The key in the control plane.</summary>
     public const string Key = "users";
 
+    /// <summary>Also the least for a password that users choose themselves.</summary>
+    public const int AdministratorPasswordLettersMin = 8;
+
     private const int GroupsMax = 64;
     private const int PasswordLettersMax = 256;
-    private const int AdministratorPasswordLettersMin = 8;
 
     private readonly IControlPlane _control;
     private readonly UserSecrets _secrets;
@@ -147,10 +149,8 @@ internal sealed class UserDirectory
             var user = users.GetValueOrDefault(name) ?? throw NoSuchUser(name);
             RequireId(change.Gid ?? 0, "gid");
             RequireGroups(change.Groups ?? []);
-            users[user.Name] = user with
+            users[user.Name] = (change.Password is null ? user : WithPassword(user, change.Password)) with
             {
-                Secret = change.Password is null ? user.Secret : SealPassword(user.Name, change.Password),
-                ShortPassword = change.Password is null ? user.ShortPassword : IsShort(change.Password),
                 Role = change.Role ?? user.Role,
                 Disabled = change.Disabled ?? user.Disabled,
                 Gid = change.Gid ?? user.Gid,
@@ -159,6 +159,30 @@ internal sealed class UserDirectory
             if (change.Password is not null || change.Role is not null) RequireFitPassword(users[user.Name]);
         },
         cancellation);
+
+    /// <summary>Changes a user on the strength of credentials that were checked against <paramref name="known"/>.</summary>
+    /// <param name="change">Called again if the users were changed concurrently.</param>
+    /// <returns>The record that was written.</returns>
+    /// <exception cref="UserException">The user has other credentials by now, or was disabled or removed.</exception>
+    public async ValueTask<UserRecord> UpdateAsync(UserRecord known, Func<UserRecord, UserRecord> change, CancellationToken cancellation)
+    {
+        var written = known;
+        await ChangeAsync(
+            (users, _) => users[known.Name] = written = users.GetValueOrDefault(known.Name) is { Disabled: false } now
+                && now.Secret.AsSpan().SequenceEqual(known.Secret) && (now.Factor?.Secret).AsSpan().SequenceEqual(known.Factor?.Secret)
+                    ? change(now)
+                    : throw new UserException(ErrorCode.Conflict, $"user '{known.Name}' was changed meanwhile: log in again"),
+            cancellation);
+        return written;
+    }
+
+    /// <exception cref="UserException">The password is empty or too long.</exception>
+    public UserRecord WithPassword(UserRecord user, string password) =>
+        user with { Secret = SealPassword(user.Name, password), ShortPassword = IsShort(password) };
+
+    /// <exception cref="UserException">There is no such user.</exception>
+    public ValueTask RemoveFactorAsync(string name, CancellationToken cancellation) => ChangeAsync(
+        (users, _) => users[name] = (users.GetValueOrDefault(name) ?? throw NoSuchUser(name)) with { Factor = null }, cancellation);
 
     /// <exception cref="UserException">There is no such user.</exception>
     public ValueTask RemoveAsync(string name, CancellationToken cancellation) => ChangeAsync(
@@ -201,7 +225,7 @@ internal sealed class UserDirectory
         foreach (var group in groups) RequireId(group, "gid");
     }
 
-    private static bool IsShort(string password) => password.EnumerateRunes().Count() < AdministratorPasswordLettersMin;
+    public static bool IsShort(string password) => password.EnumerateRunes().Count() < AdministratorPasswordLettersMin;
 
     private static void RequireFitPassword(UserRecord user)
     {

@@ -28,6 +28,10 @@ internal sealed record UserRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool ShortPassword { get; init; }
 
+    /// <summary>Null if the password alone opens the console.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SecondFactor? Factor { get; init; }
+
     // The generated method would print the secret too.
     public override string ToString() => $"{Name} ({Uid}:{Gid})";
 }
@@ -43,7 +47,7 @@ internal sealed record UserList(IReadOnlyList<UserRecord> Users)
     {
         var list = JsonSerializer.Deserialize(json, UserJson.Default.UserList);
         if (list?.Users is not { } users) throw new JsonException("there is no list of users");
-        if (users.Any(user => user is not { Name: not null, Secret: not null }))
+        if (users.Any(user => user is not { Name: not null, Secret: not null, Factor: null or { Secret: not null } }))
             throw new JsonException("a user, or the name or secret of one, is null");
 
         // A list that was edited manually may omit the groups.

@@ -10,13 +10,17 @@ namespace Gateway.Users;
 /// password. So a copy of the control plane alone, such as a backup, must not reveal it.
 /// </summary>
 /// <remarks>Any thread.</remarks>
-internal sealed class UserSecrets(ClusterSecret secret)
+internal sealed class UserSecrets(ClusterSecret secret, string purpose = "nasgate user secrets", int plainBytes = NtHash.Bytes)
 {
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
-    private const int SealedBytes = NonceBytes + NtHash.Bytes + TagBytes;
 
-    private readonly byte[] _key = secret.DeriveKey("nasgate user secrets");
+    private readonly byte[] _key = secret.DeriveKey(purpose);
+
+    private int SealedBytes => NonceBytes + plainBytes + TagBytes;
+
+    /// <summary>Seals the keys of second factors in the same way.</summary>
+    public static UserSecrets OfFactors(ClusterSecret secret) => new(secret, "nasgate second factors", SecondFactors.KeyBytes);
 
     public byte[] SealPassword(string user, string password)
     {
@@ -36,18 +40,18 @@ internal sealed class UserSecrets(ClusterSecret secret)
     public byte[] SealRandom(string user) => Seal(user, RandomNumberGenerator.GetBytes(NtHash.Bytes));
 
     /// <param name="user">The secret is bound to this name, so it does not open in another user's record.</param>
-    public byte[] Seal(string user, ReadOnlySpan<byte> ntHash)
+    public byte[] Seal(string user, ReadOnlySpan<byte> plain)
     {
         var result = new byte[SealedBytes];
         RandomNumberGenerator.Fill(result.AsSpan(0, NonceBytes));
         using var gcm = new AesGcm(_key, TagBytes);
         gcm.Encrypt(
-            result.AsSpan(0, NonceBytes), ntHash, result.AsSpan(NonceBytes, NtHash.Bytes), result.AsSpan(^TagBytes..), Bound(user));
+            result.AsSpan(0, NonceBytes), plain, result.AsSpan(NonceBytes, plainBytes), result.AsSpan(^TagBytes..), Bound(user));
         return result;
     }
 
     /// <summary>Returns false if the secret was sealed with another cluster's secret, or changed.</summary>
-    public bool TryOpen(string user, ReadOnlySpan<byte> secret, Span<byte> ntHash)
+    public bool TryOpen(string user, ReadOnlySpan<byte> secret, Span<byte> plain)
     {
         if (secret.Length != SealedBytes) return false;
 
@@ -55,7 +59,7 @@ internal sealed class UserSecrets(ClusterSecret secret)
         try
         {
             gcm.Decrypt(
-                secret[..NonceBytes], secret.Slice(NonceBytes, NtHash.Bytes), secret[^TagBytes..], ntHash[..NtHash.Bytes], Bound(user));
+                secret[..NonceBytes], secret.Slice(NonceBytes, plainBytes), secret[^TagBytes..], plain[..plainBytes], Bound(user));
             return true;
         }
         catch (AuthenticationTagMismatchException)

@@ -1,9 +1,14 @@
-import { type Api, ask, may, url } from "../api";
+import { createContext } from "preact";
+import { useContext } from "preact/hooks";
+import { type Api, ask, isUser, may, url } from "../api";
 import { command, count, moment, number, plain, utc } from "../text";
 import { begin, showFailure } from "../ui/Dialog";
 import { action } from "../ui/Form";
 
 type Difference = Api["RestoreDifference"];
+
+/** False in a read-only share. */
+export const Restorable = createContext(true);
 
 const pathsMax = 8;
 const order = ["removed", "changed", "moved", "added"];
@@ -62,9 +67,13 @@ function restore(volume: string, path: string, at: string, difference: Differenc
     grave: true,
     fields: {
       ...(asksName && {
-        name: { label: "Confirm name", optional: true, hint: `Type ${name} to confirm. Not required when restoring to a new path.` },
+        name: {
+          label: "Confirm name",
+          optional: true,
+          hint: `Type ${name} to confirm.${may("administrator") ? " Not required when restoring to a new path." : ""}`,
+        },
       }),
-      to: { label: "Restore to a new path instead", optional: true, fixed: !may("administrator"), hint: "The path must not exist yet." },
+      ...(may("administrator") && { to: { label: "Restore to a new path instead", optional: true, hint: "The path must not exist yet." } }),
     },
     command: ({ to }) => command("restore", [path], { at, to, volume }),
     async run({ name: typed, to }) {
@@ -88,6 +97,7 @@ function restore(volume: string, path: string, at: string, difference: Differenc
 
 /** A button that previews what a restore would change, and asks for confirmation. */
 export function Restore({ label, volume, path, at }: { label: string; volume: string; path: string; at: string }) {
+  const isOwn = useContext(Restorable) && isUser() && path !== "/";
   async function preview(button: HTMLButtonElement) {
     if (button.ariaBusy) return;
 
@@ -99,7 +109,7 @@ export function Restore({ label, volume, path, at }: { label: string; volume: st
     }
     button.ariaBusy = null;
   }
-  return may("operator") ? (
+  return may("operator") || isOwn ? (
     <button type="button" title={plain(`Restore ${path}`)} onClick={(event) => preview(event.currentTarget)}>
       {label}
     </button>

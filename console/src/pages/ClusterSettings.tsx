@@ -93,6 +93,24 @@ const setReads = (settings: Settings) =>
     run: ({ on }) => ask("PUT settings/audit-reads", { on: !!on }),
   });
 
+const setFactor = (settings: Settings) =>
+  action({
+    title: "Second factor",
+    intro:
+      "These users must set up an authenticator app before they can go on using the console, and that may include you. " +
+      "Shares and API tokens need no code. If you lose your phone, run nasgate console on the gateway machine.",
+    verb: "Save",
+    fields: {
+      requiredFor: {
+        label: "Required for",
+        value: settings.secondFactor,
+        choices: Object.entries({ off: "Nobody", administrators: "Administrators", everybody: "Everybody" }),
+      },
+    },
+    command: ({ requiredFor }) => command("setting set second-factor", [requiredFor]),
+    run: (values) => ask("PUT settings/second-factor", values),
+  });
+
 const setBalance = (settings: Settings) =>
   action({
     title: "Volume balancing",
@@ -139,6 +157,7 @@ const test = action({ title: "Send a test alert", verb: "Send", command: () => c
 const rowsOf = (all: Settings): { change: Action; value?: string | null; name?: string }[] => [
   { change: setNetwork(all), value: all.servesNetwork ? "Local network" : "Gateway machine only" },
   { change: setNfs(all), value: all.nfs?.isDefault ? "All private addresses, as root" : all.nfs?.clients.join(", ") || null },
+  { change: setFactor(all), value: all.secondFactor === "off" ? "optional" : `required for ${all.secondFactor}` },
   { change: setMail(all), value: all.mail?.to, name: "mail" },
   { change: setWebhook, value: all.webhookHost, name: "webhook" },
   { change: setSyslog(all), value: all.syslog?.server, name: "syslog" },

@@ -1,16 +1,18 @@
 import { useState } from "preact/hooks";
-import { type Api, ask, logIn, origin } from "../api";
+import { type Api, ask, logIn, origin, type Refusal } from "../api";
 import { useResource } from "../polling";
 import { command } from "../text";
 import { action, Form } from "../ui/Form";
 import { Brand, Failure } from "../ui/parts";
+import { codeField } from "./Account";
 import { Mounts } from "./Mounts";
 import { chooseNfs, nfsCommand, nfsFields } from "./NfsChoice";
 
 const firstUser = "nas";
 
 export function Login({ error }: { error?: Error }) {
-  const form = action({
+  const [asksCode, setAsksCode] = useState(false);
+  const form = action<string>({
     title: "Log in",
     verb: "Log in",
     fields: {
@@ -19,11 +21,16 @@ export function Login({ error }: { error?: Error }) {
         label: "Password",
         type: "password",
         autocomplete: "current-password",
-        hint: "Forgot your password? Run nasgate console on the gateway machine.",
+        hint: "Forgot your password? Ask an administrator, or run nasgate console on the gateway machine.",
       },
+      ...(asksCode && { otp: { ...codeField, focused: true } }),
     },
     command: ({ name }) => command("login", [`https://${location.host}`], { user: name }),
-    run: (credentials) => logIn(credentials),
+    run: (credentials) =>
+      logIn(credentials).catch((refusal: Refusal) => {
+        if (asksCode || refusal.problem?.needs !== "otp") throw refusal;
+        setAsksCode(true);
+      }),
   });
   return (
     <main class="entrance">

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { type Api, may, url } from "../api";
+import { type Api, isUser, may, url } from "../api";
 import { Comparison } from "../files/Comparison";
 import { Directory, useDirectory } from "../files/Directory";
 import { Restore } from "../files/Restore";
@@ -12,7 +12,7 @@ import { Card } from "../ui/parts";
 import { Table } from "../ui/Table";
 
 /** A directory at any point in time from `since` on: the first complete second of the history, in milliseconds. */
-export function Timeline({ volume, since, snapshots }: { volume: string; since: number; snapshots: Api["SnapshotReport"][] }) {
+export function Timeline({ volume, since, snapshots }: { volume: string; since: number; snapshots: Api["NamedTime"][] }) {
   const [first] = useState(Math.max(since, Date.now() - 3600_000));
   const [dragged, setDragged] = useState<number | null>(null);
   const [path, at] = [parameter("path") || "/", parameter("at") || utc(first)];
@@ -71,7 +71,7 @@ export function Timeline({ volume, since, snapshots }: { volume: string; since: 
           )}
         />
       </Card>
-      {may("operator") && <Deleted volume={volume} path={path} />}
+      {(may("operator") || isUser()) && <Deleted volume={volume} path={path} />}
     </>
   );
 }
@@ -85,9 +85,11 @@ function Deleted({ volume, path }: { volume: string; path: string }) {
         columns={{ Name: (one) => one.name, Size: (one) => (one.isDirectory ? "folder" : size(one.size)), Deleted: (one) => when(one.at) }}
         actions={(one) => (
           <>
-            <a class="button" href={link("audit", { path: join(path, one.name) })}>
-              Audit trail
-            </a>
+            {may("operator") && (
+              <a class="button" href={link("audit", { path: join(path, one.name) })}>
+                Audit trail
+              </a>
+            )}
             <Restore label="Restore" volume={volume} path={join(path, one.name)} at={utc(one.at)} />
           </>
         )}

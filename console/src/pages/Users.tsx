@@ -25,7 +25,7 @@ const gidsOf = (values: Record<string, string>) =>
     .map((name) => Number(name.slice(6)));
 
 const rightsFields = (groups: Group[], user?: User) => ({
-  role: { label: "Console role", value: user?.role, choices: roles, hint: roleHint },
+  role: { label: "Console role", value: user?.role, choices: roles, hint: `Every user can restore their own files. ${roleHint}` },
   ...Object.fromEntries(
     groups
       .filter((group) => group.gid !== (user?.gid ?? teamGid))
@@ -74,6 +74,16 @@ const setPassword = ({ name }: User) =>
     fields: { password },
     command: () => command("user passwd", [name]),
     run: (values) => ask(url`PATCH users/${name}`, values),
+  });
+
+const unenrol = ({ name }: User) =>
+  action({
+    title: `Reset the second factor of ${name}`,
+    intro: "The user is logged out of the console, and can then log in with the password alone and set up a new one.",
+    verb: "Reset",
+    grave: true,
+    command: () => command("user unenrol", [name]),
+    run: () => ask(url`DELETE users/${name}/second-factor`),
   });
 
 const toggle = ({ name, disabled }: User) =>
@@ -131,6 +141,7 @@ export function Users() {
             <>
               {known && <Do needs="administrator" label="Edit" action={change(user, known)} />}
               <Do needs="administrator" label="Password" action={setPassword(user)} />
+              {user.hasSecondFactor && <Do needs="administrator" label="Reset second factor" action={unenrol(user)} />}
               <Do needs="administrator" label={toggle(user).verb} action={toggle(user)} />
               <Do needs="administrator" label="Remove" action={remove("user", user.name)} />
             </>

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from "preact";
-import { useId } from "preact/hooks";
+import { useId, useLayoutEffect } from "preact/hooks";
 import { plain } from "../text";
 
 export interface FieldForm {
@@ -20,12 +20,17 @@ export interface FieldForm {
   shown?: (values: Record<string, string>) => boolean;
   /** Takes the place of the label and the input. */
   editor?: (value: string, change: (value: string) => void) => ComponentChildren;
+  /** Takes the focus when it appears. */
+  focused?: boolean;
 }
 
 export const firstValue = ({ value, choices }: FieldForm) => (value === true ? "on" : `${value || [choices?.[0] ?? ""].flat()[0]}`);
 
 export function Field({ form, value, change }: { form: FieldForm; value: string; change: (value: string) => void }) {
   const id = useId();
+  useLayoutEffect(() => {
+    if (form.focused) document.getElementById(id)?.focus();
+  }, [form.focused, id]);
   if (form.editor) return <>{form.editor(value, change)}</>;
 
   const common = { id, "aria-describedby": form.hint && `${id}-hint`, disabled: form.fixed };

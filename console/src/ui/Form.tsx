@@ -34,6 +34,7 @@ export function Form({ of, done, cancel }: { of: Action; done?: (result: Compone
     setState({ busy: true });
     try {
       const result = await of.run(values);
+      setState({});
       done?.(isValidElement(result) ? result : null);
     } catch (error) {
       setState({ error: error as Error });

@@ -13,8 +13,12 @@ internal sealed record Identity(IdentityKind Kind, string Name, Role Role, strin
 
     public DateTimeOffset Expires { get; init; }
 
-    /// <summary>Changes with the password of a person, which ends the sessions.</summary>
+    /// <summary>Changes with the password and the second factor of a person, which ends the sessions.</summary>
     public string Stamp { get; init; } = "";
+
+    /// <summary>Null unless the caller is a person. It is not part of a token, because the rule may change at any time.</summary>
+    [JsonIgnore]
+    public FactorState? Factor { get; init; }
 
     /// <summary>Another gateway has checked the caller. The request is answered here, and for this gateway alone.</summary>
     public bool IsForwarded { get; init; }

@@ -5,11 +5,11 @@ using Microsoft.AspNetCore.Http;
 namespace Gateway.Api.Access;
 
 /// <summary>Authenticates requests. Any thread.</summary>
-internal sealed class Logons(GatewayParts gateway)
+internal sealed class Logons(GatewayParts gateway, SecondFactors factors)
 {
     private const string Scheme = "Bearer ";
 
-    public PasswordLogon Passwords { get; } = new(gateway);
+    public PasswordLogon Passwords { get; } = new(gateway, factors);
 
     public TokenSeal Tokens { get; } = new(gateway.Secret, gateway.Time);
 
@@ -36,24 +36,28 @@ internal sealed class Logons(GatewayParts gateway)
         if (claimed is { Kind: IdentityKind.Machine, Id: "" }) return claimed with { From = from };
 
         // The token may be newer than this gateway's copy of the records.
-        if (!gateway.Administration.IsKnown || RoleOf(claimed) == Role.None)
+        if (!gateway.Administration.IsKnown || Admit(claimed) is null)
         {
             await gateway.Administration.ReadAsync(request.HttpContext.RequestAborted);
             await gateway.Users.Known.ReadAsync(request.HttpContext.RequestAborted);
         }
 
-        return RoleOf(claimed) is > Role.None and var role ? claimed with { Role = role, From = from } : null;
+        return Admit(claimed) is { } admitted ? admitted with { From = from } : null;
     }
 
-    private Role RoleOf(Identity claimed)
+    /// <summary>The identity with its present rights; null if its token is no longer valid.</summary>
+    private Identity? Admit(Identity claimed)
     {
         var known = gateway.Administration.Known;
-        if (known.EndedSessions.ContainsKey(claimed.Id)) return Role.None;
-        if (claimed.Kind == IdentityKind.Machine) return claimed.Role;
+        if (known.EndedSessions.ContainsKey(claimed.Id)) return null;
+        if (claimed.Kind == IdentityKind.Machine) return claimed;
         if (claimed.Kind == IdentityKind.Script)
-            return known.Tokens.TryGetValue(claimed.Name, out var token) && token.Id == claimed.Id ? token.Role : Role.None;
+            return known.Tokens.TryGetValue(claimed.Name, out var one) && one.Id == claimed.Id ? claimed with { Role = one.Role } : null;
 
         var user = gateway.Users.Known.Newest.Users.GetValueOrDefault(claimed.Name);
-        return user is { Disabled: false } && PasswordLogon.StampOf(user) == claimed.Stamp ? user.Role : Role.None;
+        if (user is not { Disabled: false } || PasswordLogon.StampOf(user) != claimed.Stamp) return null;
+
+        // The loss of the role ends the sessions that began with one.
+        return claimed.Role > Role.None && user.Role == Role.None ? null : Passwords.Describe(claimed, user);
     }
 }

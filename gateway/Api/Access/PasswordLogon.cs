@@ -6,35 +6,52 @@ using Gateway.Users;
 
 namespace Gateway.Api.Access;
 
-/// <summary>Authenticates users by password. Any thread.</summary>
-internal sealed class PasswordLogon(GatewayParts gateway)
+/// <summary>Authenticates users by their password, and by a one-time code if they have a second factor. Any thread.</summary>
+internal sealed class PasswordLogon(GatewayParts gateway, SecondFactors factors)
 {
     private readonly LogonThrottle _throttle = new(gateway.Time);
 
-    // The secret is sealed with a random nonce, so its hash says nothing about the password.
-    public static string StampOf(UserRecord user) => Convert.ToHexString(SHA256.HashData(user.Secret), 0, 8);
+    // The secrets are sealed with a random nonce, so their hash says nothing about the password or the key.
+    public static string StampOf(UserRecord user) =>
+        Convert.ToHexString(SHA256.HashData([.. user.Secret, .. user.Factor?.Secret ?? []]), 0, 8);
 
-    /// <summary>Checks a password, after a delay that depends on earlier failures.</summary>
-    public async Task<Identity> LogOnAsync(string name, string password, string from, CancellationToken cancellation)
+    /// <summary>Gives an identity the rights that its user has now. One whose second factor is missing has no role.</summary>
+    public Identity Describe(Identity identity, UserRecord user)
+    {
+        var factor = SecondFactors.StateOf(user, gateway.Administration.Known.SecondFactor);
+        return identity with { Role = factor == FactorState.Missing ? Role.None : user.Role, Factor = factor, Stamp = StampOf(user) };
+    }
+
+    /// <param name="code">Null if the user has given none.</param>
+    public async Task<Identity> LogOnAsync(string name, string password, string? code, string from, CancellationToken cancellation)
+    {
+        var user = await CheckAsync(name, password, from, cancellation) ?? throw new ApiException(401, "wrong user name or password");
+        var identity = Describe(new Identity(IdentityKind.Person, user.Name, Role.None, from), user);
+        if (user.Factor is null) return identity;
+        if (string.IsNullOrEmpty(code))
+            throw new ApiException(401, "the code from your authenticator app is missing") { Needs = LogonStep.Otp };
+        if (await factors.AcceptAsync(user, code, cancellation)) return identity;
+
+        gateway.Audit.Note(identity.Origin, "logon", "denied", "wrong code");
+        throw new ApiException(401, "the code is wrong, or was already used", "wait for the next one") { Needs = LogonStep.Otp };
+    }
+
+    /// <summary>Checks a password, after a delay that depends on earlier failures. Null if it is wrong, or the user is disabled.</summary>
+    public async Task<UserRecord?> CheckAsync(string name, string password, string from, CancellationToken cancellation)
     {
         var (address, shown) = (IPAddress.Parse(from), UserName.ForLog(UserName.ToStored(name)));
         var wait = _throttle.Reserve(shown, address) ?? throw new ApiException(429, "too many failed logins; wait a few seconds");
         await Task.Delay(wait, gateway.Time, cancellation);
 
         var user = await gateway.Users.FindAsync(name, cancellation);
-        var isRight = gateway.Users.HasPassword(user, password) && user is { Disabled: false };
-        var identity = new Identity(IdentityKind.Person, user?.Name ?? shown, isRight ? user!.Role : Role.None, from);
-        if (identity.Role > Role.None)
+        if (gateway.Users.HasPassword(user, password) && user is { Disabled: false })
         {
             _throttle.Succeeded(shown, address);
-            return identity with { Stamp = StampOf(user!) };
+            return user;
         }
 
         _throttle.Failed(shown, address);
-        gateway.Audit.Note(identity.Origin, "logon", "denied");
-        throw isRight
-            ? new ApiException(
-                403, $"{identity.Name} has no role", $"an administrator can grant one: nasgate user set {identity.Name} --role viewer")
-            : new ApiException(401, "wrong user name or password");
+        gateway.Audit.Note(new Identity(IdentityKind.Person, user?.Name ?? shown, Role.None, from).Origin, "logon", "denied");
+        return null;
     }
 }

@@ -20,10 +20,17 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     /// <summary>The owner of files that an administrator creates. If null, the owner of the directory.</summary>
     private uint? Maker { get; init; }
 
-    /// <summary>Only administrators reach the files of a stopped volume.</summary>
+    /// <summary>No path outside these is found. Null for the whole volume.</summary>
+    public SharedFolders? Within { get; init; }
+
+    /// <summary>Only administrators reach the files of a stopped volume. Users without a role reach only the shares.</summary>
     public static FileVisit Of(ApiCall call) => call.Identity.Role < Role.Administrator && call.Gateway.Server.IsStopped(call["volume"])
         ? throw OperationException.Conflict($"volume {call["volume"]} is stopped")
-        : new(call.Tree, CallerOf(call), call.Aborted) { Maker = UserOf(call)?.Uid };
+        : new(call.Tree, CallerOf(call), call.Aborted)
+        {
+            Maker = UserOf(call)?.Uid,
+            Within = call.Identity.Role == Role.None ? SharedFolders.Of(call, call["volume"]) : null,
+        };
 
     public static Caller CallerOf(ApiCall call)
     {
@@ -53,6 +60,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     public async ValueTask<WalkResult> WalkAsync(string path)
     {
         var token = Caller.IsRoot ? null : new SecurityToken(Caller, Tree.Sids, Caller.Uid == Caller.Nobody);
+        if (Within is not null) return await Within.WalkAsync(Tree, Split(path), token, Aborted);
         return await Tree.Paths.WalkAsync(Tree.Root, Split(path), NameMatch.Exact, token, Aborted);
     }
 
@@ -66,7 +74,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     /// <exception cref="ApiException">The caller may not read the file, or list the directory.</exception>
     public async Task RequireReadableAsync(string path)
     {
-        if (Caller.IsRoot) return;
+        if (Caller.IsRoot && Within is null) return;
 
         var access = await Tree.Security.AccessAsync((await FindAsync(path)).Inode, AccessRights.Read, Caller, Aborted);
         ApiException.Require(access.Status, path);

@@ -41,6 +41,7 @@ internal static class RestoreRoutes
             IsDryRun = isDryRun,
             IsByRoot = isAdministrator,
         };
+        if (call.Identity.Role < Role.Operator) order = await OwnRestore.LimitAsync(call, order);
         return await call.Operations.Restores.RunAsync(call.RequireServedVolume(), order, Audit, call.Aborted);
 
         void Audit(RestoreResult done) => call.Gateway.Audit.Note(

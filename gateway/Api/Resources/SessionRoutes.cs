@@ -1,4 +1,6 @@
+using System.Text.Json.Serialization;
 using Gateway.Api.Access;
+using Gateway.Cluster;
 using Gateway.Users;
 
 namespace Gateway.Api.Resources;
@@ -12,30 +14,34 @@ internal static class SessionRoutes
     [
         new Route("POST session", Role.None, "login", "Log in with a name and a password, or with the code of a link")
             .Unaudited().Answers<Logon, Session>(LogOnAsync),
-        new Route("GET session", Role.Viewer, "login", "Get the caller's name and role").Shows(call => ToSession(call.Identity, null)),
+        new Route("GET session", Role.Viewer, "login", "Get the caller's name and role").Shows(call => Session.Of(call.Identity, null)),
         new Route("DELETE session", Role.Viewer, "logout", "Log out").Unaudited().Does(LogOffAsync),
         new Route("POST links", Role.Administrator, "console", "Create a one-time link that logs in as the caller").Shows(MakeLink),
     ];
-
-    private static Session ToSession(Identity identity, string? token) => new(identity.Name, identity.Role, identity.Expires, token);
 
     private static async Task<Session> LogOnAsync(ApiCall call, Logon logon)
     {
         var (logons, from) = (call.Api.Logons, call.Identity.From);
         var identity = logon.Code.Length == 0
-            ? await logons.Passwords.LogOnAsync(logon.Name, logon.Password, from, call.Aborted)
+            ? await logons.Passwords.LogOnAsync(logon.Name, logon.Password, logon.Otp, from, call.Aborted)
             : logons.Links.Take(logon.Code)
                 ?? throw new ApiException(401, "this link was already used or has expired", "nasgate console prints a new one");
 
         // A link continues the session or token that created it, so it cannot outlive it.
         if (identity.Id.Length == 0) identity = identity with { Id = TokenSeal.NewId(), Expires = call.Now + Life };
         call.Gateway.Audit.Note((identity with { From = from }).Origin, "logon", "ok");
-        return ToSession(identity, logons.Tokens.Seal(identity));
+        return Session.Of(identity, logons.Tokens.Seal(identity));
     }
 
     private static Task LogOffAsync(ApiCall call) => call.Identity is { Kind: IdentityKind.Script } or { Id: "" }
         ? Task.CompletedTask
-        : call.ChangeAsync(known => known with { EndedSessions = known.EndedSessions.SetItem(call.Identity.Id, call.Identity.Expires) });
+        : call.ChangeAsync(known => End(known, call.Identity));
+
+    // Users without a role cannot fill the list, and so keep administrators from logging out.
+    private static AdministrationRecord End(AdministrationRecord known, Identity identity) =>
+        identity.Role == Role.None && known.EndedSessions.Count >= AdministrationRecord.EntriesMax / 2
+            ? throw OperationException.LimitExceeded(AdministrationRecord.EntriesMax / 2, "logouts in twelve hours")
+            : known with { EndedSessions = known.EndedSessions.SetItem(identity.Id, identity.Expires) };
 
     private static ConsoleLink MakeLink(ApiCall call)
     {
@@ -47,11 +53,23 @@ internal static class SessionRoutes
 
 internal sealed record Logon(string Name = "", string Password = "", string Code = "")
 {
+    /// <summary>Left out if there is none, because earlier versions refuse the field.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Otp { get; init; }
+
     public override string ToString() => Name;
 }
 
 /// <param name="Token">Only in the response to a login.</param>
-internal sealed record Session(string Name, Role Role, DateTimeOffset Expires, string? Token);
+internal sealed record Session(string Name, Role Role, DateTimeOffset Expires, string? Token)
+{
+    /// <summary>Null unless the caller is a user.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public FactorState? SecondFactor { get; init; }
+
+    public static Session Of(Identity identity, string? token) =>
+        new(identity.Name, identity.Role, identity.Expires, token) { SecondFactor = identity.Factor };
+}
 
 /// <param name="Urls">On the gateway's machine, and from the network. Only one of them can be used.</param>
 internal sealed record ConsoleLink(IReadOnlyList<string> Urls, string Fingerprint);

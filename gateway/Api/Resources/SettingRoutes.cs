@@ -54,7 +54,7 @@ internal static class SettingRoutes
             known.Syslog is null ? null : known.Syslog with { Key = null },
             known.AuditsReads, !IPAddress.IsLoopback(options.Listen), options.MayChooseNetwork,
             webhook is null ? null : known.WebhookFormat ?? WebhookBody.FormatOf(webhook),
-            await call.Operations.Balance.IsOnAsync(call.Aborted))
+            await call.Operations.Balance.IsOnAsync(call.Aborted), known.SecondFactor)
         {
             Nfs = await NfsSetting.ShowAsync(call),
         };
@@ -85,7 +85,7 @@ internal static class SettingRoutes
 /// <param name="MayChooseNetwork">False if <c>--listen</c> decides.</param>
 internal sealed record SettingsReport(
     MailSettings? Mail, string? WebhookHost, SyslogTarget? Syslog, bool AuditsReads, bool ServesNetwork, bool MayChooseNetwork,
-    WebhookFormat? WebhookFormat = null, bool Balances = false)
+    WebhookFormat? WebhookFormat = null, bool Balances = false, FactorRule SecondFactor = FactorRule.Off)
 {
     /// <summary>Gateways of earlier versions do not send it.</summary>
     public NfsReport? Nfs { get; init; }

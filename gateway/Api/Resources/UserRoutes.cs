@@ -3,7 +3,7 @@ using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>Users, with their passwords and roles.</summary>
+/// <summary>Users, with their passwords, second factors and roles.</summary>
 internal static class UserRoutes
 {
     public static IEnumerable<Route> All =>
@@ -12,8 +12,12 @@ internal static class UserRoutes
         new Route("POST users", Role.Administrator, "user add", "Add a user").Answers<NewUser, UserReport>(AddAsync),
         new Route("PATCH users/{name}", Role.Administrator, "user set", "Change the password, role or groups of a user, or disable it")
             .Does<UserChange>(ChangeAsync),
+        new Route("DELETE users/{name}/second-factor", Role.Administrator, "user unenrol", "Remove the second factor of a user")
+            .Does(call => call.Operations.Users.RemoveFactorAsync(call["name"], call.Aborted)),
         new Route("DELETE users/{name}", Role.Administrator, "user remove", "Remove a user. The user's files are kept")
             .Does(call => call.Operations.Users.RemoveAsync(call["name"], call.Aborted)),
+        new Route("PUT settings/second-factor", Role.Administrator, "setting set second-factor", "Choose who needs a second factor")
+            .Does<FactorSetting>((call, wanted) => call.Operations.Accounts.SetRuleAsync(wanted.RequiredFor, call.Aborted)),
     ];
 
     private static Task<UserReport> AddAsync(ApiCall call, NewUser user)
@@ -28,3 +32,5 @@ internal static class UserRoutes
         return call.Operations.Users.ChangeAsync(call["name"], change, call.Aborted);
     }
 }
+
+internal sealed record FactorSetting(FactorRule RequiredFor);

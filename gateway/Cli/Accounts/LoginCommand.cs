@@ -16,7 +16,9 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
     private readonly Option<string> _data =
         Verbs.Option<string>("--data", "trust the key of the cluster whose secret is in this data directory", "DIR");
 
-    private readonly Option<bool> _password = Verbs.Option<bool>("--password-stdin", "read the password from standard input");
+    private readonly Option<bool> _password =
+        Verbs.Option<bool>("--password-stdin", "read the password from standard input, and then the code of a second factor");
+
     private readonly Option<bool> _token = Verbs.Option<bool>("--token-stdin", "read a token from standard input instead");
 
     public Command Login()
@@ -43,7 +45,7 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
 
         using var api = login.Open();
         var session = login.Token is null
-            ? await api.AskAsync<Session>($"POST session", ReadLogon(parse), stop)
+            ? await PasswordLogin.RunAsync(api, parse.GetValue(_user) ?? Environment.UserName, parse.GetValue(_password), stop)
             : await api.AskAsync<Session>($"GET session", null, stop);
         (login with { Token = session.Token ?? login.Token }).Write(file);
         Output.Write(
@@ -54,7 +56,4 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
     private string? ReadClusterKey(ParseResult parse) => parse.GetValue(_data) is { } data
         ? ClusterKey.FingerprintOf(GatewayPlace.FindSecret(common, parse, SettingSources.Open(null, environment), data))
         : null;
-
-    private Logon ReadLogon(ParseResult parse) =>
-        new(parse.GetValue(_user) ?? Environment.UserName, UserInput.ReadPassword(parse.GetValue(_password), isNew: false));
 }

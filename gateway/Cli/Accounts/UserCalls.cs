@@ -25,6 +25,9 @@ internal sealed class UserCalls(Invocation run)
     public Task RemoveAsync(string name) =>
         SendAsync(() => run.SendAsync($"DELETE users/{name}"), (users, _) => users.RemoveAsync(name, run.Stop));
 
+    public Task RemoveFactorAsync(string name) =>
+        SendAsync(() => run.SendAsync($"DELETE users/{name}/second-factor"), (users, _) => users.RemoveFactorAsync(name, run.Stop));
+
     /// <summary>The gids of the groups that have a name.</summary>
     public Task<IReadOnlyDictionary<string, uint>> ListGroupsAsync() => AskAsync<IReadOnlyDictionary<string, uint>>(
         async () => (await run.AskAsync<List<GroupReport>>($"GET groups")).Where(group => group.Name is not null)

@@ -29,6 +29,9 @@ internal sealed class UserCommands(Verbs verbs)
             run => $"removed user {run.Get(_name)}"),
         Change("passwd", "Set a user's password", [_fromInput], "changed the password of", run =>
             new(UserInput.ReadPassword(run.Get(_fromInput)))),
+        verbs.Change(
+            "unenrol", "Remove a user's second factor, as when the phone is lost", [_name],
+            run => new UserCalls(run).RemoveFactorAsync(run.Get(_name)), run => $"removed the second factor of {run.Get(_name)}"),
         Change("disable", "Disable a user", [], "disabled user", _ => new(Disabled: true)),
         Change("enable", "Enable a disabled user", [], "enabled user", _ => new(Disabled: false)),
     };

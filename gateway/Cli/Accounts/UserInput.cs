@@ -4,22 +4,29 @@ using Spectre.Console;
 
 namespace Gateway.Cli.Accounts;
 
-/// <summary>Reads a password from the terminal or from standard input.</summary>
+/// <summary>Reads a password or a one-time code from the terminal or from standard input.</summary>
 internal static class UserInput
 {
     /// <exception cref="SettingException">There is no terminal or input to read from, or the two passwords differ.</exception>
-    public static string ReadPassword(bool fromInput, bool isNew = true)
+    public static string ReadPassword(bool fromInput, bool isNew = true, string prompt = "Password:")
     {
         if (fromInput) return ReadFromInput();
         if (Console.IsInputRedirected)
             throw new SettingException("cannot prompt for the password without a terminal: use --password-stdin");
 
-        var password = Terminal.OpenForPrompts().Prompt(new TextPrompt<string>("Password:").Secret(null));
+        var password = Terminal.OpenForPrompts().Prompt(new TextPrompt<string>(prompt).Secret(null));
         if (!isNew) return password;
 
         var again = Terminal.OpenForPrompts().Prompt(new TextPrompt<string>("Repeat password:").Secret(null));
         return password == again ? password : throw new SettingException("the passwords do not match");
     }
+
+    /// <summary>Without a terminal, the code is the next line of standard input.</summary>
+    /// <exception cref="SettingException">There is no such line.</exception>
+    public static string ReadCode() => Console.IsInputRedirected
+        ? WrittenText.ReadLine(Console.In)?.Trim()
+            ?? throw new SettingException("the code from your authenticator app must follow the password on standard input")
+        : Terminal.OpenForPrompts().Prompt(new TextPrompt<string>("Code from your authenticator app:"));
 
     // A password may have spaces. But `echo secret | …` in cmd.exe adds one, and so does copying from a mail.
     private static string ReadFromInput()

@@ -27,7 +27,7 @@ internal static class UserTable
     public static void WriteOne(Invocation run, UserReport user, IReadOnlyDictionary<string, uint> named) => run.PrintFields(
         user, ("name", user.Name), ("uid", user.Uid), ("primary group", Describe(user.Gid, named)),
         ("other groups", Describe(user.Groups, named)), ("role", user.Role),
-        ("state", user.Disabled ? "disabled" : "enabled"));
+        ("state", user.Disabled ? "disabled" : "enabled"), ("second factor", user.HasSecondFactor ? "on" : "off"));
 
     public static void Write(Invocation run, List<UserReport> users) => run.Print(users, "name,uid,gid,groups,,role", users.Select(Row));
 

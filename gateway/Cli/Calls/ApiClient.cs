@@ -37,8 +37,11 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
 
             using (response)
             {
-                var (detail, hint, name) = await ReadAsync<Refusal>(response, stop);
-                throw new OperationException(CodeOf(name, response), PlainText.Of(hint is null ? $"{detail}" : $"{detail}; {hint}"));
+                var (detail, hint, name, needs) = await ReadAsync<Refusal>(response, stop);
+                var message = PlainText.Of(hint is null ? $"{detail}" : $"{detail}; {hint}");
+                throw needs == ApiJson.NameOf(LogonStep.Otp)
+                    ? new CodeNeededException(message)
+                    : new OperationException(CodeOf(name, response), message);
             }
         }
         catch (HttpRequestException error)
@@ -68,5 +71,5 @@ internal sealed class ApiClient(HttpClient http, string address, Func<string?> t
     }
 
     /// <summary>The fields of a <see cref="Problem"/> that commands use.</summary>
-    private sealed record Refusal(string? Detail, string? Hint, string? Code);
+    private sealed record Refusal(string? Detail, string? Hint, string? Code, string? Needs);
 }

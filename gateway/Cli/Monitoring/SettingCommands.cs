@@ -1,8 +1,10 @@
 using System.CommandLine;
 using Gateway.Alerts;
+using Gateway.Api;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Users;
 
 namespace Gateway.Cli.Monitoring;
 
@@ -11,7 +13,7 @@ internal sealed class SettingCommands(Verbs verbs)
 {
     public Command Setting()
     {
-        var any = Verbs.Argument("NAME", "mail, webhook, syslog, audit-reads, network, nfs or balance");
+        var any = Verbs.Argument("NAME", "mail, webhook, syslog, audit-reads, second-factor, network, nfs or balance");
         var name = Verbs.Argument("NAME", "mail, webhook or syslog");
         return new Command("setting", "Manage the settings that change at run time")
         {
@@ -23,6 +25,7 @@ internal sealed class SettingCommands(Verbs verbs)
                 new WebhookCommand(verbs).Make(),
                 new SyslogCommand(verbs).Make(),
                 Switch("audit-reads", "Record reads in the audit trail too"),
+                SecondFactor(),
                 Switch("network", "Make nasgate up serve the network (on) or only this machine (off)"),
                 Nfs(),
                 Switch("balance", "Move volumes that have their own address between gateways, by load"),
@@ -46,6 +49,7 @@ internal sealed class SettingCommands(Verbs verbs)
                 ["network", all.ServesNetwork ? "on" : "off"],
                 ["nfs", all.Nfs is { Clients: [_, ..] clients } ? string.Join(' ', clients) : "off"],
                 ["balance", all.Balances ? "on" : "off"],
+                ["second-factor", ApiJson.NameOf(all.SecondFactor)],
             ]);
     }
 
@@ -63,11 +67,22 @@ internal sealed class SettingCommands(Verbs verbs)
             "network" => Plain(all.ServesNetwork),
             "nfs" => (all.Nfs is { Clients: [_, ..] }, all.Nfs, all.Nfs is null ? [] : Describe(all.Nfs)),
             "balance" => Plain(all.Balances),
+            "second-factor" => all.SecondFactor == FactorRule.Off
+                ? Plain(false)
+                : (true, new FactorSetting(all.SecondFactor), [$"required for {ApiJson.NameOf(all.SecondFactor)}"]),
             _ => throw OperationException.NotFound("setting", name),
         };
         run.Report(new { Name = name, On = isOn, Value = value }, lines.Prepend($"{name} is {(isOn ? "on" : "off")}"));
 
         static (bool, object?, IEnumerable<string>) Plain(bool isOn) => (isOn, null, []);
+    }
+
+    private Command SecondFactor()
+    {
+        var who = Verbs.Argument("WHO", "off, administrators or everybody").AcceptOnlyFromAmong("off", "administrators", "everybody");
+        return verbs.Change(
+            "second-factor", "Require a one-time code for the console and for nasgate login", [who],
+            run => run.SendAsync($"PUT settings/second-factor", new FactorSetting(Enum.Parse<FactorRule>(run.Get(who), ignoreCase: true))));
     }
 
     private Command Switch(string name, string description)

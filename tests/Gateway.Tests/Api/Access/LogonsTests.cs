@@ -16,7 +16,7 @@ public sealed class LogonsTests : ApiFixture
         string[] tokens = ["", await AddPersonAsync("viewer", "viewer"), await AddPersonAsync("operator", "operator")];
         foreach (var route in Routes.All)
         {
-            for (var role = Role.None; role < route.Role; role++)
+            for (var role = Role.None; role < route.Role && (role == Role.None || !PersonalRoutes.Includes(route)); role++)
             {
                 var status = await StatusAsync($"{route.Method} {Regex.Replace(route.Path, "{.*?}", "files")}", null, tokens[(int)role]);
                 Assert.That(status, Is.EqualTo(role == Role.None ? 401 : 403), $"{role}: {route.Form}");
@@ -25,7 +25,8 @@ public sealed class LogonsTests : ApiFixture
 
         Assert.That(Routes.All.Where(route => route.Role == Role.None).Select(route => route.Form), Is.EquivalentTo(["GET openapi.json", "POST session", "GET health", "GET health/probe?strict"]));
         Assert.That(
-            Routes.All.Where(route => route is { Role: Role.Viewer, Method: not "GET" }).Select(route => route.Path), Is.EquivalentTo(["session", "volumes/{volume}/tickets"]));
+            Routes.All.Where(route => route is { Role: Role.Viewer, Method: not "GET" } && !route.Path.StartsWith("account/")).Select(route => route.Path),
+            Is.EquivalentTo(["session", "volumes/{volume}/tickets"]));
     }
 
     [TestCase("a", "PATCH users/a", """{"password":"another one"}""")]
@@ -67,10 +68,10 @@ public sealed class LogonsTests : ApiFixture
     }
 
     [Test]
-    public async Task Only_the_right_password_of_somebody_with_a_role_logs_on()
+    public async Task Only_the_right_password_logs_on()
     {
         await AskAsync("POST users", new { name = "plain", password = Password });
-        Assert.That(await StatusAsync("POST session", new { name = "plain", password = Password }, ""), Is.EqualTo(403));
+        Assert.That(await StatusAsync("POST session", new { name = "plain", password = Password }, ""), Is.EqualTo(200));
         foreach (var name in new[] { "plain", "missing", "", "-" })
             Assert.That(await StatusAsync("POST session", new { name, password = "" }, ""), Is.EqualTo(401));
     }

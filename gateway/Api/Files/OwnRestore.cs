@@ -1,0 +1,24 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Restores;
+using Gateway.Operations;
+using Gateway.Settings;
+
+namespace Gateway.Api.Files;
+
+/// <summary>Limits a restore to what its caller could do through a share (ADR 45).</summary>
+internal static class OwnRestore
+{
+    /// <summary>Checks the way to the path, now and then. The file system checks what is there.</summary>
+    public static async Task<RestoreOrder> LimitAsync(ApiCall call, RestoreOrder order)
+    {
+        var writable = SharedFolders.Of(call, call["volume"]).Writable;
+        var visit = FileVisit.Of(call) with { Within = writable };
+        if (writable.DepthOf(VolumePath.Split(order.Path)) < 0)
+            throw new ApiException(403, $"{order.Path} is not in a share that can be changed", "download the earlier version instead");
+
+        var now = await visit.WalkAsync(order.Path);
+        if (now.Status is not (FileStatus.NoEntry or FileStatus.PathNotFound)) ApiException.Require(now.Status, order.Path);
+        await visit.At(order.Second is { } second ? PointInTimeText.Format(second) : order.Snapshot!).FindAsync(order.Path);
+        return order with { OnBehalfOf = visit.Caller };
+    }
+}

@@ -1,0 +1,50 @@
+using Gateway.FileSystem;
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
+using Gateway.Hosting;
+
+namespace Gateway.Api.Files;
+
+/// <summary>The part of a volume that the SMB shares lead to. A user without a role reaches nothing else (ADR 45).</summary>
+internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
+{
+    /// <summary>Those in which files may be changed.</summary>
+    public SharedFolders Writable => new([.. All.Where(folder => !folder.ReadOnly)]);
+
+    /// <summary>Hidden shares do not count, nor those that hide unreadable files: the API would show these names.</summary>
+    public static SharedFolders Of(ApiCall call, string volume)
+    {
+        var smb = call.Gateway.Options.Smb;
+        var shares = smb.Port == 0 || call.Gateway.Server.IsStopped(volume) ? [] : SmbPresence.OptionsOf(smb.Shares, volume);
+        return new(
+        [
+            .. shares.Where(share => !share.AccessBased && !share.Name.EndsWith('$'))
+                .Select(share => new SharedFolder(share.Name, "/" + string.Join('/', PathNames.Of(share.Directory)), share.ReadOnly)),
+        ]);
+    }
+
+    /// <summary>As over SMB, the directories above the innermost share need not admit the user. AccessDenied outside all shares.</summary>
+    public async ValueTask<WalkResult> WalkAsync(
+        FileTree tree, ReadOnlyMemory<byte>[] names, SecurityToken? token, CancellationToken cancellation)
+    {
+        var depth = DepthOf(names);
+        if (depth < 0) return new WalkResult(FileStatus.AccessDenied, default, default, [], 0);
+
+        var top = await tree.Paths.WalkAsync(tree.Root, names[..depth], NameMatch.Exact, null, cancellation);
+        if (top.Status == FileStatus.NoEntry && depth < names.Length) return top with { Status = FileStatus.PathNotFound };
+        if (top.Status != FileStatus.Ok) return top;
+        if (top.Attributes.Type != InodeType.Directory) return top with { Status = FileStatus.NotDirectory };
+        if (depth == names.Length) return top;
+
+        var below = await tree.Paths.WalkAsync(top.Attributes.Inode, names[depth..], NameMatch.Exact, token, cancellation);
+        return below with { Names = [.. top.Names, .. below.Names], Walked = depth + below.Walked };
+    }
+
+    /// <summary>How many of the names lead to the innermost share that has the path; -1 if none has it.</summary>
+    public int DepthOf(ReadOnlyMemory<byte>[] names) => All.Select(folder => PathNames.Split(folder.Path))
+        .Where(top => top.Length <= names.Length && top.Zip(names).All(pair => pair.Second.Span.SequenceEqual(pair.First)))
+        .Select(top => top.Length).DefaultIfEmpty(-1).Max();
+}
+
+/// <param name="Name">That of the share.</param>
+internal sealed record SharedFolder(string Name, string Path, bool ReadOnly);
