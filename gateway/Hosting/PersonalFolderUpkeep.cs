@@ -93,7 +93,7 @@ internal sealed class PersonalFolderUpkeep : IAsyncDisposable
             if (status == FileStatus.Unavailable) return false;
             if (status == FileStatus.Ok || !failed.Add((share.Name, user.Name)) || _failed.Contains((share.Name, user.Name))) continue;
 
-            var problem = status == FileStatus.AccessDenied ? "it belongs to another user; see nasgate permission set --owner" : $"{status}";
+            var problem = status == FileStatus.AccessDenied ? "another user owns it; see nasgate permission set --owner" : $"{status}";
             Log.NoPersonalFolder(_logger, user.Name, share.Name, problem);
         }
 

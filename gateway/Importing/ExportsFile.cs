@@ -73,7 +73,8 @@ internal static partial class ExportsFile
     // There, single hosts come before networks wherever they stand. Here the first rule that matches counts.
     private static void Finish(ImportedItem item)
     {
-        var sorted = item.Clients.OrderBy(client => client.Match == "*" ? 2 : AddressRange.ParseStored(client.Match).IsSingle ? 0 : 1).ToList();
+        var sorted = item.Clients
+            .OrderBy(client => client.Match == "*" ? 2 : AddressRange.ParseStored(client.Match).IsSingle ? 0 : 1).ToList();
         item.Clients.Clear();
         item.Clients.AddRange(sorted);
         if (sorted.Count == 0) item.Refusal = "it has no client that can be kept";

@@ -10,7 +10,8 @@ internal sealed class SambaShare(string name, Dictionary<string, SambaValue> val
     private const string Everyone = "*";
 
     /// <summary>They restrict access, or may bring in lines that do.</summary>
-    private static readonly string[] Restrictions = ["hostsallow", "hostsdeny", "vetofiles", "dontdescend", "include", "copy", "configfile"];
+    private static readonly string[] Restrictions =
+        ["hostsallow", "hostsdeny", "vetofiles", "dontdescend", "include", "copy", "configfile"];
 
     private readonly ImportedItem _item = new(ImportedItem.ShareKind, name, "");
 
@@ -67,7 +68,8 @@ internal sealed class SambaShare(string name, Dictionary<string, SambaValue> val
             else _item.Notes.Add($"not kept: {size.Name}");
         }
 
-        if (!IsOn("browseable", true) && !_item.Share.PerUser && !name.EndsWith('$')) _item.Notes.Add("it is listed to those who can open it");
+        if (!IsOn("browseable", true) && !_item.Share.PerUser && !name.EndsWith('$'))
+            _item.Notes.Add("it is listed to those who can open it");
     }
 
     private void ReadPeople()

@@ -93,7 +93,8 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
     private string Explain(GrantList list, uint owner)
     {
         if (caller.Uid == owner) return $"{Name} is the owner, who {Verb(list.OwnerBits)}";
-        if (list.Find(Trustee.User(caller.Uid)) is not null) return $"the list has an entry for {Name}, which counts before those of groups";
+        if (list.Find(Trustee.User(caller.Uid)) is not null)
+            return $"the list has an entry for {Name}, which counts before those of groups";
 
         var groups = list.Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group && caller.IsMember(entry.Trustee.Id)).ToList();
         if (groups.Count > 0 && groups.MaxBy(entry => Grant.LevelOf(entry.Bits)) is var (group, bits))

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
@@ -8,6 +9,7 @@ using Gateway.Hosting;
 namespace Gateway.Operations;
 
 /// <summary>Changes the permissions of files in volumes that this gateway serves.</summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Joins the names of users with the files, the history and the shares.")]
 internal sealed class PermissionOperations(GatewayParts gateway)
 {
     /// <summary>An older gateway leaves the job of an interrupted change, and a newer one would finish it at any later time.</summary>
@@ -91,7 +93,8 @@ internal sealed class PermissionOperations(GatewayParts gateway)
             if (root.Status != FileStatus.Ok || root.Tree != tree) continue;
 
             if (root.Inode != job.Top) excluded.Add(root.Inode.Number);
-            else if (share.PerUser) throw OperationException.Conflict($"{job.Path} has a private folder for each user", "change each alone");
+            else if (share.PerUser)
+                throw OperationException.Conflict($"{job.Path} has a private folder for each user", "change each alone");
         }
 
         return excluded;

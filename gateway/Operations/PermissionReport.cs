@@ -24,11 +24,11 @@ internal sealed record PermissionReport(
         var list = new GrantList(lists!.Access, attributes.Gid);
         var entries = list.Entries.Where(entry => entry.Bits != 0 || entry.Trustee.Kind == TrusteeKind.User)
             .Select(entry => new PermissionEntry(trustees.NameOf(entry.Trustee), entry.Trustee.Kind, Grant.LevelOf(entry.Bits)));
+        var stored = descriptor!.Dacl?.Entries.ToArray() ?? [];
         return new PermissionReport(
             path, attributes.Type, trustees.NameOf(Trustee.User(attributes.Uid)), Grant.LevelOf(list.OwnerBits),
             trustees.NameOf(Trustee.Group(attributes.Gid)), Convert.ToString(attributes.Mode & Permissions.All, 8).PadLeft(4, '0'),
-            [.. entries],
-            descriptor!.IsFromMode ? null : [.. (descriptor.Dacl?.Entries.ToArray() ?? []).Select(one => Describe(one, tree.Sids, trustees))]);
+            [.. entries], descriptor.IsFromMode ? null : [.. stored.Select(one => Describe(one, tree.Sids, trustees))]);
     }
 
     /// <summary>Such as "allow sales: write".</summary>
@@ -42,7 +42,8 @@ internal sealed record PermissionReport(
         ];
         var rights = known.Where(one => (mask & one.Right) != 0).Select(one => one.Name).DefaultIfEmpty($"0x{(uint)mask:x}");
         var name = Trustee.Of(entry.Sid, sids) is { } trustee ? trustees.NameOf(trustee) : entry.Sid.ToString();
-        return $"{(entry.Denies ? "deny" : "allow")} {name}: {string.Join(", ", rights)}{(entry.IsEffective ? "" : " (only for new files)")}";
+        var note = entry.IsEffective ? "" : " (only for new files)";
+        return $"{(entry.Denies ? "deny" : "allow")} {name}: {string.Join(", ", rights)}{note}";
     }
 }
 

@@ -26,7 +26,8 @@ internal sealed class Trustees(UserSnapshot users, IReadOnlyDictionary<string, u
     {
         [var only] => only,
         [] => throw new OperationException(ErrorCode.NotFound, $"there is no user or group '{UserName.ForLog(text)}'", AdviceFor(text)),
-        var several => throw OperationException.Invalid($"'{text}' has several meanings: write {string.Join(" or ", several.Select(NameOf))}"),
+        var several =>
+            throw OperationException.Invalid($"'{text}' has several meanings: write {string.Join(" or ", several.Select(NameOf))}"),
     };
 
     /// <exception cref="OperationException">No user has the name.</exception>

@@ -30,16 +30,15 @@ export const optionsOf = (lists: Record<string, string[]>) =>
 
 /** As the gateway writes them: with a prefix only where a name has several meanings. */
 function rowsOf(users: Api["UserReport"][], groups: Api["GroupReport"][]): Row[] {
-  const named = [...groups.map((one) => ["group", one.name ?? `${one.gid}`]), ...users.map((one) => ["user", one.name])] as [
+  const named = [...groups.flatMap((one) => (one.name ? [["group", one.name]] : [])), ...users.map((one) => ["user", one.name])] as [
     Kind,
     string,
   ][];
   const counts = new Map<string, number>();
   for (const name of ["everyone", "guests", ...named.map(([, name]) => name.toLowerCase())]) counts.set(name, (counts.get(name) ?? 0) + 1);
-  const isPlain = (kind: Kind, name: string) => counts.get(name.toLowerCase()) === 1 && (kind === "user" || !/^\d+$/.test(name));
   return [
     { name: counts.get("everyone") === 1 ? "everyone" : "*", kind: "everyone" },
-    ...named.map(([kind, name]) => ({ kind, name: isPlain(kind, name) ? name : `${kind}:${name}` })),
+    ...named.map(([kind, name]) => ({ kind, name: counts.get(name.toLowerCase()) === 1 ? name : `${kind}:${name}` })),
   ];
 }
 

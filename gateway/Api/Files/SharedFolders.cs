@@ -2,6 +2,8 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
+using Gateway.Settings;
+using Gateway.Smb.Trees;
 
 namespace Gateway.Api.Files;
 
@@ -16,11 +18,7 @@ internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
     {
         var smb = call.Gateway.Options.Smb;
         var shares = smb.Port == 0 || call.Gateway.Server.IsStopped(volume) ? [] : SmbPresence.OptionsOf(smb.Shares, volume);
-        return new(
-        [
-            .. shares.Where(share => !share.AccessBased && !share.Name.EndsWith('$'))
-                .Select(share => new SharedFolder(share.Name, "/" + string.Join('/', PathNames.Of(share.Directory)), share.ReadOnly)),
-        ]);
+        return new([.. shares.Where(share => !share.AccessBased && !share.Name.EndsWith('$')).Select(share => FolderOf(share, call))]);
     }
 
     /// <summary>As over SMB, the directories above the innermost share need not admit the user. AccessDenied outside all shares.</summary>
@@ -44,6 +42,13 @@ internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
     public int DepthOf(ReadOnlyMemory<byte>[] names) => All.Select(folder => PathNames.Split(folder.Path))
         .Where(top => top.Length <= names.Length && top.Zip(names).All(pair => pair.Second.Span.SequenceEqual(pair.First)))
         .Select(top => top.Length).DefaultIfEmpty(-1).Max();
+
+    private static SharedFolder FolderOf(ShareOptions share, ApiCall call)
+    {
+        var names = PathNames.Of(share.Directory).Concat(share.PerUser ? [call.Identity.Name] : []);
+        var name = share.PerUser && share.IsNamed(Share.HomesName) ? call.Identity.Name : share.Name;
+        return new SharedFolder(name, "/" + string.Join('/', names), share.ReadOnly);
+    }
 }
 
 /// <param name="Name">That of the share.</param>

@@ -19,7 +19,8 @@ internal static class NfsSetting
             throw OperationException.Conflict("no volume is exported as a whole", "see nasgate export list and nasgate export set");
 
         // A caller may open the gateway to the network next.
-        await SharingWait.UntilAsync(call, options => options.Exports.Where(NfsExposure.IsOfVolume).All(one => one.Clients.SequenceEqual(clients)));
+        await SharingWait.UntilAsync(
+            call, options => options.Exports.Where(NfsExposure.IsOfVolume).All(one => one.Clients.SequenceEqual(clients)));
         return Describe(all);
     }
 
@@ -27,7 +28,8 @@ internal static class NfsSetting
     {
         try
         {
-            if (string.IsNullOrWhiteSpace(text) || text.AsSpan().ContainsAny(",( ")) throw new ExportException($"'{text}' is not one address");
+            if (string.IsNullOrWhiteSpace(text) || text.AsSpan().ContainsAny(",( "))
+                throw new ExportException($"'{text}' is not one address");
             return ExportClientText.Read(text).Select(client => client with { Squash = Squash.Root, PrivilegedPortsOnly = true }).ToList();
         }
         catch (ExportException error)

@@ -23,7 +23,8 @@ internal static class PermissionRoutes
         new Route("GET volumes/{volume}/permissions/jobs", Role.Administrator, "permission list", "List the last changes of permissions")
             .Answers(call => call.Operations.Permissions.ListAsync(call.RequireServedVolume(), call.Aborted)),
         new Route("GET volumes/{volume}/access?path&user", Role.Administrator, "permission explain", "Explain what a user may do there")
-            .Answers(call => AccessExplanation.RunAsync(call.Gateway, call.RequireServedVolume(), call["path"], call["user"], call.Aborted)),
+            .Answers(call =>
+                AccessExplanation.RunAsync(call.Gateway, call.RequireServedVolume(), call["path"], call["user"], call.Aborted)),
     ];
 
     private static async Task<PermissionReport> ShowAsync(ApiCall call)

@@ -22,14 +22,15 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Trustees
     {
         List<ImportedItem> items = [.. SambaConfig.Read(request.SmbConf), .. ExportsFile.Read(request.Exports)];
         if (items.Count == 0) throw ApiException.Invalid("the files have no shares and no exports");
-        if (request.Root is not (null or ['/', ..])) throw ApiException.Invalid("the root must be a path of the other server, such as /srv");
+        if (request.Root is not (null or ['/', ..]))
+            throw ApiException.Invalid("the root must be a path of the other server, such as /srv");
 
         call.RequireServedVolume();
         var root = request.Root is null ? FindRoot(items) : PathNames.Of(request.Root);
         var import = new ServerImport(call, request, await Trustees.ReadAsync(call.Gateway, call.Aborted), root);
         var steps = new List<ImportStep>();
         foreach (var item in items) steps.Add(await import.RunAsync(item));
-        call.Subject = request.DryRun ? "dry run" : string.Join(' ', steps.Where(step => step.State == ImportState.Made).Select(step => step.Name));
+        call.Subject = string.Join(' ', steps.Where(step => step.State == ImportState.Made).Select(step => step.Name));
         return new ImportReport("/" + string.Join('/', root), steps);
     }
 
@@ -65,7 +66,11 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Trustees
     {
         (string Name, string Text)[] parts = item.Kind == ImportedItem.ExportKind
             ? [("clients", string.Join(' ', item.Clients.Select(ExportClientText.Format)))]
-            : [("options", ShareSettings.OptionsOf(item.Share)), ("write", Join(item.Write)), ("read", Join(item.Read)), ("denied", Join(item.Deny))];
+            :
+            [
+                ("options", ShareSettings.OptionsOf(item.Share)), ("write", Join(item.Write)), ("read", Join(item.Read)),
+                ("denied", Join(item.Deny)),
+            ];
         return parts.Where(part => part.Text.Length > 0).Select(part => $"{part.Name}: {part.Text}");
 
         static string Join(List<string> names) => string.Join(", ", names.Select(name => name == "*" ? "everyone" : name));
@@ -90,7 +95,8 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Trustees
 
         await MakeDirectoriesAsync(directory);
         if (people is not null) await call.Operations.Permissions.ChangeAsync(Volume, directory, people, call.Aborted);
-        item.Notes.AddRange(isExport ? (await ExportChanges.AddAsync(call, export)).Warnings : (await ShareChanges.AddAsync(call, item.Share)).Warnings);
+        item.Notes.AddRange(
+            isExport ? (await ExportChanges.AddAsync(call, export)).Warnings : (await ShareChanges.AddAsync(call, item.Share)).Warnings);
         return ImportState.Made;
     }
 
@@ -128,8 +134,10 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Trustees
         for (var count = 1; count <= names.Length; count++)
         {
             var path = string.Join('/', names[..count]);
-            if (await visit.LocateAsync(path) is { Present: null } place)
-                FileErrors.Require((await visit.Tree.Inodes.MakeAsync(visit.Draft(place, InodeType.Directory), visit.Caller, call.Aborted)).Status, path);
+            if (await visit.LocateAsync(path) is not { Present: null } place) continue;
+
+            var made = await visit.Tree.Inodes.MakeAsync(visit.Draft(place, InodeType.Directory), visit.Caller, call.Aborted);
+            FileErrors.Require(made.Status, path);
         }
     }
 }
@@ -138,14 +146,15 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Trustees
 /// <param name="SmbConf">The text of smb.conf.</param>
 /// <param name="Root">The directory of the other server that is the root of the volume; null for the deepest one above all paths.</param>
 /// <param name="Force">Also makes what loses a restriction.</param>
-internal sealed record ImportRequest(string Exports = "", string SmbConf = "", string? Root = null, bool DryRun = false, bool Force = false);
+internal sealed record ImportRequest(
+    string Exports = "", string SmbConf = "", string? Root = null, bool DryRun = false, bool Force = false);
 
 internal sealed record ImportReport(string Root, IReadOnlyList<ImportStep> Items);
 
 /// <param name="Problems">Why it is skipped, or which restrictions it loses by force.</param>
 internal sealed record ImportStep(
-    string Kind, string Name, string From, string Directory, ImportState State, IReadOnlyList<string> Details, IReadOnlyList<string> Problems,
-    IReadOnlyList<string> Notes);
+    string Kind, string Name, string From, string Directory, ImportState State, IReadOnlyList<string> Details,
+    IReadOnlyList<string> Problems, IReadOnlyList<string> Notes);
 
 internal enum ImportState
 {

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Text.Json.Serialization;
 using Gateway.Admin;
@@ -9,6 +10,7 @@ using Gateway.Users;
 namespace Gateway.Api.Resources;
 
 /// <summary>Settings that change while the gateways run. Secrets are accepted but never returned.</summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class SettingRoutes
 {
     public static IEnumerable<Route> All =>

@@ -35,7 +35,8 @@ internal sealed class ShareSetup(ApiCall call, ShareOptions share, NewShare aske
     {
         var (grants, operations) = (await ReadGrantsAsync(), call.Operations.Permissions);
         var others = await ShareChanges.List.CheckNewAsync(call, share.Name, share);
-        var (inode, hasContent) = await MakeDirectoryAsync(others.Any(other => other.Volume == share.Volume && other.Directory == share.Directory));
+        var isShared = others.Any(other => other.Volume == share.Volume && other.Directory == share.Directory);
+        var (inode, hasContent) = await MakeDirectoryAsync(isShared);
         var (tree, job) = await operations.PlanAsync(share.Volume, Path, hasContent && !share.PerUser, call.Aborted);
         if (job.IsRecursive && !asked.WithoutUndo) PermissionOperations.RequireUndo(tree, share.Volume);
 
@@ -58,14 +59,18 @@ internal sealed class ShareSetup(ApiCall call, ShareOptions share, NewShare aske
 
     private async Task<List<Grant>> ReadGrantsAsync()
     {
-        var grants = new PermissionChange { Write = asked.Write, Read = asked.Read }.ToGrants(await Trustees.ReadAsync(call.Gateway, call.Aborted));
+        var grants = new PermissionChange { Write = asked.Write, Read = asked.Read }
+            .ToGrants(await Trustees.ReadAsync(call.Gateway, call.Aborted));
         if (grants.Exists(grant => grant.Trustee == Trustee.Guests)) throw ApiException.Invalid("guests are admitted by --guests");
         if (share.GuestAccess() != AccessLevel.None) grants.Add(new Grant(Trustee.Guests, share.GuestAccess()));
         if (!share.PerUser) return grants.Count > 0 ? grants : throw ApiException.Invalid("name who may write or read, or everyone");
-        if (asked.Read.Count > 0) throw ApiException.Invalid("a share with a folder for each user has no readers: name those who may write");
+        if (asked.Read.Count > 0)
+            throw ApiException.Invalid("a share with a folder for each user has no readers: name those who may write");
 
         // They write in their own folders. Above those, nobody must create one in another's name.
-        return grants.Count == 0 ? [new Grant(Trustee.Everyone, AccessLevel.Read)] : grants.ConvertAll(one => one with { Level = AccessLevel.Read });
+        return grants.Count == 0
+            ? [new Grant(Trustee.Everyone, AccessLevel.Read)]
+            : grants.ConvertAll(one => one with { Level = AccessLevel.Read });
     }
 
     private async Task<(InodeId Inode, bool HasContent)> MakeDirectoryAsync(bool isShared)

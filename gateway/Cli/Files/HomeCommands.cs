@@ -2,7 +2,6 @@ using System.CommandLine;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
-using Gateway.Operations;
 using Gateway.Settings;
 using Gateway.Smb.Trees;
 
@@ -18,7 +17,8 @@ internal sealed class HomeCommands(Verbs verbs)
 
     public Command Homes() => verbs.MakeWithDefault(
         "homes", "Show whether each user has a home folder", "show", [verbs.Json], ShowAsync,
-        verbs.Make("on", "Give each user a private folder, or change its limit", [_people.Quota, _directory, verbs.Volume, verbs.Json], OnAsync),
+        verbs.Make(
+            "on", "Give each user a private folder, or change its limit", [_people.Quota, _directory, verbs.Volume, verbs.Json], OnAsync),
         verbs.Change("off", "Stop sharing the home folders; their files are kept", [], OffAsync, _ => "home folders are off"));
 
     private static async Task<ShareOptions?> FindAsync(Invocation run) =>

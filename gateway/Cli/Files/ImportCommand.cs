@@ -11,7 +11,8 @@ namespace Gateway.Cli.Files;
 internal sealed class ImportCommand(Verbs verbs)
 {
     private readonly Option<string[]> _exports = Verbs.Option<string[]>("--exports", "a copy of /etc/exports; repeatable", "FILE");
-    private readonly Option<string> _smbConf = Verbs.Option<string>("--smb-conf", "a copy of smb.conf, or the output of testparm -s", "FILE");
+    private readonly Option<string> _smbConf =
+        Verbs.Option<string>("--smb-conf", "a copy of smb.conf, or the output of testparm -s", "FILE");
     private readonly Option<bool> _dryRun = Verbs.Option<bool>("--dry-run", "show what would be made, and make nothing");
     private readonly Option<bool> _force = Verbs.Option<bool>("--force", "also make what would lose a restriction");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
@@ -46,7 +47,8 @@ internal sealed class ImportCommand(Verbs verbs)
         ? [$"{step.Kind} {step.Name}: exists, and is left as it is"]
         :
         [
-            $"{step.Kind} {step.Name}: {(step.State == ImportState.Skipped ? "NOT made" : $"{ApiJson.NameOf(step.State)}, directory {step.Directory}")}",
+            $"{step.Kind} {step.Name}: "
+                + (step.State == ImportState.Skipped ? "NOT made" : $"{ApiJson.NameOf(step.State)}, directory {step.Directory}"),
             .. step.Problems.Select(problem => $"  problem: {problem}"),
             .. step.State == ImportState.Skipped ? [] : step.Details.Select(line => $"  {line}"),
             .. step.Notes.Select(note => $"  note: {note}"),

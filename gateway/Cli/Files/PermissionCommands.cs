@@ -25,10 +25,14 @@ internal sealed class PermissionCommands(Verbs verbs)
             var report = await PermissionWait.ReadAsync(run, run.Volume, run.Get(_path));
             run.Report(report, PermissionText.Describe(report));
         }),
-        verbs.Make("explain", "Explain what a user may do with a file or directory", [_path, _user, verbs.Volume, verbs.Json], ExplainAsync),
+        verbs.Make(
+            "explain", "Explain what a user may do with a file or directory", [_path, _user, verbs.Volume, verbs.Json], ExplainAsync),
         verbs.Make(
             "set", "Change the permissions of those who are named",
-            [_path, _people.Write, _people.Read, _people.Deny, _people.Remove, _owner, _replace, _recursive, _people.Yes, verbs.Volume, verbs.Json],
+            [
+                _path, _people.Write, _people.Read, _people.Deny, _people.Remove, _owner, _replace, _recursive, _people.Yes, verbs.Volume,
+                verbs.Json,
+            ],
             run => ChangeAsync(run, ReadChange(run))),
         verbs.Make(
             "remove", "Take users or groups off the list", [_path, _names, _recursive, _people.Yes, verbs.Volume, verbs.Json],

@@ -31,7 +31,8 @@ internal static class PermissionWait
             }
 
             job = all.Items.FirstOrDefault(one => one.Id == job.Id)
-                ?? throw new OperationException(ErrorCode.Unavailable, "the volume has moved, and the result is lost", "repeat the command");
+                ?? throw new OperationException(
+                    ErrorCode.Unavailable, "the volume has moved, and the result is lost", "repeat the command");
         }
 
         run.HasFailed |= job.State == PermissionJobState.Failed;

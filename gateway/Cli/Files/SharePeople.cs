@@ -23,7 +23,8 @@ internal sealed class SharePeople
 
     private readonly Option<bool> _timeMachine = Verbs.Option<bool>("--time-machine", "give each user a private folder for backups");
 
-    public Option<string> Quota { get; } = Verbs.Option<string>("--quota", "the limit of each user's folder, such as 500G; 0 for none", "SIZE");
+    public Option<string> Quota { get; } =
+        Verbs.Option<string>("--quota", "the limit of each user's folder, such as 500G; 0 for none", "SIZE");
 
     public Symbol[] OfAdd => [_people.Write, _people.Read, _guests, _timeMachine, Quota, _people.Yes];
 
@@ -67,11 +68,12 @@ internal sealed class SharePeople
         if (change is null && !share.PerUser && run.Get(_guests) is null or "none") return false;
         if (change is { Deny: [_, ..] } or { Remove: [_, ..] }) throw OperationException.NotFound("share", share.Name);
 
-        await AddAsync(run, new NewShare { Share = share, Write = change?.Write ?? [], Read = change?.Read ?? [], WithoutUndo = run.Get(_people.Yes) });
+        var asked = new NewShare { Share = share, Write = change?.Write ?? [], Read = change?.Read ?? [] };
+        await AddAsync(run, asked with { WithoutUndo = run.Get(_people.Yes) });
         return true;
     }
 
-    public static async Task AddAsync(Invocation run, NewShare asked)
+    private static async Task AddAsync(Invocation run, NewShare asked)
     {
         var made = await run.AskAsync<ShareMade>($"POST volumes/{asked.Share.Volume}/shares", asked);
         made = made with { Permissions = await PermissionWait.FollowAsync(run, asked.Share.Volume, made.Permissions) };
@@ -88,7 +90,8 @@ internal sealed class SharePeople
     public PermissionChange? PlanChange(Invocation run, ShareOptions share)
     {
         var (change, guests) = (_people.ReadChange(run), run.Get(_guests));
-        if (change is null && (guests is null || (guests == "none" && (share.Directory.Length == 0 || share.GuestAccess() == 0)))) return null;
+        if (change is null && (guests is null || (guests == "none" && (share.Directory.Length == 0 || share.GuestAccess() == 0))))
+            return null;
         if (share.Directory.Length == 0)
             throw new SettingException($"share {share.Name} is a whole volume: name people for its directories, with nasgate share add");
 

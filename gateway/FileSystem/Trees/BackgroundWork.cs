@@ -28,7 +28,8 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
         _logger = logger;
         _rounds = period == TimeSpan.Zero
             ? Task.CompletedTask
-            : RepeatAsync(period, [WriteOutAsync, ReclaimAsync, SettleAsync, SnapshotAsync, CountAsync, SweepAsync, ResumeAsync, GrantAsync]);
+            : RepeatAsync(
+                period, [WriteOutAsync, ReclaimAsync, SettleAsync, SnapshotAsync, CountAsync, SweepAsync, ResumeAsync, GrantAsync]);
     }
 
     /// <summary>Null in a historical tree.</summary>

@@ -106,6 +106,10 @@ public sealed class PermissionCommandsTests : CommandFixture
         using (var bob = Open("bob", "files")) Assert.That(() => bob.WriteAll(@"homes\eve", "x"u8), Throws.TypeOf<SmbStatusException>());
         await RunAsync("permission set /homes --read bob --recursive", code: 1);
 
+        var own = await AskAsync("GET account/folders", token: await LogOnAsync("ann"));
+        Assert.That(own.ToJsonString(), Does.Contain("/homes/ann").And.Not.Contain("/homes\""));
+        Assert.That(await StatusAsync("GET volumes/files/files?path=/homes/ann", token: await LogOnAsync("bob")), Is.EqualTo(403));
+
         await AskAsync("POST users", new { name = "eve", password = Password });
         await UntilAsync(async () => (await RunAsync("quota list")).Contains("/homes/eve"));
         await RunAsync("quota set directory /homes/ann --hard 5M");
