@@ -6,6 +6,9 @@ namespace Gateway.Addresses;
 /// <param name="IsService">It has the short lifetime of a service address, so it is not the machine's own.</param>
 internal sealed record HostAddress(IPAddress Address, int PrefixLength, string Device, bool IsService = false)
 {
+    /// <summary>A random IPv6 address for outgoing connections, which the kernel soon replaces (RFC 8981).</summary>
+    public bool IsTemporary { get; init; }
+
     /// <summary>Its prefix is /32 or /128, so the kernel knows no neighbours by it.</summary>
     public bool IsAlone => PrefixLength == 8 * Address.GetAddressBytes().Length;
 

@@ -20,6 +20,9 @@ internal static partial class HostAddresses
     // NLM_F_REQUEST with NLM_F_DUMP.
     private const int ListFlags = 0x301;
 
+    // IFA_F_TEMPORARY. For IPv4, the bit marks a secondary address.
+    private const byte TemporaryFlag = 1;
+
     private const ushort AddressAttribute = 1;
     private const ushort LocalAttribute = 2;
     private const ushort CacheInfoAttribute = 6;
@@ -56,7 +59,8 @@ internal static partial class HostAddresses
 
         var cache = Find(body, CacheInfoAttribute);
         var isService = cache.Length >= 8 && MemoryMarshal.Read<uint>(cache[4..]) <= HeldAddress.Lifetime.TotalSeconds;
-        return new HostAddress(new IPAddress(address), body[1], device, isService);
+        var isTemporary = body[0] == RawSocket.IPv6 && (body[2] & TemporaryFlag) != 0;
+        return new HostAddress(new IPAddress(address), body[1], device, isService) { IsTemporary = isTemporary };
     }
 
     private static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> body, ushort attribute)
