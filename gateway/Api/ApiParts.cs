@@ -18,7 +18,7 @@ internal sealed class ApiParts : IAsyncDisposable
     private readonly ILoggerFactory _loggers;
     private HttpsEndpoint? _https;
 
-    public ApiParts(GatewayOperations operations, ConsoleCertificates certificates, ILoggerFactory loggers)
+    public ApiParts(GatewayOperations operations, ConsoleCertificates certificates, NetworkPresence presence, ILoggerFactory loggers)
     {
         var gateway = operations.Gateway;
         (Operations, Certificates, _loggers) = (operations, certificates, loggers);
@@ -26,6 +26,12 @@ internal sealed class ApiParts : IAsyncDisposable
         Logons = new Logons(gateway, operations.Accounts.Factors);
         Peers = new Peers(gateway);
         Monitor = new GatewayMonitor(gateway, ListCertificates, loggers.CreateLogger<GatewayMonitor>());
+        Presence = presence;
+        certificates.Names = () =>
+        {
+            var (names, addresses) = presence.ListNames();
+            return new ConsoleNames(names, addresses);
+        };
         Server = new ApiServer(this, loggers.CreateLogger<ApiServer>());
     }
 
@@ -36,6 +42,8 @@ internal sealed class ApiParts : IAsyncDisposable
     public UnversionedRoutes Unversioned { get; }
 
     public ConsoleCertificates Certificates { get; }
+
+    public NetworkPresence Presence { get; }
 
     public Logons Logons { get; }
 

@@ -18,6 +18,6 @@ internal static class Routes
         .. LayoutRoutes.All,
         .. GroupRoutes.All, .. SharingRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,
         .. QuotaRoutes.All, .. FileRoutes.All, .. ClientRoutes.All, .. AuditRoutes.All, .. SettingRoutes.All,
-        .. InvitationRoutes.All, .. AddressRoutes.All, .. PermissionRoutes.All,
+        .. InvitationRoutes.All, .. AddressRoutes.All, .. PermissionRoutes.All, .. DiscoveryRoutes.All,
     ];
 }

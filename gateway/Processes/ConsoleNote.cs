@@ -5,7 +5,7 @@ using Gateway.Users;
 
 namespace Gateway.Processes;
 
-/// <summary>The end of the start-up text: how to open the console.</summary>
+/// <summary>The end of the start-up text: the name of the server, and how to open the console.</summary>
 internal static class ConsoleNote
 {
     /// <param name="isFirstStart">Adds a link that logs its user in as an administrator.</param>
@@ -18,8 +18,12 @@ internal static class ConsoleNote
         var how = isFirstStart
             ? "The link works once and expires in an hour"
             : $"{api.Gateway.Options.CommandOf("console")} prints a link that logs you in";
-        return $"{RemoteUse(api)}Open the console in a browser. {how}:\n  {api.LocalAddress}/{code}{network}";
+        return $"{FoundAs(api)}{RemoteUse(api)}Open the console in a browser. {how}:\n  {api.LocalAddress}/{code}{network}";
     }
+
+    private static string FoundAs(ApiParts api) => api.Presence.LocalName is { } name
+        ? $"Computers in this network find the server as {name}. To rename it: {api.Gateway.Options.CommandOf("setting set name NAME")}\n\n"
+        : "";
 
     // A server has no browser, and a loopback link does not work from another computer.
     private static string RemoteUse(ApiParts api)

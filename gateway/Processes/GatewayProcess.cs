@@ -166,7 +166,8 @@ internal sealed class GatewayProcess
         {
             Invitations = new InvitationOperations(gateway.Value, _setup.Inviter),
         });
-        var api = _host.Add("API", () => new ApiParts(operations.Value, early.Certificates.Value, _loggers));
+        var presence = _host.Add("discovery", () => new NetworkPresence(gateway.Value, _loggers));
+        var api = _host.Add("API", () => new ApiParts(operations.Value, early.Certificates.Value, presence.Value, _loggers));
 
         // The port was opened early, but must close before the parts that answer its requests.
         _host.AddStep("HTTP requests", () =>

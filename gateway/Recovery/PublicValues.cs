@@ -9,7 +9,9 @@ namespace Gateway.Recovery;
 /// <summary>Decides which values of a control plane are of use without the cluster's secret. Keys that it does not know are not.</summary>
 internal static class PublicValues
 {
-    private static readonly string[] Keys = [ClusterRecord.Key, ExportsRecord.Key, SharesRecord.Key, RetiredIds.Key, SidAuthority.Key];
+    private static readonly string[] Keys =
+        [ClusterRecord.Key, ExportsRecord.Key, SharesRecord.Key, RetiredIds.Key, SidAuthority.Key, DiscoveryRecord.Key];
+
     private static readonly string[] Prefixes =
         [VolumeRecords.Prefix, DeletedVolumes.Prefix, StoppedVolumes.Prefix, RootRecord.Prefix, NodeRecord.Prefix];
 

@@ -51,6 +51,9 @@ internal sealed record GatewayOptions
     /// <summary><see cref="Listen"/> is not set, so the console may change it.</summary>
     public bool MayChooseNetwork { get; init; }
 
+    /// <summary>The gateway may send multicast, unless its cluster has turned discovery off. Only tests leave it false.</summary>
+    public bool MayAnnounce { get; init; }
+
     public string AuditDirectory => Path.Combine(Process.DataDirectory, "audit");
 
     /// <summary>Answer portmap requests on port 111 instead of registering with a running rpcbind.</summary>

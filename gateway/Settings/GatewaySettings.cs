@@ -29,6 +29,7 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
         Portmap = common.Portmap.Read(parse, sources),
         Memory = _memory.Read(parse, sources),
         Nodes = nodes,
+        MayAnnounce = true,
         Https = _https.Read(parse, sources),
         RootOwner = common.ReadOwner(parse, sources, environment),
         Smb = _smb.Read(parse, sources),

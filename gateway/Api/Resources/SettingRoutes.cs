@@ -50,7 +50,7 @@ internal static class SettingRoutes
     {
         var (known, options) = (await call.Gateway.Administration.ReadAsync(call.Aborted), call.Gateway.Options);
         var webhook = known.Webhook is null ? null : new Uri(SealOf(call).OpenSetting(known.Webhook));
-        return new SettingsReport(
+        var report = new SettingsReport(
             known.Mail is null ? null : known.Mail with { Password = "" },
             webhook?.Host,
             known.Syslog is null ? null : known.Syslog with { Key = null },
@@ -60,6 +60,7 @@ internal static class SettingRoutes
         {
             Nfs = await NfsSetting.ShowAsync(call),
         };
+        return await DiscoveryRoutes.AddToAsync(report, call);
     }
 
     private static Task SetWebhookAsync(ApiCall call, Webhook webhook) =>
@@ -87,7 +88,8 @@ internal static class SettingRoutes
 /// <param name="MayChooseNetwork">False if <c>--listen</c> decides.</param>
 internal sealed record SettingsReport(
     MailSettings? Mail, string? WebhookHost, SyslogTarget? Syslog, bool AuditsReads, bool ServesNetwork, bool MayChooseNetwork,
-    WebhookFormat? WebhookFormat = null, bool Balances = false, FactorRule SecondFactor = FactorRule.Off)
+    WebhookFormat? WebhookFormat = null, bool Balances = false, FactorRule SecondFactor = FactorRule.Off, bool Discovery = false,
+    string Name = "", string LocalName = "")
 {
     /// <summary>Gateways of earlier versions do not send it.</summary>
     public NfsReport? Nfs { get; init; }

@@ -11,10 +11,12 @@ internal static class ClusterKey
     /// <summary>A client that asks for this name gets the cluster's key, even if the gateway was given another certificate.</summary>
     public const string ServerName = "cluster.nasgate.invalid";
 
-    public static ECDsa Of(ClusterSecret secret)
+    public static ECDsa Of(ClusterSecret secret) => Derive(secret, "nasgate api certificate");
+
+    public static ECDsa Derive(ClusterSecret secret, string purpose)
     {
         // Without its highest bit the number is below the order of the curve.
-        var number = secret.DeriveKey("nasgate api certificate");
+        var number = secret.DeriveKey(purpose);
         number[0] &= 0x7F;
         return ECDsa.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = number });
     }

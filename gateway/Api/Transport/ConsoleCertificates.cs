@@ -17,6 +17,7 @@ internal sealed partial class ConsoleCertificates
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private SslStreamCertificateContext? _own;
+    private SslStreamCertificateContext? _named;
     private SslStreamCertificateContext? _given;
     private (DateTime, DateTime) _givenTimes;
 
@@ -32,22 +33,31 @@ internal sealed partial class ConsoleCertificates
 
     private string OwnFingerprint => field ??= ClusterKey.FingerprintOf(_secret);
 
-    public SslStreamCertificateContext Choose(string serverName) => (serverName == ClusterKey.ServerName ? null : FindGiven()) ?? FindOwn();
+    /// <summary>Returns the names of the gateway as they are now. To be set before the port for the network opens.</summary>
+    public Func<ConsoleNames>? Names { private get; set; }
 
-    /// <summary>The self-signed certificate is not listed: it renews itself.</summary>
+    /// <summary>Unless one is given, all certificates have the same key, which <c>nasgate login</c> remembers.</summary>
+    /// <param name="isFromNetwork">False over loopback, where the self-signed certificate is valid.</param>
+    public SslStreamCertificateContext Choose(string serverName, bool isFromNetwork = false) => serverName == ClusterKey.ServerName
+        ? FindOwn(ref _own, "console.crt", null)
+        : FindGiven() ?? (isFromNetwork && Names is { } names
+            ? FindOwn(ref _named, "console-network.crt", names())
+            : FindOwn(ref _own, "console.crt", null));
+
+    /// <summary>The gateway's own certificates are not listed: they renew themselves.</summary>
     public IEnumerable<CertificateReport> ListGiven() => FindGiven()?.TargetCertificate is { } given
         ? [CertificateReport.Of("console", _options.Name, given.NotBefore, given.NotAfter, _time.GetUtcNow())]
         : [];
 
-    private SslStreamCertificateContext FindOwn()
+    private SslStreamCertificateContext FindOwn(ref SslStreamCertificateContext? known, string fileName, ConsoleNames? names)
     {
         lock (_gate)
         {
-            if (_own is not null && _own.TargetCertificate.NotAfter - _time.GetUtcNow() > SelfMadeCertificate.RenewedBefore) return _own;
+            if (known is not null && SelfMadeCertificate.IsCurrent(known.TargetCertificate, names, _time.GetUtcNow())) return known;
 
-            var file = Path.Combine(_options.Process.DataDirectory, "console.crt");
-            var made = SelfMadeCertificate.Open(file, _secret, _time.GetUtcNow(), cause => LogUnusable(_logger, file, cause));
-            return _own =
+            var file = Path.Combine(_options.Process.DataDirectory, fileName);
+            var made = SelfMadeCertificate.Open(file, _secret, _time.GetUtcNow(), cause => LogUnusable(_logger, file, cause), names);
+            return known =
                 SslStreamCertificateContext.Create(made, null, offline: true, SslCertificateTrust.CreateForX509Collection([made]));
         }
     }

@@ -48,8 +48,11 @@ internal static class TlsListening
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             HandshakeTimeout = FirstByteMax,
-            OnConnection = hello => ValueTask.FromResult(
-                new SslServerAuthenticationOptions { ServerCertificateContext = certificates.Choose(hello.ClientHelloInfo.ServerName) }),
+            OnConnection = hello => ValueTask.FromResult(new SslServerAuthenticationOptions
+            {
+                ServerCertificateContext = certificates.Choose(
+                    hello.ClientHelloInfo.ServerName, !IPAddress.IsLoopback(((IPEndPoint)hello.Connection.LocalEndPoint!).Address)),
+            }),
         });
     }
 

@@ -4,11 +4,18 @@ using Gateway.Cli.Calls;
 
 namespace Gateway.Cli.Accounts;
 
-/// <summary>The command <c>console</c>.</summary>
+/// <summary>The commands <c>console</c> and <c>certificate</c>.</summary>
 internal static class ConsoleCommand
 {
     public static Command Link(Verbs verbs) =>
         verbs.Make("console", "Print a link that opens the console without a password", [verbs.Json], RunAsync);
+
+    public static Command Certificate(Verbs verbs) =>
+        verbs.Make("certificate", "Print the certificate that makes browsers trust the console", [verbs.Json], async run =>
+        {
+            var certificate = await run.AskAsync<TrustedCertificate>($"GET certificate");
+            run.Report(certificate, certificate.Pem.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        });
 
     private static async Task RunAsync(Invocation run)
     {

@@ -13,7 +13,7 @@ internal sealed class SettingCommands(Verbs verbs)
 {
     public Command Setting()
     {
-        var any = Verbs.Argument("NAME", "mail, webhook, syslog, audit-reads, second-factor, network, nfs or balance");
+        var any = Verbs.Argument("NAME", "mail, webhook, syslog, audit-reads, second-factor, network, nfs, name, discovery or balance");
         var name = Verbs.Argument("NAME", "mail, webhook or syslog");
         return new Command("setting", "Manage the settings that change at run time")
         {
@@ -28,6 +28,8 @@ internal sealed class SettingCommands(Verbs verbs)
                 SecondFactor(),
                 Switch("network", "Make nasgate up serve the network (on) or only this machine (off)"),
                 Nfs(),
+                Name(),
+                Switch("discovery", "Announce the server to Finder, Explorer and Linux desktops"),
                 Switch("balance", "Move volumes that have their own address between gateways, by load"),
             },
             verbs.Change(
@@ -48,6 +50,8 @@ internal sealed class SettingCommands(Verbs verbs)
                 ["audit-reads", all.AuditsReads ? "on" : "off"],
                 ["network", all.ServesNetwork ? "on" : "off"],
                 ["nfs", all.Nfs is { Clients: [_, ..] clients } ? string.Join(' ', clients) : "off"],
+                ["name", DescribeName(all)],
+                ["discovery", all.Discovery ? "on" : "off"],
                 ["balance", all.Balances ? "on" : "off"],
                 ["second-factor", ApiJson.NameOf(all.SecondFactor)],
             ]);
@@ -56,6 +60,12 @@ internal sealed class SettingCommands(Verbs verbs)
     private static async Task ShowAsync(Invocation run, string name)
     {
         var all = await run.AskAsync<SettingsReport>($"GET settings");
+        if (name == "name")
+        {
+            run.Report(new { Name = name, On = true, Value = new { all.Name, all.LocalName } }, DescribeName(all));
+            return;
+        }
+
         var (isOn, value, lines) = name switch
         {
             "mail" => (all.Mail is not null, all.Mail, all.Mail is { } mail ? MailCommand.Describe(null, mail) : []),
@@ -66,6 +76,7 @@ internal sealed class SettingCommands(Verbs verbs)
             "audit-reads" => Plain(all.AuditsReads),
             "network" => Plain(all.ServesNetwork),
             "nfs" => (all.Nfs is { Clients: [_, ..] }, all.Nfs, all.Nfs is null ? [] : Describe(all.Nfs)),
+            "discovery" => Plain(all.Discovery),
             "balance" => Plain(all.Balances),
             "second-factor" => all.SecondFactor == FactorRule.Off
                 ? Plain(false)
@@ -83,6 +94,18 @@ internal sealed class SettingCommands(Verbs verbs)
         return verbs.Change(
             "second-factor", "Require a one-time code for the console and for nasgate login", [who],
             run => run.SendAsync($"PUT settings/second-factor", new FactorSetting(Enum.Parse<FactorRule>(run.Get(who), ignoreCase: true))));
+    }
+
+    private static string DescribeName(SettingsReport all) => all.LocalName is "" || all.LocalName == $"{all.Name}.local"
+        ? all.LocalName
+        : $"{all.LocalName} (another device had {all.Name}.local)";
+
+    private Command Name()
+    {
+        var name = Verbs.Argument("NAME", "up to 15 letters, digits and hyphens");
+        return verbs.Change(
+            "name", "Set the name by which computers find the server: NAME.local", [name],
+            run => run.SendAsync($"PUT settings/name", new NetworkName(run.Get(name))));
     }
 
     private Command Switch(string name, string description)

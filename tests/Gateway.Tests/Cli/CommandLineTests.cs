@@ -87,6 +87,7 @@ public sealed class CommandLineTests
         ("restore", "http-port", ["0", "http"]),
         ("deleted", "http-port", ["0", "http"]),
         ("console", "http-port", ["0"]),
+        ("certificate", "http-port", ["0"]),
         ("top", "http-port", ["0"]),
         ("clients", "http-port", ["0"]),
         ("opens", "http-port", ["0"]),

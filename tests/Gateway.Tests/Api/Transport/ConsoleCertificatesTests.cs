@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Gateway.Api.Transport;
@@ -45,6 +46,43 @@ public sealed class ConsoleCertificatesTests
         Assert.That(KeyFor(certificates, "nas"), Is.EqualTo(KeyOf(3)));
     }
 
+    [Test]
+    public void One_imported_certificate_outlasts_new_names_and_the_key_stays()
+    {
+        var imported = ConsoleAuthority.Export(ControlDirectory.Secret(), _time.GetUtcNow());
+        var ofLoopback = Open(new()).Choose("").TargetCertificate;
+        var first = Named("nas.local", "10.0.0.5", "fd00::5", "203.0.113.7");
+        Assert.That(((string[])["nas.local", "10.0.0.5", "fd00::5", "203.0.113.7"]).Select(name => first.MatchesHostname(name)), Is.EqualTo([true, true, true, false]));
+        Assert.That(Named("nas.local", "10.0.0.5").Thumbprint, Is.EqualTo(first.Thumbprint));
+
+        var renamed = Named("office.local", "192.168.1.2");
+        Assert.That(renamed.MatchesHostname("office.local"));
+        Assert.That((IsTrusted(first, imported), IsTrusted(renamed, imported)), Is.EqualTo((true, true)));
+        Assert.That(ClusterKey.FingerprintOf(renamed), Is.EqualTo(ClusterKey.FingerprintOf(ofLoopback)));
+        Assert.That(Open(new()).Choose(ClusterKey.ServerName, isFromNetwork: true).TargetCertificate.Thumbprint, Is.EqualTo(ofLoopback.Thumbprint));
+    }
+
+    [TestCase("printer.local", true)]
+    [TestCase("10.9.8.7", true)]
+    [TestCase("example.org", false)]
+    [TestCase("notlocal", false)]
+    [TestCase("203.0.113.7", false)]
+    [TestCase("2001:db8::1", false)]
+    public void The_authority_cannot_vouch_for_the_internet(string name, bool isTrusted)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var (request, names, now) = (new CertificateRequest("CN=site", key, HashAlgorithmName.SHA256), new SubjectAlternativeNameBuilder(), _time.GetUtcNow());
+        if (IPAddress.TryParse(name, out var address)) names.AddIpAddress(address);
+        else names.AddDnsName(name);
+        request.CertificateExtensions.Add(names.Build());
+        using var signed = ConsoleAuthority.Sign(ControlDirectory.Secret(), request, now.AddDays(-1), now.AddDays(1));
+        Assert.That(IsTrusted(signed, ConsoleAuthority.Export(ControlDirectory.Secret(), now)), Is.EqualTo(isTrusted));
+    }
+
+    [Test]
+    public void A_host_name_that_no_certificate_can_have_is_left_out([Values(".local", "a_b.local", "(none).local", "büro.local", "-a.local")] string name) =>
+        Assert.That(NameConstraints.Permits(name), Is.False);
+
     [TestCase(3, "valid")]
     [TestCase(5, "ending")]
     [TestCase(6, "ended")]
@@ -60,6 +98,26 @@ public sealed class ConsoleCertificatesTests
     private static string KeyOf(byte secret) => ClusterKey.FingerprintOf(ControlDirectory.Secret(secret));
 
     private static string KeyFor(ConsoleCertificates certificates, string name) => ClusterKey.FingerprintOf(certificates.Choose(name).TargetCertificate);
+
+    private bool IsTrusted(X509Certificate2 certificate, string authority)
+    {
+        using var chain = new X509Chain();
+        chain.ChainPolicy = new()
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            VerificationTime = _time.GetUtcNow().UtcDateTime,
+        };
+        chain.ChainPolicy.CustomTrustStore.ImportFromPem(authority);
+        return chain.Build(certificate);
+    }
+
+    private X509Certificate2 Named(string name, params string[] addresses)
+    {
+        var certificates = Open(new());
+        certificates.Names = () => new ConsoleNames([name], addresses.Select(IPAddress.Parse));
+        return certificates.Choose("", isFromNetwork: true).TargetCertificate;
+    }
 
     private ConsoleCertificates Open(HttpsOptions https) =>
         new(LocalGateway.Options(_directory) with { Https = https }, ControlDirectory.Secret(), _time, NullLogger.Instance);

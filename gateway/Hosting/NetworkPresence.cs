@@ -1,0 +1,125 @@
+using System.Net;
+using Gateway.Addresses;
+using Gateway.Cluster;
+using Gateway.Discovery;
+using Gateway.Replication.Control;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Hosting;
+
+/// <summary>Announces the cluster while this gateway owns its leading volume, and numbers its name if another device has it.</summary>
+internal sealed class NetworkPresence : IAsyncDisposable
+{
+    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ConfirmationMax = TimeSpan.FromSeconds(5);
+
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly GatewayParts _gateway;
+    private readonly Guid _id;
+    private readonly Announcer _announcer;
+    private readonly ILogger _logger;
+    private readonly Task _following;
+    private Task<bool>? _confirmation;
+    private string? _reportedName;
+
+    public NetworkPresence(GatewayParts gateway, ILoggerFactory loggers)
+    {
+        (_gateway, _logger) = (gateway, loggers.CreateLogger<Announcer>());
+        _id = WsdDevice.UuidOf(gateway.Secret.DeriveKey("nasgate discovery"));
+        Name = new KnownName(gateway.Control, gateway.Time, _logger);
+        _announcer = new Announcer(gateway.Time, loggers);
+        _following = FollowAsync();
+    }
+
+    public KnownName Name { get; }
+
+    /// <summary>The name with <c>.local</c>; null if it is not announced.</summary>
+    public string? LocalName => IsOn(Name.Record) ? $"{Name.Record.NameInUse()}.local" : null;
+
+    /// <summary>The names and addresses for the certificate of the console. Any thread.</summary>
+    public (IEnumerable<string> Names, IEnumerable<IPAddress> Addresses) ListNames()
+    {
+        // Avahi announces the name of the host.
+        string[] names = [$"{Name.Record.NameInUse()}.local", $"{Dns.GetHostName().Split('.')[0]}.local"];
+        try
+        {
+            return (names, NetworkOffer.ListAddresses(_gateway, HostAddresses.List()));
+        }
+        catch (IOException)
+        {
+            // A process without netlink knows only the address that it was given.
+            return (names, NetworkOffer.ListAddresses(_gateway, []).Append(_gateway.Options.Listen));
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stopping.CancelAsync();
+        await _announcer.DisposeAsync();
+        await Name.DisposeAsync();
+        await _following;
+        _stopping.Dispose();
+    }
+
+    private bool IsOn(DiscoveryRecord record) => record.On && _gateway.Options is { MayAnnounce: true } options
+        && !IPAddress.IsLoopback(options.Listen);
+
+    private async Task FollowAsync()
+    {
+        using var ticks = new PeriodicTimer(LookEvery, _gateway.Time);
+        try
+        {
+            while (await ticks.WaitForNextTickAsync(_stopping.Token))
+            {
+                var record = Name.Record;
+                var leader = IsOn(record) ? NetworkOffer.FindLeadingVolume(_gateway) : null;
+                var leads = leader is not null && await OwnsAsync(leader);
+                _announcer.Follow(leads ? NetworkOffer.Of(_gateway, _id, record.NameInUse(), leader!) : null);
+                if (leads && _announcer.LostName == record.NameInUse()) await RenameAsync(record);
+            }
+        }
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        {
+            // The gateway ends.
+        }
+    }
+
+    // A gateway that is cut off from the nodes does not learn of its successor, and would keep the name from it.
+    private async Task<bool> OwnsAsync(string volume)
+    {
+        if (_gateway.Server.Find(volume) is null) return false;
+        if (_gateway.Options.Id is null) return true;
+
+        // One at a time, because they would pile up while the volume hangs. A late result is not used.
+        if (_confirmation is { IsCompleted: false }) return false;
+
+        _confirmation = _gateway.Server.ServesAsync(volume, _stopping.Token);
+        try
+        {
+            return await _confirmation.WaitAsync(ConfirmationMax, _gateway.Time, _stopping.Token);
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+    }
+
+    private async Task RenameAsync(DiscoveryRecord lost)
+    {
+        try
+        {
+            if (lost.Number < DiscoveryRecord.NumberMax)
+            {
+                var next = await Name.ChangeAsync(now => now == lost ? now with { Number = now.Number + 1 } : now, _stopping.Token);
+                Discovery.Log.Renamed(_logger, lost.NameInUse(), next.NameInUse());
+                return;
+            }
+        }
+        catch (ControlPlaneException)
+        {
+            // The watch reports that. The next look tries again.
+        }
+
+        if (_reportedName != lost.NameInUse()) Discovery.Log.NameTaken(_logger, _reportedName = lost.NameInUse());
+    }
+}
