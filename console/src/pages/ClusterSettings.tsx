@@ -142,6 +142,31 @@ const setNfs = (settings: Settings) =>
     run: chooseNfs,
   });
 
+const setName = (settings: Settings) =>
+  action({
+    title: "Server name",
+    intro: "Computers that use the old name must connect again with the new one.",
+    verb: "Save",
+    fields: { name: { label: "Name", value: settings.name, hint: "Up to 15 letters, digits and hyphens. Computers add .local to it." } },
+    command: ({ name }) => command("setting set name", [name]),
+    run: ({ name }) => ask("PUT settings/name", { name }),
+  });
+
+const setDiscovery = (settings: Settings) =>
+  action({
+    title: "Discovery",
+    verb: "Save",
+    fields: { on: { label: "Announce the server to Finder, Explorer and Linux desktops", type: "checkbox", value: settings.discovery } },
+    command: ({ on }) => command("setting set discovery", [on || "off"]),
+    run: ({ on }) => ask("PUT settings/discovery", { on: !!on }),
+  });
+
+const describeName = ({ name, localName }: Settings) =>
+  localName === `${name}.local` ? localName : `${localName} (another device had ${name}.local)`;
+
+const describeDiscovery = ({ discovery, servesNetwork }: Settings) =>
+  discovery ? (servesNetwork ? "enabled" : "enabled, but only this machine is served") : null;
+
 const disable = (name: string) =>
   action({
     title: `Disable ${name}`,
@@ -158,6 +183,8 @@ const rowsOf = (all: Settings): { change: Action; value?: string | null; name?: 
   { change: setNetwork(all), value: all.servesNetwork ? "Local network" : "Gateway machine only" },
   { change: setNfs(all), value: all.nfs?.isDefault ? "All private addresses, as root" : all.nfs?.clients.join(", ") || null },
   { change: setFactor(all), value: all.secondFactor === "off" ? "optional" : `required for ${all.secondFactor}` },
+  { change: setName(all), value: describeName(all) },
+  { change: setDiscovery(all), value: describeDiscovery(all) },
   { change: setMail(all), value: all.mail?.to, name: "mail" },
   { change: setWebhook, value: all.webhookHost, name: "webhook" },
   { change: setSyslog(all), value: all.syslog?.server, name: "syslog" },

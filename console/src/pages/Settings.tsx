@@ -1,10 +1,26 @@
 import { useState } from "preact/hooks";
-import { may } from "../api";
+import { type Api, ask, may } from "../api";
+import { save } from "../files/transfers";
 import type { PageProps } from "../place";
 import { command, moment } from "../text";
+import { Do } from "../ui/Dialog";
+import { action } from "../ui/Form";
 import { Badge, Card, Copyable, Tabs } from "../ui/parts";
 import { Table } from "../ui/Table";
 import { ClusterSettings } from "./ClusterSettings";
+
+const getCertificate = action({
+  title: "Download the certificate",
+  intro:
+    "Import it as a trusted authority on each computer, and browsers stop warning about this console. " +
+    "It is valid only for .local names and private addresses.",
+  verb: "Download",
+  command: () => `${command("certificate")} >nasgate.crt`,
+  async run() {
+    const { pem } = await ask<Api["TrustedCertificate"]>("GET certificate");
+    save(`data:application/octet-stream,${encodeURIComponent(pem)}`, "nasgate.crt");
+  },
+});
 
 export function Settings({ cluster }: PageProps) {
   const [colours, setColours] = useState(localStorage.getItem("colours") || "system");
@@ -18,11 +34,11 @@ export function Settings({ cluster }: PageProps) {
   return (
     <>
       {may("administrator") && <ClusterSettings />}
-      <Card title="Certificates">
+      <Card title="Certificates" tools={<Do needs="viewer" label="Download" action={getCertificate} />}>
         <div>
           <small>
-            SHA-256 fingerprint of this console's public key. Compare it if your browser shows a certificate warning. To use your own
-            certificate, set --https-cert.
+            SHA-256 fingerprint of this console's public key. Compare it if your browser shows a certificate warning. Download and import
+            the certificate to end the warnings. To use your own certificate, set --https-cert.
           </small>
           <Copyable text={cluster.gateways[0]?.fingerprint ?? ""} />
         </div>

@@ -254,6 +254,17 @@ public sealed class ConsoleActionTests : ConsoleFixture
         await ReplayAsync();
     }
 
+    [Test]
+    public async Task The_server_is_named_and_its_certificate_is_downloaded()
+    {
+        await Console.GoAsync("Settings");
+        await DoInRowAsync("Cluster settings", "Server name", "Edit", "Name=Office");
+        await Expect(Console.Row("Cluster settings", "Server name")).ToContainTextAsync("office.local");
+        var download = await Console.Page.RunAndWaitForDownloadAsync(() => Console.DoAsync(Console.Card("Certificates"), "Download"));
+        Assert.That(await File.ReadAllTextAsync(await download.PathAsync()), Does.StartWith("-----BEGIN CERTIFICATE-----\n"));
+        await ReplayAsync();
+    }
+
     private async Task UploadAsync(string name, byte[] content)
     {
         var chooser = await Console.Page.RunAndWaitForFileChooserAsync(() => ConsolePage.PressAsync(Console.Main, "Upload"));
