@@ -38,6 +38,18 @@ internal sealed class LabSegment : IDisposable
     /// <summary>Pulls the plug of a host.</summary>
     public void CutOff(int host) => HostCommand.Run("ip", "-n", Switch, "link", "set", Port(host), "down");
 
+    /// <summary>Plugs a host in again.</summary>
+    public void Reconnect(int host) => HostCommand.Run("ip", "-n", Switch, "link", "set", Port(host), "up");
+
+    /// <summary>A socket on a host that has a port of IPv4 for itself alone.</summary>
+    public Socket Occupy(int host, int port, ProtocolType protocol) => NetworkNamespace.Enter("/var/run/netns/" + _namespaces[host], () =>
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, protocol == ProtocolType.Udp ? SocketType.Dgram : SocketType.Stream, protocol);
+        socket.Bind(new IPEndPoint(IPAddress.Any, port));
+        if (protocol == ProtocolType.Tcp) socket.Listen();
+        return socket;
+    });
+
     /// <summary>Whether a host has an address.</summary>
     public bool Has(int host, string address) =>
         HostCommand.Run("ip", "-n", _namespaces[host], "-o", "addr", "show", "dev", Device)

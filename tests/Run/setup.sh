@@ -3,7 +3,7 @@
 packages_native=(liblmdb0)
 packages_unit=(etcd-server etcd-client)
 packages_lab=(acl btrfs-progs e2fsprogs rsync xfsprogs user-mode-linux kmod iproute2 iputils-ping util-linux nfs-common rpcbind netbase fio sqlite3 git
-  gcc libc6-dev make diffutils tar procps cifs-utils smbclient quota restic autofs nftables)
+  gcc libc6-dev make diffutils tar procps cifs-utils smbclient quota restic autofs nftables avahi-daemon avahi-utils curl dbus-daemon wsdd)
 packages_peers=(samba nfs-ganesha nfs-ganesha-vfs)
 packages_browser=(chromium fonts-dejavu-core)
 packages_smbtorture=(samba-testsuite smbclient iproute2 iptables procps)
