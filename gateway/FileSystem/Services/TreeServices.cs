@@ -44,6 +44,7 @@ public abstract class TreeServices : IFileTree
         Links = new SymbolicLinks(store, Mutations);
         Inodes = new InodeMaker(Mutations, Attributes, Content.WriteBack);
         Names = new InodeNames(Mutations);
+        Uploads = new UploadTable(store, Mutations, Inodes);
         Ranges = new FileRanges(store, Content, Attributes, volume.Quotas);
         Slices = new FileSlices(store);
         Watches = new WatchTable(Paths);
@@ -109,6 +110,8 @@ public abstract class TreeServices : IFileTree
     internal MutationRunner Mutations { get; }
 
     internal QuotaTable Quotas { get; }
+
+    internal UploadTable Uploads { get; }
 
     /// <summary>Builds the attributes of inodes.</summary>
     internal InodeView View => Mutations.Volume.View;

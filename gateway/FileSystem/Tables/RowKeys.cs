@@ -36,6 +36,7 @@ internal static class RowKeys
     public const byte CountPrefix = (byte)'Y';
     public const byte TombstonePrefix = (byte)'g';
     public const byte FormerNamePrefix = (byte)'n';
+    public const byte UploadPrefix = (byte)'u';
     public const byte WaitingQuotaPrefix = (byte)'w';
 
     /// <summary>The kinds of rows whose history is kept. Locks, opens, recorded replies and counters have none.</summary>

@@ -7,8 +7,8 @@ namespace Gateway.FileSystem.Trees;
 
 /// <summary>
 /// The background work of a volume. It flushes buffered data and access times, frees what removed files left behind, moves small writes out
-/// of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old tombstones, and finishes an
-/// interrupted restore or change of permissions.
+/// of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old tombstones and abandoned uploads,
+/// and finishes an interrupted restore or change of permissions.
 /// </summary>
 internal sealed partial class BackgroundWork : IAsyncDisposable
 {
@@ -37,6 +37,9 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
 
     /// <summary>Null in a historical tree.</summary>
     public TombstoneSweep? Tombstones { private get; init; }
+
+    /// <summary>Null in a historical tree.</summary>
+    public UploadSweep? Uploads { private get; init; }
 
     /// <summary>Null in a historical tree.</summary>
     public TreeRestore? Restore { private get; init; }
@@ -80,9 +83,13 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
 
     private Task ResumeAsync() => Restore?.ResumeAsync() ?? Task.CompletedTask;
 
-    private Task GrantAsync() => Grants?.ResumeAsync() ?? Task.CompletedTask;
+    private async Task GrantAsync() => Grants?.ResumeAsync() ?? Task.CompletedTask;
 
-    private Task SweepAsync() => Tombstones?.RunAsync(_stopping.Token) ?? Task.CompletedTask;
+    private Task SweepAsync()
+    {
+        if (Uploads is not null) await Uploads.RunAsync(_stopping.Token);
+        if (Tombstones is not null) await Tombstones.RunAsync(_stopping.Token);
+    }
 
     private Task<bool> CountAsync() => _quotas.CountAsync(_stopping.Token);
 

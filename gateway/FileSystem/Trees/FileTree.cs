@@ -45,6 +45,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
             Restore = History?.Restore,
             Grants = History is null ? null : Grants,
             Tombstones = History is null ? null : new TombstoneSweep(store, clock),
+            Uploads = History is null ? null : new UploadSweep(store, Names, clock),
         };
 
         FileTree OpenHistory(ReadOnlyStore rows, HistoryOrigin earlier) => Create(
