@@ -8,9 +8,8 @@ internal sealed class BlockReader(AuditQuery query) : IDisposable
     private readonly MemoryStream _lines = new();
     private readonly byte[] _verb = Encoding.UTF8.GetBytes($"\"did\":\"{query.Did}");
 
-    /// <summary>The path up to the first character that a line may have escaped.</summary>
-    private readonly byte[] _path =
-        Encoding.ASCII.GetBytes([.. query.Path.TakeWhile(letter => char.IsAsciiLetterOrDigit(letter) || "/.-_ ".Contains(letter))]);
+    private readonly byte[] _path = Encoding.ASCII.GetBytes(Unescaped(query.Path));
+    private readonly string _part = Unescaped(query.Find);
 
     /// <summary>The matching records. A corrupt block yields one record that reports it, and does not prevent reading the others.</summary>
     public List<AuditRecord> Read(AuditBlock block)
@@ -29,6 +28,10 @@ internal sealed class BlockReader(AuditQuery query) : IDisposable
 
     public void Dispose() => _lines.Dispose();
 
+    /// <summary>The text up to the first character that a line may have escaped.</summary>
+    private static string Unescaped(string text) =>
+        string.Concat(text.TakeWhile(letter => char.IsAsciiLetterOrDigit(letter) || "/.-_ ".Contains(letter)));
+
     private List<AuditRecord> Parse(AuditBlock block)
     {
         _lines.SetLength(0);
@@ -41,8 +44,10 @@ internal sealed class BlockReader(AuditQuery query) : IDisposable
             if (line.IndexOf(_verb) < 0 || !(_path.Length == 0 || MayCover(line, "\"path\":\""u8) || MayCover(line, "\"to\":\""u8)))
                 continue;
 
-            var record = AuditLines.TryParse(Encoding.UTF8.GetString(line));
-            records.Add(record ?? throw new InvalidDataException("A line is not a valid record."));
+            var text = Encoding.UTF8.GetString(line);
+            if (!text.Contains(_part, StringComparison.OrdinalIgnoreCase)) continue;
+
+            records.Add(AuditLines.TryParse(text) ?? throw new InvalidDataException("A line is not a valid record."));
         }
 
         return records;

@@ -11,7 +11,10 @@ namespace Gateway.Api.Resources;
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class AuditRoutes
 {
-    private const string Query = "?path&did&user&volume&since&before&limit";
+    private const string Query = "?path&find&did&user&volume&since&before&limit";
+
+    /// <summary>How many records are masked at a time.</summary>
+    private const int BatchRecords = 2000;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
@@ -34,6 +37,7 @@ internal static class AuditRoutes
         var query = new AuditQuery
         {
             Path = call["path"],
+            Find = call["find"],
             Did = call["did"],
             User = call["user"],
             Volume = call["volume"],
@@ -41,19 +45,29 @@ internal static class AuditRoutes
             Before = call.ReadTime("before", DateTimeOffset.MaxValue).UtcDateTime,
             Limit = call.ReadLimit(100, AuditQuery.LimitMax),
         };
-        var own = await MaskAsync(new PathMask(call), await FindOwnAsync(call, query), query);
+        var own = await FindVisibleAsync(call, new PathMask(call), query);
         var all = await call.Api.Peers.GatherAsync(call, $"audit{call.Http.Request.QueryString}", own, Patience);
         return all.Arrange(records => records.OrderByDescending(record => record.Time).Take(query.Limit));
     }
 
-    private static async Task<List<AuditRecord>> MaskAsync(PathMask mask, List<AuditRecord> records, AuditQuery query)
+    // A record that matches only by a hidden name would reveal that name. So would the place that it takes within the limit.
+    private static async Task<List<AuditRecord>> FindVisibleAsync(ApiCall call, PathMask mask, AuditQuery query)
     {
-        if (mask.ShowsAll) return records;
+        if (mask.ShowsAll) return await FindOwnAsync(call, query);
 
-        for (var i = 0; i < records.Count; i++) records[i] = await AuditMask.ApplyAsync(mask, records[i]);
+        var visible = new List<AuditRecord>();
+        for (var batch = query; ;)
+        {
+            var records = await FindOwnAsync(call, batch);
+            foreach (var record in records)
+            {
+                if (await AuditMask.ApplyAsync(mask, record) is var masked && query.Matches(masked)) visible.Add(masked);
+                if (visible.Count == query.Limit) return visible;
+            }
 
-        // A record that matches only by a hidden name would reveal that name.
-        return records.FindAll(query.Matches);
+            if (records.Count < batch.Limit) return visible;
+            batch = query with { Before = records[^1].Time, Limit = BatchRecords };
+        }
     }
 
     private static async Task<List<AuditRecord>> FindOwnAsync(ApiCall call, AuditQuery query)

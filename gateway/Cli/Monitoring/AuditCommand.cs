@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Runtime.CompilerServices;
 using Gateway.Api.Transport;
 using Gateway.Audit;
 using Gateway.Cli.Calls;
@@ -11,6 +12,7 @@ internal sealed class AuditCommand(Verbs verbs)
 {
     private readonly Option<string> _path =
         Verbs.Option<string>("--path", "only this path and those below it, from the volume's root", "PATH");
+    private readonly Option<string> _find = Verbs.Option<string>("--find", "only records whose path, user or address has this", "TEXT");
     private readonly Option<string> _did =
         Verbs.Option<string>("--did", "only this action: " + string.Join(", ", AuditRecord.Verbs), "VERB");
     private readonly Option<string> _user = Verbs.Option<string>("--user", "only this user, or a uid that has no name", "NAME");
@@ -22,7 +24,7 @@ internal sealed class AuditCommand(Verbs verbs)
 
     public Command Audit() => verbs.Make(
         "audit", "Search the audit trail, newest first",
-        [_path, _did, _user, _volume, _since, _before, _limit, _csv, verbs.Json], RunAsync);
+        [_path, _find, _did, _user, _volume, _since, _before, _limit, _csv, verbs.Json], RunAsync);
 
     private static string? ForApi(long? second) => second is null ? null : PointInTimeText.Format(second.Value);
 
@@ -36,8 +38,13 @@ internal sealed class AuditCommand(Verbs verbs)
     {
         var (path, did, user, volume) = (run.Get(_path), run.Get(_did), run.Get(_user), run.Get(_volume));
         var (since, before) = (ForApi(run.Get(_since)), ForApi(run.Get(_before)));
-        var found = await run.AskAsync<Gathered<AuditRecord>>(
-            $"GET audit?path={path}&did={did}&user={user}&volume={volume}&since={since}&before={before}&limit={run.Get(_limit)}");
+        FormattableString search =
+            $"GET audit?path={path}&did={did}&user={user}&volume={volume}&since={since}&before={before}&limit={run.Get(_limit)}";
+
+        // An older gateway refuses the parameter even if it is empty.
+        if (run.Get(_find) is [_, ..] find)
+            search = FormattableStringFactory.Create($"{search.Format}&find={{{search.ArgumentCount}}}", [.. search.GetArguments(), find]);
+        var found = await run.AskAsync<Gathered<AuditRecord>>(search);
         if (run.Get(_csv)) Console.Out.Write(AuditCsv.Format(found.Items));
         else run.Print(found, "time,user,address,protocol,action,result,volume,details", found.Items.Select(Row));
         Invocation.WarnOfUnreachable(found.Silent);

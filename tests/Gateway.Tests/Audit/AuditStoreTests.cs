@@ -45,6 +45,7 @@ public sealed class AuditStoreTests
         store.Flush();
 
         Assert.That(store.Find(new AuditQuery { Path = to.ToUpperInvariant() }, default), Is.EqualTo([rename]));
+        Assert.That(store.Find(new AuditQuery { Find = to[1..^1].ToUpperInvariant() }, default), Is.EqualTo([rename]));
     }
 
     [TestCase("/team", "remove", "", 2)]

@@ -39,10 +39,18 @@ public sealed class PathMaskTests : ApiFixture
         Assert.That($"{await AskAsync("GET opens", null, _owner)}", Does.Contain("/hr/secret/plan"));
 
     [Test]
-    public async Task A_search_does_not_confirm_a_guess([Values("opens?find=secret", "locks?find=secret", "audit?path=/hr/secret")] string search)
+    public async Task A_search_does_not_confirm_a_guess([Values("opens?find=secret", "locks?find=secret", "audit?path=/hr/secret", "audit?find=secret")] string search)
     {
         Assert.That((await AskAsync($"GET {search}"))["items"]!.AsArray(), Is.Not.Empty);
         Assert.That((await AskAsync($"GET {search}", null, _stranger))["items"]!.AsArray(), Is.Empty);
+    }
+
+    [Test]
+    public async Task Hidden_records_take_no_place_within_the_limit()
+    {
+        await AskAsync("POST volumes/files/directories?path=/bait-layoffs");
+        await AskAsync("POST volumes/files/directories?path=/hr/layoffs");
+        Assert.That($"{await AskAsync("GET audit?find=layoffs&limit=1", null, _stranger)}", Does.Contain("/bait-layoffs"));
     }
 
     [Test]
