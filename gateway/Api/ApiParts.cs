@@ -1,6 +1,7 @@
 using System.Net;
 using Gateway.Admin;
 using Gateway.Api.Access;
+using Gateway.Api.Files;
 using Gateway.Api.Transport;
 using Gateway.Api.Unversioned;
 using Gateway.Hosting;
@@ -25,6 +26,7 @@ internal sealed class ApiParts : IAsyncDisposable
         Unversioned = new UnversionedRoutes(operations);
         Logons = new Logons(gateway, operations.Accounts.Factors);
         Peers = new Peers(gateway);
+        Selections = new Selections(gateway.Time);
         Monitor = new GatewayMonitor(gateway, ListCertificates, loggers.CreateLogger<GatewayMonitor>());
         Presence = presence;
         certificates.Names = () =>
@@ -48,6 +50,8 @@ internal sealed class ApiParts : IAsyncDisposable
     public Logons Logons { get; }
 
     public Peers Peers { get; }
+
+    public Selections Selections { get; }
 
     public GatewayMonitor Monitor { get; }
 

@@ -80,7 +80,7 @@ internal sealed class ApiServer(ApiParts api, ILogger logger)
             throw refusal;
         }
 
-        if (route.BodyBytesMax is { } max) RequestLimits.AllowBody(call, max);
+        if (route.BodyBytesMax is { } bytesMax) RequestLimits.AllowBody(call, bytesMax);
         using var transfer = route.IsTransfer ? api.Limits.BeginTransfer(call) : null;
         if (await api.Peers.TryForwardAsync(call, route.Place(call), route.HintIfUnreachable)) return;
 

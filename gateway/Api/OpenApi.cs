@@ -95,7 +95,7 @@ internal sealed class OpenApi
         }
 
         var responses = route.Answer is null ? With("204", With("description", "Done")) : With("200", Content("The result", route.Answer));
-        if (route is { IsTransfer: true, Answer: { } content }) responses["206"] = Content("The requested range", content);
+        if (route is { Path: "volumes/{volume}/content", Answer: { } content }) responses["206"] = Content("The requested range", content);
         responses["default"] = With("$ref", "#/components/responses/Problem");
         operation["responses"] = responses;
         return operation;

@@ -23,14 +23,14 @@ internal sealed record Route(string Form, Role Role, string Command, string Summ
     /// <inheritdoc cref="Body"/>
     public Type? Answer { get; init; }
 
+    /// <summary>The limit for a JSON body; null for the usual one.</summary>
+    public int? BodyBytesMax { get; init; }
+
     /// <summary>Returns the gateway that must handle the request; null for this one.</summary>
     public Func<ApiCall, string?> Place { get; init; } = _ => null;
 
     /// <summary>The hint for the error if that gateway does not respond.</summary>
     public string HintIfUnreachable { get; init; } = "try again; if it has failed, another gateway will take over";
-
-    /// <summary>For a request that may be larger than usual.</summary>
-    public long? BodyBytesMax { get; init; }
 
     /// <summary>True for uploads and downloads.</summary>
     public bool IsTransfer => Body == typeof(Stream) || Query.Contains("ticket");

@@ -12,7 +12,13 @@ internal sealed class RequestLimits
 
     private readonly Dictionary<(string Name, string From), int> _counts = [];
     private readonly FairSlots _transfers = new(total: 16, each: 4);
+    private readonly FairSlots _largeArchives = new(total: 1, each: 1);
+    private readonly FairSlots _pieces = new(total: 16, each: 1);
     private long _second;
+
+    /// <param name="bytesMax">Null for no limit.</param>
+    public static void AllowBody(ApiCall call, long? bytesMax) =>
+        call.Http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = bytesMax;
 
     public void Count(Identity caller, TimeProvider time)
     {
@@ -28,10 +34,6 @@ internal sealed class RequestLimits
         }
     }
 
-    /// <param name="bytesMax">Null for any size.</param>
-    public static void AllowBody(ApiCall call, long? bytesMax) =>
-        call.Http.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = bytesMax;
-
     /// <summary>Admits an upload or a download, of any size.</summary>
     public IDisposable BeginTransfer(ApiCall call)
     {
@@ -39,4 +41,12 @@ internal sealed class RequestLimits
         return _transfers.TryTake(call.Identity.Origin.User!)
             ?? throw new ApiException(429, "too many uploads and downloads are in progress");
     }
+
+    /// <summary>Admits one request at a time for each upload.</summary>
+    public IDisposable BeginPiece(UInt128 upload) =>
+        _pieces.TryTake($"{upload:x}") ?? throw new ApiException(429, "another piece of this upload is still being received");
+
+    /// <summary>Admits an archive whose list of entries takes much memory.</summary>
+    public IDisposable BeginLargeArchive() => _largeArchives.TryTake("")
+        ?? throw new ApiException(429, "another archive of very many files is being sent", "try again later, or choose fewer files");
 }

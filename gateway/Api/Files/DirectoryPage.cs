@@ -27,8 +27,7 @@ internal sealed class DirectoryPage(int max) : DirectoryVisitor
     {
         if (Entries.Count == max) return false;
 
-        // A caller that may read a directory but not enter it gets no attributes.
-        Entries.Add((entry.Name.ToArray(), entry.Attributes ?? default(InodeAttributes) with { Type = entry.Type }));
+        Entries.Add((entry.Name.ToArray(), entry.Attributes!.Value));
         Next = entry.Cookie;
         return true;
     }

@@ -26,9 +26,12 @@ internal static class DownloadHeaders
 
         (response.ContentType, response.ContentLength) = ("application/octet-stream", end - start);
         (response.Headers.AcceptRanges, response.Headers.ETag) = ("bytes", version);
-        response.Headers.ContentDisposition = DispositionOf(PlainText.Of(name));
+        WriteAttachment(response, name);
         return (start, end);
     }
+
+    public static void WriteAttachment(HttpResponse response, string name) =>
+        response.Headers.ContentDisposition = DispositionOf(PlainText.Of(name));
 
     // Null for the whole file, which a server may always send. It does so for several ranges, and if the client has another version.
     private static (long Start, long End)? FindRange(HttpRequest request, string version, long size)

@@ -9,7 +9,7 @@ internal static class FileRoutes
 {
     public static IEnumerable<Route> All =>
     [
-        .. OfOwner.Select(route => route.AtOwner().Unaudited()),
+        .. OfOwner.Concat(BrowsingRoutes.All).Select(route => route.AtOwner().Unaudited()),
         new Route("POST volumes/{volume}/tickets?path&at", Role.Viewer, "", "Create a code for one download, valid for a minute")
             .Unaudited().Shows(call => new Ticket(call.Api.Logons.Tickets.Make(call.Identity, Logons.PurposeOf("GET", call.Http.Request)))),
     ];

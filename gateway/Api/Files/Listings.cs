@@ -12,8 +12,9 @@ internal static class Listings
     {
         var (present, path, limit) = (FileVisit.Of(call), call["path"], call.ReadLimit(EntriesMax, EntriesMax));
         var visit = present.At(FileVisit.ReadAt(call));
-        var directory = (await visit.FindAsync(path)).Inode;
+        var (directory, _, _, isEnterable) = await ScannedFolder.OpenAsync(visit, path);
         var page = await DirectoryPage.ReadAsync(visit, directory, call.Read("after", 0UL), limit, path);
+        if (!isEnterable) return new Listing(page.Entries.ConvertAll(DescribeName), page.Next);
         if (!visit.Tree.IsHistorical) return new Listing(page.Entries.ConvertAll(entry => Describe(call, entry, null)), page.Next);
 
         var now = await present.WalkAsync(path);
@@ -33,7 +34,7 @@ internal static class Listings
         return new Listing(entries, null);
     }
 
-    private static async Task<Fate> CompareAsync(FileVisit other, InodeId directory, (byte[] Name, InodeAttributes Attributes) entry)
+    public static async Task<Fate> CompareAsync(FileVisit other, InodeId directory, (byte[] Name, InodeAttributes Attributes) entry)
     {
         var found = await other.Tree.Directories.LookupAsync(directory, entry.Name, other.Caller, other.Aborted);
         if (found.Status == FileStatus.NoEntry) return Fate.Deleted;
@@ -43,22 +44,30 @@ internal static class Listings
         return (one.Type, one.Size, one.ModifyTime) == (two.Type, two.Size, two.ModifyTime) ? Fate.Same : Fate.Changed;
     }
 
-    private static FileEntry Describe(ApiCall call, (byte[] Name, InodeAttributes Attributes) entry, Fate? fate)
-    {
-        var inode = entry.Attributes;
-        var second =
-            Math.Clamp(inode.ModifyTime.Seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds());
-        return new FileEntry(
-            Encoding.UTF8.GetString(entry.Name), inode.Type, inode.Size, call.Gateway.Users.Known.Newest.NameOf(inode.Uid),
-            DateTimeOffset.FromUnixTimeSeconds(second), fate);
-    }
+    private static FileEntry DescribeName((byte[] Name, InodeAttributes Attributes) entry) =>
+        FileEntry.OfName(Encoding.UTF8.GetString(entry.Name), entry.Attributes.Type);
+
+    private static FileEntry Describe(ApiCall call, (byte[] Name, InodeAttributes Attributes) entry, Fate? fate) =>
+        FileEntry.Of(call, Encoding.UTF8.GetString(entry.Name), entry.Attributes, fate);
 }
 
 /// <param name="Next">The value of <c>after</c> for the next page; null at the end.</param>
 internal sealed record Listing(IReadOnlyList<FileEntry> Items, ulong? Next);
 
 /// <param name="Fate">Only in the listing of an earlier version.</param>
-internal sealed record FileEntry(string Name, InodeType Type, long Bytes, string Owner, DateTimeOffset Modified, Fate? Fate);
+internal sealed record FileEntry(string Name, InodeType Type, long Bytes, string Owner, DateTimeOffset Modified, Fate? Fate)
+{
+    public static FileEntry Of(ApiCall call, string name, in InodeAttributes inode, Fate? fate)
+    {
+        var second =
+            Math.Clamp(inode.ModifyTime.Seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds());
+        var owner = call.Gateway.Users.Known.Newest.NameOf(inode.Uid);
+        return new FileEntry(name, inode.Type, inode.Size, owner, DateTimeOffset.FromUnixTimeSeconds(second), fate);
+    }
+
+    /// <summary>For a caller that may list the directory but not enter it.</summary>
+    public static FileEntry OfName(string name, InodeType type) => new(name, type, 0, "", DateTimeOffset.UnixEpoch, null);
+}
 
 /// <summary>How an entry has changed since a point in time, judged by type, size and time of the last write.</summary>
 internal enum Fate

@@ -15,7 +15,7 @@ internal sealed class Transfer(HttpContext http) : IDisposable
 
     private byte[]? _buffer;
 
-    /// <summary>What <see cref="SendAsync"/> sends.</summary>
+    /// <summary>What <see cref="SendAsync(int)"/> sends.</summary>
     public Memory<byte> Buffer => _buffer ??= ArrayPool<byte>.Shared.Rent(BufferBytes);
 
     /// <summary>Fills the destination, and returns the number of bytes received: fewer only at the end of the request.</summary>
@@ -34,10 +34,12 @@ internal sealed class Transfer(HttpContext http) : IDisposable
         return filled;
     }
 
-    public async ValueTask SendAsync(int count)
+    public ValueTask SendAsync(int count) => SendAsync(Buffer[..count]);
+
+    public async ValueTask SendAsync(ReadOnlyMemory<byte> bytes)
     {
         using var watch = Watch();
-        await http.Response.Body.WriteAsync(Buffer[..count], http.RequestAborted);
+        await http.Response.Body.WriteAsync(bytes, http.RequestAborted);
     }
 
     public void Dispose()

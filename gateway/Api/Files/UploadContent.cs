@@ -14,27 +14,32 @@ internal static class UploadContent
     /// <summary>The number of pieces written concurrently, so that they share flushes on the nodes.</summary>
     private const int PiecesMax = 6;
 
-    public static async Task ReceiveAsync(ApiCall call, PatientVisit visit, InodeId file)
+    /// <param name="offset">Where the body belongs in the file.</param>
+    /// <param name="size">Where it must end at the latest.</param>
+    /// <returns>Where it has ended.</returns>
+    public static async Task<long> ReceiveAsync(ApiCall call, PatientVisit visit, InodeId file, long offset, long size)
     {
         using var transfer = new Transfer(call.Http);
         var writes = new Queue<Task>();
         try
         {
-            for (long offset = 0; ; offset += PieceBytes)
+            for (var count = PieceBytes; count == PieceBytes; offset += count)
             {
                 if (writes.Count == PiecesMax) await writes.Dequeue();
 
                 var piece = ArrayPool<byte>.Shared.Rent(PieceBytes);
-                var count = await transfer.ReceiveAsync(piece.AsMemory(0, PieceBytes));
+                count = await transfer.ReceiveAsync(piece.AsMemory(0, PieceBytes));
+                if (count > size - offset) throw ApiException.Invalid($"the content goes beyond the size of {size} bytes");
+
                 writes.Enqueue(WriteAsync(call, visit, file, offset, new ArraySegment<byte>(piece, 0, count)));
-                if (count < PieceBytes) break;
             }
 
             while (writes.TryDequeue(out var write)) await write;
+            return offset;
         }
         finally
         {
-            // Writes remain only after a failure. That failure is reported, and the file is removed once they have ended.
+            // Writes remain only after a failure. That failure is reported once they have ended.
             await Task.WhenAll(writes).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }

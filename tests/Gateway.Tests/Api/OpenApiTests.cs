@@ -47,7 +47,9 @@ public sealed class OpenApiTests
     public void Every_operation_has_its_command()
     {
         var root = Commands.Root(_ => null);
-        Assert.That(Routes.All.Where(route => route.Command.Length == 0).Select(route => route.Path), Is.EquivalentTo(["openapi.json", "volumes/{volume}/tickets"]));
+        Assert.That(Routes.All.Where(route => route.Command.Length == 0).Select(route => route.Path), Is.EquivalentTo([
+            "openapi.json", "volumes/{volume}/tickets", "volumes/{volume}/selections", "volumes/{volume}/uploads/{upload}",
+        ]));
         foreach (var route in Routes.All.Where(route => route.Command.Length > 0))
         {
             var words = Synonyms.Resolve(root, [.. route.Command.Split(' '), "--help"]);
