@@ -26,11 +26,14 @@ export const url = (parts: TemplateStringsArray, ...values: unknown[]) =>
 
 /** The status is 0 if the gateway did not respond. */
 export class Refusal extends Error {
+  readonly code?: Api["Problem"]["code"];
+
   constructor(
     readonly status: number,
     readonly problem?: Partial<Api["Problem"]> | null,
   ) {
     super([problem?.detail ?? "the gateway is not responding", problem?.hint].filter(Boolean).join("; "));
+    this.code = problem?.code;
   }
 }
 

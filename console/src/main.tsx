@@ -9,6 +9,7 @@ import { Store, useStore } from "./store";
 import "./style/base.css";
 import "./style/layout.css";
 import "./style/parts.css";
+import "./style/files.css";
 
 const refusal = new Store<Error | undefined>(undefined);
 

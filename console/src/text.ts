@@ -45,6 +45,10 @@ export const utc = (time: string | number) => new Date(time).toISOString().repla
 
 export const join = (directory: string, name: string) => `${directory.replace(/\/$/, "")}/${name}`;
 
+export const nameOf = (path: string) => path.slice(path.lastIndexOf("/") + 1);
+
+export const parentOf = (path: string) => path.slice(0, Math.max(0, path.lastIndexOf("/"))) || "/";
+
 export function quote(word: string) {
   if (/^[\w@%+=:,./-]+$/.test(word)) return word;
   return plain(word) === word ? `'${word.replaceAll("'", "'\\''")}'` : `$'${plain(word.replace(/[\\']/g, "\\$&"))}'`;

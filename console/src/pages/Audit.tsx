@@ -1,10 +1,10 @@
 import { Download } from "lucide";
 import { useState } from "preact/hooks";
-import { type Api, send, url } from "../api";
-import { save } from "../files/transfers";
+import { type Api, send } from "../api";
+import { save } from "../files/downloads";
 import { link, parameter } from "../place";
 import { refresh, useResource } from "../polling";
-import { command, when } from "../text";
+import { command, utc, when } from "../text";
 import { showFailure } from "../ui/Dialog";
 import { Field } from "../ui/Field";
 import { Badge, Card, Copyable, Icon } from "../ui/parts";
@@ -21,9 +21,23 @@ async function saveCsv(query: string) {
   URL.revokeObjectURL(address);
 }
 
+type Asked = Record<"find" | "path" | "user" | "did" | "from" | "to", string>;
+
+/** The beginning of a day, or of a later one, in the browser's time zone. Empty without a valid date. */
+function beginningOf(day: string, later = 0) {
+  const time = new Date(`${day}T00:00`);
+  return Number.isNaN(time.setDate(time.getDate() + later)) ? "" : utc(time.getTime());
+}
+
+/** As the API and the command take a search. */
+const searchOf = ({ from, to, ...others }: Asked) => ({ ...others, since: beginningOf(from), before: beginningOf(to, 1) });
+
 export function Audit() {
-  const asked = { path: parameter("path"), user: parameter("user"), did: parameter("did") };
-  const query = url`path=${asked.path}&user=${asked.user}&did=${asked.did}&before=${parameter("before")}`;
+  const asked = Object.fromEntries(["find", "path", "user", "did", "from", "to"].map((name) => [name, parameter(name)])) as Asked;
+  const search = searchOf(asked);
+  // An older gateway refuses a parameter that it does not know, even an empty one.
+  const given = Object.entries({ ...search, before: parameter("before") || search.before }).filter(([, value]) => value);
+  const query = `${new URLSearchParams(given)}`;
   const records = useResource<Api["GatheredAuditRecord"]>(`audit?${query}&limit=${pageRecords}`, 0);
   const last = records.value?.items[pageRecords - 1];
   return (
@@ -60,7 +74,7 @@ export function Audit() {
   );
 }
 
-function Search({ asked }: { asked: { path: string; user: string; did: string } }) {
+function Search({ asked }: { asked: Asked }) {
   const [draft, setDraft] = useState(asked);
   function submit(event: Event) {
     event.preventDefault();
@@ -70,6 +84,7 @@ function Search({ asked }: { asked: { path: string; user: string; did: string } 
   return (
     <form class="card" onSubmit={submit}>
       <div class="filters">
+        <Field form={{ label: "Name contains", optional: true }} value={draft.find} change={(find) => setDraft({ ...draft, find })} />
         <Field form={{ label: "Path", optional: true }} value={draft.path} change={(path) => setDraft({ ...draft, path })} />
         <Field form={{ label: "User", optional: true }} value={draft.user} change={(user) => setDraft({ ...draft, user })} />
         <Field
@@ -77,11 +92,13 @@ function Search({ asked }: { asked: { path: string; user: string; did: string } 
           value={draft.did}
           change={(did) => setDraft({ ...draft, did })}
         />
+        <Field form={{ label: "From", type: "date", optional: true }} value={draft.from} change={(from) => setDraft({ ...draft, from })} />
+        <Field form={{ label: "To", type: "date", optional: true }} value={draft.to} change={(to) => setDraft({ ...draft, to })} />
         <button type="submit" class="first">
           Search
         </button>
       </div>
-      <Copyable text={command("audit", [], draft)} />
+      <Copyable text={command("audit", [], searchOf(draft))} />
     </form>
   );
 }

@@ -1,15 +1,19 @@
-import { FolderPlus, History, Upload } from "lucide";
+import { ChartPie, FolderDown, FolderPlus, FolderUp, History, type IconNode, Upload } from "lucide";
 import { useRef } from "preact/hooks";
-import { type Api, ask, may, url } from "../api";
-import { Directory, useDirectory } from "../files/Directory";
-import { dismiss, upload, uploads } from "../files/transfers";
+import { ask, may, url } from "../api";
+import { Directory, Download } from "../files/Directory";
+import { downloadArchive } from "../files/downloads";
+import { useDropping } from "../files/dropping";
+import { useDirectory } from "../files/listing";
+import { type LocalEntry, upload } from "../files/queue";
+import { move, RowActions, SelectionActions } from "../files/RowActions";
+import { Uploads } from "../files/Uploads";
+import { Usage, usageLink } from "../files/Usage";
 import { link, type PageProps, parameter } from "../place";
-import { useStore } from "../store";
-import { command, count, join, quote } from "../text";
+import { command, join } from "../text";
 import { begin, Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
-import { Card, Failure, Icon } from "../ui/parts";
-import { Table } from "../ui/Table";
+import { Card, Icon } from "../ui/parts";
 
 const makeFolder = (volume: string, path: string) =>
   action({
@@ -20,53 +24,28 @@ const makeFolder = (volume: string, path: string) =>
     run: ({ name }) => ask(url`POST volumes/${volume}/directories?path=${join(path, name)}`),
   });
 
-const rename = (volume: string, directory: string, old: string) =>
-  action({
-    title: `Rename ${old}`,
-    verb: "Rename",
-    fields: { name: { label: "Name", value: old }, folder: { label: "Destination folder", value: directory } },
-    command: ({ name, folder }) => command("file move", [join(directory, old), join(folder, name)], { volume }),
-    run: ({ name, folder }) => ask(url`POST volumes/${volume}/rename`, { from: join(directory, old), to: join(folder, name) }),
-  });
-
-const undoHint = (volume: Api["VolumeReport"]) => (volume.history ? "You can restore it under Snapshots." : "This cannot be undone.");
-
-const remove = (volume: Api["VolumeReport"], path: string, recursive: boolean) =>
-  action({
-    title: `Delete ${path}`,
-    intro: `${recursive ? "Everything in the folder is deleted too. " : ""}${undoHint(volume)}`,
-    verb: "Delete",
-    grave: true,
-    command: () => command("file remove", [path], { recursive, volume: volume.name }),
-    run: () => ask(url`DELETE volumes/${volume.name}/files?path=${path}&recursive=${recursive}`),
-  });
-
-const replace = (volume: Api["VolumeReport"], path: string, files: File[]) =>
-  action({
-    title: `Replace ${count(files.length, "file")}`,
-    intro: `This overwrites the content of ${files.map((file) => file.name).join(", ")}. ${undoHint(volume)}`,
-    verb: "Replace",
-    grave: true,
-    command: () =>
-      files
-        .map(({ name }) => `${command("file put", [join(path, name)], { replace: true, volume: volume.name })} <${quote(name)}`)
-        .join("\n"),
-    async run() {
-      for (const file of files) upload(volume.name, join(path, file.name), file, true);
-    },
-  });
-
-export function Files({ volume }: PageProps) {
+export function Files({ cluster, volume }: PageProps) {
   const path = parameter("path") || "/";
+  return (
+    <>
+      <Uploads volumes={cluster.volumes} />
+      {parameter("view") === "usage" ? (
+        <Usage volume={volume.name} path={path} at={parameter("at")} />
+      ) : (
+        <Current volume={volume} path={path} />
+      )}
+    </>
+  );
+}
+
+function Current({ volume, path }: { volume: PageProps["volume"]; path: string }) {
   const directory = useDirectory(volume.name, path, "");
-  const picker = useRef<HTMLInputElement>(null);
-  function take(input: HTMLInputElement) {
-    const files = [...(input.files ?? [])];
-    const present = files.filter((file) => directory.listing.value?.items.some((entry) => entry.name === file.name));
-    for (const file of files) if (!present.includes(file)) upload(volume.name, join(path, file.name), file, false);
-    if (present.length > 0) begin(replace(volume, path, present));
-    input.value = "";
-  }
+  const mayChange = may("operator");
+  useDropping(mayChange, {
+    upload: (folder, entries) => upload(volume.name, folder, entries),
+    move: (folder, chosen) => begin(move(volume.name, chosen, folder)),
+  });
+  const take = (entries: LocalEntry[]) => upload(volume.name, path, entries);
   const tools = (
     <>
       <a class="button" href={link("snapshots", { path })}>
@@ -74,51 +53,41 @@ export function Files({ volume }: PageProps) {
         Earlier versions
       </a>
       <Do needs="operator" label="New folder" icon={FolderPlus} action={makeFolder(volume.name, path)} />
-      {may("operator") && (
-        <button type="button" class="first" onClick={() => picker.current?.click()}>
-          <Icon of={Upload} />
-          Upload
-        </button>
-      )}
-      <input ref={picker} type="file" multiple hidden onChange={(event) => take(event.currentTarget)} />
+      <a class="button" href={usageLink(path, "")}>
+        <Icon of={ChartPie} />
+        Space used
+      </a>
+      <Download label="Download folder" begin={() => downloadArchive(volume.name, path, "")}>
+        <Icon of={FolderDown} />
+      </Download>
+      {mayChange && <Chooser label="Upload folder" icon={FolderUp} ofFolder take={take} />}
+      {mayChange && <Chooser label="Upload" icon={Upload} take={take} />}
     </>
   );
   return (
-    <>
-      <Uploads />
-      <Card title="Current files" tools={tools}>
-        <Directory
-          of={directory}
-          actions={(entry, whole) => (
-            <>
-              <Do needs="operator" label="Rename" action={rename(volume.name, path, entry.name)} />
-              <Do needs="operator" label="Delete" action={remove(volume, whole, entry.type === "directory")} />
-            </>
-          )}
-        />
-      </Card>
-    </>
+    <Card title="Current files" tools={tools}>
+      <Directory
+        of={directory}
+        actions={(_, chosen) => <RowActions volume={volume} of={chosen} />}
+        selectionActions={mayChange ? (chosen) => <SelectionActions volume={volume} of={chosen} folder={path} /> : undefined}
+      />
+    </Card>
   );
 }
 
-function Uploads() {
-  const value = useStore(uploads);
-  return value.length === 0 ? null : (
-    <Card title="Uploads">
-      <Table
-        of={{ value }}
-        empty=""
-        columns={{
-          File: (one) => one.path,
-          Progress: (one) =>
-            one.error ? <Failure error={one.error} /> : <progress aria-label="Uploaded" value={one.sent} max={one.file.size || 1} />,
-        }}
-        actions={(one) => (
-          <button type="button" onClick={() => dismiss(one)}>
-            {one.error ? "Dismiss" : "Cancel"}
-          </button>
-        )}
-      />
-    </Card>
+function Chooser({ label, icon, ofFolder, take }: { label: string; icon: IconNode; ofFolder?: true; take: (all: LocalEntry[]) => void }) {
+  const input = useRef<HTMLInputElement>(null);
+  function chosen(from: HTMLInputElement) {
+    take([...(from.files ?? [])].map((file) => ({ path: file.webkitRelativePath || file.name, file })));
+    from.value = "";
+  }
+  return (
+    <>
+      <button type="button" class={ofFolder ? "" : "first"} onClick={() => input.current?.click()}>
+        <Icon of={icon} />
+        {label}
+      </button>
+      <input ref={input} type="file" multiple hidden {...{ webkitdirectory: ofFolder }} onChange={(event) => chosen(event.currentTarget)} />
+    </>
   );
 }

@@ -1,8 +1,10 @@
 import { useState } from "preact/hooks";
 import { type Api, isUser, may, url } from "../api";
 import { Comparison } from "../files/Comparison";
-import { Directory, useDirectory } from "../files/Directory";
+import { Directory } from "../files/Directory";
+import { folderLink, useDirectory, viewOf } from "../files/listing";
 import { Restore } from "../files/Restore";
+import { usageLink } from "../files/Usage";
 import { link, parameter } from "../place";
 import { useResource } from "../polling";
 import { join, moment, plain, size, utc, when } from "../text";
@@ -20,14 +22,21 @@ export function Timeline({ volume, since, snapshots }: { volume: string; since: 
   const time = dragged ?? (Date.parse(snapshot?.made ?? at) || first);
   const directory = useDirectory(volume, path, at);
   function go(to: number) {
-    if (!Number.isNaN(to)) location.replace(link("snapshots", { path, at: utc(to) }));
+    if (!Number.isNaN(to)) location.replace(folderLink(path, utc(to), viewOf()));
     setDragged(null);
   }
   return (
     <>
       <Card
         title={snapshot ? `Files in snapshot ${plain(at)}` : "Earlier versions"}
-        tools={<Restore label={path === "/" ? "Restore volume" : "Restore folder"} volume={volume} path={path} at={at} />}
+        tools={
+          <>
+            <a class="button" href={usageLink(path, at)}>
+              Space used
+            </a>
+            <Restore label={path === "/" ? "Restore volume" : "Restore folder"} volume={volume} path={path} at={at} />
+          </>
+        }
       >
         <div class="timeline">
           <div>
@@ -59,7 +68,7 @@ export function Timeline({ volume, since, snapshots }: { volume: string; since: 
         </div>
         <Directory
           of={directory}
-          actions={(entry, whole) => (
+          actions={(entry, { path: whole }) => (
             <>
               {entry.fate === "changed" && entry.type === "file" && (
                 <button type="button" onClick={() => show(`Changes to ${entry.name}`, <Comparison volume={volume} path={whole} at={at} />)}>

@@ -5,7 +5,7 @@ import { plain } from "../text";
 export interface FieldForm {
   label: string;
   /** A checkbox has the value "on", or an empty one. */
-  type?: "password" | "number" | "checkbox" | "lines" | "url" | "search" | "datetime-local";
+  type?: "password" | "number" | "checkbox" | "lines" | "url" | "search" | "date" | "datetime-local";
   value?: string | number | boolean | null;
   /** The values, alone or with their labels. */
   choices?: (string | [string, string])[];
@@ -22,6 +22,8 @@ export interface FieldForm {
   editor?: (value: string, change: (value: string) => void) => ComponentChildren;
   /** Takes the focus when it appears. */
   focused?: boolean;
+  /** Another way to choose the value, shown below the input. */
+  below?: (value: string, change: (value: string) => void) => ComponentChildren;
 }
 
 export const firstValue = ({ value, choices }: FieldForm) => (value === true ? "on" : `${value || [choices?.[0] ?? ""].flat()[0]}`);
@@ -54,6 +56,7 @@ export function Field({ form, value, change }: { form: FieldForm; value: string;
       ) : (
         <input {...text} type={form.type as "text"} pattern={form.pattern} min={0} step={1} autocapitalize="off" />
       )}
+      {!form.fixed && form.below?.(value, change)}
       {form.hint && <small id={`${id}-hint`}>{form.hint}</small>}
     </div>
   );

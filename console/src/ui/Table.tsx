@@ -5,6 +5,10 @@ import { Failure, Name } from "./parts";
 interface Props<T> {
   of: Answer<T[] | { items: T[]; silent?: string[] }>;
   columns: Record<string, (row: T) => ComponentChildren>;
+  /** Shown instead of the titles of some columns. */
+  heads?: Record<string, ComponentChildren>;
+  /** The attributes of a row. */
+  rowOf?: (row: T) => object;
   /** Keeps the focus on its row while the list changes. */
   keyOf?: (row: T) => string;
   actions?: (row: T) => ComponentChildren;
@@ -12,7 +16,7 @@ interface Props<T> {
   empty: string;
 }
 
-export function Table<T>({ of: { value, error }, columns, keyOf, actions, arrange = (rows) => rows, empty }: Props<T>) {
+export function Table<T>({ of: { value, error }, columns, heads, rowOf, keyOf, actions, arrange = (rows) => rows, empty }: Props<T>) {
   if (!value)
     return error ? (
       <Failure error={error} />
@@ -36,7 +40,7 @@ export function Table<T>({ of: { value, error }, columns, keyOf, actions, arrang
           <thead>
             <tr>
               {Object.keys(columns).map((title) => (
-                <th scope="col">{title}</th>
+                <th scope="col">{heads?.[title] ?? title}</th>
               ))}
               {actions && (
                 <th scope="col">
@@ -47,7 +51,7 @@ export function Table<T>({ of: { value, error }, columns, keyOf, actions, arrang
           </thead>
           <tbody>
             {rows.map((row) => (
-              <tr key={keyOf?.(row)}>
+              <tr key={keyOf?.(row)} {...rowOf?.(row)}>
                 {Object.entries(columns).map(([title, cell]) => (
                   <td data-title={title}>{show(cell(row))}</td>
                 ))}

@@ -25,7 +25,7 @@ public sealed class ConsoleActionTests : ConsoleFixture
         await UploadAsync("a.bin", []);
         await SeeAsync(Now, "a.bin", "0 B");
         await UploadAsync("a.bin", content);
-        await ConsolePage.SubmitAsync(Console.Dialog);
+        await Console.DoAsync(Console.Card("Uploads"), "Replace");
         await SeeAsync(Now, "a.bin", "684 KiB");
         await DoInRowAsync(Now, "a.bin", "Rename", "Name=b.bin");
 

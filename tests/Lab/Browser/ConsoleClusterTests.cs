@@ -49,6 +49,10 @@ public sealed class ConsoleClusterTests
             nasgate file put /content <content
             nasgate file get /content | cmp - content
             if nasgate file put /content <content; then exit 1; fi
+            head -c 100K content >small
+            nasgate file put /small --from small
+            nasgate file get /small | cmp - small
+            [ "$(nasgate file get / --zip | wc -c)" -gt $((40 << 20)) ]
             nasgate status
             nasgate verify /files/content
             nasgate heal
@@ -106,12 +110,27 @@ public sealed class ConsoleClusterTests
     {
         var owner = await OwnerAsync();
         await using var page = await OpenAsync(owner);
+        var (content, offsets) = (System.Security.Cryptography.RandomNumberGenerator.GetBytes(5 << 20), new List<string>());
+        await File.WriteAllBytesAsync(_directory["film"], content);
+        page.Page.Request += (_, request) => offsets.AddRange(request.Method == "PUT" ? request.Url.Split("offset=")[1..] : []);
+
+        // The first gateway gets only the first piece of an upload.
+        await page.Page.RouteAsync(
+            address => address.StartsWith(LabGateways.ConsoleOf(owner)) && address.Contains("offset=") && !address.EndsWith("offset=0"), route => route.AbortAsync());
+        await page.GoAsync("Files");
+        await page.UploadAsync(_directory["film"]);
+        await Expect(page.Card("Uploads")).ToContainTextAsync("Waiting for the gateway");
+        await page.GoAsync("Overview");
         await _cluster[owner].KillAsync();
 
         await Expect(page.Main).ToContainTextAsync($"Now connected to gateway gw{1 - owner}");
         await Expect(page.Main).ToContainTextAsync($"Gateway gw{owner} is offline");
         await page.InspectAsync("Failover");
         await page.GoAsync("Files");
+        await Expect(page.Row("Current files", "film")).ToContainTextAsync("5 MiB");
+        var film = await page.Page.RunAndWaitForDownloadAsync(() => ConsolePage.PressAsync(page.Row("Current files", "film"), "Download"));
+        Assert.That((await File.ReadAllBytesAsync(await film.PathAsync())).SequenceEqual(content));
+        Assert.That(offsets, Has.One.EqualTo("0"));
         await page.DoAsync(page.Main, "New folder", "Name=afterwards");
         using var smb = new SmbTarget(_cluster.Network, _admin, LabGateways.SmbPortOf(1 - owner)).Open();
         smb.WriteAll(@"afterwards\note", "written"u8);

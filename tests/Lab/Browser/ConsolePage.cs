@@ -61,6 +61,9 @@ internal sealed class ConsolePage : IAsyncDisposable
 
     public Task FollowAsync(string link) => Main.GetByRole(AriaRole.Link, new() { Name = link, Exact = true }).First.ClickAsync();
 
+    public async Task UploadAsync(params string[] paths) =>
+        await (await Page.RunAndWaitForFileChooserAsync(() => PressAsync(Main, "Upload"))).SetFilesAsync(paths);
+
     /// <summary>Opens the form behind a button and sends it. Returns what the dialog says then, or nothing if it has closed.</summary>
     public async Task<string> TryAsync(ILocator within, string button, params string[] values)
     {
