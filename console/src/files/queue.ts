@@ -88,6 +88,7 @@ function enqueue(some: Upload[]) {
     count(queue.all, one);
   }
   proceed();
+  uploadQueue.set(queue);
 }
 
 function proceed() {
