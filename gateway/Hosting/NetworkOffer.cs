@@ -2,6 +2,7 @@ using System.Net;
 using Gateway.Addresses;
 using Gateway.Discovery;
 using Gateway.Settings;
+using Gateway.Smb.Trees;
 
 namespace Gateway.Hosting;
 
@@ -33,11 +34,12 @@ internal static class NetworkOffer
     }
 
     /// <summary>Whether Time Machine lists the share without being told of it. Everyone on the network can then read its name.</summary>
-    /// <remarks>Nearly every share allows backups, so its name must say that it is meant for them.</remarks>
+    /// <remarks>Nearly every share allows backups, so its name or a folder for each user must say that it is meant for them.</remarks>
     public static bool IsOfferedForBackups(ShareOptions share) =>
         share is { TimeMachine: true, MacOS: true, Streams: true, ReadOnly: false } && !share.Name.EndsWith('$')
         && string.Concat(share.Name.Where(char.IsLetter)).ToUpperInvariant() is var letters
-        && (letters.Contains("BACKUP", StringComparison.Ordinal) || letters.Contains("TIMEMACHINE", StringComparison.Ordinal));
+        && (letters.Contains("BACKUP", StringComparison.Ordinal) || letters.Contains("TIMEMACHINE", StringComparison.Ordinal)
+            || (share.PerUser && !share.IsNamed(Share.HomesName)));
 
     /// <summary>The addresses at which clients may reach this gateway, now or after a failover.</summary>
     public static IEnumerable<IPAddress> ListAddresses(GatewayParts gateway, IEnumerable<HostAddress> machine)

@@ -9,6 +9,7 @@ internal sealed class ImportedItem(string kind, string name, string path)
 {
     public const string ShareKind = "share";
     public const string ExportKind = "export";
+    public const string Everyone = "*";
 
     public string Kind => kind;
 

@@ -7,11 +7,11 @@ namespace Gateway.Importing;
 /// <param name="values">By their names in lower case without spaces. Each is removed when it has been used.</param>
 internal sealed class SambaShare(string name, Dictionary<string, SambaValue> values)
 {
-    private const string Everyone = "*";
-
     /// <summary>They restrict access, or may bring in lines that do.</summary>
     private static readonly string[] Restrictions =
         ["hostsallow", "hostsdeny", "vetofiles", "dontdescend", "include", "copy", "configfile"];
+
+    private static readonly string[] OfPeople = ["validusers", "invalidusers", "readlist"];
 
     private readonly ImportedItem _item = new(ImportedItem.ShareKind, name, "");
 
@@ -26,6 +26,8 @@ internal sealed class SambaShare(string name, Dictionary<string, SambaValue> val
         ReadPeople();
         foreach (var value in Restrictions.Select(Take).Where(value => value is { Text.Length: > 0 }))
             _item.Losses.Add($"{value!.Name} = {value.Text} cannot be kept");
+        foreach (var (_, value) in values.Where(one => OfPeople.Concat(Restrictions).Any(known => Misspelling.IsSlip(one.Key, known))))
+            _item.Losses.Add($"'{value.Name}' looks like a misspelled restriction, which Samba ignores");
         if (values.Values.Where(value => !value.IsGlobal).Select(value => value.Name).ToList() is [_, ..] rest)
             _item.Notes.Add($"not kept: {string.Join(", ", rest)}");
         return _item;
@@ -96,7 +98,7 @@ internal sealed class SambaShare(string name, Dictionary<string, SambaValue> val
         foreach (var other in writers.Concat(readers).Distinct().Where(one => valid.Count > 0 && !valid.Contains(one)))
             _item.Notes.Add($"{other} is not itself among the valid users, so it gets no entry");
 
-        var admitted = valid.Count > 0 ? valid : [Everyone, .. writers, .. readers];
+        var admitted = valid.Count > 0 ? valid : [ImportedItem.Everyone, .. writers, .. readers];
         foreach (var one in admitted.Distinct().Except(_item.Deny))
             (writers.Contains(one) || (!isReadOnly && !readers.Contains(one)) ? _item.Write : _item.Read).Add(one);
         if (!isReadOnly && readers.Except(writers).Except(admitted).ToList() is [_, ..] lost)

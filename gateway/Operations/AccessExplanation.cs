@@ -58,16 +58,18 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
 
         var (access, reason) = Judge(steps);
         var around = shares.Where(share => texts.AsSpan().StartsWith(PathNames.Of(share.Directory)));
-        return new AccessReport(Name, steps[^1].Path, access, reason, [.. around.Select(share => Judge(share, texts, steps))]);
+        var (fromRoot, ways) = (new ShareAccess("over NFS", access, reason), around.Select(share => Judge(share, texts, steps)).ToList());
+        var best = ways.MaxBy(way => (way.Access, way.Reason == reason)) ?? fromRoot;
+        return new AccessReport(Name, steps[^1].Path, best.Access, best.Reason, ways, fromRoot);
     }
 
     private ShareAccess Judge(ShareOptions share, string[] names, List<Step> steps)
     {
         var (depth, isGuest) = (PathNames.Of(share.Directory).Length, caller.Uid == Caller.Nobody);
         var (access, reason) = Judge(steps[depth..]);
-        var (most, limit) = isGuest ? (share.GuestAccess(), share.Guest ? "guests may only read in this share" : "it admits no guests")
+        var (most, limit) = isGuest ? (share.GuestAccess(), share.Guest ? "guests may only read here" : "the share admits no guests")
             : user is not { Disabled: false } ? (AccessLevel.None, $"{Name} cannot log on")
-            : share.PerUser && names.ElementAtOrDefault(depth) != user.Name ? (AccessLevel.None, "it shows each user only their own folder")
+            : share.PerUser && names.ElementAtOrDefault(depth) != user.Name ? (AccessLevel.None, "each user sees only their own folder")
             : (AccessLevel.Write, "");
         if (share.ReadOnly && most == AccessLevel.Write) (most, limit) = (AccessLevel.Read, "the share is read-only");
         return access > most ? new ShareAccess(share.Name, most, limit) : new ShareAccess(share.Name, access, reason);
@@ -117,8 +119,10 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
     private sealed record Step(string Path, AccessLevel Access, bool Passes, string Reason);
 }
 
-/// <param name="Access">On the way from the root of the volume, as in the console and through an export of all of it.</param>
+/// <param name="Access">The most that any share allows; if no share has the path, as from the root.</param>
 /// <param name="Shares">Those that contain the path. The directories above a share do not count in it.</param>
-internal sealed record AccessReport(string User, string Path, AccessLevel Access, string Reason, IReadOnlyList<ShareAccess> Shares);
+/// <param name="FromRoot">On the way from the root of the volume, as through an export of all of it.</param>
+internal sealed record AccessReport(
+    string User, string Path, AccessLevel Access, string Reason, IReadOnlyList<ShareAccess> Shares, ShareAccess FromRoot);
 
 internal sealed record ShareAccess(string Name, AccessLevel Access, string Reason);

@@ -14,14 +14,17 @@ internal static class NfsExposure
     {
         if (options.NfsPort == 0 || IPAddress.IsLoopback(options.Listen)) return null;
 
-        var open = ExportTable.WithDefaults(options.Exports, volumes)
-            .Select(export => (export, Rules: export.Clients.Where(IsWide).ToList())).FirstOrDefault(one => one.Rules.Count > 0);
-        if (open.export is not { } first) return null;
+        var open = ExportTable.WithDefaults(options.Exports, volumes).Where(export => export.Clients.Any(IsWide)).ToList();
+        if (open.Count == 0) return null;
 
-        var where = first.IsDefault() ? "a private network" : string.Join(", ", open.Rules.Select(rule => rule.Match));
-        var who = open.Rules.Exists(rule => rule.Squash == Squash.None) ? "root" : "any user";
-        var advice = IsOfVolume(first) ? Advice : $"Name the computers that need it: nasgate export set {first.Path} --client";
-        return $"Over NFS, every computer in {where} can act as {who} in {first.Path}, whatever the permissions say. {advice}";
+        var rules = open.SelectMany(export => export.Clients).Where(IsWide).ToList();
+        var where = open.Exists(export => export.IsDefault()) ? "a private network" : List(rules.Select(rule => rule.Match));
+        var who = rules.Exists(rule => rule.Squash == Squash.None) ? "root" : "any user";
+        var advice = open.TrueForAll(IsOfVolume) ? Advice : "Name the computers that need it: nasgate export set";
+        return $"Over NFS, every computer in {where} can act as {who} in {List(open.Select(export => export.Path))}, "
+            + $"whatever the permissions say. {advice}";
+
+        static string List(IEnumerable<string> texts) => string.Join(", ", texts.Distinct());
     }
 
     /// <summary>True for the export that a volume gets by default, whoever its clients are now.</summary>

@@ -57,4 +57,5 @@ internal sealed record PermissionChange
 }
 
 /// <param name="At">A time, or the name of a snapshot.</param>
-internal sealed record PermissionRestore(string At, bool Recursive = false);
+/// <param name="Only">Restores just the entries of these; null for everything, also owners.</param>
+internal sealed record PermissionRestore(string At, bool Recursive = false, IReadOnlyList<string>? Only = null);

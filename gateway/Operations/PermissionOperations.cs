@@ -18,8 +18,11 @@ internal sealed class PermissionOperations(GatewayParts gateway)
     /// <summary>A job that takes longer is reported as running.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
-    public async Task<PermissionJobList> ListAsync(string volume, CancellationToken cancellation) =>
-        new([.. (await OwnedFiles.RequireAsync(gateway, volume, cancellation)).Tree.Grants.List().Select(PermissionJobReport.Of)]);
+    public async Task<PermissionJobList> ListAsync(string volume, CancellationToken cancellation)
+    {
+        var ((tree, _), trustees) = (await OwnedFiles.RequireAsync(gateway, volume, cancellation), Trustees.Recall(gateway));
+        return new([.. tree.Grants.List().Select(progress => PermissionJobReport.Of(progress, trustees))]);
+    }
 
     public async Task<PermissionJobReport> ChangeAsync(string volume, string path, PermissionChange change, CancellationToken cancellation)
     {
@@ -43,7 +46,10 @@ internal sealed class PermissionOperations(GatewayParts gateway)
         if (past?.Origin?.Time is not PointInTime time)
             throw new OperationException(ErrorCode.NotFound, $"'{restore.At}' is neither a snapshot nor a time within the history");
 
-        return await RunAsync(tree, job with { Source = time.Moment }, marksUndo: true, cancellation);
+        if (restore.Only is []) throw OperationException.Invalid("the list of those whose entries are to be restored is empty");
+
+        var only = new PermissionChange { Remove = restore.Only ?? [] }.ToGrants(await Trustees.ReadAsync(gateway, cancellation));
+        return await RunAsync(tree, job with { Source = time.Moment, Grants = only }, marksUndo: true, cancellation);
     }
 
     /// <summary>A job that changes nothing yet. It leaves out the directories of the shares below the path.</summary>
@@ -71,7 +77,7 @@ internal sealed class PermissionOperations(GatewayParts gateway)
             throw OperationException.Conflict("another change of permissions is running", "try again when it has ended");
 
         await (job.IsRecursive ? await Task.WhenAny(ended, Task.Delay(Patience, gateway.Time, cancellation)) : ended);
-        var report = PermissionJobReport.Of(run.Progress);
+        var report = PermissionJobReport.Of(run.Progress, Trustees.Recall(gateway));
         return report is { State: PermissionJobState.Failed, Changed: 0 }
             ? throw new OperationException(FileErrors.CodeOf(run.Progress.Outcome!.Value), report.Problem!)
             : report;

@@ -30,6 +30,8 @@ internal sealed class Trustees(UserSnapshot users, IReadOnlyDictionary<string, u
             throw OperationException.Invalid($"'{text}' has several meanings: write {string.Join(" or ", several.Select(NameOf))}"),
     };
 
+    public bool Knows(string text) => Meanings(text).Count > 0;
+
     /// <exception cref="OperationException">No user has the name.</exception>
     public uint FindUid(string text) =>
         FindUser(text.StartsWith(UserPrefix, StringComparison.Ordinal) ? text[UserPrefix.Length..] : text)?.Id

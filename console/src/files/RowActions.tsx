@@ -1,4 +1,5 @@
-import { type Api, ask, Refusal, url } from "../api";
+import { type Api, ask, may, Refusal, url } from "../api";
+import { openPermissions } from "../permissions/Permissions";
 import { Store, useStore } from "../store";
 import { command, count, join, nameOf, number, parentOf } from "../text";
 import { Do } from "../ui/Dialog";
@@ -112,6 +113,11 @@ export function remove({ name: volume, history }: Volume, chosen: Chosen[]) {
 export function RowActions({ volume, of }: { volume: Volume; of: Chosen }) {
   return (
     <>
+      {may("viewer") && (
+        <button type="button" onClick={() => openPermissions(volume.name, of.path)}>
+          Permissions
+        </button>
+      )}
       <Do needs="operator" label="Rename" action={rename(volume.name, of)} />
       <Do needs="operator" label="Move" action={move(volume.name, [of], parentOf(of.path))} />
       <Do needs="operator" label="Delete" action={remove(volume, [of])} />

@@ -6,7 +6,7 @@ import { type Action, action } from "../ui/Form";
 import { Card } from "../ui/parts";
 import { Table } from "../ui/Table";
 import { networkField } from "./Entrance";
-import { chooseNfs, nfsCommand, nfsFields } from "./NfsChoice";
+import { chooseNfs, describeNfs, nfsCommand, nfsFields } from "./NfsChoice";
 
 type Settings = Api["SettingsReport"];
 
@@ -135,7 +135,7 @@ const setNetwork = (settings: Settings) =>
 const setNfs = (settings: Settings) =>
   action({
     title: "NFS",
-    intro: "This replaces the clients of the exports of whole volumes. Other exports are under Shares.",
+    intro: "This replaces the clients of each volume's own export, such as /files. Other exports are under Shares.",
     verb: "Save",
     fields: nfsFields(settings.nfs, () => true),
     command: nfsCommand,
@@ -181,7 +181,7 @@ const test = action({ title: "Send a test alert", verb: "Send", command: () => c
 
 const rowsOf = (all: Settings): { change: Action; value?: string | null; name?: string }[] => [
   { change: setNetwork(all), value: all.servesNetwork ? "Local network" : "Gateway machine only" },
-  { change: setNfs(all), value: all.nfs?.isDefault ? "All private addresses, as root" : all.nfs?.clients.join(", ") || null },
+  { change: setNfs(all), value: all.nfs && describeNfs(all.nfs) },
   { change: setFactor(all), value: all.secondFactor === "off" ? "optional" : `required for ${all.secondFactor}` },
   { change: setName(all), value: describeName(all) },
   { change: setDiscovery(all), value: describeDiscovery(all) },

@@ -28,7 +28,7 @@ export function Files({ cluster, volume }: PageProps) {
   const path = parameter("path") || "/";
   return (
     <>
-      <Uploads volumes={cluster.volumes} />
+      {may("operator") && <Uploads volumes={cluster.volumes} />}
       {parameter("view") === "usage" ? (
         <Usage volume={volume.name} path={path} at={parameter("at")} />
       ) : (

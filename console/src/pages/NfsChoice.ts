@@ -28,3 +28,6 @@ const clientsOf = ({ nfs, computers }: Values) => (nfs === "on" ? computers.spli
 export const nfsCommand = (values: Values) => command("setting set nfs", [clientsOf(values).join(",") || "off"]);
 
 export const chooseNfs = (values: Values) => ask("PUT settings/nfs", { clients: clientsOf(values) });
+
+export const describeNfs = ({ isDefault, clients, otherExports }: Api["NfsReport"]) =>
+  [...(isDefault ? ["all private addresses, as root"] : clients), ...otherExports.map((path) => `the clients of ${path}`)].join(", ") || null;

@@ -14,15 +14,18 @@ const reasons = {
   full: "has no room in its list",
 };
 
-const undo = (volume: string, { path, recursive }: Report, at: string) =>
+const undo = (volume: string, { path, recursive, undoOnly: only }: Report, at: string) =>
   action({
     title: `Undo the change of ${path}`,
-    intro: `Permissions and owners become those of ${moment(at)}, so later changes of them are undone too. The content stays.`,
+    intro: only
+      ? `The entries of ${only.join(", ")} become those of ${moment(at)}. The content stays.`
+      : `Permissions and owners become those of ${moment(at)}, so later changes of them are undone too. The content stays.`,
     verb: "Undo",
-    command: () => command("permission restore", [path], { at: utc(at), recursive, volume }),
-    run: async () => (
-      <Job volume={volume} begun={await ask(url`POST volumes/${volume}/permissions/restore?path=${path}`, { at: utc(at), recursive })} />
-    ),
+    command: () => command("permission restore", [path], { at: utc(at), only: only?.join(","), recursive, volume }),
+    async run() {
+      const restore = { at: utc(at), only, recursive };
+      return <Job volume={volume} begun={await ask(url`POST volumes/${volume}/permissions/restore?path=${path}`, restore)} />;
+    },
   });
 
 /** The progress of a change of permissions, and then its result. */

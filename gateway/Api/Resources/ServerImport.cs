@@ -12,10 +12,8 @@ namespace Gateway.Api.Resources;
 
 /// <summary>Makes the shares and exports of another server. What exists is left alone, so it can be repeated.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Joins the shares and exports with the files.")]
-internal sealed class ServerImport(ApiCall call, ImportRequest request, Trustees trustees, string[] root)
+internal sealed class ServerImport(ApiCall call, ImportRequest request, ImportedPeople lists, string[] root)
 {
-    private readonly Dictionary<string, ImportedItem> _listed = [];
-
     private string Volume => call["volume"];
 
     public static async Task<ImportReport> RunAsync(ApiCall call, ImportRequest request)
@@ -27,7 +25,8 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Trustees
 
         call.RequireServedVolume();
         var root = request.Root is null ? FindRoot(items) : PathNames.Of(request.Root);
-        var import = new ServerImport(call, request, await Trustees.ReadAsync(call.Gateway, call.Aborted), root);
+        var lists = new ImportedPeople(call, await Trustees.ReadAsync(call.Gateway, call.Aborted), await ShareChanges.List.ListAsync(call));
+        var import = new ServerImport(call, request, lists, root);
         var steps = new List<ImportStep>();
         foreach (var item in items) steps.Add(await import.RunAsync(item));
         call.Subject = string.Join(' ', steps.Where(step => step.State == ImportState.Made).Select(step => step.Name));
@@ -73,7 +72,7 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Trustees
             ];
         return parts.Where(part => part.Text.Length > 0).Select(part => $"{part.Name}: {part.Text}");
 
-        static string Join(List<string> names) => string.Join(", ", names.Select(name => name == "*" ? "everyone" : name));
+        static string Join(List<string> names) => string.Join(", ", names.Select(name => name == ImportedItem.Everyone ? "everyone" : name));
     }
 
     private async Task<ImportState> MakeAsync(ImportedItem item, string directory)
@@ -86,46 +85,23 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Trustees
 
         var export = new ExportOptions { Path = item.Name, Volume = Volume, Directory = directory, Clients = item.Clients };
         item.Share = item.Share with { Name = ComposedLetters.Compose(item.Name), Volume = Volume, Directory = directory };
-        var people = await ReviewAsync(item, directory);
+        var people = await lists.PlanAsync(item, directory);
         if (isExport) await ExportChanges.List.CheckNewAsync(call, export.Path, export);
         else await ShareChanges.List.CheckNewAsync(call, item.Name, item.Share);
         if (item.Losses.Count > 0 && !request.Force) return ImportState.Skipped;
-        if (people is not null) _listed[directory] = item;
+        if (people is not null) lists.NoteListed(directory, item);
         if (request.DryRun) return ImportState.New;
 
         await MakeDirectoriesAsync(directory);
-        if (people is not null) await call.Operations.Permissions.ChangeAsync(Volume, directory, people, call.Aborted);
+        if (people is not null
+            && await call.Operations.Permissions.ChangeAsync(Volume, directory, people, call.Aborted) is { Undo: { } undo })
+        {
+            item.Notes.Add($"nasgate permission restore has its earlier permissions at {PointInTimeText.Format(undo.ToUnixTimeSeconds())}");
+        }
+
         item.Notes.AddRange(
             isExport ? (await ExportChanges.AddAsync(call, export)).Warnings : (await ShareChanges.AddAsync(call, item.Share)).Warnings);
         return ImportState.Made;
-    }
-
-    /// <summary>Returns the list for the directory itself. The files in it keep the permissions with which they were copied.</summary>
-    private async Task<PermissionChange?> ReviewAsync(ImportedItem item, string directory)
-    {
-        var visit = FileVisit.Of(call);
-        var found = await visit.WalkAsync(directory);
-        if (found.Status is not (FileStatus.NoEntry or FileStatus.PathNotFound)) FileErrors.Require(found.Status, "/" + directory);
-        var hasContent = found.Status == FileStatus.Ok
-            && (await DirectoryPage.ReadAsync(visit, found.Attributes.Inode, 0, 1, "/" + directory)).Entries.Count > 0;
-        if (item.Share.PerUser && !item.HasPeople) item.Write.Add("*");
-        if (!item.HasPeople) return null;
-
-        var people = new PermissionChange { Write = item.Write, Read = item.Read, Deny = item.Deny, Replace = true, Owner = "0" };
-        if (item.Share.PerUser) people = people with { Write = [], Read = [.. item.Write, .. item.Read] };
-        people.ToGrants(trustees);
-        if (directory.Length == 0 || (_listed.TryGetValue(directory, out var other) && !Describe(other).SequenceEqual(Describe(item))))
-        {
-            item.Losses.Add("its users cannot be listed, because the directory is the root or has the list of another share");
-            return null;
-        }
-
-        item.Notes.Add(hasContent
-            ? $"the list replaces the permissions of /{directory} itself, and applies to NFS too"
-            : $"/{directory} has no files yet; copying them with their permissions would replace its list, so copy them first");
-        if ((hasContent || item.Share.PerUser) && item is { Read: [_, ..], Share.ReadOnly: false })
-            item.Losses.Add("those who may only read could still write in it, where the permissions of the files allow that");
-        return people;
     }
 
     private async Task MakeDirectoriesAsync(string directory)

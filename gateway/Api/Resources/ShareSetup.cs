@@ -6,6 +6,7 @@ using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Trees;
 using Gateway.Operations;
 using Gateway.Settings;
+using Gateway.Smb.Trees;
 using Gateway.Users;
 
 namespace Gateway.Api.Resources;
@@ -51,10 +52,17 @@ internal sealed class ShareSetup(ApiCall call, ShareOptions share, NewShare aske
 
         // Only the share keeps users from putting a directory of their own in its place.
         if (job.Top == inode && (await RootWalk.FindAsync(tree, PathNames.Split(Path), call.Aborted)).Inode == inode)
-            return new ShareMade(change.Result, done, change.Warnings);
+            return new ShareMade(change.Result, done, [.. Doubts(), .. change.Warnings]);
 
         await ShareChanges.List.RemoveAsync(call, share.Name);
         throw OperationException.Conflict($"{Path} was moved meanwhile, so it was not shared", "try again");
+    }
+
+    private IEnumerable<string> Doubts()
+    {
+        if (asked is { Write: [], Read: [] } && !share.PerUser) yield return "only guests have access; add users with --write or --read";
+        if (call.Gateway.Users.Known.Newest.Users.ContainsKey(share.Name))
+            yield return $"a user has this name too, and finds a home folder as the share {Share.HomesName} instead";
     }
 
     private async Task<List<Grant>> ReadGrantsAsync()

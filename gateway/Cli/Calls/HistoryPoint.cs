@@ -13,10 +13,15 @@ internal static class HistoryPoint
     public static async Task<string> ForApiAsync(Invocation run, string text)
     {
         var mayBeName = SnapshotName.Check(text) is null;
-        if (mayBeName)
+        try
         {
-            var snapshots = await run.AskAsync<SnapshotList>($"GET volumes/{run.Volume}/snapshots");
-            if (snapshots.Items.Any(one => one.Name.Equals(text, StringComparison.OrdinalIgnoreCase))) return text;
+            var snapshots = mayBeName ? (await run.AskAsync<SnapshotList>($"GET volumes/{run.Volume}/snapshots")).Items : [];
+            if (snapshots.Any(one => one.Name.Equals(text, StringComparison.OrdinalIgnoreCase))) return text;
+        }
+        catch (OperationException error) when (error.Code == ErrorCode.PermissionDenied)
+        {
+            // A user without a role cannot list the snapshots. What is no time is left to the gateway.
+            if (!PointInTimeText.TryParse(text, TimeProvider.System, out _)) return text;
         }
 
         if (PointInTimeText.TryParse(text, TimeProvider.System, out var second)) return PointInTimeText.Format(second);

@@ -14,6 +14,7 @@ internal sealed class PermissionCommands(Verbs verbs)
     private readonly Argument<string> _user = Verbs.Argument("USER", "a user's name, or guests");
     private readonly Argument<string> _names = Verbs.Argument("NAME,…", "users and groups, or everyone");
     private readonly Option<string> _owner = Verbs.Option<string>("--owner", "give it to this user", "USER");
+    private readonly Option<string> _only = Verbs.Option<string>("--only", "restore just the entries of these", "NAME,…");
     private readonly Option<bool> _recursive = Verbs.Option<bool>("--recursive", "also everything below, except other shares");
     private readonly Option<bool> _replace = Verbs.Option<bool>("--replace", "remove all who are not named, and open what is private");
     private readonly Option<string> _at = Verbs.Option<string>("--at", "a snapshot, or a time such as 2h (ago)", "TIME", isRequired: true);
@@ -38,8 +39,8 @@ internal sealed class PermissionCommands(Verbs verbs)
             "remove", "Take users or groups off the list", [_path, _names, _recursive, _people.Yes, verbs.Volume, verbs.Json],
             run => ChangeAsync(run, new PermissionChange { Remove = run.Get(_names).Split(',', StringSplitOptions.TrimEntries) })),
         verbs.Make(
-            "restore", "Restore earlier permissions and owners, and keep the content", [_path, _at, _recursive, verbs.Volume, verbs.Json],
-            RestoreAsync),
+            "restore", "Restore earlier permissions and owners, and keep the content",
+            [_path, _at, _only, _recursive, verbs.Volume, verbs.Json], RestoreAsync),
         verbs.Make("list", "List the last changes of permissions, with their progress", [verbs.Volume, verbs.Json], ListAsync),
     };
 
@@ -61,11 +62,14 @@ internal sealed class PermissionCommands(Verbs verbs)
         change = change with { Recursive = run.Get(_recursive), WithoutUndo = run.Get(_people.Yes) };
         var job = await run.AskAsync<PermissionJobReport>($"PATCH volumes/{run.Volume}/permissions?path={run.Get(_path)}", change);
         await PermissionWait.ReportAsync(run, run.Volume, job);
+        await PermissionWait.WarnOfRemainingAsync(run, run.Volume, job.Path, change.Remove);
     }
 
     private async Task RestoreAsync(Invocation run)
     {
-        var restore = new PermissionRestore(await HistoryPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_recursive));
+        var restore = new PermissionRestore(
+            await HistoryPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_recursive),
+            run.Get(_only)?.Split(',', StringSplitOptions.TrimEntries));
         var job = await run.AskAsync<PermissionJobReport>($"POST volumes/{run.Volume}/permissions/restore?path={run.Get(_path)}", restore);
         await PermissionWait.ReportAsync(run, run.Volume, job);
     }

@@ -46,6 +46,23 @@ internal static class PermissionWait
         run.Report(job, [.. PermissionText.Describe(await ReadAsync(run, volume, job.Path)), .. PermissionText.Describe(run, volume, job)]);
     }
 
+    /// <summary>Taking a user off a list does nothing if a group or everyone is on it.</summary>
+    public static async Task WarnOfRemainingAsync(Invocation run, string volume, string path, IEnumerable<string> removed)
+    {
+        foreach (var name in removed)
+        {
+            try
+            {
+                if (await run.AskAsync<AccessReport>($"GET volumes/{volume}/access?path={path}&user={name}") is { Access: > 0 } report)
+                    SharingText.Warn([$"{report.User} still has access: {report.Reason}; --deny takes it away"]);
+            }
+            catch (OperationException error) when (error.Code == ErrorCode.Invalid)
+            {
+                // It is a group.
+            }
+        }
+    }
+
     public static Task<PermissionReport> ReadAsync(Invocation run, string volume, string path) =>
         run.AskAsync<PermissionReport>($"GET volumes/{volume}/permissions?path={path}");
 }

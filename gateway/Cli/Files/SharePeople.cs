@@ -48,6 +48,13 @@ internal sealed class SharePeople
         }
     }
 
+    /// <summary>The fields that <c>--options</c> leaves alone unless it names them, because other options have set them.</summary>
+    public static IEnumerable<string> ListUnnamed(ShareOptions options) =>
+    [
+        .. options.GuestAccess() == 0 ? ["guest", "guestWrite"] : Array.Empty<string>(),
+        .. options.PerUser ? [] : new[] { "perUser" }, .. options.UserQuota != 0 ? [] : new[] { "userQuota" },
+    ];
+
     public long? ReadQuota(Invocation run) => run.Get(Quota) is not { } text ? null
         : text == "none" ? 0
         : SizeText.TryParse(text, out var bytes) && (bytes == 0 || text.Any(char.IsLetter)) ? bytes
@@ -114,6 +121,7 @@ internal sealed class SharePeople
 
         var job = await run.AskAsync<PermissionJobReport>($"PATCH volumes/{share.Volume}/permissions?path={share.Directory}", change);
         job = await PermissionWait.FollowAsync(run, share.Volume, job);
+        await PermissionWait.WarnOfRemainingAsync(run, share.Volume, job.Path, change.Remove);
         return [.. await DescribeAsync(run, share), .. PermissionText.Describe(run, share.Volume, job)];
     }
 }

@@ -85,8 +85,9 @@ internal sealed class SharingCommands(Verbs verbs)
         var (name, fields) = (run.Get(_name), new JsonObject());
         if (run.Get(_options) is { } options)
         {
-            fields = JsonSerializer.SerializeToNode(ShareSettings.ReadOptions(options), ApiJson.Options)!.AsObject();
-            foreach (var other in (string[])["volume", "directory", "comment"]) fields.Remove(other);
+            var read = ShareSettings.ReadOptions(options);
+            fields = JsonSerializer.SerializeToNode(read, ApiJson.Options)!.AsObject();
+            foreach (var other in SharePeople.ListUnnamed(read).Concat(["volume", "directory", "comment"])) fields.Remove(other);
         }
 
         fields["name"] = name;
@@ -109,6 +110,8 @@ internal sealed class SharingCommands(Verbs verbs)
         {
             var change = await run.AskAsync<SharingChange<ShareOptions>>($"POST shares", fields);
             SharingText.Report(run, change, SharingText.Describe(change.Result));
+            if (!mayExist && !fields.ContainsKey("directory") && !run.IsJson)
+                SharingText.Warn(["it shares the whole volume; for a folder of its own, remove it, and add it with --write"]);
         }
 
         if (mayExist) SharingText.NoteAdded("share", name);

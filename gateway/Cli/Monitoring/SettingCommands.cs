@@ -49,7 +49,7 @@ internal sealed class SettingCommands(Verbs verbs)
                 ["syslog", all.Syslog?.Server ?? "off"],
                 ["audit-reads", all.AuditsReads ? "on" : "off"],
                 ["network", all.ServesNetwork ? "on" : "off"],
-                ["nfs", all.Nfs is { Clients: [_, ..] clients } ? string.Join(' ', clients) : "off"],
+                ["nfs", Summarize(all.Nfs)],
                 ["name", DescribeName(all)],
                 ["discovery", all.Discovery ? "on" : "off"],
                 ["balance", all.Balances ? "on" : "off"],
@@ -75,7 +75,7 @@ internal sealed class SettingCommands(Verbs verbs)
             "webhook" => Plain(false),
             "audit-reads" => Plain(all.AuditsReads),
             "network" => Plain(all.ServesNetwork),
-            "nfs" => (all.Nfs is { Clients: [_, ..] }, all.Nfs, all.Nfs is null ? [] : Describe(all.Nfs)),
+            "nfs" => (Summarize(all.Nfs) != "off", all.Nfs, all.Nfs is null ? [] : Describe(all.Nfs)),
             "discovery" => Plain(all.Discovery),
             "balance" => Plain(all.Balances),
             "second-factor" => all.SecondFactor == FactorRule.Off
@@ -93,7 +93,8 @@ internal sealed class SettingCommands(Verbs verbs)
         var who = Verbs.Argument("WHO", "off, administrators or everybody").AcceptOnlyFromAmong("off", "administrators", "everybody");
         return verbs.Change(
             "second-factor", "Require a one-time code for the console and for nasgate login", [who],
-            run => run.SendAsync($"PUT settings/second-factor", new FactorSetting(Enum.Parse<FactorRule>(run.Get(who), ignoreCase: true))));
+            run => run.SendAsync($"PUT settings/second-factor", new FactorSetting(Enum.Parse<FactorRule>(run.Get(who), ignoreCase: true))),
+            run => run.Get(who) == "off" ? "a second factor is optional" : "those who have none must set it up: nasgate account enrol");
     }
 
     private static string DescribeName(SettingsReport all) => all.LocalName is "" || all.LocalName == $"{all.Name}.local"
@@ -129,9 +130,13 @@ internal sealed class SettingCommands(Verbs verbs)
         });
     }
 
+    private static string Summarize(NfsReport? report) => report is null or { Clients: [], OtherExports: [] }
+        ? "off"
+        : string.Join(", ", report.Clients.Concat(report.OtherExports.Select(path => $"the clients of {path}")));
+
     private static IEnumerable<string> Describe(NfsReport report) =>
     [
-        $"NFS clients of whole volumes: {string.Join(", ", report.Clients.Prepend("this machine"))}",
+        $"NFS clients of the volumes' own exports: {string.Join(", ", report.Clients.Prepend("this machine"))}",
         .. report.OtherExports.Select(path => $"the export {path} has clients of its own; see nasgate export list"),
     ];
 }

@@ -18,7 +18,7 @@ internal static class PermissionText
 
     public static IEnumerable<string> Describe(PermissionReport report) =>
     [
-        $"{report.Path}: owner {report.Owner} ({Word(report.OwnerAccess)}), group {report.Group}, mode {report.Mode}",
+        $"{report.Path}: owner {report.Owner} ({Word(report.OwnerAccess)}), group {report.Group.Split(':')[^1]}, mode {report.Mode}",
         .. ListPeople(report),
         .. report.WindowsEntries?.Select(entry => $"  {entry}").Prepend("That is the closest list to its Windows ACL:") ?? [],
     ];
@@ -26,8 +26,8 @@ internal static class PermissionText
     public static IEnumerable<string> Describe(AccessReport report) =>
     [
         $"{report.User} {May(report.Access)} {report.Path}: {report.Reason}.",
-        .. report.Shares.Select(share =>
-            $"  share {share.Name}: {Word(share.Access)}{(share.Reason == report.Reason ? "" : $" ({share.Reason})")}"),
+        .. report.Shares.Select(share => share with { Name = $"share {share.Name}" }).Append(report.FromRoot)
+            .Select(way => $"  {way.Name}: {Word(way.Access)}{(way.Reason == report.Reason ? "" : $" ({way.Reason})")}"),
     ];
 
     public static IEnumerable<string> Describe(Invocation run, string volume, PermissionJobReport job)
@@ -39,8 +39,10 @@ internal static class PermissionText
         if (job.Undo is not { } undo || job.Changed == 0) yield break;
 
         var options = (job.Recursive ? " --recursive" : "") + (volume == GatewayOptions.FirstVolume ? "" : $" --volume {volume}");
+        if (job.UndoOnly is { } names) options = $" --only {ShellWord.Quote(string.Join(',', names))}{options}";
         var at = PointInTimeText.Format(undo.ToUnixTimeSeconds());
         yield return $"Undo: {run.FormatCommand($"permission restore {ShellWord.Quote(job.Path)} --at {at}{options}")}";
+        if (job.UndoOnly is null) yield return "That also undoes all later changes of permissions there.";
     }
 
     public static string Progress(PermissionJobReport job) =>

@@ -6,24 +6,44 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Grants;
 
 /// <summary>Applies the grants and the owner of a job to one inode.</summary>
-internal sealed class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job) : PermissionMutation(volume, id)
+internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job) : PermissionMutation(volume, id)
 {
+    protected PermissionJob Job => job;
+
     protected override InodePermissions? Decide(MutationContext context, ulong number, in Inode inode, InodePermissions before)
     {
-        var (sids, owned) = (Volume.Access.Sids, before with { Uid = job.Owner ?? before.Uid });
-        if (inode.Type == InodeType.SymbolicLink) return owned;
+        var owned = before with { Uid = job.Owner ?? before.Uid };
+        if (owned.Descriptor is { } descriptor && job.Owner is { } owner)
+            owned = owned.With(descriptor with { Owner = Volume.Access.Sids.OfUser(owner) }, Volume.Access.Sids, inode.IsDirectory);
+        return inode.Type == InodeType.SymbolicLink ? owned : Edit(owned, Choose(job.Grants, before, number), inode.IsDirectory);
+    }
 
-        var lists = Volume.Access.AclsOf(context, number, inode);
-        var grants = Choose(new GrantList(lists.Access, inode.Gid), number, inode.Uid);
-        if (before.Descriptor is { } descriptor && !job.Replaces)
-        {
-            if (job.Owner is { } owner) descriptor = descriptor with { Owner = sids.OfUser(owner) };
-            var changed = grants.Count == 0 ? descriptor : GrantEdits.Apply(descriptor, grants, sids, inode.IsDirectory);
-            return changed is null ? null : owned.With(changed, sids, inode.IsDirectory);
-        }
+    /// <summary>Null if the ACL would be too long.</summary>
+    protected InodePermissions? Edit(InodePermissions permissions, IReadOnlyList<Grant> grants, bool isDirectory)
+    {
+        if (grants.Count == 0 && !job.Replaces) return permissions;
 
-        if (grants.Count == 0 && !job.Replaces) return owned;
-        return GrantEdits.Apply(lists, grants, job.Replaces, inode.Gid, inode.IsDirectory) is { } edited ? owned.With(edited) : null;
+        var sids = Volume.Access.Sids;
+        if (permissions.Descriptor is { } descriptor && !job.Replaces)
+            return GrantEdits.Apply(descriptor, grants, sids, isDirectory) is { } one ? permissions.With(one, sids, isDirectory) : null;
+
+        var lists = GrantEdits.Apply(permissions.ToAcls(sids), grants, job.Replaces, permissions.Gid, isDirectory);
+        return lists is null ? null : permissions.With(lists);
+    }
+
+    /// <summary>For what is private, only the grants that take access away.</summary>
+    protected IReadOnlyList<Grant> Choose(IReadOnlyList<Grant> grants, InodePermissions permissions, ulong number)
+    {
+        if (job.Replaces || number == job.Top.Number) return grants;
+
+        var list = new GrantList(permissions.ToAcls(Volume.Access.Sids).Access, permissions.Gid);
+        IsPrivate |= job.Readers.Any(reader => reader != Trustee.User(permissions.Uid) && !list.Admits(reader) && !IsShutOut(reader));
+        HasWithheld = IsPrivate && grants.Any(grant => grant.Level > Grant.LevelOf(list.Find(grant.Trustee) ?? 0));
+        return IsPrivate ? [.. grants.Where(grant => Narrows(grant, list))] : grants;
+
+        // A job that was interrupted meets inodes from which it has removed a reader itself. They have all its grants.
+        bool IsShutOut(Trustee reader) => grants.Any(grant => grant.Trustee == reader && grant.Bits == 0)
+            && grants.Where(grant => grant.Bits != 0).All(grant => list.Admits(grant.Trustee));
     }
 
     private static bool Narrows(Grant grant, GrantList list) => grant.Level switch
@@ -33,16 +53,4 @@ internal sealed class GrantMutation(VolumeContext volume, InodeId id, Permission
         null => list.Find(grant.Trustee) is > 0,
         _ => false,
     };
-
-    private IReadOnlyList<Grant> Choose(GrantList list, ulong number, uint owner)
-    {
-        if (job.Replaces || number == job.Top.Number) return job.Grants;
-
-        IsPrivate |= job.Readers.Any(reader => reader != Trustee.User(owner) && !list.Admits(reader) && !IsShutOut(reader, list));
-        return IsPrivate ? [.. job.Grants.Where(grant => Narrows(grant, list))] : job.Grants;
-    }
-
-    // A job that was interrupted meets inodes from which it has removed a reader itself. They have all its grants.
-    private bool IsShutOut(Trustee reader, GrantList list) => job.Grants.Any(grant => grant.Trustee == reader && grant.Bits == 0)
-        && job.Grants.Where(grant => grant.Bits != 0).All(grant => list.Admits(grant.Trustee));
 }

@@ -15,6 +15,10 @@ internal sealed record InodePermissions(uint Uid, uint Gid, uint Mode, PosixAcls
         : SecurityDescriptor.TryParse(DescriptorRows.Get(rows, number), out var descriptor) ? descriptor
         : throw new InvalidDataException("A stored security descriptor is malformed."));
 
+    /// <summary>Its POSIX ACLs, or the closest ones.</summary>
+    public PosixAcls ToAcls(SidMap sids) => Lists
+        ?? (Descriptor is null ? new PosixAcls(PosixAcl.OfMode(Mode), null) : PosixMapping.ToAcls(Descriptor, Uid, Gid, Mode, sids));
+
     public InodePermissions With(PosixAcls lists) =>
         new(Uid, Gid, (Mode & ~PosixAcl.ModeBits) | lists.Access.Mode, lists.AreMinimal ? null : lists);
 

@@ -30,7 +30,10 @@ internal sealed record PermissionJob(InodeId Top, string Path)
 
     public uint? Owner { get; init; }
 
-    /// <summary>Instead of the above, the permissions of this moment are restored. Only its number and its run are used.</summary>
+    /// <summary>
+    /// The permissions of this moment are restored: those of the trustees of <see cref="Grants"/>, or all if there are none. Only its
+    /// number and its run are used.
+    /// </summary>
     public Moment? Source { get; init; }
 
     /// <summary>Who could read the top before. What one of them cannot read is private, and is not opened to anybody else.</summary>

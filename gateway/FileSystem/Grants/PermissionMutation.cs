@@ -14,6 +14,9 @@ internal abstract class PermissionMutation(VolumeContext volume, InodeId id) : T
     /// <summary>The inode is private, or in a private directory. Valid after the mutation has run.</summary>
     public bool IsPrivate { get; set; }
 
+    /// <summary>Access was not given, because it is private.</summary>
+    public bool HasWithheld { get; protected set; }
+
     protected sealed override ChangeResult Run(MutationContext context)
     {
         if (!InodeRows.TryGet(context, id, out var inode)) return new ChangeResult { Status = FileStatus.Stale };

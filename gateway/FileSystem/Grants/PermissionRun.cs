@@ -109,7 +109,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
             if (result.Status == FileStatus.Stale && item.Id != job.Top) continue;
             if (result.Status == FileStatus.TooManyLinks) Keep(item.Path, KeptReason.Full);
             else if (result.Status != FileStatus.Ok) return result.Status;
-            else if (mutation.IsPrivate && !item.IsPrivate && job.Grants.Any(grant => grant.Bits != 0)) Keep(item.Path, KeptReason.Private);
+            else if (mutation.HasWithheld && !item.IsPrivate) Keep(item.Path, KeptReason.Private);
 
             if (item.IsWalked) left.Push((item with { IsPrivate = mutation.IsPrivate }, 0));
         }
@@ -134,7 +134,8 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         // Once the history has let go of the moment, everything would look new.
         if (Find(then, job.Top) is null) return FileStatus.NoEntry;
 
-        mutations.AddRange(items.Select(item => new RevertMutation(volume, item.Id, Find(then, item.Id), item.Directory)));
+        mutations.AddRange(items.Select(item =>
+            new RevertMutation(volume, item.Id, job, Find(then, item.Id), item.Directory) { IsPrivate = item.IsPrivate }));
         return FileStatus.Ok;
     }
 

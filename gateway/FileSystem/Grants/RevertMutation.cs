@@ -5,11 +5,14 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Grants;
 
-/// <summary>Gives one inode the permissions that it had. One that did not exist then inherits from its directory again.</summary>
+/// <summary>
+/// Gives one inode the permissions that it had, or the entries of some trustees. One that did not exist then inherits from its directory
+/// again, unless it is private.
+/// </summary>
 /// <param name="earlier">Null if it did not exist.</param>
 /// <param name="directory">Has its earlier permissions already.</param>
-internal sealed class RevertMutation(VolumeContext volume, InodeId id, InodePermissions? earlier, ulong directory)
-    : PermissionMutation(volume, id)
+internal sealed class RevertMutation(VolumeContext volume, InodeId id, PermissionJob job, InodePermissions? earlier, ulong directory)
+    : GrantMutation(volume, id, job)
 {
     private const uint GroupAndOthers = 0x3F;
     private const uint SetId = Permissions.SetUid | Permissions.SetGid;
@@ -17,12 +20,43 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, InodePerm
     protected override InodePermissions? Decide(MutationContext context, ulong number, in Inode inode, InodePermissions before)
     {
         // The content may have been replaced since, and must not get privileges.
-        if (earlier is not null) return inode.IsDirectory ? earlier : earlier with { Mode = earlier.Mode & (before.Mode | ~SetId) };
-        if (inode.Type == InodeType.SymbolicLink || !InodeRows.TryGet(context, directory, out var parent)) return before;
+        var old = earlier is null || inode.IsDirectory ? earlier : earlier with { Mode = earlier.Mode & (before.Mode | ~SetId) };
+        if (old is not null && Job.Grants.Count == 0) return old;
+        if (inode.Type == InodeType.SymbolicLink) return before;
 
-        // What its owner has closed to all others stays closed.
-        if (before.Descriptor is null && (before.Mode & GroupAndOthers) == 0) return before;
+        if (old is not null)
+        {
+            // The grants of this job are removals. So this asks whether nothing else has changed.
+            var isDirectory = inode.IsDirectory;
+            return Edit(old, Job.Grants, isDirectory) == Edit(before, Job.Grants, isDirectory)
+                ? old
+                : Edit(before, Choose(FindGrants(old), before, number), isDirectory);
+        }
 
+        if (!InodeRows.TryGet(context, directory, out var parent)) return before;
+
+        var inherited = Inherit(context, parent, inode, before);
+        if (Job.Grants.Count > 0) return Edit(before, Choose(FindGrants(inherited), before, number), inode.IsDirectory);
+
+        Choose([], before, number);
+        HasWithheld = IsPrivate |= before.Descriptor is null && (before.Mode & GroupAndOthers) == 0;
+        return IsPrivate ? before : inherited;
+    }
+
+    private List<Grant> FindGrants(InodePermissions source)
+    {
+        var list = new GrantList(source.ToAcls(Volume.Access.Sids).Access, source.Gid);
+        return
+        [
+            .. from grant in Job.Grants
+               let bits = list.Find(grant.Trustee)
+               let isListed = bits > 0 || (bits == 0 && grant.Trustee.Kind == TrusteeKind.User)
+               select grant with { Level = isListed ? Grant.LevelOf(bits.GetValueOrDefault()) : null },
+        ];
+    }
+
+    private InodePermissions Inherit(MutationContext context, in Inode parent, in Inode inode, InodePermissions before)
+    {
         var sids = Volume.Access.Sids;
         var creator = new SecurityToken(new Caller(inode.Uid, inode.Gid), sids);
         if (Inheritance.ForChild(Volume.Access.DescriptorOf(context, directory, parent), null, creator, inode.IsDirectory) is { } inherited)

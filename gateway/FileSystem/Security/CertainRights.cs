@@ -25,7 +25,7 @@ internal sealed class CertainRights(AccessControlList dacl, SidMap sids, uint ui
 
     /// <summary>A user other than the owner.</summary>
     public AccessMask OfUser(uint id) => Of(
-        sid => IsEverybody(sid) || IsAuthenticated(sid) || IsUser(sid, id),
+        sid => IsEverybody(sid) || (IsAuthenticated(sid) && id != Caller.Nobody) || IsUser(sid, id),
         sid => IsBroad(sid) || IsUser(sid, id) || IsGroup(sid));
 
     /// <summary>Members of a group that have no entry of their own; they may be in other groups.</summary>

@@ -146,7 +146,7 @@ internal static class PosixMapping
         foreach (var entry in dacl.Entries)
         {
             if (!entry.IsEffective || !(entry.Allows || entry.Denies)) continue;
-            if (sids.TryUser(entry.Sid, out var user) && user != uid && user != Caller.Nobody) users.Add(user);
+            if (sids.TryUser(entry.Sid, out var user) && user != uid) users.Add(user);
             else if (sids.TryGroup(entry.Sid, out var group) && group != gid) groups.Add(group);
         }
 

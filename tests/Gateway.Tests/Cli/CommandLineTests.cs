@@ -321,7 +321,7 @@ public sealed class CommandLineTests
             from command in root.Subcommands
 
             // Their own options are no settings, and join shares its settings with up.
-            where command.Name is not ("invite" or "join" or "recover")
+            where command.Name is not ("invite" or "join" or "recover" or "import" or "homes")
             from option in command.Options
             let name = option.Name.TrimStart('-')
             where !free.Contains(name) && (command.Name is "up" or "serve" or "node" || !asked.Contains(name))

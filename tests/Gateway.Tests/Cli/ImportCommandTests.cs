@@ -71,6 +71,37 @@ public sealed class ImportCommandTests : CommandFixture
         Assert.That(await RunAsync($"{import} --force --yes"), Does.Contain("share Accounting: exists").And.Contain("share Lab: made").And.Contain("share Unknown: NOT"));
     }
 
+    [Test]
+    public async Task It_opens_no_folder_that_is_closed()
+    {
+        await RunAsync("share add Closed --write nas");
+        await RunAsync("file mkdir /copied");
+        await RunAsync("permission set /copied --read nas --replace");
+        foreach (var folder in new[] { "Closed", "copied" }) await AskAsync($"PUT volumes/files/content?path=/{folder}/f", new StringContent("x"));
+        const string smbConf = """
+            [global]
+            invalid users = root daemon
+            read only = no
+            [Second]
+            path = /srv/Closed
+            invalid users = nas
+            [Open]
+            path = /srv/copied
+            [Valid]
+            path = /srv/copied
+            valid users = nas
+            [Typo]
+            path = /srv/typo
+            vaild users = nas
+            """;
+
+        var steps = (await AskAsync("POST volumes/files/import", new { smbConf }))["items"]!.AsArray();
+        Assert.That(steps.Select(step => $"{step!["state"]}"), Is.EqualTo(["skipped", "made", "made", "skipped"]));
+        Assert.That(await RunAsync("permission show /Closed"), Does.EndWith("\nwrite: nas"));
+        Assert.That(await RunAsync("permission show /copied"), Does.EndWith("\nread: nas"));
+        foreach (var share in new[] { "Closed", "Open", "Valid" }) await RunAsync($"share remove {share}");
+    }
+
     [TestCase("path /srv", "", "line 1 of smb.conf")]
     [TestCase("", "\n[files]", "line 2 of the exports file")]
     [TestCase("[a]\npath = /caf\uFFFD", "", "not text in UTF-8")]

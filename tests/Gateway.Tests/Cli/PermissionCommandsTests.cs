@@ -80,6 +80,31 @@ public sealed class PermissionCommandsTests : CommandFixture
     }
 
     [Test]
+    public async Task An_undo_keeps_later_restrictions()
+    {
+        await RunAsync("share add Ledger --write sales --read auditors");
+        await AskAsync("PUT volumes/files/content?path=/Ledger/old", new StringContent("x"));
+        var said = await RunAsync("share set Ledger --write dora");
+        await RunAsync("file mkdir /Ledger/bonus");
+        foreach (var file in new[] { "new", "bonus/f" }) await AskAsync($"PUT volumes/files/content?path=/Ledger/{file}", new StringContent("x"));
+        await RunAsync("permission set /Ledger/bonus --write ann --replace --recursive");
+        await RunAsync("permission set /Ledger/old --deny carl");
+
+        var undo = Regex.Match(said, @"Undo: nasgate (.*) --only dora --recursive").Groups[1].Value;
+        await RunAsync($"{undo} --only dora --recursive");
+        Assert.That(await RunAsync("permission show /Ledger/new") + await RunAsync("permission show /Ledger/old"), Does.Not.Contain("dora").And.Contain("denied: carl"));
+        Assert.That(Try("Ledger", @"bonus\f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
+
+        Assert.That(await RunAsync($"{undo} --recursive"), Does.Contain("kept /Ledger/bonus"));
+        Assert.That(Try("Ledger", @"bonus\f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
+        await RunAsync("share set Ledger --remove bob,auditors");
+        Assert.That(Errors, Does.Contain("bob still has access"));
+
+        await RunAsync("share add Bonus --directory Ledger/bonus --write dora");
+        Assert.That(await RunAsync("permission explain /Ledger/bonus/f dora"), Does.StartWith("dora may read and write").And.Contain("over NFS: no access"));
+    }
+
+    [Test]
     public async Task Without_history_a_tree_is_changed_only_when_confirmed()
     {
         await RunAsync("volume add plain");
@@ -108,7 +133,8 @@ public sealed class PermissionCommandsTests : CommandFixture
 
         var own = await AskAsync("GET account/folders", token: await LogOnAsync("ann"));
         Assert.That(own.ToJsonString(), Does.Contain("/homes/ann").And.Not.Contain("/homes\""));
-        Assert.That(await StatusAsync("GET volumes/files/files?path=/homes/ann", token: await LogOnAsync("bob")), Is.EqualTo(403));
+        foreach (var route in new[] { "files", "entries", "usage", "archive" })
+            Assert.That(await StatusAsync($"GET volumes/files/{route}?path=/homes/ann", token: await LogOnAsync("bob")), Is.EqualTo(403), route);
 
         await AskAsync("POST users", new { name = "eve", password = Password });
         await UntilAsync(async () => (await RunAsync("quota list")).Contains("/homes/eve"));
@@ -123,6 +149,7 @@ public sealed class PermissionCommandsTests : CommandFixture
         await RunAsync("permission set /homes/eve --owner eve --recursive");
         Open("eve", "homes").Dispose();
 
+        Assert.That(await RunAsync("share set homes --options encrypt"), Does.Contain("peruser:quota=2M"));
         await RunAsync("homes off");
         Assert.That(await RunAsync("homes on"), Does.Contain("without a limit"));
         Assert.That(Try("files", @"homes\ann\diary"), Does.StartWith("ann write, bob none"));
@@ -136,7 +163,7 @@ public sealed class PermissionCommandsTests : CommandFixture
         await AskAsync("PUT volumes/files/content?path=/Media/song", new StringContent("x"));
         Assert.That(Try("Media", "song", "guest"), Is.EqualTo("guest read"));
         Assert.That(() => Open("guest", "files"), Throws.TypeOf<SmbStatusException>());
-        Assert.That(await RunAsync("permission explain /Media/song guests"), Does.Contain("share files: no access (it admits no guests)"));
+        Assert.That(await RunAsync("permission explain /Media/song guests"), Does.Contain("share files: no access (the share admits no guests)"));
 
         await RunAsync("share set Media --guests write");
         await UntilAsync(() => Task.FromResult(Try("Media", "song", "guest") == "guest write"));

@@ -17,7 +17,7 @@ public sealed class OfficeGuideTests
         var (page, server) = (new GuidePage("start/office.md"), await StartAsync(site));
         Assert.That(await server.RunAsync("nasgate check || true"), Does.Contain("every computer in a private network can act as root"));
 
-        await server.RunAsync(WithPasswords(page["people"]) + page["shares"] + page["homes"] + page["guests"]);
+        await server.RunAsync(WithPasswords(page["people"]) + page["shares"] + page["private"] + page["homes"] + page["guests"]);
         Assert.That(await server.RunAsync(page["change"]), Does.Contain("ann may read and write /Accounting"));
         await server.RunAsync(page["nfs"]);
 
