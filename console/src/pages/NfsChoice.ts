@@ -30,4 +30,5 @@ export const nfsCommand = (values: Values) => command("setting set nfs", [client
 export const chooseNfs = (values: Values) => ask("PUT settings/nfs", { clients: clientsOf(values) });
 
 export const describeNfs = ({ isDefault, clients, otherExports }: Api["NfsReport"]) =>
-  [...(isDefault ? ["all private addresses, as root"] : clients), ...otherExports.map((path) => `the clients of ${path}`)].join(", ") || null;
+  [...(isDefault ? ["all private addresses, as root"] : clients), ...otherExports.map((path) => `the clients of ${path}`)].join(", ") ||
+  null;

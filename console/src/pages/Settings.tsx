@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
 import { type Api, ask, may } from "../api";
-import { save } from "../files/transfers";
+import { save } from "../files/downloads";
 import type { PageProps } from "../place";
 import { command, moment } from "../text";
 import { Do } from "../ui/Dialog";

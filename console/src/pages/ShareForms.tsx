@@ -4,6 +4,7 @@ import { changeOf, type Levels, levelsOf, peopleField, optionsOf as peopleOption
 import { withoutUndoField } from "../permissions/Permissions";
 import { bytesOf, command, exactSize, sizePattern } from "../text";
 import type { FieldForm } from "../ui/Field";
+import { folderField } from "../ui/FolderPicker";
 import { action } from "../ui/Form";
 import { placeFields } from "./Exports";
 import { changed, named, review } from "./SharingChange";
@@ -62,10 +63,12 @@ export const quotaField = (bytes?: number): FieldForm => ({
 
 function advancedFields(cluster: Cluster, folderHint: string, old?: Share) {
   const { volume, directory } = placeFields(cluster, old);
+  const folder = { ...directory, hint: folderHint, advanced: true };
   const boxes = switches.map(([name, usual, label]) => [name, { label, type: "checkbox", value: old?.[name] ?? usual, advanced: true }]);
   return {
     volume: { ...volume, advanced: true },
-    directory: { ...directory, hint: folderHint, advanced: true },
+    // The picker cannot follow the choice of the volume.
+    directory: cluster.volumes.length === 1 ? folderField(`${cluster.volumes[0]?.name}`, folder) : folder,
     hide: {
       label: "Hidden names",
       value: old?.hide.join("/"),

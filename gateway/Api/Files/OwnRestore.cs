@@ -18,7 +18,12 @@ internal static class OwnRestore
 
         var now = await visit.WalkAsync(order.Path);
         if (now.Status is not (FileStatus.NoEntry or FileStatus.PathNotFound)) ApiException.Require(now.Status, order.Path);
-        await visit.At(order.Second is { } second ? PointInTimeText.Format(second) : order.Snapshot!).FindAsync(order.Path);
+        var at = order.Second is { } second ? PointInTimeText.Format(second) : order.Snapshot!;
+        var then = await visit.At(at).WalkAsync(order.Path);
+        if (then.Status is FileStatus.NoEntry or FileStatus.PathNotFound)
+            throw new ApiException(404, $"{order.Path} did not exist at {at}", "nasgate deleted shows the times of deleted files");
+
+        ApiException.Require(then.Status, order.Path);
         return order with { OnBehalfOf = visit.Caller };
     }
 }

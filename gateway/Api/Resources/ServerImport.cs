@@ -72,7 +72,8 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Imported
             ];
         return parts.Where(part => part.Text.Length > 0).Select(part => $"{part.Name}: {part.Text}");
 
-        static string Join(List<string> names) => string.Join(", ", names.Select(name => name == ImportedItem.Everyone ? "everyone" : name));
+        static string Join(List<string> names) =>
+            string.Join(", ", names.Select(name => name == ImportedItem.Everyone ? "everyone" : name));
     }
 
     private async Task<ImportState> MakeAsync(ImportedItem item, string directory)

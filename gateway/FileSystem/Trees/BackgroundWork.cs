@@ -83,9 +83,9 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
 
     private Task ResumeAsync() => Restore?.ResumeAsync() ?? Task.CompletedTask;
 
-    private async Task GrantAsync() => Grants?.ResumeAsync() ?? Task.CompletedTask;
+    private Task GrantAsync() => Grants?.ResumeAsync() ?? Task.CompletedTask;
 
-    private Task SweepAsync()
+    private async Task SweepAsync()
     {
         if (Uploads is not null) await Uploads.RunAsync(_stopping.Token);
         if (Tombstones is not null) await Tombstones.RunAsync(_stopping.Token);

@@ -16,6 +16,7 @@ public sealed class NetworkOfferTests
         Assert.That(NetworkOffer.IsOfferedForBackups(share), Is.EqualTo(isOffered));
         ShareOptions[] unfit = [share with { ReadOnly = true }, share with { TimeMachine = false }, share with { MacOS = false }, share with { Streams = false }];
         Assert.That(unfit.Where(NetworkOffer.IsOfferedForBackups), Is.Empty);
+        Assert.That(NetworkOffer.IsOfferedForBackups(share with { PerUser = true }), Is.EqualTo(!name.EndsWith('$')));
     }
 
     [Test]
