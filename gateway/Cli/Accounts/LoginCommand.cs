@@ -34,8 +34,7 @@ internal sealed class LoginCommand(CommonSettings common, Func<string, string?> 
     private async Task LogInAsync(ParseResult parse, CancellationToken stop)
     {
         if (!Uri.TryCreate(parse.GetRequiredValue(_address), UriKind.Absolute, out var url) || url.Scheme != Uri.UriSchemeHttps)
-            throw new SettingException(
-                "the address must begin with https://; a gateway has one, on port 8443, while it serves the network");
+            throw new SettingException("the address must begin with https://; a gateway that serves the network has it on port 8443");
 
         var (file, address) = (SavedLogin.FileOf(environment), $"https://{url.Authority}");
         var known = SavedLogin.Read(file) is { } earlier && earlier.Address == address ? earlier.Fingerprint : null;

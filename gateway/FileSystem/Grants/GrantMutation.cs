@@ -1,16 +1,46 @@
 using Gateway.FileSystem.Changes;
+using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Grants;
 
-/// <summary>Applies the grants and the owner of a job to one inode.</summary>
-internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job) : PermissionMutation(volume, id)
+/// <summary>Applies the grants and the owner of a job to one inode. Running it again changes nothing.</summary>
+/// <remarks>It is not audited, because the whole job is. A new owner may exceed a quota, as after a restore.</remarks>
+internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job) : TreeMutation(volume, Caller.Root, null)
 {
+    public bool HasChanged { get; private set; }
+
+    /// <summary>The inode is private, or in a private directory. Valid after the mutation has run.</summary>
+    public bool IsPrivate { get; set; }
+
+    /// <summary>Access was not given, because it is private.</summary>
+    public bool HasWithheld { get; protected set; }
+
     protected PermissionJob Job => job;
 
-    protected override InodePermissions? Decide(MutationContext context, ulong number, in Inode inode, InodePermissions before)
+    protected sealed override ChangeResult Run(MutationContext context)
+    {
+        if (!InodeRows.TryGet(context, id, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
+
+        var before = InodePermissions.Read(context, id.Number, inode);
+        if (Decide(context, id.Number, inode, before) is not { } after) return new ChangeResult { Status = FileStatus.TooManyLinks };
+
+        HasChanged = after != before;
+        if (HasChanged)
+        {
+            after.Write(context, id.Number, ref inode);
+            inode.Touch(context.ClockNanoseconds);
+            InodeRows.Put(context, id.Number, inode);
+            NotifyChange(context, id, inode, ChangedParts.Attributes | ChangedParts.Security);
+        }
+
+        return new ChangeResult { Status = FileStatus.Ok };
+    }
+
+    /// <summary>Null if the ACL would be too long.</summary>
+    protected virtual InodePermissions? Decide(MutationContext context, ulong number, in Inode inode, InodePermissions before)
     {
         var owned = before with { Uid = job.Owner ?? before.Uid };
         if (owned.Descriptor is { } descriptor && job.Owner is { } owner)

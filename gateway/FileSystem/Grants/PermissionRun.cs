@@ -118,7 +118,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         return FileStatus.Ok;
     }
 
-    private FileStatus Plan(List<Item> items, out List<PermissionMutation> mutations)
+    private FileStatus Plan(List<Item> items, out List<GrantMutation> mutations)
     {
         var volume = tree.Mutations.Volume;
         if (job.Source is not { } moment)

@@ -36,6 +36,24 @@ public sealed class PermissionCommandsTests : CommandFixture
     }
 
     [Test]
+    public async Task Only_writers_bring_back_a_file_of_a_share()
+    {
+        await RunAsync("share add Books --write sales --read auditors");
+        using (var ann = Open("ann", "Books")) ann.WriteAll("f", "x"u8);
+        await RunAsync("snapshot add books");
+        await RunAsync("file remove /Books/f");
+
+        var restore = new { path = "/Books/f", at = "books" };
+        foreach (var other in new[] { "carl", "dora" }) Assert.That(await StatusAsync("POST volumes/files/restore", restore, await LogOnAsync(other)), Is.EqualTo(403), other);
+        await AskAsync("POST volumes/files/restore", restore, await LogOnAsync("bob"));
+        Assert.That(Try("Books", "f"), Is.EqualTo("ann write, bob write, carl read, dora none"));
+
+        // A writer must not bring back the list from before a restriction.
+        await RunAsync("share set Books --remove auditors");
+        Assert.That(await StatusAsync("POST volumes/files/restore", restore with { path = "/Books" }, await LogOnAsync("bob")), Is.EqualTo(403));
+    }
+
+    [Test]
     public async Task Mistakes_change_nothing()
     {
         await RunAsync("file mkdir /Used");
