@@ -5,6 +5,7 @@ using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
+using Gateway.Users;
 
 namespace Gateway.Operations;
 
@@ -73,7 +74,8 @@ internal sealed class PermissionOperations(GatewayParts gateway)
     /// <exception cref="OperationException">Another job runs, or this one has failed without a change.</exception>
     public async Task<PermissionJobReport> RunAsync(FileTree tree, PermissionJob job, bool marksUndo, CancellationToken cancellation)
     {
-        if (await tree.Grants.BeginAsync(job, marksUndo, cancellation) is not var (run, ended))
+        var users = gateway.Users.Known.Newest.Users.Values.Select(user => AuthenticatedUser.Of(user).ToCaller());
+        if (await tree.Grants.BeginAsync(job, marksUndo, users, cancellation) is not var (run, ended))
             throw OperationException.Conflict("another change of permissions is running", "try again when it has ended");
 
         await (job.IsRecursive ? await Task.WhenAny(ended, Task.Delay(Patience, gateway.Time, cancellation)) : ended);

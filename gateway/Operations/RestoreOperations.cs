@@ -41,7 +41,7 @@ internal sealed class RestoreOperations(GatewayParts gateway)
             OperationException.Invalid("cannot restore a copy to the root of the volume: specify a path that does not exist"),
         FileStatus.AccessDenied => new(
             ErrorCode.PermissionDenied, $"your permissions do not allow restoring {done.Changes.Refused}",
-            "restore single files, download them, or ask an administrator"),
+            "in a folder, you may be able to restore single files; otherwise ask an administrator"),
         FileStatus.QuotaExceeded => new(ErrorCode.NoSpace, "the restored files would exceed a quota", "delete other files first"),
         _ => new(FileErrors.CodeOf(done.Status), Describe(done, order)),
     };

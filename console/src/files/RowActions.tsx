@@ -1,7 +1,9 @@
+import type { ComponentChildren } from "preact";
 import { type Api, ask, may, Refusal, url } from "../api";
 import { openPermissions } from "../permissions/Permissions";
+import { useResource } from "../polling";
 import { Store, useStore } from "../store";
-import { command, count, join, nameOf, number, parentOf } from "../text";
+import { command, count, join, nameOf, number, parentOf, plain } from "../text";
 import { Do } from "../ui/Dialog";
 import { folderField } from "../ui/FolderPicker";
 import { action } from "../ui/Form";
@@ -71,11 +73,29 @@ function batchOf(chosen: Chosen[]) {
   return { run, details: chosen.length > 1 && <Remaining left={left} total={chosen.length} /> };
 }
 
+/** Shares and exports name their folders by path, and do not follow them. */
+function Served({ volume, chosen }: { volume: string; chosen: Chosen[] }) {
+  const shares = useResource<Api["ShareOptions"][]>("shares", 0).value ?? [];
+  const exports = useResource<Api["ExportOptions"][]>("exports", 0).value ?? [];
+  const names = [...shares, ...exports.map((one) => ({ ...one, name: one.path }))]
+    .filter((one) => one.volume === volume && chosen.some(({ path }) => `/${one.directory}/`.startsWith(`${path}/`)))
+    .map((one) => one.name);
+  return names.length > 0 ? <p class="note warning">{plain(`This is shared as ${names.join(", ")}, which will stop working.`)}</p> : null;
+}
+
+const withWarning = (volume: string, chosen: Chosen[], details?: ComponentChildren) => (
+  <>
+    {details}
+    {chosen.some((one) => one.isFolder) && <Served volume={volume} chosen={chosen} />}
+  </>
+);
+
 const subjectOf = ([first, ...others]: Chosen[]) => (others.length === 0 ? first?.path : count(others.length + 1, "item"));
 
-const rename = (volume: string, { path, gone }: Chosen) =>
+const rename = (volume: string, { path, isFolder, gone }: Chosen) =>
   action({
     title: `Rename ${nameOf(path)}`,
+    details: withWarning(volume, [{ path, isFolder }]),
     verb: "Rename",
     fields: { name: { label: "Name", value: nameOf(path) } },
     command: ({ name }) => command("file move", [path, join(parentOf(path), name)], { volume }),
@@ -86,7 +106,8 @@ export function move(volume: string, chosen: Chosen[], destination: string) {
   const { run, details } = batchOf(chosen);
   return action({
     title: `Move ${subjectOf(chosen)}`,
-    details,
+    intro: "What is moved keeps its permissions.",
+    details: withWarning(volume, chosen, details),
     verb: "Move",
     fields: { folder: folderField(volume, { label: "Destination folder", value: destination }) },
     command: ({ folder }) => chosen.map(({ path }) => command("file move", [path, join(folder, nameOf(path))], { volume })).join("\n"),
@@ -101,7 +122,7 @@ export function remove({ name: volume, history }: Volume, chosen: Chosen[]) {
   return action({
     title: `Delete ${subjectOf(chosen)}`,
     intro: contents + (history ? "You can restore it under Snapshots." : "This cannot be undone."),
-    details,
+    details: withWarning(volume, chosen, details),
     verb: "Delete",
     grave: true,
     command: () => chosen.map(({ path, isFolder }) => command("file remove", [path], { recursive: isFolder, volume })).join("\n"),

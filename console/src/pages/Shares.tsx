@@ -6,7 +6,7 @@ import { useResource } from "../polling";
 import { bytesOf, command, plain, size } from "../text";
 import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
-import { Card, Name } from "../ui/parts";
+import { Badge, Card, Name } from "../ui/parts";
 import { Table } from "../ui/Table";
 import { Exports } from "./Exports";
 import { importServer } from "./Import";
@@ -64,9 +64,12 @@ function Homes({ volume, share }: { volume: string; share?: Share }) {
 }
 
 function PeopleOf({ share }: { share: Share }) {
-  const { value } = useResource<Api["PermissionReport"]>(url`volumes/${share.volume}/permissions?path=${share.directory}`, 30);
+  const { value, error } = useResource<Api["PermissionReport"]>(url`volumes/${share.volume}/permissions?path=${share.directory}`, 30);
   const notes = { write: "", read: share.perUser ? "" : " (read)", none: " (denied)" };
-  return value ? <Name of={value.entries.map(({ name, access }) => name + notes[access]).join(", ") || `only ${value.owner}`} /> : null;
+  if (!value) return error?.status === 404 ? <Badge tone="bad" text="folder is missing" /> : null;
+
+  const names = value.entries.map(({ name, access }) => name + notes[access]).join(", ") || `only ${value.owner}`;
+  return <Name of={share.perUser ? `a private ${share.timeMachine ? "Time Machine " : ""}folder for ${names}` : names} />;
 }
 
 export function Shares({ cluster, volume }: PageProps) {

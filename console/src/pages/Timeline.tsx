@@ -66,6 +66,7 @@ export function Timeline({ volume, since, snapshots }: { volume: string; since: 
             change={(text) => go(Date.parse(text))}
           />
         </div>
+        {directory.listing.error?.status === 404 && <p>Move the slider to a time at which this folder existed.</p>}
         <Directory
           of={directory}
           actions={(entry, { path: whole }) => (

@@ -13,7 +13,11 @@ const words = { write: "read and write", read: "read only", none: "no access" };
 
 const Facts = ({ of }: { of: Report }) => (
   <>
-    <small>{plain(`Owner: ${of.owner} (${words[of.ownerAccess]}). The entry of a user counts before those of groups.`)}</small>
+    <small>
+      {plain(
+        `Owner: ${of.owner} (${words[of.ownerAccess]}). The entry of a user counts before those of groups. Whoever loses the right to write no longer owns their files.`,
+      )}
+    </small>
     {of.windowsEntries && (
       <details>
         <summary>This is the closest list to its Windows ACL</summary>
@@ -63,6 +67,8 @@ function edit(volume: string, report: Report, keepsHistory: boolean, isPerUser: 
       }),
     async run({ people, recursive, owner, replace, withoutUndo }) {
       const flags = { replace: !!replace, recursive: !!recursive, withoutUndo: !!withoutUndo };
+      if (!owner && !replace && Object.values(listsOf(people, replace)).flat().length === 0) return null;
+
       const change = { ...listsOf(people, replace), owner: owner || undefined, ...flags };
       return <Job volume={volume} begun={await ask(url`PATCH volumes/${volume}/permissions?path=${path}`, change)} />;
     },

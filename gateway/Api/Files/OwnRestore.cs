@@ -21,7 +21,7 @@ internal static class OwnRestore
         var at = order.Second is { } second ? PointInTimeText.Format(second) : order.Snapshot!;
         var then = await visit.At(at).WalkAsync(order.Path);
         if (then.Status is FileStatus.NoEntry or FileStatus.PathNotFound)
-            throw new ApiException(404, $"{order.Path} did not exist at {at}", "nasgate deleted shows the times of deleted files");
+            throw new ApiException(404, $"{order.Path} did not exist at {at}", "choose another time");
 
         ApiException.Require(then.Status, order.Path);
         return order with { OnBehalfOf = visit.Caller };

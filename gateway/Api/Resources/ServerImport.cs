@@ -91,6 +91,8 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Imported
         else await ShareChanges.List.CheckNewAsync(call, item.Name, item.Share);
         if (item.Losses.Count > 0 && !request.Force) return ImportState.Skipped;
         if (people is not null) lists.NoteListed(directory, item);
+        if (isExport) item.Notes.Add("its clients can mount it, whatever the setting for NFS is");
+        if (isExport && request.DryRun) item.Notes.AddRange(SharingReview.SharesAbove(export, await ShareChanges.List.ListAsync(call)));
         if (request.DryRun) return ImportState.New;
 
         await MakeDirectoriesAsync(directory);

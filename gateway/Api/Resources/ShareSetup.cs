@@ -45,7 +45,10 @@ internal sealed class ShareSetup(ApiCall call, ShareOptions share, NewShare aske
         job = job with { Grants = grants, Replaces = true };
         var done = await operations.RunAsync(tree, job with { IsRecursive = false, Owner = 0 }, hasContent, call.Aborted);
         if (job.IsRecursive)
-            done = await operations.RunAsync(tree, job with { Undo = done.Undo?.ToUnixTimeSeconds() ?? 0 }, marksUndo: false, call.Aborted);
+        {
+            var first = tree.Grants.List().First(one => one.Job.Id == done.Id).Job;
+            done = await operations.RunAsync(tree, job with { Undo = first.Undo, Demoted = first.Demoted }, marksUndo: false, call.Aborted);
+        }
 
         var change = await ShareChanges.AddAsync(call, share);
         await SharingWait.UntilAsync(call, options => options.Smb.Shares.Any(one => one.IsNamed(share.Name)));
@@ -60,7 +63,7 @@ internal sealed class ShareSetup(ApiCall call, ShareOptions share, NewShare aske
 
     private IEnumerable<string> Doubts()
     {
-        if (asked is { Write: [], Read: [] } && !share.PerUser) yield return "only guests have access; add users with --write or --read";
+        if (asked is { Write: [], Read: [] } && !share.PerUser) yield return "only guests have access, so no user can open what they save";
         if (call.Gateway.Users.Known.Newest.Users.ContainsKey(share.Name))
             yield return $"a user has this name too, and finds a home folder as the share {Share.HomesName} instead";
     }

@@ -2,6 +2,7 @@ using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Grants;
@@ -39,14 +40,19 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
         return new ChangeResult { Status = FileStatus.Ok };
     }
 
-    /// <summary>Null if the ACL would be too long.</summary>
-    protected virtual InodePermissions? Decide(MutationContext context, ulong number, in Inode inode, InodePermissions before)
+    /// <summary>The permissions that the inode is to get. Null if the ACL would be too long.</summary>
+    public virtual InodePermissions? Decide(IRowReader rows, ulong number, in Inode inode, InodePermissions before)
     {
-        var owned = before with { Uid = job.Owner ?? before.Uid };
-        if (owned.Descriptor is { } descriptor && job.Owner is { } owner)
-            owned = owned.With(descriptor with { Owner = Volume.Access.Sids.OfUser(owner) }, Volume.Access.Sids, inode.IsDirectory);
-        return inode.Type == InodeType.SymbolicLink ? owned : Edit(owned, Choose(job.Grants, before, number), inode.IsDirectory);
+        var grants = inode.Type == InodeType.SymbolicLink ? [] : Choose(job.Grants, before, number);
+        var owned = job.Owner is { } owner ? before.GivenTo(owner, Volume.Access.Sids, inode.IsDirectory) : Demote(before, inode);
+        return inode.Type == InodeType.SymbolicLink ? owned : Edit(owned, grants, inode.IsDirectory);
     }
+
+    /// <summary>What is private stays with its owner, who may have no other right to it, unless that user is denied.</summary>
+    protected InodePermissions Demote(InodePermissions permissions, in Inode inode) =>
+        job.Demoted.Contains(permissions.Uid) && (!IsPrivate || job.Grants.Contains(new(Trustee.User(permissions.Uid), AccessLevel.None)))
+            ? permissions.GivenTo(0, Volume.Access.Sids, inode.IsDirectory)
+            : permissions;
 
     /// <summary>Null if the ACL would be too long.</summary>
     protected InodePermissions? Edit(InodePermissions permissions, IReadOnlyList<Grant> grants, bool isDirectory)

@@ -28,6 +28,10 @@ internal sealed record InodePermissions(uint Uid, uint Gid, uint Mode, PosixAcls
         return new(owned.Uid, owned.Gid, (Mode & (Permissions.SetUid | Permissions.SetGid)) | owned.Mode, null, descriptor);
     }
 
+    /// <summary>Unlike chown, this keeps a Windows ACL.</summary>
+    public InodePermissions GivenTo(uint uid, SidMap sids, bool isDirectory) =>
+        Descriptor is null ? this with { Uid = uid } : With(Descriptor with { Owner = sids.OfUser(uid) }, sids, isDirectory);
+
     /// <summary>The caller writes the inode.</summary>
     public void Write(MutationContext rows, ulong number, ref Inode inode)
     {

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Text;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
@@ -39,6 +40,9 @@ internal sealed record PermissionJob(InodeId Top, string Path)
     /// <summary>Who could read the top before. What one of them cannot read is private, and is not opened to anybody else.</summary>
     public IReadOnlyList<Trustee> Readers { get; init; } = [];
 
+    /// <summary>The users who lose the right to write at the top. Root gets their files, because an owner may do anything.</summary>
+    public IReadOnlySet<uint> Demoted { get; init; } = FrozenSet<uint>.Empty;
+
     /// <summary>The inodes of directories that are left out, with all that is in them.</summary>
     public IReadOnlyList<ulong> Excluded { get; init; } = [];
 
@@ -58,6 +62,7 @@ internal sealed record PermissionJob(InodeId Top, string Path)
             Source = reader.ReadBoolean() ? new Moment(0, reader.ReadUInt32(), 0, reader.ReadUInt32()) : null,
             Grants = ReadList(() => new Grant(ReadTrustee(), reader.ReadBoolean() ? (AccessLevel)reader.ReadByte() : null)),
             Readers = ReadList(ReadTrustee),
+            Demoted = ReadList(reader.ReadUInt32).ToHashSet(),
             Excluded = ReadList(reader.ReadUInt64),
         };
 
@@ -88,6 +93,7 @@ internal sealed record PermissionJob(InodeId Top, string Path)
             WriteOptional((byte?)grant.Level, writer.Write);
         });
         WriteList(Readers, WriteTrustee);
+        WriteList(Demoted, writer.Write);
         WriteList(Excluded, writer.Write);
         return row.ToArray();
 
@@ -104,7 +110,7 @@ internal sealed record PermissionJob(InodeId Top, string Path)
             if (value is { } present) write(present);
         }
 
-        void WriteList<T>(IReadOnlyList<T> items, Action<T> write)
+        void WriteList<T>(IReadOnlyCollection<T> items, Action<T> write)
         {
             writer.Write(checked((ushort)items.Count));
             foreach (var item in items) write(item);

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
@@ -43,6 +44,20 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
 
         foreach (var (first, _) in status == FileStatus.Ok ? _linked.Values.ToList() : []) Keep(first.Path, KeptReason.HardLink);
         return status;
+    }
+
+    /// <summary>The lists of the top before and after the change; null if the job will fail.</summary>
+    public (GrantList Before, GrantList After)? Preview()
+    {
+        if (Plan([new Item(job.Top, 0, job.Path, IsWalked: false, IsPrivate: false)], out var mutations) != FileStatus.Ok) return null;
+
+        using var rows = tree.Store.OpenSnapshot();
+        if (!InodeRows.TryGet(rows, job.Top, out var inode)) return null;
+
+        var before = InodePermissions.Read(rows, job.Top.Number, inode);
+        return mutations[0].Decide(rows, job.Top.Number, inode, before) is { } after ? (ListOf(before), ListOf(after)) : null;
+
+        GrantList ListOf(InodePermissions permissions) => new(permissions.ToAcls(tree.Sids).Access, permissions.Gid);
     }
 
     private void Keep(string path, KeptReason reason) => _progress = _progress.Keep(path, reason);

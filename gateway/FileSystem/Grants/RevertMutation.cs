@@ -1,7 +1,7 @@
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
-using Gateway.Replication.Store;
+using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Grants;
 
@@ -17,7 +17,7 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, Permissio
     private const uint GroupAndOthers = 0x3F;
     private const uint SetId = Permissions.SetUid | Permissions.SetGid;
 
-    protected override InodePermissions? Decide(MutationContext context, ulong number, in Inode inode, InodePermissions before)
+    public override InodePermissions? Decide(IRowReader rows, ulong number, in Inode inode, InodePermissions before)
     {
         // The content may have been replaced since, and must not get privileges.
         var old = earlier is null || inode.IsDirectory ? earlier : earlier with { Mode = earlier.Mode & (before.Mode | ~SetId) };
@@ -26,21 +26,21 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, Permissio
 
         if (old is not null)
         {
-            // The grants of this job are removals. So this asks whether nothing else has changed.
-            var isDirectory = inode.IsDirectory;
-            return Edit(old, Job.Grants, isDirectory) == Edit(before, Job.Grants, isDirectory)
+            // The grants of this job are removals. So this asks whether nothing else has changed, except by a demotion.
+            var owned = before.Uid == 0 && old.Uid != 0 ? before.GivenTo(old.Uid, Volume.Access.Sids, inode.IsDirectory) : before;
+            return Edit(old, Job.Grants, inode.IsDirectory) == Edit(owned, Job.Grants, inode.IsDirectory)
                 ? old
-                : Edit(before, Choose(FindGrants(old), before, number), isDirectory);
+                : Edit(before, Choose(FindGrants(old), before, number), inode.IsDirectory);
         }
 
-        if (!InodeRows.TryGet(context, directory, out var parent)) return before;
+        if (!InodeRows.TryGet(rows, directory, out var parent)) return before;
 
-        var inherited = Inherit(context, parent, inode, before);
-        if (Job.Grants.Count > 0) return Edit(before, Choose(FindGrants(inherited), before, number), inode.IsDirectory);
+        var inherited = Inherit(rows, parent, inode, before);
+        var grants = Choose(FindGrants(inherited), before, number);
+        if (Job.Grants.Count > 0) return Edit(Demote(before, inode), grants, inode.IsDirectory);
 
-        Choose([], before, number);
         HasWithheld = IsPrivate |= before.Descriptor is null && (before.Mode & GroupAndOthers) == 0;
-        return IsPrivate ? before : inherited;
+        return IsPrivate ? before : Demote(inherited, inode);
     }
 
     private List<Grant> FindGrants(InodePermissions source)
@@ -55,14 +55,14 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, Permissio
         ];
     }
 
-    private InodePermissions Inherit(MutationContext context, in Inode parent, in Inode inode, InodePermissions before)
+    private InodePermissions Inherit(IRowReader rows, in Inode parent, in Inode inode, InodePermissions before)
     {
         var sids = Volume.Access.Sids;
         var creator = new SecurityToken(new Caller(inode.Uid, inode.Gid), sids);
-        if (Inheritance.ForChild(Volume.Access.DescriptorOf(context, directory, parent), null, creator, inode.IsDirectory) is { } inherited)
+        if (Inheritance.ForChild(Volume.Access.DescriptorOf(rows, directory, parent), null, creator, inode.IsDirectory) is { } inherited)
             return before.With(inherited, sids, inode.IsDirectory);
 
-        var list = Volume.Access.DefaultOf(context, directory, parent);
+        var list = Volume.Access.DefaultOf(rows, directory, parent);
         var isExecutable = inode.IsDirectory || (before.Mode & (Permissions.Execute << 6)) != 0;
         var mode = (list?.Mode ?? parent.Mode) & (isExecutable ? PosixAcl.ModeBits : PosixAcl.ModeBits & ~Permissions.AnyExecute);
         return before.With(list is null ? new PosixAcls(PosixAcl.OfMode(mode), null) : PosixAcls.OfChild(list, mode, inode.IsDirectory));

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
-using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Trees;
@@ -30,8 +29,10 @@ internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyn
 
     /// <summary>Begins a job. It goes on if the caller does not wait for its end.</summary>
     /// <param name="marksUndo">False saves the wait for the next second.</param>
+    /// <param name="users">All that have an account.</param>
     /// <returns>Null while another job runs.</returns>
-    public async Task<(PermissionRun Run, Task Ended)?> BeginAsync(PermissionJob job, bool marksUndo, CancellationToken cancellation)
+    public async Task<(PermissionRun Run, Task Ended)?> BeginAsync(
+        PermissionJob job, bool marksUndo, IEnumerable<Caller> users, CancellationToken cancellation)
     {
         await ResumeAsync(waits: false);
         if (!await _turn.WaitAsync(TurnWait, cancellation)) return null;
@@ -40,7 +41,7 @@ internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyn
             var (status, undo) = FindJob() is not null ? (FileStatus.Unavailable, 0)
                 : marksUndo && tree.History!.IsKept ? await tree.History.Restore.MarkUndoAsync(cancellation)
                 : (FileStatus.Ok, job.Undo);
-            job = job with { Id = clock.GetUtcNow().ToUnixTimeMilliseconds(), Undo = undo, Readers = FindReaders(job.Top) };
+            job = Survey(job, users) with { Id = clock.GetUtcNow().ToUnixTimeMilliseconds(), Undo = undo };
             if (_runs is [var last, ..] && job.Id <= last.Progress.Job.Id) job = job with { Id = last.Progress.Job.Id + 1 };
             if (status == FileStatus.Ok && job.IsRecursive)
                 status = StoreStatus.Of(await tree.Store.ExecuteAsync(new PermissionJobMutation(job), CancellationToken.None));
@@ -80,13 +81,18 @@ internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyn
         return PermissionJob.Find(rows);
     }
 
-    private List<Trustee> FindReaders(InodeId top)
+    private PermissionJob Survey(PermissionJob job, IEnumerable<Caller> users)
     {
-        using var rows = tree.Store.OpenSnapshot();
-        if (!InodeRows.TryGet(rows, top, out var inode)) return [];
+        if (new PermissionRun(tree, job).Preview() is not var (before, after)) return job;
 
-        var list = new GrantList(tree.Mutations.Volume.Access.AclsOf(rows, top.Number, inode).Access, inode.Gid);
-        return [.. list.Entries.Select(entry => entry.Trustee).Where(list.Admits)];
+        var named = job.Grants.Where(grant => grant is { Trustee.Kind: TrusteeKind.User, Level: < AccessLevel.Write });
+        var demoted = users.Append(new Caller(Caller.Nobody, Caller.Nobody))
+            .Where(user => before.LevelOf(user) == AccessLevel.Write && after.LevelOf(user) != AccessLevel.Write);
+        return job with
+        {
+            Readers = [.. before.Entries.Select(entry => entry.Trustee).Where(before.Admits)],
+            Demoted = demoted.Select(user => user.Uid).Concat(named.Select(grant => grant.Trustee.Id)).Concat(job.Demoted).ToHashSet(),
+        };
     }
 
     private PermissionRun Add(PermissionJob job)

@@ -98,6 +98,28 @@ public sealed class PermissionCommandsTests : CommandFixture
     }
 
     [Test]
+    public async Task Whoever_may_no_longer_write_is_no_longer_an_owner()
+    {
+        await RunAsync("share add Staff --write sales");
+        using (var bob = Open("bob", "Staff"))
+        {
+            bob.CloseFile(bob.CreateFile("hr", disposition: 2, options: 1));
+            foreach (var file in new[] { @"hr\f", "own" }) bob.WriteAll(file, "x"u8);
+        }
+
+        var said = await RunAsync("permission set /Staff/hr --remove sales --write ann --recursive");
+        Assert.That(Try("Staff", @"hr\f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
+        await RunAsync(Regex.Match(said, "Undo: nasgate (.*--recursive)").Groups[1].Value);
+        Assert.That(await RunAsync("permission show /Staff/hr/f"), Does.Contain("owner bob").And.EndWith("write: sales"));
+
+        said = await RunAsync("share set Staff --read bob --write dora");
+        using (var dora = Open("dora", "Staff")) dora.WriteAll("later", "x"u8);
+        Assert.That(Try("Staff", "own"), Is.EqualTo("ann write, bob read, carl none, dora write"));
+        await RunAsync(Regex.Match(said, "Undo: nasgate (.*--recursive)").Groups[1].Value);
+        Assert.That(await RunAsync("permission show /Staff/later"), Does.Contain("owner root").And.EndWith("write: sales"));
+    }
+
+    [Test]
     public async Task An_undo_keeps_later_restrictions()
     {
         await RunAsync("share add Ledger --write sales --read auditors");

@@ -26,7 +26,7 @@ public sealed class LogonsTests : ApiFixture
         Assert.That(Routes.All.Where(route => route.Role == Role.None).Select(route => route.Form), Is.EquivalentTo(["GET openapi.json", "POST session", "GET health", "GET health/probe?strict"]));
         Assert.That(
             Routes.All.Where(route => route is { Role: Role.Viewer, Method: not "GET" } && !route.Path.StartsWith("account/")).Select(route => route.Path),
-            Is.EquivalentTo(["session", "volumes/{volume}/tickets"]));
+            Is.EquivalentTo(["session", "volumes/{volume}/selections", "volumes/{volume}/tickets"]));
     }
 
     [TestCase("a", "PATCH users/a", """{"password":"another one"}""")]

@@ -47,13 +47,15 @@ public sealed class TreePermissionsTests : TreeFixture
             Source = new Moment(0, 3, 0, 4),
             Grants = [BobWrites, new(Trustee.Group(9), null)],
             Readers = [Trustee.Everyone],
+            Demoted = new HashSet<uint> { 7 },
             Excluded = [8],
         };
         await Store.ExecuteAsync(new PermissionJobMutation(job));
 
         using var rows = Store.OpenSnapshot();
         var found = PermissionJob.Find(rows)!;
-        Assert.That(found with { Grants = job.Grants, Readers = job.Readers, Excluded = job.Excluded }, Is.EqualTo(job));
+        Assert.That(found with { Grants = job.Grants, Readers = job.Readers, Demoted = job.Demoted, Excluded = job.Excluded }, Is.EqualTo(job));
+        Assert.That(found.Demoted, Is.EqualTo(job.Demoted));
         Assert.That(found.Grants.SequenceEqual(job.Grants) && found.Readers.SequenceEqual(job.Readers) && found.Excluded.SequenceEqual(job.Excluded));
     }
 
@@ -107,7 +109,7 @@ public sealed class TreePermissionsTests : TreeFixture
 
     private async Task<PermissionProgress> RunAsync(PermissionJob job)
     {
-        var (run, ended) = (await Tree.Grants.BeginAsync(job, marksUndo: false, default))!.Value;
+        var (run, ended) = (await Tree.Grants.BeginAsync(job, marksUndo: false, [], default))!.Value;
         await ended;
         Assert.That(run.Progress.Outcome, Is.EqualTo(FileStatus.Ok));
         return run.Progress;
