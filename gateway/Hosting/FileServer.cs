@@ -121,6 +121,11 @@ internal sealed class FileServer(
         [.. ExportTable.WithDefaults(_options.Exports, _declared.Keys)
             .Where(export => export.Volume == volume && export.Clients.Count > 0).Select(export => export.Path)];
 
+    /// <summary>Those of them that other computers may mount.</summary>
+    public IReadOnlyList<string> NetworkPathsOf(string volume) =>
+        [.. ExportTable.WithDefaults(_options.Exports, _declared.Keys)
+            .Where(export => export.Volume == volume && export.Clients.Any(client => !client.IsLocal())).Select(export => export.Path)];
+
     /// <summary>The SMB share names of a volume, even if another gateway serves it. Empty without SMB.</summary>
     public IReadOnlyList<string> SharesOf(string volume) =>
         _options.Smb.Port == 0 ? [] : [.. SmbPresence.OptionsOf(_options.Smb.Shares, volume).Select(share => share.Name)];

@@ -29,7 +29,7 @@ internal static class NetworkOffer
             SmbPort = shares.Count > 0 ? protocols.SmbAddress?.Port : null,
             BackupShares = [.. shares.Where(IsOfferedForBackups).Select(share => share.Name)],
             NfsPort = options.NfsPort,
-            Exports = [.. volumes.SelectMany(server.PathsOf)],
+            Exports = [.. volumes.SelectMany(server.NetworkPathsOf)],
         };
     }
 

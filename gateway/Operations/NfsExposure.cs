@@ -30,8 +30,6 @@ internal static class NfsExposure
     /// <summary>True for the export that a volume gets by default, whoever its clients are now.</summary>
     public static bool IsOfVolume(ExportOptions export) => export.Directory.Length == 0 && export.IsAt("/" + export.Volume);
 
-    public static bool IsLocal(ExportClientOptions client) => AddressRange.ParseStored(client.Match).IsLoopback;
-
     private static bool IsWide(ExportClientOptions client) =>
-        client.Squash != Squash.All && !IsLocal(client) && !AddressRange.ParseStored(client.Match).IsSingle;
+        client.Squash != Squash.All && !client.IsLocal() && !AddressRange.ParseStored(client.Match).IsSingle;
 }

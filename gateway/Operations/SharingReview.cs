@@ -52,7 +52,7 @@ internal static class SharingReview
         var wider =
             from other in all
             where other.Path != export.Path && Holds((other.Volume, other.Directory), (export.Volume, export.Directory))
-            where Gains(export, other with { Clients = [.. other.Clients.Where(client => !NfsExposure.IsLocal(client))] }).Any()
+            where Gains(export, other with { Clients = [.. other.Clients.Where(client => !client.IsLocal())] }).Any()
             select $"the export {other.Path} has the same files, for more clients or with fewer restrictions";
         return new(export, [.. removed], [.. Doubts(export), .. wider]);
     }

@@ -16,7 +16,8 @@ internal static class MountLines
         if (!HostPort.TryParse(volume.Address ?? "", out var place)) return [];
 
         place = place with { Host = HostOfVisitor(call, volume.Name) ?? place.Host };
-        var nfs = volume.Exports.Select(path => new MountLine(
+        var isLocal = IPAddress.TryParse(place.Host, out var address) && IPAddress.IsLoopback(address);
+        var nfs = (isLocal ? volume.Exports : server.NetworkPathsOf(volume.Name)).Select(path => new MountLine(
             "Linux", "NFS", path, protocols.IsInPortmap ? MountCommand.NfsWithLocks(place, path) : MountCommand.Nfs(place, path)));
         if (protocols.SmbAddress is not { Port: var port }) return [.. nfs];
 

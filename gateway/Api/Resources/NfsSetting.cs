@@ -40,8 +40,8 @@ internal static class NfsSetting
 
     private static NfsReport Describe(IReadOnlyList<ExportOptions> exports)
     {
-        var remote = exports.Where(one => !one.Clients.All(NfsExposure.IsLocal)).ToLookup(NfsExposure.IsOfVolume);
-        var clients = remote[true].SelectMany(one => one.Clients).Where(one => !NfsExposure.IsLocal(one)).Select(one => one.Match);
+        var remote = exports.Where(one => one.Clients.Any(client => !client.IsLocal())).ToLookup(NfsExposure.IsOfVolume);
+        var clients = remote[true].SelectMany(one => one.Clients).Where(one => !one.IsLocal()).Select(one => one.Match);
         return new NfsReport([.. clients.Distinct()], exports.Any(one => one.IsDefault()), [.. remote[false].Select(one => one.Path)]);
     }
 }

@@ -70,4 +70,7 @@ internal sealed record ExportClientOptions
 
     /// <summary>Refuses calls from ports 1024 and above, which any user of the client machine may use.</summary>
     public bool PrivilegedPortsOnly { get; init; }
+
+    /// <summary>True if it matches only the gateway's own machine.</summary>
+    public bool IsLocal() => AddressRange.ParseStored(Match).IsLoopback;
 }

@@ -57,7 +57,7 @@ public sealed class ConsoleScreenTests : ConsoleFixture
     public async Task A_viewer_is_offered_no_change_but_to_restore_their_files()
     {
         await using var page = await OpenAsync(_viewer.User);
-        string[] harmless = ["Download", "Download folder", "Copy", "Compare", "Restore", "Minutes", "Day", "macOS", "Windows", "Linux", "system", "light", "dark"];
+        string[] harmless = ["Download", "Download folder", "Copy", "Compare", "Restore", "Permissions", "People", "Minutes", "Day", "macOS", "Windows", "Linux", "system", "light", "dark"];
         foreach (var screen in Screens[1..])
         {
             await page.GoAsync(screen);

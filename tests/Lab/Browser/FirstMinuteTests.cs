@@ -1,4 +1,3 @@
-using Gateway.Protocol.Nfs3;
 using Gateway.SmbClient;
 using static Microsoft.Playwright.Assertions;
 
@@ -26,7 +25,7 @@ public sealed class FirstMinuteTests
         await Expect(page.Main).ToContainTextAsync("Allow access from");
         await page.InspectAsync("Welcome");
         await ConsolePage.SubmitAsync(
-            page.Main, $"Password for \"nas\"={user.Password}", "Allow access from=Local network", "NFS=on", $"Computers={LabNetwork.HostAddress}, {LabNetwork.AddressOf(1)}");
+            page.Main, $"Password for \"nas\"={user.Password}", "Allow access from=Local network", "NFS=on", $"Computers={LabNetwork.AddressOf(1)}");
         await Expect(page.Main).ToContainTextAsync($@"net use Z: \\{LabNetwork.HostAddress}\files /user:nas");
         await page.InspectAsync("Ready");
         await ConsolePage.PressAsync(page.Main, "Linux");
@@ -48,11 +47,14 @@ public sealed class FirstMinuteTests
         await gateway.KillAsync();
         using var again = nasgate.Start("up", "--data", directory["data"]);
         Assert.That(await again.LineAsync("  https://", Nasgate.StartMax), Does.Not.Contain("#start"));
-        using (var nfs = network.Mount(100)) Assert.That(nfs.Lookup(nfs.Root, "hello").Status, Is.EqualTo(Nfs3Status.Ok));
+        using (var smb = new SmbTarget(network, user).Open()) Assert.That(smb.Exists("hello"));
+        Assert.That(() => network.Mount(100), Throws.TypeOf<IOException>(), "only the named computer may mount");
 
         await page.FollowAsync("Open the console");
         await page.GoAsync("Settings");
+        await page.DoAsync(page.Row("Cluster settings", "NFS"), "Edit", "NFS=off");
+        Assert.That(await nasgate.RequireAsync("volume", "mounts", "files", "--data", directory["data"]), Does.Contain("cifs").And.Not.Contain("-t nfs"));
         await page.DoAsync(page.Row("Cluster settings", "Network"), "Edit", "Allow access from=off");
-        Assert.That(() => network.Mount(200), Throws.Exception);
+        Assert.That(() => new SmbTarget(network, user).Open(), Throws.Exception);
     }
 }

@@ -54,7 +54,7 @@ public sealed class DiskTests
         await _machines.UpAsync(1);
         await CompareAsync();
         Assert.That(await _machines.RunAsync(1, "disk", "list"), Does.Contain("missing"));
-        await SaysAsync($@"node4 of volume files is down \(disk\s+{Regex.Escape(disks[0])}");
+        await SaysAsync($@"node4 of volume files is down \(disk\s+{Regex.Escape(disks[0])}", "alerts");
         Assert.That(Directory.GetDirectories(disks[0], "nasgate*"), Is.Empty);
         await _machines.RunAsync(1, "disk", "add", disks[2]);
         await _machines.RunAsync(1, "disk", "remove", disks[0], "--yes");
@@ -108,11 +108,11 @@ public sealed class DiskTests
     private Task CompareAsync(int machine = 1) =>
         _machines.ShellAsync(machine, $"nasgate file get /before | cmp - {Content}; nasgate file get /after | cmp - {Content}");
 
-    private async Task SaysAsync(string pattern)
+    private async Task SaysAsync(string pattern, string command = "status")
     {
         var last = "";
         var says = await Poll.UntilAsync(
-            async () => Regex.IsMatch(last = (await _machines.TryAsync(1, "status")).Output, pattern), LabMachines.StepMax);
+            async () => Regex.IsMatch(last = (await _machines.TryAsync(1, command)).Output, pattern), LabMachines.StepMax);
         Assert.That(says, () => $"{last}\n{_machines.Tails}");
     }
 }
