@@ -21,6 +21,14 @@ licences_are_right() {
   [ $count -gt 15 ] && [ $wrong = 0 ]
 }
 
+# package_licence NUSPEC: a package names its licence, or carries its text. Of a text, only the title of the MIT licence is recognized.
+package_licence() {
+  local text
+  sed -n 's:.*<license type="expression">\(.*\)</license>.*:\1:p' "$1"
+  text=$(sed -n 's:.*<license type="file">\(.*\)</license>.*:\1:p' "$1")
+  [ -z "$text" ] || sed -n '1s/^MIT License\s*$/MIT/p' "${1%/*}/$text"
+}
+
 # read_licences FILE: the build writes down from which NuGet package each library is, and that package says its licence.
 read_licences() {
   local packages file package version licence last=
@@ -29,7 +37,7 @@ read_licences() {
     package=$packages/$package/$version/$package.nuspec
     # What this repository builds is in no package.
     [ -e "$package" ] || continue
-    [ "$package" = "$last" ] || licence=$(sed -n 's:.*<license type="expression">\(.*\)</license>.*:\1:p' "$package")
+    [ "$package" = "$last" ] || licence=$(package_licence "$package")
     last=$package
     # Debian's name for it.
     [ "$licence" != MIT ] || licence=Expat

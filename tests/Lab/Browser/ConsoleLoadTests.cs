@@ -89,7 +89,7 @@ public sealed class ConsoleLoadTests : ConsoleFixture
     }
 
     private static SslClientAuthenticationOptions Trusting() =>
-        new() { TargetHost = "nas", RemoteCertificateValidationCallback = (_, shown, _, _) => shown?.Subject.StartsWith("CN=Nasgate") == true };
+        new() { TargetHost = "nas", RemoteCertificateValidationCallback = (_, shown, _, _) => shown?.Issuer.StartsWith("CN=Nasgate") == true };
 
     /// <summary>From another address than the browser's.</summary>
     private NetworkStream Connect(int port) => Network.Enter(() =>
