@@ -33,7 +33,7 @@ internal static class NetworkOffer
         };
     }
 
-    /// <summary>Whether Time Machine lists the share without being told of it. Everyone on the network can then read its name.</summary>
+    /// <summary>Whether the share is announced to Time Machine. Everyone on the network can then read its name.</summary>
     /// <remarks>Nearly every share allows backups, so its name or a folder for each user must say that it is meant for them.</remarks>
     public static bool IsOfferedForBackups(ShareOptions share) =>
         share is { TimeMachine: true, MacOS: true, Streams: true, ReadOnly: false } && !share.Name.EndsWith('$')

@@ -27,7 +27,7 @@ internal static class NfsExposure
         static string List(IEnumerable<string> texts) => string.Join(", ", texts.Distinct());
     }
 
-    /// <summary>True for the export that a volume gets by default, whoever its clients are now.</summary>
+    /// <summary>True for a volume's default export, even if its clients have been changed.</summary>
     public static bool IsOfVolume(ExportOptions export) => export.Directory.Length == 0 && export.IsAt("/" + export.Volume);
 
     private static bool IsWide(ExportClientOptions client) =>

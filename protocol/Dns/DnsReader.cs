@@ -8,7 +8,7 @@ internal ref struct DnsReader(ReadOnlySpan<byte> message)
     private const ushort OpcodeAndError = 0x780F;
     private const ushort AnyClass = 255;
 
-    /// <summary>A name has no more labels, so it needs no more pointers. The limit also ends a loop.</summary>
+    /// <summary>A name has at most 127 labels, and needs at most one pointer for each. The limit also ends a loop.</summary>
     private const int PointersMax = DnsName.BytesMax / 2;
 
     private readonly ReadOnlySpan<byte> _message = message;

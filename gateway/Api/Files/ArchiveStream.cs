@@ -6,6 +6,7 @@ namespace Gateway.Api.Files;
 /// The body of a response, for <see cref="System.IO.Compression.ZipArchive"/>. That writes some headers synchronously, which Kestrel
 /// refuses. They wait here for the next asynchronous write.
 /// </summary>
+/// <remarks>A response can only be written. The other members throw, as <see cref="Stream"/> requires.</remarks>
 internal sealed class ArchiveStream(Transfer transfer) : Stream
 {
     private const int SendBytesMin = 64 << 10;

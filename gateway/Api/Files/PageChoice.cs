@@ -3,7 +3,7 @@ using Gateway.FileSystem.Names;
 
 namespace Gateway.Api.Files;
 
-/// <summary>Picks one sorted page from entries that come in any order. It keeps no more entries than the page has.</summary>
+/// <summary>Picks one sorted page from unsorted entries. Only the entries of that page stay in memory.</summary>
 /// <param name="after">The key of the last entry of the page before; null for the first page.</param>
 internal sealed class PageChoice(EntryOrder order, byte[]? after, int limit)
 {
