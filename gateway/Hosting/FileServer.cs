@@ -117,18 +117,13 @@ internal sealed class FileServer(
     }
 
     /// <summary>The paths by which clients mount a volume, even if another gateway serves it.</summary>
-    public IReadOnlyList<string> PathsOf(string volume) =>
-        [.. ExportTable.WithDefaults(_options.Exports, _declared.Keys)
-            .Where(export => export.Volume == volume && export.Clients.Count > 0).Select(export => export.Path)];
+    public IReadOnlyList<string> PathsOf(string volume) => PathsOf(volume, _ => true);
 
     /// <summary>Those of them that other computers may mount.</summary>
-    public IReadOnlyList<string> NetworkPathsOf(string volume) =>
-        [.. ExportTable.WithDefaults(_options.Exports, _declared.Keys)
-            .Where(export => export.Volume == volume && export.Clients.Any(client => !client.IsLocal())).Select(export => export.Path)];
+    public IReadOnlyList<string> NetworkPathsOf(string volume) => PathsOf(volume, client => !client.IsLocal());
 
     /// <summary>The SMB share names of a volume, even if another gateway serves it. Empty without SMB.</summary>
-    public IReadOnlyList<string> SharesOf(string volume) =>
-        _options.Smb.Port == 0 ? [] : [.. SmbPresence.OptionsOf(_options.Smb.Shares, volume).Select(share => share.Name)];
+    public IReadOnlyList<string> SharesOf(string volume) => [.. SmbPresence.OfferedIn(_options.Smb, volume).Select(share => share.Name)];
 
     /// <summary>The shares and exports of the volumes that are served here whose directories cannot be used.</summary>
     public async Task<IReadOnlyList<MissingFolder>> FindMissingFoldersAsync(CancellationToken cancellation)
@@ -296,6 +291,10 @@ internal sealed class FileServer(
         if (_protocols is not null) await _protocols.DisposeAsync();
         _gate.Dispose();
     }
+
+    private List<string> PathsOf(string volume, Func<ExportClientOptions, bool> isWanted) =>
+        [.. ExportTable.WithDefaults(_options.Exports, _declared.Keys)
+            .Where(export => export.Volume == volume && export.Clients.Any(isWanted)).Select(export => export.Path)];
 
     private static async Task<FileStatus> FlushAsync(FileTree tree)
     {

@@ -86,7 +86,7 @@ internal sealed class PersonalFolderUpkeep : IAsyncDisposable
 
         foreach (var user in _users.Known.Newest.Users.Values.Where(user => !user.Disabled))
         {
-            if (!await Share.IsReadableAsync(root, AuthenticatedUser.Of(user).ToCaller(), _stopping.Token)) continue;
+            if (!await Share.IsReadableAsync(root, user.ToCaller(), _stopping.Token)) continue;
 
             var folder = new PersonalFolder(user.Name, user.Uid, user.Gid, share.UserQuota) { FormerQuotaBytes = formerQuota };
             var status = (await folder.EnsureAsync(root, _stopping.Token)).Status;

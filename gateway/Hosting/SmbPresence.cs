@@ -155,6 +155,9 @@ internal sealed class SmbPresence : IAsyncDisposable
             ended.ToHashSet(StringComparer.OrdinalIgnoreCase));
     }
 
+    /// <summary>The shares of a volume; none without SMB.</summary>
+    public static List<ShareOptions> OfferedIn(SmbOptions smb, string volume) => smb.Port == 0 ? [] : OptionsOf(smb.Shares, volume);
+
     private static bool AdmitsGuests(IReadOnlyList<ShareOptions> shares) => shares.Any(share => share.Guest || share.GuestWrite);
 
     private static ClientPort Listen(GatewayOptions options, SmbConnectionHandler connections, ILoggerFactory loggers)

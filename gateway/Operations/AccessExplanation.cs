@@ -29,8 +29,8 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         if (trustee.Kind != TrusteeKind.User) throw OperationException.Invalid($"{name} is not a user: name one of its members");
 
         user ??= gateway.Users.Known.Newest.Users.Values.FirstOrDefault(known => known.Uid == trustee.Id);
-        var caller = user is null ? new Caller(trustee.Id, Caller.Nobody) : AuthenticatedUser.Of(user).ToCaller();
-        var shares = gateway.Options.Smb.Port == 0 ? [] : SmbPresence.OptionsOf(gateway.Options.Smb.Shares, volume);
+        var caller = user is null ? new Caller(trustee.Id, Caller.Nobody) : user.ToCaller();
+        var shares = SmbPresence.OfferedIn(gateway.Options.Smb, volume);
         return await new AccessExplanation(tree, trustees, caller, user, cancellation).ExplainAsync(path, shares);
     }
 
@@ -110,7 +110,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
     {
         if (descriptor.Dacl is not { } dacl) return "its Windows ACL allows everyone everything";
 
-        var token = new SecurityToken(caller, tree.Sids, caller.Uid == Caller.Nobody);
+        var token = SecurityToken.Of(caller, tree.Sids);
         var entries = dacl.Entries.ToArray().Where(entry => entry.IsEffective && token.Contains(entry.Sid))
             .Select(entry => PermissionReport.Describe(entry, tree.Sids, trustees)).ToList();
         return entries.Count == 0 ? $"its Windows ACL has no entry for {Name}" : $"its Windows ACL says: {string.Join("; ", entries)}";

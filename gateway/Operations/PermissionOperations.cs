@@ -5,7 +5,6 @@ using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
-using Gateway.Users;
 
 namespace Gateway.Operations;
 
@@ -74,7 +73,7 @@ internal sealed class PermissionOperations(GatewayParts gateway)
     /// <exception cref="OperationException">Another job runs, or this one has failed without a change.</exception>
     public async Task<PermissionJobReport> RunAsync(FileTree tree, PermissionJob job, bool marksUndo, CancellationToken cancellation)
     {
-        var users = gateway.Users.Known.Newest.Users.Values.Select(user => AuthenticatedUser.Of(user).ToCaller());
+        var users = gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller());
         if (await tree.Grants.BeginAsync(job, marksUndo, users, cancellation) is not var (run, ended))
             throw OperationException.Conflict("another change of permissions is running", "try again when it has ended");
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Gateway.FileSystem;
 
 namespace Gateway.Users;
 
@@ -31,6 +32,8 @@ internal sealed record UserRecord
     /// <summary>Null if the password alone opens the console.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SecondFactor? Factor { get; init; }
+
+    public Caller ToCaller() => new(Uid, Gid, Groups.ToArray());
 
     // The generated method would print the secret too.
     public override string ToString() => $"{Name} ({Uid}:{Gid})";

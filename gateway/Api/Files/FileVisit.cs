@@ -35,7 +35,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     public static Caller CallerOf(ApiCall call)
     {
         var caller = call.Identity.Role == Role.Administrator ? Caller.Root
-            : UserOf(call) is { } user ? new Caller(user.Uid, user.Gid, user.Groups.ToArray())
+            : UserOf(call) is { } user ? user.ToCaller()
             : new Caller(Caller.Nobody, Caller.Nobody);
         return caller with { Origin = call.Identity.Origin };
     }
@@ -59,7 +59,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     /// <summary>Symbolic links are not followed.</summary>
     public async ValueTask<WalkResult> WalkAsync(string path)
     {
-        var token = Caller.IsRoot ? null : new SecurityToken(Caller, Tree.Sids, Caller.Uid == Caller.Nobody);
+        var token = Caller.IsRoot ? null : SecurityToken.Of(Caller, Tree.Sids);
         if (Within is not null) return await Within.WalkAsync(Tree, Split(path), token, Aborted);
         return await Tree.Paths.WalkAsync(Tree.Root, Split(path), NameMatch.Exact, token, Aborted);
     }

@@ -16,8 +16,7 @@ internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
     /// <summary>Hidden shares do not count, nor those that hide unreadable files: the API would show these names.</summary>
     public static SharedFolders Of(ApiCall call, string volume)
     {
-        var smb = call.Gateway.Options.Smb;
-        var shares = smb.Port == 0 || call.Gateway.Server.IsStopped(volume) ? [] : SmbPresence.OptionsOf(smb.Shares, volume);
+        var shares = call.Gateway.Server.IsStopped(volume) ? [] : SmbPresence.OfferedIn(call.Gateway.Options.Smb, volume);
         return new([.. shares.Where(share => !share.AccessBased && !share.Name.EndsWith('$')).Select(share => FolderOf(share, call))]);
     }
 

@@ -5,7 +5,6 @@ using Gateway.FileSystem.Security;
 using Gateway.Importing;
 using Gateway.Operations;
 using Gateway.Settings;
-using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
@@ -98,7 +97,7 @@ internal sealed class ImportedPeople(ApiCall call, Trustees trustees, IReadOnlyL
     private async Task<AccessLevel> FindLeastAsync(string name, InodeId directory)
     {
         var trustee = trustees.Find(name);
-        var callers = call.Gateway.Users.Known.Newest.Users.Values.Select(user => AuthenticatedUser.Of(user).ToCaller())
+        var callers = call.Gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller())
             .Where(caller => trustee.Kind == TrusteeKind.User
                 ? caller.Uid == trustee.Id : trustee.Kind == TrusteeKind.Group && caller.IsMember(trustee.Id))
             .DefaultIfEmpty(new Caller(uint.MaxValue, trustee.Kind == TrusteeKind.Group ? trustee.Id : uint.MaxValue));

@@ -90,8 +90,8 @@ internal sealed class AddressCommands(Verbs verbs)
         var (address, isConfirmed) = (ReadKnown(run), run.Get(_yes));
         if (!isConfirmed && AddressRoutes.DescribeUse(await run.AskAsync<Gathered<AddressReport>>($"GET addresses"), address) is { } use)
         {
-            Console.Error.Write(PlainText.Of($"{use}. Its clients will hang until they mount another address. Remove it? [y/N] "));
-            isConfirmed = Console.In.ReadLine()?.Trim().ToLowerInvariant() is "y" or "yes";
+            isConfirmed =
+                Consent.Ask($"{use}. Its clients will hang until they mount another address. Remove it?", Console.In, Console.Error);
             if (!isConfirmed) throw new SettingException("nothing was changed; --yes removes it without asking", ErrorCode.Conflict);
         }
 

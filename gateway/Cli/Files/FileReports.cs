@@ -49,9 +49,9 @@ internal static class FileReports
 
     private static string NameOf(string name, InodeType type) => type == InodeType.Directory ? name + "/" : name;
 
-    private static object?[] Row(FileEntry one) => one.Type == InodeType.Directory
-        ? [one.Modified, one.Owner, "", one.Fate, one.Name + "/"]
-        : [one.Modified, one.Owner, StatusTables.Size(one.Bytes), one.Fate, one.Name];
+    private static object?[] Row(FileEntry one) =>
+        [one.Modified, one.Owner, one.Type == InodeType.Directory ? "" : StatusTables.Size(one.Bytes), one.Fate,
+         NameOf(one.Name, one.Type)];
 
     private static void WarnOfGaps(int skipped, bool isComplete)
     {

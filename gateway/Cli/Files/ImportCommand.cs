@@ -74,8 +74,7 @@ internal sealed class ImportCommand(Verbs verbs)
     private static async Task ConfirmAsync(ImportReport plan)
     {
         foreach (var line in Describe(plan)) await Console.Error.WriteLineAsync(PlainText.Of(line));
-        await Console.Error.WriteAsync("Make those that are new? [y/N] ");
-        if ((await Console.In.ReadLineAsync())?.Trim().ToLowerInvariant() is not ("y" or "yes"))
+        if (!Consent.Ask("Make those that are new?", Console.In, Console.Error))
             throw new SettingException("nothing was changed; --yes confirms it in a script");
     }
 }

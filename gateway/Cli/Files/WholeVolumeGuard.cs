@@ -35,9 +35,9 @@ internal sealed record WholeVolumeGuard(string Kind, string Name, string? Volume
     /// <exception cref="SettingException">The user did not agree.</exception>
     public void Confirm(TextReader input, TextWriter output)
     {
-        output.Write(PlainText.Of(
-            $"The {Kind} {Name} does not exist. Add it, with access to the whole volume {Volume ?? GatewayOptions.FirstVolume}? [y/N] "));
-        if (input.ReadLine()?.Trim().ToLowerInvariant() is not ("y" or "yes")) throw Refuse("nothing was changed.");
+        var volume = Volume ?? GatewayOptions.FirstVolume;
+        var question = $"The {Kind} {Name} does not exist. Add it, with access to the whole volume {volume}?";
+        if (!Consent.Ask(question, input, output)) throw Refuse("nothing was changed.");
     }
 
     private static void Check(Invocation run, string kind, string name, JsonObject fields, IEnumerable<(string, string, string)> existing)

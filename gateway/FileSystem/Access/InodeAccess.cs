@@ -153,5 +153,5 @@ internal class InodeAccess(SidMap sids)
     private static bool HasDescriptor(in Inode inode) => (inode.Flags & InodeFlags.HasDescriptor) != 0;
 
     private AccessMask Granted(IRowReader rows, ulong number, in Inode inode, in Caller caller) =>
-        AccessCheck.Granted(DescriptorOf(rows, number, inode), new SecurityToken(caller, sids, caller.Uid == Caller.Nobody));
+        AccessCheck.Granted(DescriptorOf(rows, number, inode), SecurityToken.Of(caller, sids));
 }

@@ -39,6 +39,9 @@ public sealed class SecurityToken
     /// <summary>The user's groups, including the well-known ones.</summary>
     public IReadOnlyList<Sid> Groups { get; }
 
+    /// <summary>For a caller without an SMB session. The uid of nobody counts as anonymous.</summary>
+    public static SecurityToken Of(Caller caller, SidMap sids) => new(caller, sids, caller.Uid == Caller.Nobody);
+
     public bool IsAnonymous { get; }
 
     /// <summary>User 0: may take ownership, read and write every security descriptor, and do everything else.</summary>

@@ -12,7 +12,7 @@ internal static class VisibleNames
     /// </summary>
     public static int Count(FileTree tree, IReadOnlyList<ReadOnlyMemory<byte>> names, in Caller caller)
     {
-        var (paths, token) = (tree.Paths, new SecurityToken(caller, tree.Sids, caller.Uid == Caller.Nobody));
+        var (paths, token) = (tree.Paths, SecurityToken.Of(caller, tree.Sids));
         using var rows = paths.Store.OpenSnapshot();
         var directory = tree.Root.Number;
         if (!InodeRows.TryGet(rows, directory, out var inode)) return 0;
