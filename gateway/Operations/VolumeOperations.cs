@@ -43,7 +43,7 @@ internal sealed class VolumeOperations(GatewayVolumes volumes, ClusterFormats? f
     /// <summary>Drops the volume as if this gateway had crashed: nothing is flushed, released or announced.</summary>
     public async Task AbandonAsync(string volume, CancellationToken cancellation)
     {
-        if (!(await volumes.RequireAsync(volume, cancellation)).TryAbandon())
+        if (!await (await volumes.RequireAsync(volume, cancellation)).TryAbandonAsync().WaitAsync(cancellation))
             throw OperationException.Conflict($"this gateway does not own the volume {volume}");
     }
 }

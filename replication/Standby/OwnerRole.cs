@@ -21,7 +21,7 @@ internal sealed class OwnerRole(
     private readonly GuardedServer _server =
         new(server, site.Options.Volume, options.ServerStopTimeout, site.Time, logger);
 
-    private volatile bool _abandons;
+    private ulong _abandonedEpoch;
     private long _refusedWish;
     private long _wish;
     private long? _tookBackAt;
@@ -44,7 +44,6 @@ internal sealed class OwnerRole(
             _ => signal.Raise(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
         await using var onStop = stop.UnsafeRegister(static state => ((Signal)state!).Raise(), signal);
 
-        _abandons = false;
         var starting = _server.StartAsync(owned, ended.Token);
         if (await Task.WhenAny(starting, owned.Stopped) != starting) await ended.CancelAsync();
         if (!await starting) return await EndAsync(owned, await EndOfAsync(owned) ?? ServerStop.Shutdown);
@@ -61,9 +60,9 @@ internal sealed class OwnerRole(
     public void TookBack() => (_refusedWish, _tookBackAt) = (_wish, site.Time.GetTimestamp());
 
     /// <summary>Leaves the volume as a crash would: nothing is flushed or released. For drills.</summary>
-    public void Abandon()
+    public void Abandon(ulong epoch)
     {
-        _abandons = true;
+        Volatile.Write(ref _abandonedEpoch, epoch);
         signal.Raise();
     }
 
@@ -90,7 +89,7 @@ internal sealed class OwnerRole(
         {
             if (await EndOfAsync(owned) is { } ended) return ended;
             if (stop.IsCancellationRequested) return ServerStop.Shutdown;
-            if (_abandons) return ServerStop.Abandoned;
+            if (Volatile.Read(ref _abandonedEpoch) == owned.Epoch) return ServerStop.Abandoned;
             if (await lease.CheckAsync(owned) is { } lost) return lost;
             if (Successor() is not null || IsBetterElsewhere()) return ServerStop.HandOver;
             await signal.WaitAsync();

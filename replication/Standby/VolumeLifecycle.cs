@@ -29,7 +29,7 @@ public sealed class VolumeLifecycle : IAsyncDisposable
     private VolumeNews? _news;
     private OwnerRole? _ownerRole;
     private volatile StandbyRole? _standby;
-    private volatile OwnedVolume? _owned;
+    private volatile Ownership? _ownership;
     private volatile TakeoverReport? _lastTakeover;
     private volatile string _state = "starting";
     private volatile string? _awaited;
@@ -57,12 +57,12 @@ public sealed class VolumeLifecycle : IAsyncDisposable
     public Guid? VolumeId => _options.Replication.VolumeId;
 
     /// <summary>The volume while this gateway owns it; else null.</summary>
-    public OwnedVolume? Owned => _owned;
+    public OwnedVolume? Owned => _ownership?.Volume;
 
     public VolumeStatus Status => Read() with
     {
         Gateway = _options.Gateway,
-        Role = _owned is not null ? "owner" : _state,
+        Role = Owned is not null ? "owner" : _state,
         Owner = _news?.Owner?.Gateway,
         OwnerAddress = _news?.Owner?.Addresses is [var address, ..] ? address : null,
         EpochAge = _news?.EpochAge ?? TimeSpan.Zero,
@@ -98,13 +98,16 @@ public sealed class VolumeLifecycle : IAsyncDisposable
 
     /// <summary>
     /// For a drill: leaves the volume as if this process had crashed. Nothing is flushed, released or announced, and this
-    /// gateway waits before it tries to own the volume again, so that others can take it over. False when this gateway does not
-    /// own the volume.
+    /// gateway waits before it tries to own the volume again, so that others can take it over. Completes when the volume is no longer
+    /// served here; with false if this gateway did not own it.
     /// </summary>
-    public bool TryAbandon()
+    public async Task<bool> TryAbandonAsync()
     {
-        if (_owned is null) return false;
-        _ownerRole!.Abandon();
+        var ownership = _ownership;
+        if (ownership is null) return false;
+
+        _ownerRole!.Abandon(ownership.Volume.Epoch);
+        await ownership.Ended.Task;
         return true;
     }
 
@@ -216,9 +219,9 @@ public sealed class VolumeLifecycle : IAsyncDisposable
 
         await using (owned)
         {
+            var ownership = _ownership = new Ownership(owned);
             try
             {
-                _owned = owned;
                 if (_gaveUpEpoch != 0 && owned.Epoch == _gaveUpEpoch + 1) _ownerRole!.TookBack();
                 var reason = await _ownerRole!.RunAsync(
                     owned, () => _lastTakeover = takeover.Report(owned), _stop.Token);
@@ -230,7 +233,8 @@ public sealed class VolumeLifecycle : IAsyncDisposable
             }
             finally
             {
-                _owned = null;
+                _ownership = null;
+                ownership.Ended.SetResult();
             }
         }
 
@@ -267,10 +271,10 @@ public sealed class VolumeLifecycle : IAsyncDisposable
     private string? Waits()
     {
         if (_stop.IsCancellationRequested) return null;
-        if (_owned is { LeaseValid: true }) return null;
+        if (Owned is { LeaseValid: true }) return null;
 
         var nodes = VolumeWait.ForNodes(_site.Peers);
-        if (_owned is not null) return nodes ?? "its nodes, which are connected but do not answer";
+        if (Owned is not null) return nodes ?? "its nodes, which are connected but do not answer";
         if (_news?.Owner is { } owner && owner.Gateway != _options.Gateway) return null;
         return nodes ?? _awaited ?? (_news is { Record: { Epoch: > 0 } record } && _state == "standby"
             ? $"the lease of the previous owner, {record.OwnerAddress}, to expire"
@@ -279,7 +283,7 @@ public sealed class VolumeLifecycle : IAsyncDisposable
 
     private VolumeStatus Read()
     {
-        if (_owned is { } owned) return owned.Status;
+        if (Owned is { } owned) return owned.Status;
 
         var status = VolumeStatusView.Unowned(_options.Replication.Volume, _state, _site.Peers);
         if (_standby is not { } standby) return status;
@@ -297,5 +301,10 @@ public sealed class VolumeLifecycle : IAsyncDisposable
             BehindEntries = (long)standby.Tail.BehindEntries,
             BehindMilliseconds = (long)standby.Tail.Behind.TotalMilliseconds,
         };
+    }
+
+    private sealed record Ownership(OwnedVolume Volume)
+    {
+        public TaskCompletionSource Ended { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

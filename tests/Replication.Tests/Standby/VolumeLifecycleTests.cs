@@ -298,8 +298,9 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
     public async Task A_volume_that_is_abandoned_is_taken_as_after_a_crash()
     {
         var (owner, standby) = await StartTwoAsync();
-        Assert.That(standby.Lifecycle.TryAbandon(), Is.False);
-        Assert.That(owner.Lifecycle.TryAbandon(), Is.True);
+        Assert.That(await standby.Lifecycle.TryAbandonAsync(), Is.False);
+        Assert.That(await owner.Lifecycle.TryAbandonAsync(), Is.True);
+        Assert.That(owner.Lifecycle.Owned, Is.Null);
         await TestCluster.UntilAsync(() => standby.Serves, "the standby serves");
         Assert.That(owner.Server.Stops, Is.EqualTo(new[] { ServerStop.Abandoned }));
         Assert.That((await standby.LastTakeoverAsync()).Cause, Is.EqualTo("silent"));
@@ -312,10 +313,12 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         var (owner, standby) = await StartTwoAsync();
         var closed = new TaskCompletionSource();
         owner.Server.Closing = closed.Task;
-        Assert.That(owner.Lifecycle.TryAbandon(), Is.True);
+        var abandoning = owner.Lifecycle.TryAbandonAsync();
         await TestCluster.UntilAsync(() => standby.Serves, "the standby serves");
         Assert.That(owner.Status.Role, Is.EqualTo("owner"), "Its server is not closed yet.");
+        Assert.That(abandoning.IsCompleted, Is.False);
         closed.SetResult();
+        Assert.That(await abandoning, Is.True);
         await CaughtUpAsync(owner, standby);
     }
 
@@ -325,7 +328,7 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         var (owner, standby) = await StartTwoAsync();
         Assert.That(await MoveAsync(owner, standby.Name), Is.EqualTo(MoveOutcome.Moved));
         var before = standby.Status.Epoch;
-        Assert.That(standby.Lifecycle.TryAbandon(), Is.True);
+        Assert.That(await standby.Lifecycle.TryAbandonAsync(), Is.True);
         await TestCluster.UntilAsync(() => owner.Serves, "the other one serves");
         await TestCluster.UntilAsync(() => standby.Serves, "the wanted one serves again");
         Assert.That(standby.Status.Epoch, Is.EqualTo(before + 2), "It was handed over once.");
