@@ -68,6 +68,9 @@ internal sealed class GatewayProcess
         Log.Starting(host.Logger, "gateway", options.Process.DataDirectory, $"{options.Listen}:{options.NfsPort}");
         var process = new GatewayProcess(host, options, setup);
         var early = process.AddEarlyParts();
+
+        // An etcd that has answered once may be electing a leader at the next request.
+        host.WaitsForControlPlane = options.UsesEtcd;
         var gateway = process.AddServers(early);
         var api = process.AddAdministration(early, gateway);
         process.AddService(gateway, api);

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using Gateway.Replication.Control;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -12,6 +13,8 @@ namespace Gateway.Processes;
 /// <remarks>Add all parts from one thread, then run the host once.</remarks>
 internal sealed class ProcessHost : IDisposable
 {
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
     private readonly List<IHostedService> _parts = [];
     private readonly TimeProvider _time;
 
@@ -33,6 +36,9 @@ internal sealed class ProcessHost : IDisposable
 
     public ProcessLifetime Lifetime { get; }
 
+    /// <summary>Parts that are added while this is set start again and again until the control plane answers them.</summary>
+    public bool WaitsForControlPlane { private get; set; }
+
     /// <summary>An empty host that runs after this one has stopped for a <see cref="ProcessLifetime.Restart"/>.</summary>
     public ProcessHost CreateSuccessor() => new(Logger, Loggers, _time, Lifetime);
 
@@ -45,7 +51,7 @@ internal sealed class ProcessHost : IDisposable
     public Part<T> Add<T>(string name, Func<CancellationToken, Task<T>> start)
         where T : class
     {
-        var part = new Part<T>(name, start, Lifetime, Logger);
+        var part = new Part<T>(name, WaitsForControlPlane ? stop => StartPatientlyAsync(start, stop) : start, Lifetime, Logger);
         _parts.Add(part);
         return part;
     }
@@ -94,6 +100,37 @@ internal sealed class ProcessHost : IDisposable
     }
 
     public void Dispose() => Lifetime.Dispose();
+
+    private async Task<T> StartPatientlyAsync<T>(Func<CancellationToken, Task<T>> start, CancellationToken stop)
+    {
+        try
+        {
+            return await start(stop);
+        }
+        catch (ControlPlaneException error)
+        {
+            Cluster.Log.WaitsForControlPlane(Logger, error.Message);
+            var retrying = RetryAsync(start, stop);
+            await Lifetime.WaitForAsync("the control plane", retrying);
+            return await retrying;
+        }
+    }
+
+    private async Task<T> RetryAsync<T>(Func<CancellationToken, Task<T>> start, CancellationToken stop)
+    {
+        while (true)
+        {
+            await Task.Delay(RetryDelay, _time, stop);
+            try
+            {
+                return await start(stop);
+            }
+            catch (ControlPlaneException)
+            {
+                // The first failure was logged.
+            }
+        }
+    }
 
     // The empty builder reads no configuration and watches no files. Cli/StopSignals handles signals and limits the time to stop.
     private IHost Build()
