@@ -3,7 +3,7 @@
 #   docker build -f container/Dockerfile -t nasgate .
 #   docker build -f container/Dockerfile -t nasgate --build-arg PROGRAM=prebuilt .    # after: dotnet publish gateway -c Release -o artifacts/publish
 #
-# SDK and BASE select other build and base images. BASE needs the ASP.NET Core 10 runtime, and liblmdb0 or apt to install it.
+# SDK and BASE select other build and base images. BASE needs the ASP.NET Core 10 runtime, and the packages below or apt to install them.
 ARG SDK=mcr.microsoft.com/dotnet/sdk:10.0
 ARG BASE=mcr.microsoft.com/dotnet/aspnet:10.0
 ARG PROGRAM=build
@@ -22,10 +22,12 @@ COPY artifacts/publish/ /publish/
 FROM ${PROGRAM} AS program
 
 FROM ${BASE}
-RUN ldconfig -p | grep -q 'liblmdb\.so\.0' \
-  || { apt-get update && apt-get install -y --no-install-recommends liblmdb0 && rm -rf /var/lib/apt/lists/*; }
+# rpcbind and rpc.statd are for the machines that mount claims.
+RUN { ldconfig -p | grep -q 'liblmdb\.so\.0' && [ -x /sbin/rpc.statd ]; } \
+  || { apt-get update && apt-get install -y --no-install-recommends liblmdb0 nfs-common netbase && rm -rf /var/lib/apt/lists/*; }
 COPY --from=program /publish/ /opt/nasgate/
 COPY container/health /usr/local/bin/nasgate-health
+COPY container/statd /usr/local/bin/nasgate-statd
 # The user of the official .NET images, given by number so that it works on any base image. It owns the data directory.
 RUN ln -s /opt/nasgate/nasgate /usr/local/bin/nasgate \
   && install -d -o 1654 -g 1654 -m 0700 /var/lib/nasgate

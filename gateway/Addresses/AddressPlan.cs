@@ -12,14 +12,21 @@ internal sealed record AddressPlan(
 {
     public static AddressPlan Empty { get; } = new([], new AddressRecord(), []);
 
+    /// <inheritdoc cref="ServiceAddressOptions.Services"/>
+    public IReadOnlyList<VolumeService> Services { get; init; } = [];
+
+    public VolumeService? ServiceOf(string volume) => Services.FirstOrDefault(service => service.Volume == volume);
+
+    /// <summary>Whether a recorded address or a Service leads to this volume alone, so that it can move by itself.</summary>
+    public bool MovesAlone(string volume) => Record.Addresses.Exists(address => address.Volume == volume) || ServiceOf(volume) is not null;
+
     /// <summary>The volume whose owner should own this one too; null if this one leads, or is independent.</summary>
     public string? LeaderOf(string volume) => volume == Record.Leader || HasOwnAddress(volume) ? null : Record.Leader;
 
     /// <summary>Whether the volume is served at the cluster's address.</summary>
     public bool IsAtClusterAddress(string volume) => volume == Record.Leader || LeaderOf(volume) is not null;
 
-    public bool HasOwnAddress(string volume) =>
-        Record.Addresses.Exists(address => address.Volume == volume) || Given.Any(address => address.Volumes.Contains(volume));
+    public bool HasOwnAddress(string volume) => MovesAlone(volume) || Given.Any(address => address.Volumes.Contains(volume));
 
     /// <summary>The recorded addresses at which clients find the volume, its own first.</summary>
     public IEnumerable<RecordedAddress> AddressesOf(string volume) => Record.Addresses

@@ -20,24 +20,15 @@ namespace Gateway.Addresses;
 internal static class ClosedConnections
 {
     private const string What = "discard the closed connections to the address";
-    private const int DiagnosticsProtocol = 4;
-    private const int ReplyBytesMax = 32 << 10;
     private const int IdBytes = 48;
-    private const uint Sequence = 1;
     private const byte Tcp = 6;
 
-    private const ushort Done = 3;
     private const ushort ByFamily = 20;
     private const ushort Destroy = 21;
-
-    // NLM_F_REQUEST with NLM_F_DUMP, and with NLM_F_ACK.
-    private const int ListFlags = 0x301;
-    private const int DestroyFlags = 0x005;
 
     // TCP_FIN_WAIT2 and TCP_TIME_WAIT.
     private const uint States = (1 << 5) | (1 << 6);
 
-    private const int NoSuchEntry = 2;
     private const int Stale = 116;
 
     /// <exception cref="IOException">Some may be left.</exception>
@@ -49,46 +40,23 @@ internal static class ClosedConnections
         Discard(RawSocket.IPv6, address.MapToIPv6().GetAddressBytes());
     }
 
-    private static void Discard(byte family, byte[] address)
-    {
-        using var listing = RawSocket.Open(RawSocket.Netlink, RawSocket.Raw, DiagnosticsProtocol);
-        listing.Send(Request(ByFamily, ListFlags, family, []), RouteLink.Kernel, What);
-        var buffer = new byte[ReplyBytesMax];
-        while (true)
+    private static void Discard(byte family, byte[] address) =>
+        Netlink.List(Netlink.Diagnostics, Request(ByFamily, Netlink.Dump, family, []), What, body =>
         {
-            for (var rest = buffer.AsSpan(0, listing.Receive(buffer, What)); !rest.IsEmpty;)
-            {
-                if (RouteMessage.TryReadError(rest, Sequence, out var errno)) throw new NetworkRefusedException(What, errno);
-                if (!RouteMessage.TryReadHead(rest, Sequence, out var type, out var body)) throw Unexpected();
-                if (type == Done) return;
-                if (body.Length < 4 + IdBytes) throw Unexpected();
+            if (body.Length < 4 + IdBytes) throw Netlink.Unexpected(What);
 
-                var id = body.Slice(4, IdBytes);
-                if (id[4..].StartsWith(address)) DiscardOne(family, id);
-                rest = rest[Math.Min(rest.Length, RouteMessage.Padded(RouteMessage.HeadBytes + body.Length))..];
-            }
-        }
-    }
-
-    // The cookie in the id keeps the kernel from taking a newer connection or the listening socket instead.
-    private static void DiscardOne(byte family, ReadOnlySpan<byte> id)
-    {
-        using var socket = RawSocket.Open(RawSocket.Netlink, RawSocket.Raw, DiagnosticsProtocol);
-        socket.Send(Request(Destroy, DestroyFlags, family, id), RouteLink.Kernel, What);
-        Span<byte> reply = stackalloc byte[512];
-        if (!RouteMessage.TryReadError(reply[..socket.Receive(reply, What)], Sequence, out var errno)) throw Unexpected();
-        if (errno is not (0 or NoSuchEntry or Stale)) throw new NetworkRefusedException(What, errno);
-    }
+            // The cookie in the id keeps the kernel from taking a newer connection or the listening socket instead.
+            var id = body.Slice(4, IdBytes);
+            if (id[4..].StartsWith(address))
+                Netlink.Order(Netlink.Diagnostics, Request(Destroy, Netlink.Acknowledge, family, id), What, Netlink.NoSuchEntry, Stale);
+        });
 
     private static byte[] Request(ushort type, int flags, byte family, ReadOnlySpan<byte> id)
     {
-        var message = RouteMessage.Begin(type, flags, Sequence, 8 + IdBytes);
-        var body = message.AsSpan(RouteMessage.HeadBytes);
+        var body = new byte[8 + IdBytes];
         (body[0], body[1]) = (family, Tcp);
-        MemoryMarshal.Write(body[4..], States);
-        id.CopyTo(body[8..]);
-        return message;
+        MemoryMarshal.Write(body.AsSpan(4), States);
+        id.CopyTo(body.AsSpan(8));
+        return Netlink.Message(type, Netlink.Request | flags, body);
     }
-
-    private static IOException Unexpected() => new($"cannot {What}: unexpected reply from the kernel");
 }

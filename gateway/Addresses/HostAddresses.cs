@@ -9,16 +9,10 @@ namespace Gateway.Addresses;
 internal static partial class HostAddresses
 {
     private const string What = "list the addresses of this machine";
-    private const int ReplyBytesMax = 32 << 10;
     private const int AddressHeadBytes = 8;
     private const int NameBytes = 16;
-    private const uint Sequence = 1;
 
-    private const ushort Done = 3;
     private const ushort GetAddress = 22;
-
-    // NLM_F_REQUEST with NLM_F_DUMP.
-    private const int ListFlags = 0x301;
 
     // IFA_F_TEMPORARY. For IPv4, the bit marks a secondary address.
     private const byte TemporaryFlag = 1;
@@ -30,22 +24,12 @@ internal static partial class HostAddresses
     /// <exception cref="IOException">The kernel does not list them.</exception>
     public static IReadOnlyList<HostAddress> List()
     {
-        using var socket = RawSocket.Open(RawSocket.Netlink, RawSocket.Raw, 0);
-        socket.Send(RouteMessage.Begin(GetAddress, ListFlags, Sequence, AddressHeadBytes), RouteLink.Kernel, What);
-        var (buffer, found) = (new byte[ReplyBytesMax], new List<HostAddress>());
-        while (true)
+        var found = new List<HostAddress>();
+        Netlink.List(Netlink.Routing, Netlink.Message(GetAddress, Netlink.Request | Netlink.Dump, new byte[AddressHeadBytes]), What, body =>
         {
-            for (var rest = buffer.AsSpan(0, socket.Receive(buffer, What)); !rest.IsEmpty;)
-            {
-                if (RouteMessage.TryReadError(rest, Sequence, out var errno)) throw new NetworkRefusedException(What, errno);
-                if (!RouteMessage.TryReadHead(rest, Sequence, out var type, out var body))
-                    throw new IOException($"cannot {What}: unexpected reply from the kernel");
-                if (type == Done) return found;
-
-                if (Read(body, NameOf) is { } address) found.Add(address);
-                rest = rest[Math.Min(rest.Length, RouteMessage.Padded(RouteMessage.HeadBytes + body.Length))..];
-            }
-        }
+            if (Read(body, NameOf) is { } address) found.Add(address);
+        });
+        return found;
     }
 
     /// <summary>Reads the body of RTM_NEWADDR. Null for another family than IPv4 and IPv6, and for a device that is gone.</summary>
@@ -63,18 +47,7 @@ internal static partial class HostAddresses
         return new HostAddress(new IPAddress(address), body[1], device, isService) { IsTemporary = isTemporary };
     }
 
-    private static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> body, ushort attribute)
-    {
-        for (var rest = body[AddressHeadBytes..]; rest.Length >= 4;)
-        {
-            int length = MemoryMarshal.Read<ushort>(rest);
-            if (length < 4 || length > rest.Length) break;
-            if (MemoryMarshal.Read<ushort>(rest[2..]) == attribute) return rest[4..length];
-            rest = rest[Math.Min(rest.Length, RouteMessage.Padded(length))..];
-        }
-
-        return [];
-    }
+    private static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> body, ushort attribute) => Netlink.Find(body[AddressHeadBytes..], attribute);
 
     private static string? NameOf(uint device)
     {

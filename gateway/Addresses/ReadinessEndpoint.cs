@@ -7,8 +7,8 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Addresses;
 
 /// <summary>
-/// Tells load balancers and Kubernetes over HTTP which gateway serves: <c>/ready</c>, <c>/ready/VOLUME</c>, <c>/live</c>. It is
-/// reachable from the network, so it answers only yes or no.
+/// Tells load balancers and Kubernetes over HTTP which gateway serves: <c>/ready</c>, <c>/ready/VOLUME</c>, <c>/live</c>. Rolling
+/// updates ask <c>/caught-up</c> and <c>/caught-up/NODE</c>. It is reachable from the network, so it answers only yes or no.
 /// </summary>
 internal sealed class ReadinessEndpoint : IAsyncDisposable
 {
@@ -18,11 +18,15 @@ internal sealed class ReadinessEndpoint : IAsyncDisposable
     private readonly TimeProvider _time;
     private WebApplication? _application;
     private volatile Serves _serves = static (_, _) => Task.FromResult(false);
+    private volatile IsCaughtUp _isCaughtUp = static (_, _) => Task.FromResult(false);
 
     private ReadinessEndpoint(TimeProvider time) => _time = time;
 
     /// <summary>Tells whether this gateway serves the volume, or any volume if null.</summary>
     public delegate Task<bool> Serves(string? volume, CancellationToken cancellation);
+
+    /// <summary>Tells whether the node, or this gateway if null, has caught up with its volumes.</summary>
+    public delegate Task<bool> IsCaughtUp(string? node, HttpContext http);
 
     /// <summary>
     /// Starts responding, so that a process that is still waiting for others is known to be alive. It is not ready until
@@ -44,6 +48,8 @@ internal sealed class ReadinessEndpoint : IAsyncDisposable
                     "/ready/{volume}",
                     methods,
                     (string volume, CancellationToken aborted) => endpoint.AnswerAsync(volume, aborted));
+                routes.MapMethods(
+                    "/caught-up/{node?}", methods, async (string? node, HttpContext http) => Answer(await endpoint._isCaughtUp(node, http)));
             },
             loggers);
         return endpoint;
@@ -52,10 +58,15 @@ internal sealed class ReadinessEndpoint : IAsyncDisposable
     /// <summary>Sets the function that knows what is served. It may be called until the endpoint is disposed.</summary>
     public void AnswerBy(Serves serves) => _serves = serves;
 
+    /// <summary>Sets the function that knows who has caught up.</summary>
+    public void AnswerUpdatesBy(IsCaughtUp isCaughtUp) => _isCaughtUp = isCaughtUp;
+
     public async ValueTask DisposeAsync()
     {
         if (_application is not null) await _application.DisposeAsync();
     }
+
+    private static IResult Answer(bool yes) => Results.StatusCode(yes ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
 
     private async Task<IResult> AnswerAsync(string? volume, CancellationToken aborted)
     {
@@ -63,12 +74,11 @@ internal sealed class ReadinessEndpoint : IAsyncDisposable
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, aborted);
         try
         {
-            var isReady = await _serves(volume, ended.Token).WaitAsync(ended.Token);
-            return Results.StatusCode(isReady ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
+            return Answer(await _serves(volume, ended.Token).WaitAsync(ended.Token));
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {
-            return Results.StatusCode(StatusCodes.Status503ServiceUnavailable);
+            return Answer(false);
         }
     }
 }

@@ -1,8 +1,6 @@
-using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
-using System.Runtime.InteropServices;
-using System.Text;
+using static Gateway.Addresses.Netlink;
 
 namespace Gateway.Addresses;
 
@@ -20,8 +18,6 @@ namespace Gateway.Addresses;
 /// </remarks>
 internal static class RefusalFilter
 {
-    private const int NetfilterProtocol = 12;
-    private const uint Sequence = 1;
     private const string Chain = "refusals";
 
     private const byte Tables = 10;
@@ -31,11 +27,6 @@ internal static class RefusalFilter
     private const ushort DeleteTable = (Tables << 8) | 2;
     private const ushort NewChain = (Tables << 8) | 3;
     private const ushort NewRule = (Tables << 8) | 6;
-
-    private const int Request = 0x001;
-    private const int Acknowledge = 0x004;
-    private const int Create = 0x400;
-    private const ushort Nested = 0x8000;
 
     private const uint OutputHook = 3;
     private const uint VerdictRegister = 0;
@@ -102,41 +93,8 @@ internal static class RefusalFilter
             change.Type,
             Request | (change.Type == DeleteTable ? 0 : Create) | (at == changes.Length - 1 ? Acknowledge : 0),
             [.. family, .. change.Attributes]));
-        using var socket = RawSocket.Open(RawSocket.Netlink, RawSocket.Raw, NetfilterProtocol);
         byte[] subsystem = [0, 0, 0, Tables];
         byte[] batch = [.. Message(BatchBegin, Request, subsystem), .. messages, .. Message(BatchEnd, Request, subsystem)];
-        socket.Send(batch, RouteLink.Kernel, what);
-        var reply = new byte[4096];
-        if (!RouteMessage.TryReadError(reply.AsSpan(0, socket.Receive(reply, what)), Sequence, out var errno))
-            throw new IOException($"cannot {what}: unexpected reply from the kernel");
-        if (errno != 0) throw new NetworkRefusedException(what, errno);
-    }
-
-    private static byte[] Message(ushort type, int flags, byte[] body)
-    {
-        var message = RouteMessage.Begin(type, flags, Sequence, body.Length);
-        body.CopyTo(message, RouteMessage.HeadBytes);
-        return message;
-    }
-
-    private static byte[] Nest(ushort type, params byte[][] attributes) =>
-        Attribute((ushort)(type | Nested), [.. attributes.SelectMany(attribute => attribute)]);
-
-    private static byte[] Text(ushort type, string text) => Attribute(type, [.. Encoding.ASCII.GetBytes(text), 0]);
-
-    private static byte[] Number(ushort type, uint number)
-    {
-        var value = new byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32BigEndian(value, number);
-        return Attribute(type, value);
-    }
-
-    private static byte[] Attribute(ushort type, byte[] value)
-    {
-        var attribute = new byte[RouteMessage.Padded(4 + value.Length)];
-        MemoryMarshal.Write(attribute, (ushort)(4 + value.Length));
-        MemoryMarshal.Write(attribute.AsSpan(2), type);
-        value.CopyTo(attribute, 4);
-        return attribute;
+        Order(Netfilter, batch, what);
     }
 }

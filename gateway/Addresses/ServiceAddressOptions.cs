@@ -24,6 +24,9 @@ internal sealed record ServiceAddressOptions
     /// <summary>Addresses that move with volumes; none if clients use the addresses of the gateways.</summary>
     public IReadOnlyList<ServiceAddress> Addresses { get; init; } = [];
 
+    /// <summary>The Services that the owners of volumes point at themselves; none outside of Kubernetes.</summary>
+    public IReadOnlyList<VolumeService> Services { get; init; } = [];
+
     /// <summary>Absolute path of the program that is run when this gateway has acquired a volume; null for none.</summary>
     public string? OnAcquire { get; init; }
 

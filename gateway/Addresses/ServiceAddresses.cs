@@ -42,7 +42,7 @@ internal sealed class ServiceAddresses : IServiceAddress, IAsyncDisposable
         _locator = new AddressLocator(network, logger);
         _held = new HeldAddresses(network, time, logger);
         _hooks = new VolumeHooks(options.OnAcquire, options.OnRelease, gateway, time, logger);
-        _plan = AddressPlan.Empty with { Given = options.Addresses };
+        _plan = AddressPlan.Empty with { Given = options.Addresses, Services = options.Services };
     }
 
     public IHostNetwork Network => _network;

@@ -16,20 +16,23 @@ internal static class TickleAck
     // IPPROTO_RAW: this process writes the IP header.
     private const int OwnHeader = 255;
 
+    /// <param name="isUntracked">
+    /// Also sets SYN. Connection tracking starts no entry for such a segment, so the client's answer (RFC 5961 4.2) passes the NAT rules.
+    /// </param>
     /// <exception cref="NetworkRefusedException">The segment was not sent.</exception>
-    public static void Send(IEnumerable<ClientConnection> connections)
+    public static void Send(IEnumerable<ClientConnection> connections, bool isUntracked = false)
     {
         const string What = "send a tickle ACK to a client";
         foreach (var family in connections.GroupBy(connection => connection.Client.AddressFamily))
         {
             var isIPv6 = family.Key == AddressFamily.InterNetworkV6;
             using var socket = RawSocket.Open(isIPv6 ? RawSocket.IPv6 : RawSocket.IPv4, RawSocket.Raw, OwnHeader);
-            foreach (var connection in family) socket.Send(Segment(connection), Destination(connection, isIPv6), What);
+            foreach (var connection in family) socket.Send(Segment(connection, isUntracked), Destination(connection, isIPv6), What);
         }
     }
 
     /// <summary>The segment with its IP header, from the service address to the client.</summary>
-    public static byte[] Segment(ClientConnection connection)
+    public static byte[] Segment(ClientConnection connection, bool isUntracked = false)
     {
         var (service, client) = (connection.Service, connection.Client);
         var head = service.AddressFamily == AddressFamily.InterNetworkV6 ? HeadOfIPv6(connection) : HeadOfIPv4(connection);
@@ -39,7 +42,7 @@ internal static class TickleAck
 
         // The sequence and acknowledgement numbers stay 0.
         segment[12] = TcpBytes / 4 << 4;
-        segment[13] = 0x10;
+        segment[13] = (byte)(isUntracked ? 0x12 : 0x10);
         BinaryPrimitives.WriteUInt16BigEndian(segment.AsSpan(14), 1024);
         BinaryPrimitives.WriteUInt16BigEndian(segment.AsSpan(16), InternetChecksum.Of(service.Address, client.Address, Tcp, segment));
         return [.. head, .. segment];

@@ -14,6 +14,9 @@ internal sealed class ClusterFormats : IAsyncDisposable
     /// <summary>How long a stopped gateway still counts.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromDays(1);
 
+    /// <summary>The same for a pod, whose name returns only if its container is restarted.</summary>
+    private static readonly TimeSpan PodMemory = TimeSpan.FromMinutes(5);
+
     /// <summary>Changes of membership and the end of <see cref="Memory"/> are noticed within this time.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
@@ -29,6 +32,7 @@ internal sealed class ClusterFormats : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly IControlPlane? _control;
     private readonly string _own;
+    private readonly TimeSpan _memory;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly ControlWatch[] _watches = [];
@@ -36,8 +40,9 @@ internal sealed class ClusterFormats : IAsyncDisposable
     private readonly Task _following = Task.CompletedTask;
     private volatile ProcessVersions _known;
 
-    private ClusterFormats(IControlPlane? control, string own, ProcessVersions known, TimeProvider time, ILogger logger)
+    private ClusterFormats(IControlPlane? control, string own, ProcessVersions known, TimeProvider time, ILogger logger, bool arePods)
     {
+        _memory = arePods ? PodMemory : Memory;
         (_control, _own, _known, _time, _logger) = (control, own, known.WithOwn(own), time, logger);
         if (control is null) return;
 
@@ -53,10 +58,14 @@ internal sealed class ClusterFormats : IAsyncDisposable
 
     /// <param name="control">Null for the embedded control plane, in which no other process can register.</param>
     /// <param name="own">The name of this gateway.</param>
+    /// <param name="arePods">The gateways are pods of a Deployment.</param>
     /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public static async Task<ClusterFormats> StartAsync(
-        IControlPlane? control, string own, TimeProvider time, ILogger logger, CancellationToken cancellation) =>
-        new(control, own, control is null ? new ProcessVersions([]) : await ProcessVersions.ReadAsync(control, cancellation), time, logger);
+        IControlPlane? control, string own, TimeProvider time, ILogger logger, bool arePods, CancellationToken cancellation)
+    {
+        var known = control is null ? new ProcessVersions([]) : await ProcessVersions.ReadAsync(control, cancellation);
+        return new(control, own, known, time, logger, arePods);
+    }
 
     /// <summary>Answers from memory, for work that no administrator has asked for.</summary>
     public bool Allows(FormatNeed need) => _known.Allows(need);
@@ -160,7 +169,7 @@ internal sealed class ClusterFormats : IAsyncDisposable
             var (key, value) = (VersionRecord.GatewayPrefix + name, records.GetValueOrDefault(name));
             var before = VersionRecord.Read(value);
             var after = running.GetValueOrDefault(name) ?? before with { Stopped = before.Stopped ?? now };
-            if (now - after.Stopped > Memory) await control.DeleteAsync(key, value!.Version, cancellation);
+            if (now - after.Stopped > _memory) await control.DeleteAsync(key, value!.Version, cancellation);
             else if (value is null || after != before)
                 await control.CompareAndSetAsync(key, value?.Version ?? 0, after.ToJson(), cancellation);
         }

@@ -64,11 +64,14 @@ internal sealed class ProtocolServer : IAsyncDisposable
         _exports = new ExportTable(options.Exports);
         _exports.SetStopped(options.StoppedVolumes);
         Mount = new MountProgram(_exports);
-        _locks = new LockServer(_exports, time, loggers);
+        _locks = new LockServer(_exports, time, loggers, options.LockRelayPort);
         var nfs = new Nfs3Program(_exports, time);
         Programs = [nfs, new NfsAclProgram(_exports, nfs.Changes, time), Mount, .. _locks.Programs, new RquotaProgram(_exports, time)];
         _connections = new RpcConnectionHandler(
-            Programs, Limits, _memory, Metrics, time, loggers.CreateLogger<RpcConnectionHandler>(), _groups);
+            Programs, Limits, _memory, Metrics, time, loggers.CreateLogger<RpcConnectionHandler>(), _groups)
+        {
+            KnowsHostsByName = options.KnowsHostsByName,
+        };
     }
 
     public GatewayMetrics Metrics { get; }

@@ -10,7 +10,7 @@ namespace Gateway.Hosting;
 
 /// <summary>
 /// Publishes the load of this gateway's volumes, and hands one over when <see cref="BalanceRule"/> chooses it. Does nothing unless a
-/// volume has a recorded address of its own.
+/// volume has a recorded address or a Service of its own.
 /// </summary>
 /// <remarks>Has its own loop, which begins with <see cref="Start"/>.</remarks>
 internal sealed class VolumeBalancer(string gateway, IControlPlane control, TimeProvider time, ILogger logger) : IAsyncDisposable
@@ -59,7 +59,7 @@ internal sealed class VolumeBalancer(string gateway, IControlPlane control, Time
     {
         var (plan, volumes) = (Plan(), Volumes().ToList());
         var own = Measure(plan, volumes);
-        var isPossible = plan.Record.Addresses.Exists(address => address.Volume is not null);
+        var isPossible = volumes.Exists(volume => plan.MovesAlone(volume.Volume));
         var read = isPossible ? await control.ReadAsync(BalanceRecord.Key, cancellation) : null;
         if (!isPossible || BalanceRecord.Read(read) is not { On: true } record)
         {
@@ -83,8 +83,7 @@ internal sealed class VolumeBalancer(string gateway, IControlPlane control, Time
         Log.Balanced(logger, move.Volume, move.To, await Move(move, cancellation));
     }
 
-    private static bool IsMovable(AddressPlan plan, VolumeStatus volume) => volume.Wanted is null
-        && plan.Record.Addresses.Exists(address => address.Volume == volume.Volume)
+    private static bool IsMovable(AddressPlan plan, VolumeStatus volume) => volume.Wanted is null && plan.MovesAlone(volume.Volume)
         && !plan.IsAtClusterAddress(volume.Volume) && !plan.Given.Any(address => address.Volumes.Contains(volume.Volume));
 
     private async Task RunAsync()

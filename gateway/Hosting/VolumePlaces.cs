@@ -29,6 +29,8 @@ internal sealed class VolumePlaces(GatewayOptions options, Func<string, VolumeSt
     /// <summary>Returns null if no gateway serves the volume, or if its address is unknown.</summary>
     public HostPort? Of(VolumeStatus volume)
     {
+        if (Plan().ServiceOf(volume.Volume) is { } service) return new HostPort(service.Host, Options.NfsPort);
+
         if (Options.Addresses.Addresses.FirstOrDefault(address => GoesWith(address, volume)) is { } own)
             return new HostPort(new IPEndPoint(own.Address, Options.NfsPort));
 

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.InteropServices;
 using Gateway.FileSystem;
 using Gateway.Nfs.Rpc;
 
@@ -6,7 +7,7 @@ namespace Gateway.Nfs;
 
 /// <summary>
 /// What makes two calls the same request (quorum-protocol.md §12.1): transaction id, procedure, all arguments, credentials, and the
-/// client's address. The port does not count, because it may change when the client connects again.
+/// client's address or name. The port does not count, because it may change when the client connects again.
 /// </summary>
 /// <remarks>The key of the hash is fixed, because another process must find a recorded reply again.</remarks>
 internal readonly struct RequestKey
@@ -37,6 +38,12 @@ internal readonly struct RequestKey
     private void WriteClient(Span<byte> client)
     {
         client = client[..ClientBytes];
+        if (_call.Peer.IsKnownByName && _call.Caller.MachineName is { Length: > 0 } name)
+        {
+            Hash.Hash(MemoryMarshal.AsBytes(name.AsSpan()), client);
+            return;
+        }
+
         client.Clear();
         if (!_call.PeerAddress.TryWriteBytes(client, out var written) || written == ClientBytes) return;
 

@@ -3,9 +3,11 @@ using Gateway.Addresses;
 using Gateway.Admin;
 using Gateway.Api;
 using Gateway.Api.Transport;
+using Gateway.Api.Unversioned;
 using Gateway.Audit;
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Kubernetes;
 using Gateway.Machines.Members;
 using Gateway.Operations;
 using Gateway.Recovery;
@@ -108,7 +110,7 @@ internal sealed class GatewayProcess
         var users = _host.Add("users", () => new UserDirectory(Control(), new UserSecrets(_secret), _time));
         _host.Add("user watch", () => new UserWatch(Control(), users.Value, _time, _logger));
         var formats = _host.Add("formats", stop => ClusterFormats.StartAsync(
-            _options.UsesEtcd ? Control() : null, _options.Name, _time, _logger, stop));
+            _options.UsesEtcd ? Control() : null, _options.Name, _time, _logger, _options.IsPod, stop));
         var settings = _host.Add("cluster settings", () => new Administration(Control(), _time, _logger) { Formats = formats.Value });
         var machines = _host.Add("known machines", () => new KnownMachines(Control(), _time, _logger)
         {
@@ -116,7 +118,7 @@ internal sealed class GatewayProcess
         });
         var gateways = _host.Add("known gateways", () => new KnownGateways(Control(), _options.Name, _time, _logger)
         {
-            IsRemoved = machines.Value.IsRemoved,
+            IsRemoved = name => _options.IsPod || machines.Value.IsRemoved(name),
         });
         var audit = _host.Add("audit trail", () => new AuditTrail(OpenAudit(_options), _options.Name, users.Value.Known, _time, _logger)
         {
@@ -177,6 +179,7 @@ internal sealed class GatewayProcess
         {
             _answerApi = api.Value.Server.HandleAsync;
             early.Answers.Begin(api.Value.Unversioned);
+            early.Readiness?.Value.AnswerUpdatesBy(new UpdateReadiness(api.Value).IsCaughtUpAsync);
         }).StopsBy(_ => early.Admin.Value.DisposeAsync().AsTask());
         return api;
     }
@@ -197,6 +200,7 @@ internal sealed class GatewayProcess
 
         _host.Add("machine upkeep", () => new MachineUpkeep(
             _options.Name, gateway.Value.Control, gateway.Value.Machines, () => gateway.Value.Volumes.Lifecycles, _time, _logger));
+        if (_options.IsPod) _host.Add("service endpoints", () => ServiceEndpoints.Start(gateway.Value, _loggers));
 
         // Keep this last: volumes are handed over first, while all other parts still run.
         _host.AddStep("serve volumes", () => gateway.Value.Volumes.Start()).StopsBy(_ => gateway.Value.Volumes.StopAsync());

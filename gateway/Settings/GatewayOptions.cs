@@ -120,6 +120,15 @@ internal sealed record GatewayOptions
     /// <summary>How clients find the gateway that serves a volume.</summary>
     public ServiceAddressOptions Addresses { get; init; } = new();
 
+    /// <inheritdoc cref="Nfs.Rpc.RpcPeer.IsKnownByName"/>
+    public bool KnowsHostsByName { get; init; }
+
+    /// <inheritdoc cref="Nfs.Locks.GrantCallbacks.RelayPort"/>
+    public int? LockRelayPort { get; init; }
+
+    /// <summary>The gateway is a pod of a Deployment. Its name does not return after it has stopped.</summary>
+    public bool IsPod => Addresses.Services.Count > 0;
+
     /// <summary>The name by which this program was started.</summary>
     public string Program { get; init; } = "nasgate";
 

@@ -17,6 +17,7 @@ internal sealed class SettingSources
         "location", "weight",
         "tls-ca", "tls-cert", "tls-key", "address", "on-acquire", "on-release", "ready-port", "metrics-port", "majority-reads",
         "owner", "memory", "https-port", "https-cert", "https-key", "log-output",
+        "kubernetes-services", "hosts-by-name", "lock-relay-port",
     ];
 
     private readonly Func<string, string?> _environment;

@@ -91,7 +91,7 @@ internal sealed class StandbyRole : IAsyncDisposable
         await _presence.DisposeAsync();
     }
 
-    private bool IsReady => Tail.Accounts.Any(account => account is not null) && Tail.BehindEntries <= ReadyBehindMax;
+    public bool IsReady => Tail.Accounts.Any(account => account is not null) && Tail.BehindEntries <= ReadyBehindMax;
 
     // A volume that follows another belongs with it, wherever that one is.
     private bool IsReluctant => _isReluctant() && (_news.Leader is null || _news.Placement?.Gateway != _gateway);

@@ -59,6 +59,9 @@ public sealed class VolumeLifecycle : IAsyncDisposable
     /// <summary>The volume while this gateway owns it; else null.</summary>
     public OwnedVolume? Owned => _ownership?.Volume;
 
+    /// <summary>Whether this gateway owns the volume, or could take it over without a long recovery.</summary>
+    public bool IsCaughtUp => Owned is not null || _standby is { IsReady: true };
+
     public VolumeStatus Status => Read() with
     {
         Gateway = _options.Gateway,

@@ -1,5 +1,5 @@
-using System.Net;
 using Gateway.FileSystem.Locks;
+using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Nfs.Locks;
 using Gateway.Sockets;
@@ -17,25 +17,25 @@ internal static class NfsClients
         group peer by peer.Address into host
         let users = host.SelectMany(peer => peer.Admissions).Select(admission => admission.Caller.Uid).Distinct().Order()
         select new ClientReport(
-            IdOf(gateway, host.Key), "NFS 3", string.Join(", ", users.Select(gateway.Users.Known.Newest.NameOf)), host.Key.ToString(), "",
+            IdOf(gateway, host.Key.ToPlainText()), "NFS 3", string.Join(", ", users.Select(gateway.Users.Known.Newest.NameOf)),
+            host.Key.ToString(), "",
             gateway.Time.GetUtcNow() - gateway.Time.GetElapsedTime(host.Min(peer => peer.FirstCallTimestamp)), 0,
             host.Sum(peer => peer.Calls));
 
     public static IEnumerable<LockReport> ListLocks(GatewayParts gateway) =>
         from served in gateway.Trees
-        from held in served.Tree.Locks.ListAll()
+        from held in ListLocks(served.Tree)
         select new LockReport(
-            IdOf(gateway, AddressOf(held)), "NFS", "", AddressOf(held).ToPlainText(), served.Volume,
-            served.Tree.Paths.TextOf(held.Inode.Number),
-            LockReport.RangeOf(held.Range), held.Exclusive);
+            IdOf(gateway, held.Host), "NFS", "", held.Host, served.Volume, served.Tree.Paths.TextOf(held.Lock.Inode.Number),
+            LockReport.RangeOf(held.Lock.Range), held.Lock.Exclusive);
 
     public static async Task<bool> TryReleaseAsync(GatewayParts gateway, string id)
     {
         var isFound = false;
         foreach (var (volume, tree) in gateway.Trees)
         {
-            var clients = tree.Locks.ListAll().Where(held => IdOf(gateway, AddressOf(held)) == id)
-                .Select(held => held.Owner).DistinctBy(owner => Convert.ToHexString(owner.Client)).ToList();
+            var clients = ListLocks(tree).Where(held => IdOf(gateway, held.Host) == id)
+                .Select(held => held.Lock.Owner).DistinctBy(owner => Convert.ToHexString(owner.Client)).ToList();
             foreach (var owner in clients) ApiException.Require(await tree.Locks.ReleaseClientAsync(owner.Client), volume);
             isFound |= clients.Count > 0;
         }
@@ -43,7 +43,12 @@ internal static class NfsClients
         return isFound;
     }
 
-    private static IPAddress AddressOf(LockRequest held) => LockClient.AddressIn(held.Owner.Client);
+    private static IEnumerable<(LockRequest Lock, string Host)> ListLocks(FileTree tree)
+    {
+        var names = ClientMonitors.ListNames(tree.Monitors);
+        return tree.Locks.ListAll().Select(held => (
+            held, names.GetValueOrDefault(Convert.ToHexString(held.Owner.Client)) ?? LockClient.AddressIn(held.Owner.Client).ToPlainText()));
+    }
 
-    private static string IdOf(GatewayParts gateway, IPAddress host) => $"{gateway.Options.Name}:{host.ToPlainText()}";
+    private static string IdOf(GatewayParts gateway, string host) => $"{gateway.Options.Name}:{host}";
 }

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using Gateway.Api.Access;
 using Gateway.Api.Transport;
+using Gateway.Replication.Links;
 using Gateway.Settings;
+using Gateway.Sockets;
 using Gateway.Users;
 
 namespace Gateway.Cli.Calls;
@@ -44,12 +46,19 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
     public ApiClient OpenLocal(ParseResult parse)
     {
         var place = PlaceOf(parse);
-        var seal = new TokenSeal(place.Secret, TimeProvider.System);
-        var identity = new Identity(IdentityKind.Machine, environment("SUDO_USER") ?? Environment.UserName, Role.Administrator);
-        return new ApiClient(
-            ClusterKey.Connect(place.Secret), $"https://127.0.0.1:{place.HttpPort}", () => seal.SealBriefly(identity),
-            $"on port {place.HttpPort} of this machine",
+        return OpenWithSecret(
+            place.Secret, new HostPort("127.0.0.1", place.HttpPort), $"on port {place.HttpPort} of this machine",
             "has another secret: specify --data or --http-port. If it runs an older version, restart it");
+    }
+
+    public ApiClient OpenWithSecret(ParseResult parse, HostPort gateway) =>
+        OpenWithSecret(PlaceOf(parse).Secret, gateway, $"at {gateway}", "has another secret");
+
+    private ApiClient OpenWithSecret(ClusterSecret secret, HostPort gateway, string place, string distrust)
+    {
+        var seal = new TokenSeal(secret, TimeProvider.System);
+        var identity = new Identity(IdentityKind.Machine, environment("SUDO_USER") ?? Environment.UserName, Role.Administrator);
+        return new ApiClient(ClusterKey.Connect(secret), $"https://{gateway}", () => seal.SealBriefly(identity), place, distrust);
     }
 
     private SettingSources Sources(ParseResult parse) => SettingSources.Open(parse.GetValue(common.Config), environment);

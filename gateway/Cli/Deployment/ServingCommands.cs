@@ -14,6 +14,7 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
     private readonly GatewaySettings _gateway = new(common, environment);
     private readonly ControlSettings _control = new();
     private readonly LinkSettings _links = new();
+    private readonly KubernetesSettings _kubernetes = new();
 
     private UpSettings UpSettings => new(common, _gateway, environment);
 
@@ -35,12 +36,13 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
     {
         var command = GatewayCommand("serve", "Start a gateway for backend nodes that run elsewhere");
         foreach (var option in _nodes.ElsewhereOptions) command.Options.Add(option);
-        foreach (var option in (Option[])[.. _member.Options, .. _control.Options, .. _links.Options]) command.Options.Add(option);
+        foreach (var option in (Option[])[.. _member.Options, .. _control.Options, .. _links.Options, .. _kubernetes.Options])
+            command.Options.Add(option);
         command.SetAction((parse, stop) =>
         {
             var sources = Sources(parse);
             var given = _gateway.Read(parse, sources, _nodes.ReadElsewhere(parse, sources));
-            var options = _member.Read(given, parse, sources) with
+            var options = _kubernetes.Read(_member.Read(given, parse, sources), parse, sources) with
             {
                 Control = _control.Read(parse, sources),
                 Certificates = _links.Read(parse, sources),

@@ -21,7 +21,7 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
 
     public Command Volume() => new("volume", "Manage volumes")
     {
-        new VolumeAddCommand(verbs, common, environment).Add(),
+        new VolumeAddCommand(verbs, common, environment).Add(), new VolumeEnsureCommand(verbs).Ensure(),
         verbs.Make("list", "List the volumes with their gateways, space and mount addresses", [verbs.Json], ListAsync),
         verbs.Make("show", "Show a volume and its nodes", [_volume, verbs.Json], ShowAsync),
         new LayoutCommands(verbs).Set(),

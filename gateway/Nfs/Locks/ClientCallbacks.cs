@@ -92,7 +92,7 @@ internal sealed class ClientCallbacks
 
     private async Task RunAsync()
     {
-        using var link = new LockManagerLink(Key.Address, Key.From, _owner.PortmapPort);
+        using var link = new LockManagerLink(Key.Address, Key.From, _owner.PortmapPort) { RelayPort = _owner.RelayPort };
         try
         {
             while (_owner.TryNext(this, out var work))

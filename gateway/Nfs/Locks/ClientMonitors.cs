@@ -45,6 +45,11 @@ internal sealed class ClientMonitors
         }
     }
 
+    /// <summary>The names of the hosts that have no address, by <see cref="LockClient.KeyText"/>.</summary>
+    public static Dictionary<string, string> ListNames(MonitorList hosts) => hosts.List()
+        .Select(host => TryRead(host.Content, out var known) ? known.Client : null).OfType<LockClient>()
+        .Where(client => client.IsKnownByName).ToDictionary(client => client.KeyText, client => TextOf(client.Name));
+
     /// <summary>Adds the host's known state number to locks that were stored without one. Call before the first request.</summary>
     public ValueTask<FileStatus> NumberLocksAsync() =>
         Hosts.NumberLocksAsync(client => _clients.GetValueOrDefault(Convert.ToHexString(client))?.State ?? 0);
@@ -84,9 +89,10 @@ internal sealed class ClientMonitors
     /// <param name="name">The name that the host gives itself.</param>
     /// <param name="state">The state number of the host since its restart.</param>
     /// <param name="isPrivileged">True when the notification came from a port that only root may use.</param>
-    public async ValueTask<FileStatus> RestartedAsync(IPAddress address, byte[] name, int state, bool isPrivileged)
+    /// <param name="isAdmitted">True when an export of the volume admits the address.</param>
+    public async ValueTask<FileStatus> RestartedAsync(IPAddress address, byte[] name, int state, bool isPrivileged, bool isAdmitted)
     {
-        foreach (var restarted in Find(address, name, isPrivileged))
+        foreach (var restarted in Find(address, name, isPrivileged).Concat(isAdmitted ? FindByName(name) : []))
         {
             var status = await ReleaseAsync(restarted.Client, state);
             if (status != FileStatus.Ok) return status;
@@ -174,8 +180,18 @@ internal sealed class ClientMonitors
             if (here.Count > 0) return here;
             if (!isPrivileged) return [];
 
-            var named = _clients.Values.Where(known => known.Client.IsNamed(name)).ToList();
+            var named = _clients.Values.Where(known => !known.Client.IsKnownByName && known.Client.IsNamed(name)).ToList();
             return named.Count == 1 ? named : [];
+        }
+    }
+
+    // NAT changes the port too. A short name that fits several hosts frees nothing; their full names are sent as well.
+    private List<MonitoredClient> FindByName(byte[] name)
+    {
+        lock (_gate)
+        {
+            var named = _clients.Values.Where(known => known.Client.IsKnownByName && known.Client.IsNamed(name)).ToList();
+            return named.Count == 1 ? named : named.FindAll(known => known.Client.Name.SequenceEqual(name));
         }
     }
 

@@ -15,7 +15,7 @@ internal sealed class Grant(LockCall wanted, LockRequest request, ByteRangeLocks
 
     public ByteRangeLocks Locks { get; } = locks;
 
-    public IPAddress Address { get; } = wanted.Client.Address;
+    public IPAddress Address { get; } = wanted.Address;
 
     /// <summary>The client knows us by this address and accepts callbacks from no other.</summary>
     public IPAddress From { get; } = wanted.ReachedAddress;

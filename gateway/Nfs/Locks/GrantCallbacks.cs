@@ -40,6 +40,9 @@ internal sealed class GrantCallbacks : IAsyncDisposable
     /// <summary>Where clients' port mappers listen.</summary>
     public int PortmapPort { get; init; } = PortmapProtocol.Port;
 
+    /// <summary>Where clients may have a relay that gives callbacks the address they expect (ADR 47); null if none has.</summary>
+    public int? RelayPort { get; init; }
+
     public GrantTimings Timings { get; }
 
     public TimeProvider Time { get; }

@@ -19,8 +19,9 @@ internal sealed class LockCall
         Offset = alock.Offset;
         Length = alock.Length;
         Exclusive = exclusive;
+        Address = call.PeerAddress;
         ReachedAddress = call.Peer.LocalAddress;
-        Client = new LockClient(call.PeerAddress, alock.CallerName);
+        Client = LockClient.Of(call.Peer, alock.CallerName);
         Owner = LockOwners.Of(Client, Svid, OwnerHandle);
     }
 
@@ -49,6 +50,9 @@ internal sealed class LockCall
     public LockClient Client { get; }
 
     public LockOwner Owner { get; }
+
+    /// <summary>Where the request came from, and callbacks go.</summary>
+    public IPAddress Address { get; }
 
     /// <summary>The address of ours that the client knows: it accepts callbacks from no other.</summary>
     public IPAddress ReachedAddress { get; }

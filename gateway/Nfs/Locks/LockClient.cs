@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using Gateway.Nfs.Rpc;
 
 namespace Gateway.Nfs.Locks;
 
@@ -32,7 +33,11 @@ internal sealed class LockClient
         hash[..HashBytes].CopyTo(_key.AsSpan(1 + AddressBytes));
     }
 
+    /// <summary>The unspecified address if <see cref="IsKnownByName"/>.</summary>
     public IPAddress Address { get; }
+
+    /// <inheritdoc cref="RpcPeer.IsKnownByName"/>
+    public bool IsKnownByName => Address.Equals(IPAddress.IPv6Any);
 
     public ReadOnlySpan<byte> Name => _name;
 
@@ -41,6 +46,9 @@ internal sealed class LockClient
 
     /// <summary>The key as text, for tables.</summary>
     public string KeyText => Convert.ToHexString(_key);
+
+    public static LockClient Of(RpcPeer peer, ReadOnlySpan<byte> name) =>
+        new(peer.IsKnownByName && !name.IsEmpty ? IPAddress.IPv6Any : peer.Address, name);
 
     /// <summary>The address in a <see cref="Key"/>.</summary>
     public static IPAddress AddressIn(ReadOnlySpan<byte> key) => new(key.Slice(1, AddressBytes));

@@ -15,9 +15,16 @@ namespace Gateway.Nfs.Locks;
 internal sealed class LockManagerLink(IPAddress address, IPAddress from, int portmapPort) : IDisposable
 {
     private static readonly RpcCredentials Credentials = RpcCredentials.Sys(0, 0, [], "nasgate");
+    private static readonly TimeSpan RelayTimeout = TimeSpan.FromSeconds(2);
 
     private RpcClient? _client;
     private int _port;
+
+    /// <inheritdoc cref="GrantCallbacks.RelayPort"/>
+    public int? RelayPort { private get; init; }
+
+    /// <summary>Gets the local and the remote end of each connection to the lock manager, before its first packet is sent.</summary>
+    public Action<IPEndPoint, IPEndPoint>? Connecting { private get; init; }
 
     /// <summary>True once the request of the last call was handed to the network: the client may have seen it.</summary>
     public bool WasSent { get; private set; }
@@ -28,7 +35,7 @@ internal sealed class LockManagerLink(IPAddress address, IPAddress from, int por
         WasSent = false;
         try
         {
-            _client ??= await ConnectAsync(cancellation);
+            _client ??= await TryConnectRelayAsync(cancellation) ?? await ConnectAsync(cancellation);
             WasSent = true;
             var answer = await _client.CallAsync(
                 Nlm4Protocol.Program, Nlm4Protocol.Version, (uint)Nlm4Procedure.Granted, arguments, cancellation);
@@ -77,7 +84,31 @@ internal sealed class LockManagerLink(IPAddress address, IPAddress from, int por
     private async Task<RpcClient> ConnectAsync(CancellationToken cancellation)
     {
         if (_port == 0) _port = await FindPortAsync(cancellation);
-        return await RpcClient.ConnectAsync(new IPEndPoint(address, _port), Credentials, from, cancellation);
+        var remote = new IPEndPoint(address, _port);
+        return await RpcClient.ConnectAsync(remote, Credentials, Bind, cancellation);
+
+        void Bind(Socket socket)
+        {
+            socket.Bind(new IPEndPoint(from, 0));
+            Connecting?.Invoke((IPEndPoint)socket.LocalEndPoint!, remote);
+        }
+    }
+
+    private async Task<RpcClient?> TryConnectRelayAsync(CancellationToken cancellation)
+    {
+        if (RelayPort is not { } port) return null;
+
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        patience.CancelAfter(RelayTimeout);
+        try
+        {
+            return await RpcClient.ConnectAsync(new IPEndPoint(address, port), Credentials, from, patience.Token);
+        }
+        catch (Exception error) when (error is SocketException or OperationCanceledException)
+        {
+            // Clients outside of Kubernetes have no relay.
+            return null;
+        }
     }
 
     private async Task<int> FindPortAsync(CancellationToken cancellation)

@@ -12,15 +12,16 @@ internal sealed class LockServer : IAsyncDisposable
     private readonly LockVolumes _volumes;
     private readonly GrantCallbacks _callbacks;
 
-    public LockServer(ExportTable exports, TimeProvider time, ILoggerFactory loggers)
-        : this(exports, new GrantCallbacks(new GrantTimings(), time, loggers.CreateLogger<GrantCallbacks>()), time, loggers)
+    /// <param name="relayPort">See <see cref="GrantCallbacks.RelayPort"/>.</param>
+    public LockServer(ExportTable exports, TimeProvider time, ILoggerFactory loggers, int? relayPort = null)
+        : this(exports, new(new GrantTimings(), time, loggers.CreateLogger<GrantCallbacks>()) { RelayPort = relayPort }, time, loggers)
     {
     }
 
     public LockServer(ExportTable exports, GrantCallbacks callbacks, TimeProvider time, ILoggerFactory loggers)
     {
         _callbacks = callbacks;
-        _volumes = new LockVolumes(callbacks, loggers.CreateLogger<LockVolumes>());
+        _volumes = new LockVolumes(exports, callbacks, loggers.CreateLogger<LockVolumes>());
         var procedures = new LockProcedures(exports, _volumes, callbacks);
         Programs = [new Nlm4Program(procedures, new LockAnswers(time), _volumes, callbacks), new NsmProgram(_volumes)];
     }

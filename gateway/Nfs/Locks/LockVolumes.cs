@@ -1,13 +1,14 @@
-using System.Net;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Locks;
 using Gateway.FileSystem.Trees;
+using Gateway.Nfs.Exports;
+using Gateway.Nfs.Rpc;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Nfs.Locks;
 
 /// <summary>The open volumes, as lock managers and status monitors see them. Threading: any.</summary>
-internal sealed class LockVolumes(GrantCallbacks callbacks, ILogger<LockVolumes> logger)
+internal sealed class LockVolumes(ExportTable exports, GrantCallbacks callbacks, ILogger<LockVolumes> logger)
 {
     private readonly Lock _gate = new();
     private volatile ClientMonitors[] _volumes = [];
@@ -48,11 +49,11 @@ internal sealed class LockVolumes(GrantCallbacks callbacks, ILogger<LockVolumes>
     }
 
     /// <summary>Call when a host reports that it has restarted.</summary>
-    public async ValueTask<FileStatus> RestartedAsync(IPAddress address, byte[] name, int state, bool isPrivileged)
+    public async ValueTask<FileStatus> RestartedAsync(RpcPeer peer, byte[] name, int state, bool isPrivileged)
     {
         foreach (var volume in _volumes)
         {
-            var status = await volume.RestartedAsync(address, name, state, isPrivileged);
+            var status = await volume.RestartedAsync(peer.Address, name, state, isPrivileged, Admits(volume, peer));
             if (status != FileStatus.Ok) return status;
         }
 
@@ -60,9 +61,9 @@ internal sealed class LockVolumes(GrantCallbacks callbacks, ILogger<LockVolumes>
     }
 
     /// <summary>Call when a host frees all its locks.</summary>
-    public async ValueTask<FileStatus> ReleaseAsync(LockClient client)
+    public async ValueTask<FileStatus> ReleaseAsync(LockClient client, RpcPeer peer)
     {
-        foreach (var volume in _volumes)
+        foreach (var volume in _volumes.Where(volume => !client.IsKnownByName || Admits(volume, peer)))
         {
             var status = await volume.ReleaseAsync(client);
             if (status != FileStatus.Ok) return status;
@@ -70,4 +71,8 @@ internal sealed class LockVolumes(GrantCallbacks callbacks, ILogger<LockVolumes>
 
         return FileStatus.Ok;
     }
+
+    // Anybody can send a name. Only hosts that may use the volume free locks with it.
+    private bool Admits(ClientMonitors volume, RpcPeer peer) =>
+        exports.Exports.Any(export => ReferenceEquals(export.Tree.Monitors, volume.Hosts) && export.Find(peer) is not null);
 }

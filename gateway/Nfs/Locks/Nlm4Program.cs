@@ -159,13 +159,13 @@ internal sealed class Nlm4Program(
         if (!TryRead(call, out var client)) return RpcAcceptStatus.GarbageArguments;
 
         // The procedure has no status for "try later". Without a reply, the client retries.
-        if (await volumes.ReleaseAsync(client) != FileStatus.Ok) call.Drop();
+        if (await volumes.ReleaseAsync(client, call.Peer) != FileStatus.Ok) call.Drop();
         return RpcAcceptStatus.Success;
 
         static bool TryRead(RpcContext call, out LockClient client)
         {
             var parsed = Nlm4FreeAllArgs.TryParse(call.Arguments.Span, out var args);
-            client = parsed ? new LockClient(call.PeerAddress, args.Name) : null!;
+            client = parsed ? LockClient.Of(call.Peer, args.Name) : null!;
             return parsed;
         }
     }
@@ -183,7 +183,7 @@ internal sealed class Nlm4Program(
     // The message itself gets an empty reply: some clients wait for one, and the others ignore it.
     private RpcAcceptStatus Message(RpcContext call, LockCall wanted, Nlm4Procedure procedure, Action<XdrWriter> write)
     {
-        callbacks.Send(wanted.Client.Address, call.Peer.LocalAddress, procedure, write);
+        callbacks.Send(wanted.Address, call.Peer.LocalAddress, procedure, write);
         return RpcAcceptStatus.Success;
     }
 }

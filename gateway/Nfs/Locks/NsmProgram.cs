@@ -73,7 +73,7 @@ internal sealed class NsmProgram(LockVolumes volumes) : IRpcProgram
     private async ValueTask<RpcAcceptStatus> NotifyAsync(RpcContext call, byte[] name, int state)
     {
         var isPrivileged = call.Peer.Port is > 0 and <= ReservedPortMax;
-        var status = await volumes.RestartedAsync(call.PeerAddress, name, state, isPrivileged);
+        var status = await volumes.RestartedAsync(call.Peer, name, state, isPrivileged);
 
         // The notification has no result. Without a reply the host repeats it, as intended.
         if (status != FileStatus.Ok) call.Drop();

@@ -13,7 +13,7 @@ internal sealed class ShareCall
         Handle = args.Handle.ToArray();
         Access = args.Access.ToShareAccess();
         Deny = args.Deny.ToShareAccess();
-        Client = new LockClient(call.PeerAddress, args.CallerName);
+        Client = LockClient.Of(call.Peer, args.CallerName);
         Owner = LockOwners.Of(Client, 0, args.OwnerHandle);
     }
 

@@ -76,7 +76,8 @@ internal sealed class RpcClient : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private static async Task<RpcClient> ConnectAsync(
+    /// <param name="bind">Chooses the local end of a TCP socket.</param>
+    public static async Task<RpcClient> ConnectAsync(
         EndPoint endPoint, RpcCredentials credentials, Action<Socket>? bind, CancellationToken cancellation)
     {
         var local = endPoint.AddressFamily == AddressFamily.Unix;

@@ -28,7 +28,7 @@ internal sealed class RpcConnection : IDisposable
         _replies = new RpcReplies(server, connection, Abort, _longCalls.StartDue);
         _reader = new MessageReader<RpcContext, RpcContext>(connection, _assembler, _replies, server.RequestBudget, server.Time);
         _completed = OnCompleted;
-        Peer = new RpcPeer(id, connection.Remote, connection.Local);
+        Peer = new RpcPeer(id, connection.Remote, connection.Local) { IsKnownByName = server.KnowsHostsByName };
     }
 
     public RpcPeer Peer { get; }

@@ -35,6 +35,13 @@ internal sealed class RpcConnectionHandler : IDisposable
         _stallCheck = time.CreateTimer(_ => CheckStalls(), null, StallCheckInterval, StallCheckInterval);
     }
 
+    /// <summary>Sets <see cref="RpcPeer.IsKnownByName"/> for further connections.</summary>
+    public bool KnowsHostsByName
+    {
+        get => _server.KnowsHostsByName;
+        set => _server.KnowsHostsByName = value;
+    }
+
     public int OpenConnections => Volatile.Read(ref _open);
 
     /// <summary>The <see cref="RpcPeer.Id"/> of the newest connection; 0 before the first.</summary>

@@ -33,6 +33,9 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     /// <summary>The call came in a datagram: there is no connection, and a reply must not be longer than the call.</summary>
     public bool IsDatagram { get; } = isDatagram;
 
+    /// <summary>NAT may give the host another address at another gateway, so the name that it sends identifies it (ADR 47).</summary>
+    public bool IsKnownByName { get; init; }
+
     public bool IsAlive => !_closed;
 
     public bool IsLoopback => IPAddress.IsLoopback(Address);

@@ -17,6 +17,9 @@ internal sealed class RpcServerState(
 
     public TimeProvider Time { get; } = time;
 
+    /// <inheritdoc cref="RpcPeer.IsKnownByName"/>
+    public bool KnowsHostsByName { get; set; }
+
     public RpcContextPool Contexts { get; } = new();
 
     /// <summary>Shared with other protocols.</summary>

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # base.sh DIRECTORY: makes, below DIRECTORY, the root file system that stands in for the public images, as no registry is asked: Debian
 # with the .NET runtime of this machine, etcd, Prometheus, clients, and the Docker command line that Testcontainers runs in a container.
-# Prints its path. Made once per list of packages and runtime.
+# Prints its path. Made once per list of packages and runtime. With BASE_IS_SMALL it has only what the pods of the chart need.
 set -euo pipefail
-packages=liblmdb0,libssl3t64,ca-certificates,etcd-server,etcd-client,libnfs-utils,smbclient,prometheus
-packages+=,docker-cli,docker-compose,docker-buildx
+packages=liblmdb0,libssl3t64,ca-certificates,etcd-server,nfs-common,netbase
+[ -n "${BASE_IS_SMALL:-}" ] || packages+=,etcd-client,libnfs-utils,smbclient,prometheus,docker-cli,docker-compose,docker-buildx
 suite=trixie
 mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}
 seconds_max=420

@@ -143,7 +143,7 @@ public sealed class ClusterFormatsTests
         Assert.That(await ClusterImport.RunAsync(Control, Guid.Empty, export, overwrites: true, default), Is.Zero);
     }
 
-    private Task<ClusterFormats> StartAsync() => ClusterFormats.StartAsync(Control, "b", _time, NullLogger.Instance, default);
+    private Task<ClusterFormats> StartAsync() => ClusterFormats.StartAsync(Control, "b", _time, NullLogger.Instance, arePods: false, default);
 
     // A gateway of format 2 runs at the start, and then stops.
     private async Task<ClusterFormats> StartAsync(string stopped)

@@ -1,0 +1,53 @@
+{{- /* Refuses values that cannot work, or that would endanger data. */}}
+{{- $name := include "nasgate.name" . }}
+{{- $space := .Release.Namespace }}
+{{- $count := int .Values.node.replicas }}
+
+{{- $_ := required "set image.repository to where you have pushed the image: see docs/start/kubernetes.md" .Values.image.repository }}
+{{- if regexMatch "[:@][^/]*$" .Values.image.repository }}
+{{- fail "image.repository must not have a tag: use image.tag" }}
+{{- end }}
+{{- if eq (toString .Values.image.tag) "latest" }}
+{{- fail "image.tag must name a version: with latest, each machine may run another one" }}
+{{- end }}
+{{- if gt (len $name) 36 }}
+{{- fail "the name of the release is too long for the names of its pods" }}
+{{- end }}
+{{- if ne .Values.witness.enabled (eq $count 2) }}
+{{- fail "node.replicas=2 and witness.enabled=true go together" }}
+{{- end }}
+
+{{- $isSpread := false }}
+{{- range $volume, $values := .Values.volumes }}
+{{- if has $volume (list "console" "etcd" "gateway" "node" "witness") }}
+{{- fail (printf "volumes.%s: another Service has this name" $volume) }}
+{{- end }}
+{{- with $values.protection }}
+{{- $isSpread = true }}
+{{- $needed := 0 }}
+{{- range toString . | splitList "+" }}{{ $needed = add $needed . }}{{ end }}
+{{- if or (gt $needed $count) $.Values.witness.enabled }}
+{{- fail (printf "volumes.%s.protection needs node.replicas of at least %d, and no witness" $volume $needed) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{- $slice := lookup "discovery.k8s.io/v1" "EndpointSlice" $space $name }}
+{{- $used := dig "metadata" "annotations" "nasgate.io/nodes" "" $slice | splitList "," | compact }}
+{{- $wanted := include "nasgate.nodes" . | splitList "," }}
+{{- if .Values.witness.enabled }}{{ $wanted = print $name "-witness-0" | append $wanted }}{{ end }}
+{{- range $used }}
+{{- if and (hasPrefix (print $name "-") .) (not (has . $wanted)) }}
+{{- $command := printf "kubectl -n %s exec deploy/%s-gateway -- nasgate node remove %s --wait --volume NAME" $space $name . }}
+{{- fail (printf "%s still has data. Keep node.replicas (--reset-then-reuse-values), or first run for each volume: %s" . $command) }}
+{{- end }}
+{{- end }}
+{{- if and (not $isSpread) (gt $count (len $used | default 3)) }}
+{{- fail "further nodes are used only by spread volumes: set volumes.files.protection, for example to 3. That cannot be undone" }}
+{{- end }}
+
+{{- with lookup "apps/v1" "StatefulSet" $space (print $name "-etcd") }}
+{{- if or $.Values.etcd.endpoints (and .spec.replicas (ne (int .spec.replicas) (int $.Values.etcd.replicas))) }}
+{{- fail (printf "the release has its own etcd with %v members, which cannot be changed" .spec.replicas) }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,39 @@
+using Gateway.Admin;
+using Gateway.Api.Access;
+using Gateway.Api.Resources;
+using Gateway.Users;
+using Microsoft.AspNetCore.Http;
+
+namespace Gateway.Api.Unversioned;
+
+/// <summary>Tells a rolling update when it may stop the next gateway or node. Any thread.</summary>
+internal sealed class UpdateReadiness(ApiParts api)
+{
+    /// <summary>While clients write, a node outside the fastest majority always lacks some entries.</summary>
+    private const ulong BehindEntriesMax = 2000;
+
+    private volatile bool _hasCaughtUp;
+
+    /// <summary>A node that no volume uses has caught up. None has while a volume is without an owner, who alone would know.</summary>
+    /// <param name="volumes">As their owners see them.</param>
+    public static bool IsCaughtUp(string node, IReadOnlyList<VolumeReport> volumes) => volumes.Count > 0 && volumes.All(volume =>
+        volume is { Role: "owner", State: "serving" } && volume.Nodes.Where(one => one.Id == node).All(one =>
+            one is { State: "up" or "full", OwedSlices: 0 } && (!one.Votes() || one.MatchIndex + BehindEntriesMax >= volume.CommittedIndex)));
+
+    /// <inheritdoc cref="Addresses.ReadinessEndpoint.IsCaughtUp"/>
+    public async Task<bool> IsCaughtUpAsync(string? node, HttpContext http)
+    {
+        if (node is null) return HasCaughtUp();
+
+        var viewer = new ApiCall(http, new Identity(IdentityKind.Machine, "readiness", Role.Viewer), api);
+        return IsCaughtUp(node, (await ClusterRoutes.SurveyAsync(viewer)).Volumes);
+    }
+
+    // It stays true, because the console must remain in its Service when a volume is in trouble.
+    private bool HasCaughtUp()
+    {
+        var volumes = api.Gateway.Volumes;
+        return _hasCaughtUp = _hasCaughtUp
+            || (volumes.Lifecycles.Any() && volumes.Statuses.All(status => volumes.Find(status.Volume) is { IsCaughtUp: true }));
+    }
+}

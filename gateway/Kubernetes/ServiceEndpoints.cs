@@ -1,0 +1,78 @@
+using Gateway.Addresses;
+using Gateway.Cluster;
+using Gateway.Hosting;
+using Gateway.Machines.Members;
+using Gateway.Replication.Control;
+using k8s;
+using Microsoft.Extensions.Logging;
+
+namespace Gateway.Kubernetes;
+
+/// <summary>Points the Services of the volumes that this gateway serves at its pod (ADR 47).</summary>
+internal sealed class ServiceEndpoints : IAsyncDisposable
+{
+    /// <summary>Repairs a slice that others have changed. A standby reads too, so that its connection is open when it takes over.</summary>
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
+
+    /// <summary>The time for the next owner to write the slice, and for kube-proxy to follow.</summary>
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(3);
+
+    private readonly IKubernetes _api = KubernetesApi.Connect();
+    private readonly GatewayParts _gateway;
+    private readonly ILogger _logger;
+    private readonly (OwnerSlice Slice, Reconciler Loop)[] _services;
+    private readonly ControlWatch _records;
+    private volatile string _nodes = "";
+
+    private ServiceEndpoints(GatewayParts gateway, ILogger logger)
+    {
+        (_gateway, _logger) = (gateway, logger);
+        _services = [.. gateway.Options.Addresses.Services.Select(Follow)];
+        _records = new ControlWatch(gateway.Control, VolumeRecords.Prefix, LearnAsync, gateway.Time, logger);
+        gateway.Server.SharesChanged += Wake;
+    }
+
+    /// <exception cref="StartException">The process is not in a pod.</exception>
+    public static ServiceEndpoints Start(GatewayParts gateway, ILoggerFactory loggers) => new(gateway, loggers.CreateLogger<ServiceEndpoints>());
+
+    /// <summary>Keeps the pod of an owner for a moment, so that late connections are refused and not lost.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _gateway.Server.SharesChanged -= Wake;
+        await _records.DisposeAsync();
+        foreach (var (_, loop) in _services) await loop.DisposeAsync();
+        _api.Dispose();
+        if (_services.Any(service => service.Slice.LeadsHere)) await Task.Delay(Linger, _gateway.Time);
+    }
+
+    private (OwnerSlice, Reconciler) Follow(VolumeService service)
+    {
+        var slice = new OwnerSlice(_api, service, _gateway.Options.Listen, Environment.GetEnvironmentVariable("NODE_NAME"));
+        var loop = new Reconciler($"update the EndpointSlice {service.Name}", _gateway.Time, _logger);
+        loop.Start(async stop =>
+        {
+            if (await slice.UpdateAsync(() => ConfirmAsync(service.Volume, stop), stop) is { } owner)
+                Log.ServiceLeadsHere(_logger, service.Name, service.Volume, owner.Epoch);
+            return Period;
+        });
+        return (slice, loop);
+    }
+
+    private async Task<SliceOwner?> ConfirmAsync(string volume, CancellationToken stop) =>
+        await _gateway.Server.ServesAsync(volume, stop) && _gateway.Volumes.Find(volume)?.Owned is { } owned
+            ? new SliceOwner(owned.Epoch, _nodes)
+            : null;
+
+    private Task LearnAsync(ControlView view, CancellationToken cancellation)
+    {
+        var nodes = MachineView.ReadVolumes(view).Values.SelectMany(MachineView.NodesOf).Distinct();
+        _nodes = string.Join(',', nodes.Order(StringComparer.Ordinal));
+        Wake();
+        return Task.CompletedTask;
+    }
+
+    private void Wake()
+    {
+        foreach (var (_, loop) in _services) loop.Wake();
+    }
+}
