@@ -10,6 +10,8 @@ namespace Gateway.Cli.Deployment;
 /// <summary>The commands under <c>disk</c>.</summary>
 internal sealed class DiskCommands(Verbs verbs)
 {
+    private const string SizeNote = "Copies go to different disks, so a small disk can make the volume smaller.";
+
     private readonly Argument<string> _path = Verbs.Argument("PATH", "the directory at which the disk is mounted");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
 
@@ -61,7 +63,7 @@ internal sealed class DiskCommands(Verbs verbs)
         await run.SendAsync($"POST disks", new NewDisk(path, DryRun: true));
         if (volume.Layout is null) await run.SendAsync($"POST volumes/{volume.Name}/layout", new LayoutChange { DryRun = true });
         if (volume.Layout is null && !run.Get(_yes))
-            await LayoutCommands.ConfirmAsync(run, LayoutCommands.DescribeSpreading(volume.Name), volume.Name);
+            await LayoutCommands.ConfirmAsync(run, $"{SizeNote} {LayoutCommands.DescribeSpreading(volume.Name)}", volume.Name);
 
         var disk = (await run.AskAsync<DiskList>($"POST disks", new NewDisk(path))).Items[0];
         await run.SendAsync($"POST volumes/{volume.Name}/layout", new LayoutChange { Spreads = true, Joins = disk.Nodes[0] });

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Gateway.Api;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
 using Gateway.Importing;
 using Gateway.Settings;
 
@@ -69,6 +70,8 @@ internal sealed class ImportCommand(Verbs verbs)
         }
 
         run.Report(report, Describe(report));
+        if (report.Items.Count(step => step.State == ImportState.Skipped) is > 0 and var skipped && !run.IsJson)
+            SharingText.Warn([$"{skipped} left out; their folders keep their permissions, and a share of the whole volume reaches them"]);
     }
 
     private static async Task ConfirmAsync(ImportReport plan)

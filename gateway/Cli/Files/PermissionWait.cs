@@ -1,5 +1,6 @@
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.FileSystem;
 using Gateway.Operations;
 
 namespace Gateway.Cli.Files;
@@ -43,7 +44,9 @@ internal static class PermissionWait
     public static async Task ReportAsync(Invocation run, string volume, PermissionJobReport job)
     {
         job = await FollowAsync(run, volume, job);
-        run.Report(job, [.. PermissionText.Describe(await ReadAsync(run, volume, job.Path)), .. PermissionText.Describe(run, volume, job)]);
+        var now = await ReadAsync(run, volume, job.Path);
+        string[] note = now.Type == InodeType.Directory && !job.Recursive ? ["What is in it is unchanged; --recursive changes that too."] : [];
+        run.Report(job, [.. PermissionText.Describe(now), .. note, .. PermissionText.Describe(run, volume, job)]);
     }
 
     /// <summary>Taking a user off a list does nothing if a group or everyone is on it.</summary>

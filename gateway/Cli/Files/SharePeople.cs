@@ -115,13 +115,17 @@ internal sealed class SharePeople
     }
 
     /// <summary>Returns the lines that say what was done.</summary>
-    public static async Task<IEnumerable<string>> ChangeAsync(Invocation run, ShareOptions share, PermissionChange? change)
+    public static async Task<IEnumerable<string>> ChangeAsync(Invocation run, ShareOptions before, ShareOptions share, PermissionChange? change)
     {
         if (change is null) return [];
 
         var job = await run.AskAsync<PermissionJobReport>($"PATCH volumes/{share.Volume}/permissions?path={share.Directory}", change);
         job = await PermissionWait.FollowAsync(run, share.Volume, job);
         await PermissionWait.WarnOfRemainingAsync(run, share.Volume, job.Path, change.Remove);
-        return [.. await DescribeAsync(run, share), .. PermissionText.Describe(run, share.Volume, job)];
+
+        // Whether guests are admitted is an option of the share, which a restore of permissions does not touch.
+        var undo = run.FormatCommand($"share set {ShellWord.Quote(share.Name)} --guests {ApiJson.NameOf(before.GuestAccess())}");
+        string[] guests = before.GuestAccess() == share.GuestAccess() ? [] : [$"To undo it for guests: {undo}"];
+        return [.. await DescribeAsync(run, share), .. PermissionText.Describe(run, share.Volume, job), .. guests];
     }
 }

@@ -100,18 +100,16 @@ internal sealed class SharingCommands(Verbs verbs)
         {
             var people = _people.PlanChange(run, known with { Directory = ((string?)fields["directory"] ?? known.Directory).Trim('/') });
             var changed = await run.AskAsync<SharingChange<ShareOptions>>($"PATCH shares/{name}", fields);
-            var lines = await SharePeople.ChangeAsync(run, changed.Result, people);
+            var lines = await SharePeople.ChangeAsync(run, known, changed.Result, people);
             SharingText.Report(run, changed, [.. SharingText.Describe(changed.Result), .. lines]);
             return;
         }
 
-        if (mayExist) WholeVolumeGuard.Check(run, name, fields, shares);
+        if (mayExist) WholeVolumeGuard.Check(name, fields, shares);
         if (!await _people.TryAddAsync(run, fields))
         {
-            var change = await run.AskAsync<SharingChange<ShareOptions>>($"POST shares", fields);
+            var change = await WholeVolumeGuard.AddAsync<SharingChange<ShareOptions>>(run, "share", name, fields);
             SharingText.Report(run, change, SharingText.Describe(change.Result));
-            if (!mayExist && !fields.ContainsKey("directory") && !run.IsJson)
-                SharingText.Warn(["it shares the whole volume; for a folder of its own, remove it, and add it with --write"]);
         }
 
         if (mayExist) SharingText.NoteAdded("share", name);
@@ -128,10 +126,10 @@ internal sealed class SharingCommands(Verbs verbs)
         var exists = exports.Exists(export => export.IsAt(path));
 
         // The gateway refuses a path without the slash.
-        if (mayExist && !exists && path.StartsWith('/')) WholeVolumeGuard.Check(run, path, fields, exports);
+        if (mayExist && !exists && path.StartsWith('/')) WholeVolumeGuard.Check(path, fields, exports);
         var change = exists
             ? await run.AskAsync<SharingChange<ExportOptions>>($"PATCH exports?path={path}", fields)
-            : await run.AskAsync<SharingChange<ExportOptions>>($"POST exports", fields);
+            : await WholeVolumeGuard.AddAsync<SharingChange<ExportOptions>>(run, "export", path, fields);
         SharingText.Report(run, change, SharingText.Describe(change.Result));
         if (mayExist && !exists) SharingText.NoteAdded("export", path);
     }

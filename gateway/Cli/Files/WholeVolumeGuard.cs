@@ -1,11 +1,15 @@
 using System.Text.Json.Nodes;
 using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;
 
-/// <summary>Under a mistyped name, <c>set</c> would add a share or an export of a whole volume instead of changing one.</summary>
+/// <summary>
+/// A new share or export without a directory has the whole volume. Scripts rely on that, but people often mean the folder of that name.
+/// And under a mistyped name, <c>set</c> adds one instead of changing one.
+/// </summary>
 /// <param name="Kind">"share" or "export".</param>
 /// <param name="Name">The name, which does not exist.</param>
 /// <param name="Volume">Null if none was specified.</param>
@@ -15,11 +19,24 @@ internal sealed record WholeVolumeGuard(string Kind, string Name, string? Volume
     private static bool IsOnTerminal => !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
 
     /// <param name="fields">Those of the request that would add it.</param>
-    public static void Check(Invocation run, string name, JsonObject fields, IEnumerable<ShareOptions> shares) =>
-        Check(run, "share", name, fields, shares.Select(one => (one.Name, one.Volume, one.Directory)));
+    public static void Check(string name, JsonObject fields, IEnumerable<ShareOptions> shares) =>
+        Check("share", name, fields, shares.Select(one => (one.Name, one.Volume, one.Directory)));
 
-    public static void Check(Invocation run, string path, JsonObject fields, IEnumerable<ExportOptions> exports) =>
-        Check(run, "export", path, fields, exports.Select(one => (one.Path, one.Volume, one.Directory)));
+    public static void Check(string path, JsonObject fields, IEnumerable<ExportOptions> exports) =>
+        Check("export", path, fields, exports.Select(one => (one.Path, one.Volume, one.Directory)));
+
+    /// <summary>Asks on a terminal, and warns elsewhere. One that has the name of its volume is meant as it is.</summary>
+    /// <exception cref="SettingException">The user did not agree.</exception>
+    public static async Task<T> AddAsync<T>(Invocation run, string kind, string name, JsonObject fields)
+    {
+        var volume = (string?)fields["volume"] ?? GatewayOptions.FirstVolume;
+        var isDoubtful = !fields.ContainsKey("directory") && name.Trim('/') != volume && !run.IsJson;
+        if (isDoubtful && IsOnTerminal) new WholeVolumeGuard(kind, name, volume).Confirm(Console.In, Console.Error);
+        var added = await run.AskAsync<T>($"POST {kind}s", fields);
+        var option = kind == "share" ? "--write" : "--directory";
+        if (isDoubtful) SharingText.Warn([$"it serves the whole volume; for one folder, remove it, and add it with {option}"]);
+        return added;
+    }
 
     /// <exception cref="SettingException">The name is close to an existing one.</exception>
     public void RefuseTypo(IEnumerable<(string Name, string Volume, string Directory)> existing)
@@ -36,17 +53,13 @@ internal sealed record WholeVolumeGuard(string Kind, string Name, string? Volume
     public void Confirm(TextReader input, TextWriter output)
     {
         var volume = Volume ?? GatewayOptions.FirstVolume;
-        var question = $"The {Kind} {Name} does not exist. Add it, with access to the whole volume {volume}?";
+        var question = $"Add a new {Kind} {Name}, with access to the whole volume {volume}?";
         if (!Consent.Ask(question, input, output)) throw Refuse("nothing was changed.");
     }
 
-    private static void Check(Invocation run, string kind, string name, JsonObject fields, IEnumerable<(string, string, string)> existing)
+    private static void Check(string kind, string name, JsonObject fields, IEnumerable<(string, string, string)> existing)
     {
-        if (fields.ContainsKey("directory")) return;
-
-        var guard = new WholeVolumeGuard(kind, name, (string?)fields["volume"]);
-        guard.RefuseTypo(existing);
-        if (IsOnTerminal && !run.IsJson) guard.Confirm(Console.In, Console.Error);
+        if (!fields.ContainsKey("directory")) new WholeVolumeGuard(kind, name, (string?)fields["volume"]).RefuseTypo(existing);
     }
 
     // Names that differ only in their numbers are a series, not typos.
