@@ -26,7 +26,7 @@ internal static class Commands
             new VolumeCommands(verbs, common, environment).Volume(), new AddressCommands(verbs).Address(), EventCommands.Gateways(verbs),
             new MachineCommands(verbs).Machine(), new DiskCommands(verbs).Disk(),
             new ClusterCommands(common, environment).Cluster(), new DrillCommands(verbs).Drill(),
-            new RecoverCommand(common, environment).Recover(),
+            new RecoverCommand(common, environment).Recover(), new CsiCommands(common, environment).Csi(),
             status.Status(), TopCommand.Top(verbs), status.Verify(), status.Heal(), clients.Clients(), clients.Opens(), clients.Locks(),
             EventCommands.Alert(verbs), EventCommands.Event(verbs), new AuditCommand(verbs).Audit(), new SettingCommands(verbs).Setting(),
             ConsoleCommand.Link(verbs), ConsoleCommand.Certificate(verbs),

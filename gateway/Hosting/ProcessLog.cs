@@ -39,13 +39,7 @@ internal sealed class ProcessLog : IDisposable
             throw new StartException($"cannot use the directory of --data, {options.DataDirectory}: {error.Message}", error);
         }
 
-        var configuration = new LoggerConfiguration()
-            .MinimumLevel.Is(LevelConvert.ToSerilogLevel(options.LogLevel))
-            .MinimumLevel.Override("Microsoft", LogEventLevel.Warning)
-
-            // The host would log a stack trace for a failed start, which the command line reports in one line.
-            .MinimumLevel.Override("Microsoft.Extensions.Hosting.Internal.Host", LogEventLevel.Fatal)
-            .Enrich.FromLogContext()
+        var configuration = Configure(options.LogLevel)
             .WriteTo.File(
                 Path.Combine(directory, "nasgate-.log"), outputTemplate: Form, formatProvider: CultureInfo.InvariantCulture,
                 fileSizeLimitBytes: FileBytesMax, rollOnFileSizeLimit: true, rollingInterval: RollingInterval.Day,
@@ -53,11 +47,25 @@ internal sealed class ProcessLog : IDisposable
         return new ProcessLog(AddOutput(configuration, options.LogOutput).CreateLogger());
     }
 
+    /// <summary>For a process without a data directory. All goes to standard error, unless standard output is chosen.</summary>
+    public static ProcessLog OpenWithoutFiles(LogLevel level, LogOutput output) =>
+        new(AddOutput(Configure(level), output == LogOutput.Stdout ? output : LogOutput.Stderr).CreateLogger());
+
     public void Dispose()
     {
         Factory.Dispose();
         _logger.Dispose();
     }
+
+    private static LoggerConfiguration Configure(LogLevel level) =>
+        new LoggerConfiguration()
+            .MinimumLevel.Is(LevelConvert.ToSerilogLevel(level))
+            .MinimumLevel.Override("Microsoft", LogEventLevel.Warning)
+            .MinimumLevel.Override("Grpc.AspNetCore", LogEventLevel.Warning)
+
+            // The host would log a stack trace for a failed start, which the command line reports in one line.
+            .MinimumLevel.Override("Microsoft.Extensions.Hosting.Internal.Host", LogEventLevel.Fatal)
+            .Enrich.FromLogContext();
 
     // Scripts read the standard output of up, so the log goes there only on request.
     private static LoggerConfiguration AddOutput(LoggerConfiguration configuration, LogOutput output)
