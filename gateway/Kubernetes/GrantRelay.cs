@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Gateway.Addresses;
 using Gateway.Nfs.Locks;
 using Gateway.Nfs.Rpc;
@@ -63,7 +62,7 @@ internal sealed class GrantRelay(Func<Dictionary<IPEndPoint, IPAddress>> routes,
         {
             return await link.GrantedAsync(writer => writer.WriteRaw(call.Arguments.Span), cancellation) ?? Nlm4Status.Failed;
         }
-        catch (Exception error) when (error is IOException or SocketException or OperationCanceledException or ProtocolViolationException)
+        catch (Exception error) when (RpcClient.IsFailure(error))
         {
             Log.GrantNotRelayed(logger, error.Message);
 

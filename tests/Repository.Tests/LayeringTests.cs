@@ -10,7 +10,8 @@ public sealed partial class LayeringTests
     private static readonly string[] GatewayFolders =
     [
         "FileSystem", "Sockets", "Users", "Audit", "Telemetry", "Nfs", "Smb", "Addresses", "Discovery", "Settings", "Cluster", "Drills",
-        "Admin", "Machines", "Alerts", "Extraction", "Recovery", "Importing", "Hosting", "Operations", "Api", "Csi", "Processes", "Cli",
+        "Admin", "Machines", "Alerts", "Extraction", "Recovery", "Importing", "Hosting", "Kubernetes",
+        "Operations", "Api", "Csi", "Processes", "Cli",
     ];
 
     [TestCase("protocol")]

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Net.Sockets;
+using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nlm4;
 using Gateway.Protocol.Wire;
 
@@ -75,9 +75,6 @@ internal sealed class ClientCallbacks
         return true;
     }
 
-    private static bool IsPeerTrouble(Exception error) =>
-        error is IOException or SocketException or OperationCanceledException or ProtocolViolationException;
-
     private async Task WaitAsync(CallbackWork work)
     {
         try
@@ -114,7 +111,7 @@ internal sealed class ClientCallbacks
                 }
             }
         }
-        catch (Exception error) when (_stop.IsCancellationRequested && IsPeerTrouble(error))
+        catch (Exception error) when (_stop.IsCancellationRequested && RpcClient.IsFailure(error))
         {
             // The process is stopping, perhaps during a call that failed anyway. Waiting clients retry, and find their locks held.
         }
@@ -128,7 +125,7 @@ internal sealed class ClientCallbacks
         {
             await link.SendAsync(work.Procedure, work.Write!, patience.Token);
         }
-        catch (Exception error) when (IsPeerTrouble(error))
+        catch (Exception error) when (RpcClient.IsFailure(error))
         {
             _owner.ReportLost(Key.Address, error.Message);
         }
@@ -158,7 +155,7 @@ internal sealed class ClientCallbacks
                 link.Answered();
             }
         }
-        catch (Exception error) when (IsPeerTrouble(error) && !_stop.IsCancellationRequested)
+        catch (Exception error) when (RpcClient.IsFailure(error) && !_stop.IsCancellationRequested)
         {
             trouble = error.Message;
         }

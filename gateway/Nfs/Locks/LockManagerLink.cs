@@ -117,22 +117,10 @@ internal sealed class LockManagerLink(IPAddress address, IPAddress from, int por
             new IPEndPoint(address, portmapPort), RpcCredentials.None, from, cancellation);
         var port = address.AddressFamily == AddressFamily.InterNetworkV6
             ? await GetAddressAsync(mapper, cancellation)
-            : await GetPortAsync(mapper, cancellation);
+            : await mapper.GetPortAsync(Nlm4Protocol.Program, Nlm4Protocol.Version, cancellation);
         return port is > 0 and <= ushort.MaxValue
             ? port
             : throw new IOException("No TCP lock manager is registered with the client's port mapper.");
-    }
-
-    private static async Task<int> GetPortAsync(RpcClient mapper, CancellationToken cancellation)
-    {
-        var wanted = new PortmapMapping(Nlm4Protocol.Program, Nlm4Protocol.Version, TransportProtocol.Tcp, 0);
-        var answer = await mapper.CallAsync(
-            PortmapProtocol.Program,
-            PortmapProtocol.PortmapVersion,
-            (uint)PortmapProcedure.GetPort,
-            wanted.Write,
-            cancellation);
-        return answer.Succeeded ? (int)Math.Min(new XdrReader(answer.Results.Span).ReadUInt32(), int.MaxValue) : 0;
     }
 
     private static async Task<int> GetAddressAsync(RpcClient mapper, CancellationToken cancellation)

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using Gateway.Protocol.Portmap;
 using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Rpc;
@@ -73,6 +74,19 @@ internal sealed class RpcClient : IDisposable
             rest = rest[await _socket.SendAsync(rest, cancellation)..];
         return xid;
     }
+
+    /// <summary>Asks a port mapper for the TCP port of a program; 0 if it has none.</summary>
+    public async Task<int> GetPortAsync(uint program, uint version, CancellationToken cancellation)
+    {
+        var wanted = new PortmapMapping(program, version, TransportProtocol.Tcp, 0);
+        var answer = await CallAsync(
+            PortmapProtocol.Program, PortmapProtocol.PortmapVersion, (uint)PortmapProcedure.GetPort, wanted.Write, cancellation);
+        return answer.Succeeded ? (int)Math.Min(new XdrReader(answer.Results.Span).ReadUInt32(), int.MaxValue) : 0;
+    }
+
+    /// <summary>Whether a call has failed because of the peer, or its time limit.</summary>
+    public static bool IsFailure(Exception error) =>
+        error is IOException or SocketException or OperationCanceledException or ProtocolViolationException;
 
     public void Dispose() => _socket.Dispose();
 
