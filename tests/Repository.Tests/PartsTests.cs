@@ -33,7 +33,7 @@ public sealed partial class PartsTests
         Assert.That(Parts.Select(part => part.Length), Is.All.EqualTo(5));
         Assert.That(Parts.Select(part => part[0]), Is.Unique);
         Assert.That(Parts.Select(part => int.Parse(part[1], System.Globalization.CultureInfo.InvariantCulture)), Is.All.Positive);
-        Assert.That(Parts.Select(part => part[2]), Is.All.AnyOf("yes", "-"));
+        Assert.That(Parts.Select(part => part[2]), Is.All.AnyOf("yes", "slow", "-"));
         Assert.That(
             Parts.SelectMany(part => part[3].Split(' ')).Where(path => !Path.Exists(Path.Combine(SourceTree.Root, path))),
             Is.Empty);

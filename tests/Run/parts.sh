@@ -1,7 +1,8 @@
 # The parts of the whole: which there are, in which order they run, and what fits into a time. Sourced by ./test.
 #
 # parts.tsv has a line for each: name, seconds it takes on two slow cores beside another part, whether it needs the machine alone (yes
-# or -), the folders and files whose change calls for it, and the command.
+# or -), the folders and files whose change calls for it, and the command. "slow" in place of "yes" also keeps a part out of runs
+# with a time limit, where it would displace most others.
 
 parts=()
 declare -A part_seconds part_alone part_folders part_command
@@ -55,16 +56,16 @@ run_part() {
 run_parts() {
   local end=${1:-} part alone=() together=() ran=() left_out=()
   for part in "${parts[@]}"; do
-    if [ "${part_alone[$part]}" = yes ]; then alone+=("$part"); else together+=("$part"); fi
+    if [ "${part_alone[$part]}" != - ]; then alone+=("$part"); else together+=("$part"); fi
   done
   for part in "${alone[@]}" "${together[@]}"; do
     while [ ${#beside[@]} -ge 2 ]; do join_any; done
-    if [ -n "$end" ] && [ $((SECONDS + part_seconds[$part])) -gt "$end" ]; then
+    if [ -n "$end" ] && [[ ${part_alone[$part]} = slow || $((SECONDS + part_seconds[$part])) -gt $end ]]; then
       left_out+=("$part")
       continue
     fi
     ran+=("$part")
-    if [ "${part_alone[$part]}" = yes ]; then run_part "$part"; else run_beside "$part" run_part "$part"; fi
+    if [ "${part_alone[$part]}" != - ]; then run_part "$part"; else run_beside "$part" run_part "$part"; fi
   done
   join_all
   say "ran: ${ran[*]}"

@@ -45,6 +45,14 @@ need_sdk() {
   return 1
 }
 
+# Debian has no helm. A failed installation shows in the tests that need it.
+need_helm() {
+  PATH=$PATH:$root/artifacts/helm/bin
+  command -v helm >/dev/null && return 0
+  command -v micromamba >/dev/null || return 1
+  step install-helm micromamba create -y -q -p "$root/artifacts/helm" -c conda-forge kubernetes-helm || true
+}
+
 # need_build [OPTION...]
 need_build() {
   need_sdk || { failed=$((failed + 1)); return 1; }

@@ -24,6 +24,7 @@ clean_up() {
   fi
   for directory in /var/tmp/nasgate-lab-"$LAB_RUN"-*; do
     [ -d "$directory" ] || continue
+    [ ! -e "$directory/cluster/cgroups" ] || K8S_WORK=$directory LAB_NS=ngl-$LAB_RUN-k8s tests/Containers/Helm/k8s.sh down
     awk -v d="$directory/" 'index($2, d) == 1 { print $2 }' /proc/mounts | while read -r mounted; do
       umount -l "$mounted" 2>/dev/null
     done

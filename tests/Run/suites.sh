@@ -94,9 +94,20 @@ smbtorture() {
 
 # containers [FIXTURE]: the compose cluster and the Kubernetes manifests. Where no Docker daemon can run, only the manifests.
 containers() {
+  local filter='FullyQualifiedName!~.Helm.'
+  [ $# = 0 ] || filter="FullyQualifiedName~.$1."
   need_lab && need_packages "${packages_containers[@]}" || { fail containers "what it needs cannot be installed here"; return; }
-  suite Containers "${1:+FullyQualifiedName~.$1.}" "${1:-containers}"
+  suite Containers "$filter" "${1:-containers}"
 }
+
+# helm lint, and what the chart renders.
+chart() {
+  need_helm || { say "left out, as neither helm nor micromamba is here: the chart"; return; }
+  suite Containers "FullyQualifiedName~.ChartTests." chart
+}
+
+# The chart on a real Kubernetes. It says why if none can run here.
+kubernetes() { suite_seconds_max=3000 containers HelmTests; }
 
 # What ./pack makes, installed in a clean Debian and in a folder.
 packages() {

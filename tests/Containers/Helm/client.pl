@@ -15,6 +15,7 @@ if ($verb eq 'write') {
     my ($file, $last) = (opened("$path/log", O_SYNC | O_EXCL), now());
     for (my $count = 1; !-e '/tmp/stop'; $count++) {
         syswrite($file, record($count)) == 4096 or die "write: $!";
+        flock $file, $_ or die "lock: $!" for LOCK_EX, LOCK_UN;
         mkdir "$path/d" or die "mkdir: $!";
         rmdir "$path/d" or die "rmdir: $!";
         printf "%d %.2f\n", $count, now() - $last;

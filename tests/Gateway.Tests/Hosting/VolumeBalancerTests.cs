@@ -16,7 +16,7 @@ public sealed class VolumeBalancerTests : IAsyncDisposable
     private static readonly AddressRecord Record =
         new() { Addresses = [new("10.0.0.50"), new("10.0.0.51", "a"), new("10.0.0.52", "b")], Leader = "files" };
 
-    private static readonly AddressPlan Plan =
+    private AddressPlan _plan =
         new([], Record, [.. Record.Addresses.Select(address => KeyValuePair.Create(address.Ip, new AddressSite(null, "eth0")))]);
 
     private readonly string _directory = Directory.CreateTempSubdirectory("nasgate-balance").FullName;
@@ -45,6 +45,14 @@ public sealed class VolumeBalancerTests : IAsyncDisposable
     [Test]
     public async Task Volumes_with_their_own_addresses_spread_one_an_hour_and_then_stay()
     {
+        await RunAsync(hours: 4);
+        Assert.That(_moves, Is.EqualTo(["20: a to gw2", "80: b to gw3"]));
+    }
+
+    [Test]
+    public async Task Volumes_with_Kubernetes_Services_spread_too()
+    {
+        _plan = AddressPlan.Empty with { Services = [new("a", "nasgate-a", "storage"), new("b", "nasgate-b", "storage")] };
         await RunAsync(hours: 4);
         Assert.That(_moves, Is.EqualTo(["20: a to gw2", "80: b to gw3"]));
     }
@@ -86,7 +94,7 @@ public sealed class VolumeBalancerTests : IAsyncDisposable
             Wanted = volume.Key == _preferring ? "gw1" : null,
             ReadBytes = _minutes * 60 * (50 << 20),
         }),
-        Plan = () => Plan,
+        Plan = () => _plan,
         IsClosed = gateway => gateway == _closed,
         Move = (move, _) =>
         {

@@ -36,6 +36,12 @@ public abstract class LockFixture
 
     private protected virtual ExportOptions Export { get; } = ExportOptions.Default("files");
 
+    private protected int PortmapPort => _portmapPort;
+
+    private protected virtual bool KnowsHostsByName => false;
+
+    private protected virtual int? RelayPort => null;
+
     [SetUp]
     public async Task StartAsync()
     {
@@ -97,10 +103,12 @@ public abstract class LockFixture
         var callbacks = new GrantCallbacks(timings, TimeProvider.System, NullLogger<GrantCallbacks>.Instance)
         {
             PortmapPort = _portmapPort,
+            RelayPort = RelayPort,
         };
         Server = new LockServer(exports, callbacks, TimeProvider.System, NullLoggerFactory.Instance);
         Assert.That(await Server.OpenAsync(Tree), Is.EqualTo(FileStatus.Ok));
         _host = await RpcHost.StartAsync([.. Server.Programs]);
+        _host.Handler.KnowsHostsByName = KnowsHostsByName;
     }
 
     private async Task StopServerAsync()
