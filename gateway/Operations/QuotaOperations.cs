@@ -54,6 +54,7 @@ internal sealed class QuotaOperations(GatewayParts gateway)
 
     private static void RequireSet(FileStatus status, QuotaTarget target)
     {
+        if (status == FileStatus.CannotDelete) throw OperationException.Conflict($"{target.Name} is a claim, which needs its hard limit");
         if (status == FileStatus.TooManyLinks)
         {
             throw new OperationException(

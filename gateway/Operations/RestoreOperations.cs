@@ -54,6 +54,7 @@ internal sealed class RestoreOperations(GatewayParts gateway)
         FileStatus.InvalidArgument => "a path must not contain .. or a NUL character",
         FileStatus.NameTooLong => "a name in the path has more than 255 bytes",
         FileStatus.NotPermitted => "this would create, move or remove the directory of a share or export, which needs an administrator",
+        FileStatus.CannotDelete => "this would replace the directories of claims; restore a single claim or folder, or use --to",
         FileStatus.NoSpace => "the nodes are full",
         FileStatus.Unavailable => "the history is being loaded, or a majority of the nodes is unreachable; try again",
         _ => $"failed to restore {order.Path} ({done.Status})",

@@ -12,6 +12,10 @@ namespace Gateway.FileSystem.Access;
 internal sealed class ServedRoots(IVolumeStore store)
 {
     private volatile Reserved _reserved = new([], []);
+    private volatile bool _mayHaveClaims;
+
+    /// <summary>From now on not even root may move or remove the directories of claims. Other volumes are spared the lookup.</summary>
+    public void GuardClaims() => _mayHaveClaims = true;
 
     /// <summary>Replaces the paths. They begin at the root of the volume, and need not exist.</summary>
     public void Replace(IEnumerable<string> directories)
@@ -33,6 +37,8 @@ internal sealed class ServedRoots(IVolumeStore store)
     /// <summary>True when the caller may not create, move or remove this name, whatever the permissions are.</summary>
     public bool Forbids(IRowReader rows, InodeId directory, ReadOnlySpan<byte> name, in Caller caller)
     {
+        if (_mayHaveClaims && ClaimRows.Pins(rows, directory.Number, name)) return true;
+
         var reserved = _reserved;
         return !caller.IsRoot
             && reserved.NameHashes.Contains(HashOf(name))
@@ -44,6 +50,8 @@ internal sealed class ServedRoots(IVolumeStore store)
     /// </summary>
     public bool Forbids(InodeId directory, in Caller caller)
     {
+        if (_mayHaveClaims && IsOfClaims(directory.Number)) return true;
+
         var paths = _reserved.Paths;
         if (caller.IsRoot || paths.Count == 0) return false;
 
@@ -57,6 +65,12 @@ internal sealed class ServedRoots(IVolumeStore store)
     {
         var reserved = _reserved;
         return reserved.NameHashes.Contains(HashOf(name)) && reserved.Paths.Contains(path());
+    }
+
+    private bool IsOfClaims(ulong directory)
+    {
+        using var rows = store.OpenSnapshot();
+        return directory == ClaimRows.Top(rows) || ClaimRows.Find(rows, directory) is not null;
     }
 
     private static int HashOf(ReadOnlySpan<byte> name)

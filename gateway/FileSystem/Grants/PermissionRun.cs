@@ -60,6 +60,10 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         GrantList ListOf(InodePermissions permissions) => new(permissions.ToAcls(tree.Sids).Access, permissions.Gid);
     }
 
+    // Claims are served on their own, like the directories of other shares.
+    private bool IsExcluded(IRowReader rows, in NameLink link) =>
+        _excluded.Contains(link.Inode) || (link.Type == InodeType.Directory && link.Inode == ClaimRows.Top(rows));
+
     private void Keep(string path, KeptReason reason) => _progress = _progress.Keep(path, reason);
 
     private long Count(CancellationToken cancellation)
@@ -75,7 +79,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
             if (entries.Count == Together) left.Push((place.Directory, entries[^1].Link.Cookie + 1));
             foreach (var (_, link) in entries)
             {
-                if (link.Type == InodeType.Directory && !_excluded.Contains(link.Inode)) left.Push((link.Inode, 0));
+                if (link.Type == InodeType.Directory && !IsExcluded(rows, link)) left.Push((link.Inode, 0));
             }
         }
 
@@ -93,7 +97,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
 
             var (id, path) = (new InodeId(link.Inode, inode.Generation), InodePath.Join(directory.Path, name));
             var item = new Item(id, directory.Id.Number, path, inode.IsDirectory, directory.IsPrivate);
-            if (_excluded.Contains(link.Inode)) Keep(path, KeptReason.Share);
+            if (IsExcluded(rows, link)) Keep(path, KeptReason.Share);
             else if (inode.IsDirectory || inode.Links == 1) items.Add(item);
             else if (Meet(item, inode.Links) is { } complete) items.Add(complete);
         }

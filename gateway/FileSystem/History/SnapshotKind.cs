@@ -10,4 +10,10 @@ public enum SnapshotKind : byte
     Daily = 2,
     Weekly = 3,
     Monthly = 4,
+
+    /// <summary>The snapshot of a claim (ADR 48).</summary>
+    Claim = 5,
+
+    /// <summary>Exists while a claim is cloned.</summary>
+    Clone = 6,
 }

@@ -6,7 +6,10 @@ namespace Gateway.FileSystem.Quotas;
 /// <summary>Sets or removes the limits of an account. The first limit in a volume starts the count of all its files.</summary>
 internal sealed class SetQuotaMutation(AccountId id, QuotaLimits limits) : Mutation
 {
-    /// <summary>Ok, Stale, NotDirectory, or TooManyLinks if quota directories would be too many or nested too deeply.</summary>
+    /// <summary>
+    /// Ok, Stale, NotDirectory, TooManyLinks if quota directories would be too many or nested too deeply, or CannotDelete if a claim would
+    /// lose its size.
+    /// </summary>
     public FileStatus Status { get; private set; }
 
     /// <summary>
@@ -14,6 +17,9 @@ internal sealed class SetQuotaMutation(AccountId id, QuotaLimits limits) : Mutat
     /// with it, unless its directory is empty and nothing is charged to it.
     /// </summary>
     public bool AwaitsCount { get; private set; }
+
+    /// <summary>Skips the check that reads all other quotas: claims are counted, and a new one is empty and at depth two.</summary>
+    public bool IsOfNewClaim { get; init; }
 
     // Quotas must be settable on a full volume, where they are needed most.
     public override bool FreesSpace => true;
@@ -25,7 +31,7 @@ internal sealed class SetQuotaMutation(AccountId id, QuotaLimits limits) : Mutat
         AwaitsCount = isNew && id.Kind == QuotaKind.Directory && !IsUnused(context, account) && IsCountingOut(context);
         if (AwaitsCount) return;
 
-        Status = isNew && id.Kind == QuotaKind.Directory ? CheckDirectory(context) : FileStatus.Ok;
+        Status = Check(context, isNew);
         if (Status != FileStatus.Ok || account.Limits == limits) return;
 
         AccountRows.Put(context, id, account.Limit(limits, context.ClockNanoseconds));
@@ -49,6 +55,13 @@ internal sealed class SetQuotaMutation(AccountId id, QuotaLimits limits) : Mutat
 
     private bool IsUnused(MutationContext context, in Account account) =>
         account.Files.Used == 0 && InodeRows.TryGet(context, id.Number, out var inode) && inode.Entries == 0;
+
+    private FileStatus Check(MutationContext context, bool isNew)
+    {
+        if (id.Kind != QuotaKind.Directory || IsOfNewClaim) return FileStatus.Ok;
+        if (limits.HardBytes == 0 && ClaimRows.Find(context, id.Number) is not null) return FileStatus.CannotDelete;
+        return isNew ? CheckDirectory(context) : FileStatus.Ok;
+    }
 
     private FileStatus CheckDirectory(MutationContext context)
     {

@@ -154,6 +154,8 @@ internal sealed class RestorePlan
         if (place.IsTop) _scope.Top = directory;
         foreach (var (name, link) in directory.IsNew ? [] : _scope.ListPresent(directory.Number))
         {
+            if (_scope.Spares(directory, name)) continue;
+
             // Entries that clients create meanwhile are kept, unless the restore needs their names.
             if (link.Inode >= _scope.Job.FirstNew || InodeRows.TryGetLink(_scope.Historical, source, name, out _)) continue;
             if (_scope.Find(link.Inode) is { } extra) yield return new Descend(Remove(new RestorePlace(place, directory, name), extra));
@@ -161,6 +163,8 @@ internal sealed class RestorePlan
 
         foreach (var (name, link) in _scope.ListHistory(source))
         {
+            if (_scope.Spares(directory, name)) continue;
+
             var below = new RestorePlace(place, directory, name);
             yield return new Descend(Entry(below, link.Inode, _scope.Find(below)));
         }

@@ -5,6 +5,7 @@ namespace Gateway.FileSystem.Restores;
 /// Stale: the history does not reach back to the time. NoEntry: the path did not exist then. PathNotFound: the target directory does not
 /// exist. Exists: the target path of a copy already exists. InvalidArgument, NameTooLong: a path has an invalid name. NotPermitted: only
 /// root may change the path of a served directory. AccessDenied, QuotaExceeded: see <see cref="RestoreOrder.OnBehalfOf"/>.
+/// CannotDelete: the restore would replace claims.
 /// </param>
 internal sealed record RestoreResult(FileStatus Status)
 {

@@ -20,6 +20,15 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     public InodeVersion ReadHistory(ulong number) =>
         InodeVersion.Read(past, number) ?? throw new InvalidDataException("A directory entry refers to a missing inode.");
 
+    /// <summary>True for <c>/claims</c>, which a restore of the whole volume leaves as it is (ADR 48).</summary>
+    public bool Spares(RestoredInode directory, byte[] name)
+    {
+        if (directory.Number != InodeId.RootInode) return false;
+
+        using var rows = store.OpenSnapshot();
+        return ClaimRows.Pins(rows, directory.Number, name);
+    }
+
     public bool WasThere(ulong number) => InodeRows.TryGet(past, number, out _);
 
     public PresentInode? Find(ulong number)

@@ -34,6 +34,8 @@ internal static class RowKeys
     public const byte ConnectionPrefix = (byte)'T';
     public const byte AccountPrefix = (byte)'W';
     public const byte CountPrefix = (byte)'Y';
+    public const byte ClaimPrefix = (byte)'c';
+    public const byte ClaimCopyPrefix = (byte)'j';
     public const byte TombstonePrefix = (byte)'g';
     public const byte FormerNamePrefix = (byte)'n';
     public const byte UploadPrefix = (byte)'u';
@@ -69,6 +71,9 @@ internal static class RowKeys
 
     /// <summary>The change of a tree's permissions that is running.</summary>
     public static ReadOnlySpan<byte> PermissionJob => "#permissions"u8;
+
+    /// <summary>The directory of the claims, and their number.</summary>
+    public static ReadOnlySpan<byte> Claims => "#claims"u8;
 
     /// <summary>State number of NSM.</summary>
     public static ReadOnlySpan<byte> MonitorState => "#nsm"u8;

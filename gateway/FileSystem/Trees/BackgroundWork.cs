@@ -8,7 +8,7 @@ namespace Gateway.FileSystem.Trees;
 /// <summary>
 /// The background work of a volume. It flushes buffered data and access times, frees what removed files left behind, moves small writes out
 /// of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old tombstones and abandoned uploads,
-/// and finishes an interrupted restore or change of permissions.
+/// and finishes an interrupted restore, copy of a claim or change of permissions.
 /// </summary>
 internal sealed partial class BackgroundWork : IAsyncDisposable
 {
@@ -47,6 +47,9 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
     /// <summary>Null in a historical tree.</summary>
     public TreePermissions? Grants { private get; init; }
 
+    /// <summary>Null in a historical tree.</summary>
+    public ClaimCopies? Copies { private get; init; }
+
     /// <summary>Runs every task once.</summary>
     public async Task RunRoundAsync()
     {
@@ -81,7 +84,11 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
 
     private Task SnapshotAsync() => Snapshots?.RunAsync() ?? Task.CompletedTask;
 
-    private Task ResumeAsync() => Restore?.ResumeAsync() ?? Task.CompletedTask;
+    private async Task ResumeAsync()
+    {
+        if (Restore is not null) await Restore.ResumeAsync();
+        if (Copies is not null) await Copies.ResumeAsync();
+    }
 
     private Task GrantAsync() => Grants?.ResumeAsync() ?? Task.CompletedTask;
 

@@ -39,11 +39,13 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         Changes.Add(new NameFollower(opens));
         if (origin is null) History = new TreeHistory(store, new HistoryTrees(this, store, volume.Identity, clock, OpenHistory), clock);
         Grants = new TreePermissions(this, clock);
+        Claims = new TreeClaims(this);
         _background = new BackgroundWork(Content, Quotas, options.BackgroundPeriod, clock, logger)
         {
             Snapshots = History is null ? null : new ScheduledSnapshots(History.Snapshots, clock),
             Restore = History?.Restore,
             Grants = History is null ? null : Grants,
+            Copies = History is null ? null : Claims.Copies,
             Tombstones = History is null ? null : new TombstoneSweep(store, clock),
             Uploads = History is null ? null : new UploadSweep(store, Names, clock),
         };
@@ -64,6 +66,9 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
 
     /// <summary>Changes of permissions by administrators.</summary>
     internal TreePermissions Grants { get; }
+
+    /// <summary>Only for the live tree.</summary>
+    internal TreeClaims Claims { get; }
 
     /// <summary>Null for the live tree.</summary>
     internal HistoryOrigin? Origin { get; }
@@ -87,6 +92,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         if (outcome != StoreOutcome.Ok) throw new IOException($"Cannot read the metadata of the volume: {outcome}.");
 
         var tree = Create(store, found.Identity, origin: null, options, clock, logger, audit);
+        if (tree.Claims.Table.Top != 0) tree.Names.Roots.GuardClaims();
         await tree.History!.UpgradeAsync();
         await tree.Opens.RestoreAsync();
         await tree.Mutations.EndAllUnnamedAsync();
@@ -116,6 +122,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
     {
         Opens.StopWaiting();
         if (History is not null) await History.Restore.DisposeAsync();
+        await Claims.Copies.StopAsync();
         await Grants.DisposeAsync();
         await _background.DisposeAsync();
     }

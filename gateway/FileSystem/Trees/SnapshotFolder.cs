@@ -106,7 +106,7 @@ internal sealed class SnapshotFolder(IVolumeStore present, HistoryTrees trees, I
         var known = _listed;
         if (known is not null && known.State == state) return known;
 
-        named.RemoveAll(one => !IsThereAt(NumberOf(one)));
+        named.RemoveAll(one => (SnapshotKind)one.Kind is SnapshotKind.Claim or SnapshotKind.Clone || !IsThereAt(NumberOf(one)));
         return _listed = new Listing(state, FindTimes(rows, now), named);
     }
 

@@ -33,6 +33,17 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         return await TakeTurnAsync(() => BeginAsync(order, cancellation), new RestoreResult(FileStatus.Unavailable), cancellation);
     }
 
+    /// <summary>Copies into an existing directory that nobody uses yet. There is nothing to undo, so the job has no undo time.</summary>
+    public Task<FileStatus> FillAsync(RestoreJob job) => TakeTurnAsync(
+        async () =>
+        {
+            var begin = new RestoreJobMutation(job) { Fills = true };
+            var status = StoreStatus.Of(await Store.ExecuteAsync(begin));
+            return status == FileStatus.Ok ? (await FinishAsync(begin.Begun!, new RestoreResult(status))).Status : status;
+        },
+        FileStatus.Unavailable,
+        CancellationToken.None);
+
     /// <summary>Finishes an interrupted restore. Called by the background work.</summary>
     public Task ResumeAsync() =>
         _turn.CurrentCount == 0 || FindJob() is null ? Task.CompletedTask : TakeTurnAsync(() => Task.FromResult(true), false, default);
@@ -44,14 +55,14 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
     /// Changes the snapshots while no restore runs. A snapshot must not show half a restore, nor be deleted during a restore from it. It is
     /// not taken in the second of an undo time either, because that time would then mean the snapshot.
     /// </summary>
-    public Task<T> BetweenRestoresAsync<T>(Func<Task<T>> change, T unavailable) => TakeTurnAsync(
+    public Task<T> BetweenRestoresAsync<T>(Func<Task<T>> change, T unavailable, CancellationToken patience = default) => TakeTurnAsync(
         async () =>
         {
             await PassAsync(_lastUndo, _stopping.Token);
             return await change();
         },
         unavailable,
-        CancellationToken.None);
+        patience);
 
     /// <summary>For another change that history is to undo. The second shows everything before this call, and nothing after it.</summary>
     public Task<(FileStatus Status, long Second)> MarkUndoAsync(CancellationToken cancellation) => TakeTurnAsync(
@@ -88,7 +99,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
             {
                 var result = await FinishAsync(job, new RestoreResult(FileStatus.Ok) { Path = job.Path, Second = job.Second });
                 if (result.Status == FileStatus.Unavailable) return unavailable;
-                _resumed = result;
+                if (job.Undo != 0) _resumed = result;
             }
 
             return await work();
@@ -137,7 +148,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
     private async Task<RestoreResult> FinishAsync(RestoreJob job, RestoreResult result)
     {
         var (status, run) = (FileStatus.Unavailable, new RestoreRun(Tree, Tree.Opens, job));
-        _lastUndo = job.Undo;
+        if (job.Undo != 0) _lastUndo = job.Undo;
         try
         {
             status = await run.ApplyAsync(_stopping.Token);

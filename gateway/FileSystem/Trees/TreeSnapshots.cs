@@ -13,17 +13,19 @@ internal sealed class TreeSnapshots(FileTree present, IVolumeStore store)
     private TreeRestore Restore => present.History!.Restore;
 
     /// <summary>Takes a snapshot of the current state.</summary>
-    public Task<(FileStatus Status, NamingOutcome Naming)> TakeAsync(string name, SnapshotKind kind) => Restore.BetweenRestoresAsync(
-        async () =>
-        {
-            // The snapshot must include all acknowledged writes.
-            var status = await present.FlushAsync();
-            if (status != FileStatus.Ok) return (status, default);
+    public Task<(FileStatus Status, NamingOutcome Naming)> TakeAsync(string name, SnapshotKind kind) =>
+        Restore.BetweenRestoresAsync(() => TakeNowAsync(name, kind), (FileStatus.Unavailable, default(NamingOutcome)));
 
-            var take = new CreateSnapshot(name, (byte)kind);
-            return (StoreStatus.Of(await store.ExecuteAsync(take)), take.Outcome);
-        },
-        (FileStatus.Unavailable, default(NamingOutcome)));
+    /// <summary>The same for a caller that is already between restores.</summary>
+    public async Task<(FileStatus Status, NamingOutcome Naming)> TakeNowAsync(string name, SnapshotKind kind)
+    {
+        // The snapshot must include all acknowledged writes.
+        var status = await present.FlushAsync();
+        if (status != FileStatus.Ok) return (status, default);
+
+        var take = new CreateSnapshot(name, (byte)kind);
+        return (StoreStatus.Of(await store.ExecuteAsync(take)), take.Outcome);
+    }
 
     /// <summary>NoEntry if there is no snapshot of this name.</summary>
     public Task<FileStatus> DeleteAsync(string name) => Restore.BetweenRestoresAsync(

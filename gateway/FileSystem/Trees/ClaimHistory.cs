@@ -1,0 +1,51 @@
+using System.Text;
+using Gateway.FileSystem.Claims;
+using Gateway.FileSystem.History;
+using Gateway.FileSystem.Restores;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows.History;
+using Gateway.Replication.Store.History;
+
+namespace Gateway.FileSystem.Trees;
+
+/// <summary>What claims need of a volume's history. Failures are <see cref="OperationException"/>s.</summary>
+internal static class ClaimHistory
+{
+    public static async Task BetweenRestoresAsync(FileTree tree, Func<Task> change, CancellationToken patience) =>
+        ClaimErrors.Require(await tree.History!.Restore.BetweenRestoresAsync(
+            async () =>
+            {
+                await change();
+                return FileStatus.Ok;
+            },
+            FileStatus.Unavailable,
+            patience));
+
+    /// <summary>
+    /// Takes a snapshot unless it exists. Enables history, unless an administrator has disabled it. Call between restores.
+    /// </summary>
+    public static async Task TakeAsync(FileTree tree, string name, SnapshotKind kind)
+    {
+        ClaimErrors.Require(await tree.History!.KeepFromNowAsync());
+        var (status, naming) = await tree.History.Snapshots.TakeNowAsync(name, kind);
+        ClaimErrors.Require(status);
+        if (naming == NamingOutcome.TooMany) throw OperationException.LimitExceeded(Snapshot.CountMax, "snapshots");
+        if (naming == NamingOutcome.NoHistory)
+            throw OperationException.Conflict("snapshots and clones need history, which was turned off; run 'nasgate history on'");
+    }
+
+    /// <summary>Makes the directory of a claim equal to that of another one in a snapshot.</summary>
+    public static async Task FillAsync(FileTree tree, string name, string source, Snapshot snapshot)
+    {
+        var (time, top) = (PointInTime.Of(snapshot), tree.Claims.Table.Top);
+        NameLink link;
+        using (var past = HistoricalRows.Open(tree.Store, time, out var isIncomplete))
+        {
+            if (!InodeRows.TryGetLink(past, top, Encoding.UTF8.GetBytes(source), out link))
+                ClaimErrors.Require(isIncomplete ? FileStatus.Unavailable : FileStatus.Stale);
+        }
+
+        var job = new RestoreJob(time.Moment, snapshot.Second, link.Inode, top, ClaimRows.PathOf(name), IsCopy: true);
+        ClaimErrors.Require(await tree.History!.Restore.FillAsync(job));
+    }
+}

@@ -1,0 +1,106 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Claims;
+using Gateway.FileSystem.History;
+using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows.History;
+using Gateway.Replication.Store.History;
+
+namespace Gateway.FileSystem.Trees;
+
+/// <summary>Changes the claims of a volume and their snapshots (ADR 48). Thread-safe.</summary>
+/// <remarks>Failures are <see cref="OperationException"/>s. Every call may be repeated after one.</remarks>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle, and requests may outlive the tree.")]
+internal sealed class TreeClaims(FileTree tree)
+{
+    /// <summary>Keeps a claim or snapshot from going away between a check and the mutation that depends on it.</summary>
+    private readonly SemaphoreSlim _turn = new(1);
+
+    public ClaimTable Table { get; } = new(tree.Store);
+
+    public ClaimCopies Copies { get; } = new(tree);
+
+    /// <summary>Completes when the claim is ready. A copy that has failed is removed, so that the next call begins again.</summary>
+    /// <param name="patience">Ends the wait. A copy that has begun goes on.</param>
+    public async Task AddAsync(string name, QuotaLimits limits, ClaimTerms terms, CancellationToken patience)
+    {
+        var add = new AddClaimMutation(tree.Mutations.Volume, name, limits, terms);
+        await (terms.FromSnapshot is null ? CommitAsync(add) : InTurnAsync(() => CommitAsync(add), patience));
+        while (Table.Find(name).Claim is { Stage: not ClaimStage.Done })
+        {
+            if (!await Copies.StepAsync().WaitAsync(patience)) ClaimErrors.Require(FileStatus.Unavailable);
+        }
+
+        if (Table.Find(name).Claim is not { Failure: not null } failed) return;
+
+        await CommitAsync(new RemoveClaimMutation(tree.Mutations.Volume, name) { Expected = failed });
+        throw ClaimErrors.NotReady(name, failed);
+    }
+
+    public Task ResizeAsync(string name, long? sizeBytes, long? filesMax) =>
+        CommitAsync(new ResizeClaimMutation(tree.Mutations.Volume, name, sizeBytes, filesMax));
+
+    /// <returns>The path of the archive, if the files were kept.</returns>
+    public async Task<string?> RemoveAsync(string name, CancellationToken patience)
+    {
+        var remove = new RemoveClaimMutation(tree.Mutations.Volume, name);
+        try
+        {
+            await InTurnAsync(() => CommitAsync(remove), patience);
+            return remove.Archive;
+        }
+        finally
+        {
+            Table.ForgetReady();
+        }
+    }
+
+    /// <summary>Does nothing if the claim has a snapshot of this name.</summary>
+    public async Task AddSnapshotAsync(string name, string claim, CancellationToken patience)
+    {
+        if (Table.FindSnapshot(name) is null) await BetweenRestoresAsync(TakeAsync, patience);
+        if (Table.FindSnapshot(name)?.Claim != claim)
+            throw OperationException.AlreadyExists("claim snapshot", name, "it belongs to another claim");
+
+        async Task TakeAsync()
+        {
+            if (Table.FindSnapshot(name) is not null) return;
+
+            var (source, account) = Table.Find(claim);
+            if (source?.IsReady() != true) throw ClaimErrors.NotReady(claim, source);
+            await ClaimHistory.TakeAsync(tree, ClaimSnapshot.StoredName(name, claim, account.Bytes.Hard), SnapshotKind.Claim);
+        }
+    }
+
+    public Task RemoveSnapshotAsync(string name, CancellationToken patience) => BetweenRestoresAsync(
+        async () =>
+        {
+            var snapshot = Table.FindSnapshot(name) ?? throw OperationException.NotFound("claim snapshot", name);
+            if (Table.ListCopies().Find(one => one.Terms.FromSnapshot == name) is { } copy) throw ClaimErrors.InUse(name, copy);
+            ClaimErrors.Require(StoreStatus.Of(await tree.Store.ExecuteAsync(new DeleteSnapshot(snapshot.Stored.Name))));
+        },
+        patience);
+
+    private async Task CommitAsync(ClaimMutation mutation)
+    {
+        // SMB clients may have cached the listing that changes.
+        if (tree.Opens.Count != 0)
+            tree.Mutations.Volume.Opens.BreakDirectory(Table.Top is > 0 and var top ? tree.Paths.IdOf(top) : tree.Root);
+        await mutation.CommitAsync(tree.Mutations);
+    }
+
+    private Task BetweenRestoresAsync(Func<Task> change, CancellationToken patience) =>
+        ClaimHistory.BetweenRestoresAsync(tree, () => InTurnAsync(change, patience), patience);
+
+    private async Task InTurnAsync(Func<Task> change, CancellationToken patience)
+    {
+        await _turn.WaitAsync(patience);
+        try
+        {
+            await change();
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+}
