@@ -50,6 +50,7 @@ internal static class RecordCheck
         else if (key == AddressRecord.Key) AddressRecords.Read(value, Source);
         else if (key == BalanceRecord.Key) BalanceRecord.Read(value, Source);
         else if (key == DiscoveryRecord.Key) DiscoveryRecord.Read(value, Source);
+        else if (key == ClaimAccessRecord.Key) ClaimAccessRecord.Read(value, Source);
         else if (key == UserDirectory.Key) RequireUsers(value);
         else if (key == SidAuthority.Key) SidAuthority.Parse(value.Json);
         else if (key == RetiredIds.Key) RetiredIds.Parse(value.Json, hasUsers: true);

@@ -30,6 +30,7 @@ internal sealed class FileServer(
     private readonly ConcurrentDictionary<string, Func<IPAddress, bool>> _declared = new();
     private readonly ConcurrentDictionary<string, bool> _withdrawn = new();
     private volatile IReadOnlyList<Guid> _expired = [];
+    private ClaimExports _claims = ClaimExports.None;
     private GatewayOptions _options = options;
     private volatile ProtocolServer? _protocols;
 
@@ -151,6 +152,21 @@ internal sealed class FileServer(
             _options = _options with { Exports = exports };
             foreach (var (volume, tree) in _volumes) GuardRoots(volume, tree);
             _protocols?.Export(exports);
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
+    /// <inheritdoc cref="ExportTable.Replace(ClaimExports)"/>
+    public async Task ExportClaimsAsync(ClaimExports claims)
+    {
+        await _gate.WaitAsync();
+        try
+        {
+            _claims = claims;
+            _protocols?.Export(claims);
         }
         finally
         {
@@ -349,6 +365,7 @@ internal sealed class FileServer(
             GroupNames = GroupNames,
         };
         _protocols = created;
+        created.Export(_claims);
         created.Expire(_expired);
         foreach (var withdrawn in _withdrawn.Keys) created.Withdraw(withdrawn);
         foreach (var (declared, refuses) in _declared) created.Declare(declared, refuses);

@@ -21,6 +21,8 @@ internal sealed record GatewayParts(
 
     public required ServiceAddresses Addresses { get; init; }
 
+    public required ClaimAccess ClaimAccess { get; init; }
+
     public GatewayOptions Options => Server.Options;
 
     public required KnownMachines Machines { get; init; }

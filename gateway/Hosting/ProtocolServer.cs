@@ -125,6 +125,9 @@ internal sealed class ProtocolServer : IAsyncDisposable
     /// <exception cref="ExportException">The exports are invalid. Nothing has changed.</exception>
     public void Export(IReadOnlyList<ExportOptions> exports) => _exports.Replace(exports);
 
+    /// <inheritdoc cref="ExportTable.Replace(ClaimExports)"/>
+    public void Export(ClaimExports claims) => _exports.Replace(claims);
+
     /// <inheritdoc cref="SmbPresence.ShareAsync"/>
     public ValueTask ShareAsync(IReadOnlyList<ShareOptions> shares) => _smb?.ShareAsync(shares) ?? ValueTask.CompletedTask;
 

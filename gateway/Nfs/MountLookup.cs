@@ -24,6 +24,11 @@ internal sealed class MountLookup(ExportTable exports)
         if (!ExportPath.TrySplit(path, out var split)) return MountStatus.Invalid;
 
         export = exports.Find(call, split, out var isRefused);
+        if (export is null && !isRefused && ClaimExports.Parse(split) is var (volume, claim))
+        {
+            export = exports.FindClaim(call, volume, claim, out isRefused);
+            if (export is not null) return MountStatus.Ok;
+        }
 
         // After this status, clients try the next address of a server that has several. That may be the right one.
         if (isRefused) return MountStatus.Access;

@@ -71,7 +71,8 @@ internal sealed class MountProgram(ExportTable exports) : IRpcProgram
             return RpcAcceptStatus.Success;
         }
 
-        Mounts.Add(new MountEntry(HostOf(call), path));
+        // Anybody may ask for the list, and the name of a claim is all that a machine needs to mount it.
+        if (!export!.IsClaim) Mounts.Add(new MountEntry(HostOf(call), path));
         new MntRes
         {
             Status = MountStatus.Ok,

@@ -133,6 +133,7 @@ internal sealed class GatewayProcess
         });
         if (early.Readiness is { } readiness) _host.AddStep("readiness answers", () => readiness.Value.AnswerBy(server.Value.ServesAsync));
         _host.Add("sharing watch", () => new SharingWatch(Control(), _options, server.Value, _time, _logger));
+        var claims = _host.Add("claim access", stop => ClaimAccess.StartAsync(Control(), server.Value, _time, _logger, stop));
         _host.Add("personal folders", () => new PersonalFolderUpkeep(server.Value, users.Value, _time, _logger));
         var addresses = _host.Add("service addresses", () => new ServiceAddresses(
             _options.Addresses, _options.Name, _options.Listen, new LinuxNetwork { Ports = server.Value.Ports }, server.Value.Find, _time,
@@ -151,6 +152,7 @@ internal sealed class GatewayProcess
             _secret, Control(), users.Value, server.Value, volumes.Value, settings.Value, gateways.Value, audit.Value, _time)
         {
             Machines = machines.Value,
+            ClaimAccess = claims.Value,
             Disks = _setup.Disks(),
             Formats = formats.Value,
             Addresses = addresses.Value,

@@ -1,5 +1,6 @@
 using System.Text;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Nfs3;
@@ -12,6 +13,8 @@ internal sealed class Export
     /// <summary>The key is fixed, because every gateway must find the same ids.</summary>
     private static readonly SipHash Hash = new("nasgate-exports1"u8);
 
+    private static readonly ExportClient[] Unsquashed = [new(new ExportClientOptions { Match = "*" })];
+
     private readonly ExportClient[] _clients;
 
     /// <exception cref="ExportException">The options are invalid.</exception>
@@ -21,6 +24,13 @@ internal sealed class Export
         Path = options.Path;
         Tree = tree;
         Id = IdOf(PathNames, DirectoryNames);
+    }
+
+    /// <summary>The export of a claim, for a client that <see cref="ClaimExports"/> has admitted.</summary>
+    public Export(FileTree tree, string claim, ulong directory)
+    {
+        (Path, PathNames, Tree, Id, _clients) = ("", [], tree, ClaimExports.IdOf(directory), Unsquashed);
+        DirectoryNames = [ClaimRows.TopName.ToArray(), Encoding.UTF8.GetBytes(claim)];
     }
 
     /// <exception cref="ExportException">The options are invalid.</exception>
@@ -56,6 +66,8 @@ internal sealed class Export
     /// reached before a move do not get the rules of the new place.
     /// </summary>
     public ulong Id { get; }
+
+    public bool IsClaim => ClaimExports.DirectoryOf(Id) != 0;
 
     public string Path { get; }
 

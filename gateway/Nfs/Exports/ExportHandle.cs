@@ -67,5 +67,9 @@ internal static class ExportHandle
         return handle[VolumeAt..].StartsWith(IsBound(handle) ? id[..(ExportAt - VolumeAt)] : id);
     }
 
+    /// <summary>True when a well-formed handle names the export of a claim; proves nothing.</summary>
+    public static bool IsOfClaim(ReadOnlySpan<byte> handle) =>
+        IsBound(handle) && ClaimExports.DirectoryOf(BinaryPrimitives.ReadUInt64LittleEndian(handle[ExportAt..])) != 0;
+
     private static bool IsBound(ReadOnlySpan<byte> handle) => (handle[0] & BoundBit) != 0;
 }

@@ -23,6 +23,7 @@ internal sealed class ExportTable
 
     private IReadOnlyList<ExportOptions> _said;
     private HashSet<string> _stopped = [];
+    private ClaimExports _claims = ClaimExports.None;
     private volatile State _state;
 
     /// <summary>With no volume open yet.</summary>
@@ -131,6 +132,36 @@ internal sealed class ExportTable
         }
     }
 
+    /// <summary>Replaces the machines that may use claims, also for existing handles and connections.</summary>
+    public void Replace(ClaimExports claims)
+    {
+        lock (_gate)
+        {
+            _claims = claims;
+            _state = NewState();
+        }
+    }
+
+    /// <summary>Like <see cref="Find"/>, for a claim. A client that may not use claims does not learn which ones exist.</summary>
+    public Export? FindClaim(RpcContext call, string volume, string claim, out bool isRefused)
+    {
+        OpenedVolume opened;
+        Func<IPAddress, bool>? refuses;
+        lock (_gate)
+        {
+            isRefused = !ClaimsOf(volume).Admits(call.Peer);
+            (opened, refuses) = (_open.GetValueOrDefault(volume), _declared.GetValueOrDefault(volume));
+        }
+
+        if (isRefused) return null;
+        if (opened.Tree is { } tree) return ClaimExports.Find(tree, claim);
+        if (refuses is null) return null;
+
+        isRefused = refuses(call.PeerAddress);
+        if (!isRefused) call.Disconnect();
+        return null;
+    }
+
     /// <summary>Starts serving the volume, on connections that are accepted from now on.</summary>
     /// <param name="volume">Its name.</param>
     /// <param name="tree">Its files.</param>
@@ -204,7 +235,8 @@ internal sealed class ExportTable
                 : Admission.BadHandle;
         }
 
-        if (state.Elsewhere.Count > 0 && !IsExpired(handle)) call.Disconnect();
+        var mayBeElsewhere = state.Elsewhere.Count > 0 || (state.LacksVolumes && ExportHandle.IsOfClaim(handle));
+        if (mayBeElsewhere && !IsExpired(handle)) call.Disconnect();
         return Admission.Stale;
     }
 
@@ -222,6 +254,8 @@ internal sealed class ExportTable
     // lost.
     private static Admission Admit(VolumeExports volume, ulong exportId, RpcPeer peer, RpcCredentials credentials)
     {
+        if (ClaimExports.IsRemoved(volume.Tree, exportId)) return Admission.Stale;
+
         var remembered = peer.Admissions;
         foreach (var cached in remembered)
         {
@@ -244,7 +278,9 @@ internal sealed class ExportTable
         return admitted;
     }
 
-    private State NewState() => new([.. WithDefaults(_said, _declared.Keys).Where(IsActive)], _open, _declared);
+    private State NewState() => new([.. WithDefaults(_said, _declared.Keys).Where(IsActive)], _open, _declared, ClaimsOf);
+
+    private ClaimExports ClaimsOf(string volume) => _withdrawn.Contains(volume) || _stopped.Contains(volume) ? ClaimExports.None : _claims;
 
     // The exports of a stopped volume stay while it is served elsewhere: they tell this gateway that unknown handles need not be stale.
     private bool IsActive(ExportOptions export) =>
@@ -256,11 +292,14 @@ internal sealed class ExportTable
         public State(
             IReadOnlyList<ExportOptions> options,
             IReadOnlyDictionary<string, OpenedVolume> open,
-            IReadOnlyDictionary<string, Func<IPAddress, bool>> declared)
+            IReadOnlyDictionary<string, Func<IPAddress, bool>> declared,
+            Func<string, ClaimExports> claimsOf)
         {
             Exports = [.. options.Where(export => open.ContainsKey(export.Volume))
                 .Select(export => new Export(export, open[export.Volume].Tree))];
-            Volumes = [.. open.Values.Select(opened => new VolumeExports(opened, Exports.Where(export => export.Tree == opened.Tree)))];
+            Volumes = [.. open.Select(one =>
+                new VolumeExports(one.Value, Exports.Where(export => export.Tree == one.Value.Tree), claimsOf(one.Key)))];
+            LacksVolumes = !declared.Keys.All(open.ContainsKey);
             Elsewhere = [.. options.Where(export => !open.ContainsKey(export.Volume)).Select(export =>
                 new ExportElsewhere(Export.PathOf(export), declared.GetValueOrDefault(export.Volume, _ => false)))];
         }
@@ -268,6 +307,9 @@ internal sealed class ExportTable
         public IReadOnlyList<Export> Exports { get; }
 
         public VolumeExports[] Volumes { get; }
+
+        /// <summary>True if some volume is not open here. It may have claims, even without an export.</summary>
+        public bool LacksVolumes { get; }
 
         /// <summary>The exports whose volumes are not open.</summary>
         public IReadOnlyList<ExportElsewhere> Elsewhere { get; }

@@ -1,4 +1,5 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.Claims;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Trees;
@@ -50,6 +51,10 @@ internal static class ExportWalk
             var path = names.Take(first..end).Select(name => (ReadOnlyMemory<byte>)name).ToArray();
             var walk = (await LinkWalk.RunAsync(tree.Paths, start, path, last: true, rules, CancellationToken.None)).Walk;
             if (walk.Status != FileStatus.Ok) return (walk.Status, default);
+
+            // The search would take the client past the permissions of /claims.
+            if (!RootWalk.IsVirtual(tree) && ClaimGuard.Enters(tree.Store, export.Tree.Claims.Table.Top, start, walk.Attributes.Inode))
+                return (FileStatus.AccessDenied, default);
 
             return (walk.Attributes.Type == InodeType.Directory ? FileStatus.Ok : FileStatus.NotDirectory, walk.Attributes.Inode);
         }

@@ -6,7 +6,7 @@ namespace Gateway.Nfs.Exports;
 /// <summary>The exports of one volume that is open here. Immutable.</summary>
 /// <param name="opened">The volume, and the connections that predate its opening.</param>
 /// <param name="exports">Of the volume.</param>
-internal sealed class VolumeExports(OpenedVolume opened, IEnumerable<Export> exports)
+internal sealed class VolumeExports(OpenedVolume opened, IEnumerable<Export> exports, ClaimExports claims)
 {
     private readonly Export[] _exports = [.. exports.OrderBy(export => export.DirectoryNames.Count)];
 
@@ -26,6 +26,9 @@ internal sealed class VolumeExports(OpenedVolume opened, IEnumerable<Export> exp
     public ExportClient? Find(RpcPeer peer, ulong exportId, out Export? named)
     {
         named = null;
+        if (ClaimExports.DirectoryOf(exportId) is > 0 and var directory)
+            return claims.Admits(peer) ? (named = ClaimExports.Find(Tree, directory))?.Find(peer) : null;
+
         foreach (var export in _exports)
         {
             if (export.Id == exportId) return (named = export).Find(peer);

@@ -28,6 +28,7 @@ internal sealed class Nfs3Statistics(ExportTable exports)
 
         var found = await at.Tree.Attributes.GetStatisticsAsync(inode, call.Aborted);
         var space = at.Tree.Quotas.Narrow(found.Statistics, inode, null);
+        if (ClaimExports.DirectoryOf(at.ExportId) is > 0 and var claim) space = at.Tree.Claims.Table.Describe(claim, space);
         new FsStatRes
         {
             Status = found.Status.ToNfs3(),
