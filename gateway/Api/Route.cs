@@ -38,9 +38,14 @@ internal sealed record Route(string Form, Role Role, string Command, string Summ
     /// <summary>False for operations that change nothing, or that write their own audit record.</summary>
     public bool IsAudited { get; init; } = !Form.StartsWith("GET", StringComparison.Ordinal);
 
+    /// <summary>The token of the CSI driver allows it.</summary>
+    public bool AdmitsDriver { get; private init; }
+
     public Func<ApiCall, Task> Run { get; private init; } = _ => throw new InvalidOperationException($"{Form} has no handler.");
 
     public Route AtOwner() => this with { Place = call => call.Owner };
+
+    public Route ForDriver() => this with { AdmitsDriver = true };
 
     public Route Unaudited() => this with { IsAudited = false };
 

@@ -19,5 +19,6 @@ internal static class Routes
         .. GroupRoutes.All, .. SharingRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,
         .. QuotaRoutes.All, .. FileRoutes.All, .. ClientRoutes.All, .. AuditRoutes.All, .. SettingRoutes.All,
         .. InvitationRoutes.All, .. AddressRoutes.All, .. PermissionRoutes.All, .. DiscoveryRoutes.All,
+        .. ClaimRoutes.All, .. ClaimAccessRoutes.All,
     ];
 }

@@ -36,7 +36,7 @@ internal static class Commands
             sharing.Share(), new HomeCommands(verbs).Homes(), sharing.Export(), new ImportCommand(verbs).Import(),
             new PermissionCommands(verbs).Permission(), new QuotaCommands(verbs).Quota(), new FileCommands(verbs).File(),
             new HistoryCommands(verbs).History(), new SnapshotCommands(verbs).Snapshot(), new DeletedCommand(verbs).Deleted(),
-            new RestoreCommand(verbs).Restore(),
+            new RestoreCommand(verbs).Restore(), new ClaimCommands(verbs).Claim(),
             new ExtractCommand(common).Extract(),
         };
     }

@@ -43,6 +43,10 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public QuotaOperations Quotas { get; } = new(gateway);
 
+    public ClaimOperations Claims { get; } = new(gateway);
+
+    public ClaimAccessOperations ClaimAccess { get; } = new(gateway);
+
     public PermissionOperations Permissions { get; } = new(gateway);
 
     public UserOperations Users { get; } = new(gateway.Users, gateway.Formats);

@@ -13,6 +13,10 @@ internal sealed record Identity(IdentityKind Kind, string Name, Role Role, strin
 
     public DateTimeOffset Expires { get; init; }
 
+    /// <summary>Only for the CSI driver, whose tokens are revoked by their age.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public DateTimeOffset Issued { get; init; }
+
     /// <summary>Changes with the password and the second factor of a person, which ends the sessions.</summary>
     public string Stamp { get; init; } = "";
 
@@ -25,7 +29,7 @@ internal sealed record Identity(IdentityKind Kind, string Name, Role Role, strin
 
     [JsonIgnore]
     public Origin Origin =>
-        new("HTTP", Kind is IdentityKind.Script or IdentityKind.Machine ? $"{ApiJson.NameOf(Kind)}:{Name}" : Name, From);
+        new("HTTP", Kind is not (IdentityKind.Nobody or IdentityKind.Person) ? $"{ApiJson.NameOf(Kind)}:{Name}" : Name, From);
 }
 
 internal enum IdentityKind
@@ -40,4 +44,7 @@ internal enum IdentityKind
 
     /// <summary>A caller that has the cluster's secret, or a link created with it.</summary>
     Machine,
+
+    /// <summary>The CSI driver. It has no role, and may call only the routes of claims.</summary>
+    Driver,
 }

@@ -32,6 +32,9 @@ internal sealed class Logons(GatewayParts gateway, SecondFactors factors)
             : null;
         if (claimed is null or { IsForwarded: true }) return claimed;
 
+        if (claimed.Kind == IdentityKind.Driver)
+            return claimed.Issued > gateway.ClaimAccess.Known.Revoked ? claimed with { From = from } : null;
+
         // A caller with the secret must be admitted even while the control plane is unreachable.
         if (claimed is { Kind: IdentityKind.Machine, Id: "" }) return claimed with { From = from };
 

@@ -24,6 +24,7 @@ internal static class PersonalRoutes
     /// <summary>Null if the caller may call the route.</summary>
     public static ApiException? RefusalOf(Route route, Identity caller)
     {
+        if (caller.Kind == IdentityKind.Driver) return route.AdmitsDriver ? null : new(403, "this token is only for claims");
         if (caller.Role >= route.Role) return null;
         if (caller.Factor == FactorState.Missing && !OfEnrolment.Contains($"{route.Method} {route.Path}"))
             return new(403, "you must set up a second factor first", "run nasgate account enrol") { Needs = LogonStep.Enrolment };

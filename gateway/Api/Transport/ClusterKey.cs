@@ -31,9 +31,11 @@ internal static class ClusterKey
     }
 
     /// <summary>A client that talks only to gateways of this cluster. It has no time limit beyond that for connecting.</summary>
-    public static HttpClient Connect(ClusterSecret secret)
+    public static HttpClient Connect(ClusterSecret secret) => Connect(FingerprintOf(secret), _ => { });
+
+    /// <summary>The same for a client that has only the fingerprint of the key.</summary>
+    public static HttpClient Connect(string fingerprint, Action<SocketsHttpHandler> adjust)
     {
-        var fingerprint = FingerprintOf(secret);
         var handler = new SocketsHttpHandler
         {
             UseProxy = false,
@@ -47,6 +49,7 @@ internal static class ClusterKey
                     && FingerprintOf(one) == fingerprint,
             },
         };
+        adjust(handler);
         return new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan, DefaultRequestHeaders = { Host = ServerName } };
     }
 

@@ -11,24 +11,13 @@ internal sealed class PeerClient(GatewayParts gateway) : IDisposable
     private readonly Lazy<HttpClient> _client = new(() => ClusterKey.Connect(gateway.Secret));
 
     /// <summary>Null if the gateway does not answer in time, or refuses.</summary>
-    public async Task<T?> TryAskAsync<T>(ApiCall call, KnownGateway other, string target, TimeSpan patience)
-        where T : class
-    {
-        if (other is not { GoneSince: null, Record.Console: not null }) return null;
+    public Task<T?> TryAskAsync<T>(ApiCall call, KnownGateway other, string target, TimeSpan patience)
+        where T : class =>
+        TrySendAsync(call, other, HttpMethod.Get, target, patience, content => content.ReadFromJsonAsync<T>(ApiJson.Options, call.Aborted));
 
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted);
-        limit.CancelAfter(patience);
-        try
-        {
-            using var request = RequestOf(call, other, HttpMethod.Get, target);
-            using var response = await _client.Value.SendAsync(request, limit.Token);
-            return await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<T>(ApiJson.Options, limit.Token);
-        }
-        catch (Exception error) when (error is HttpRequestException or OperationCanceledException or JsonException)
-        {
-            return null;
-        }
-    }
+    /// <summary>False if the gateway does not answer in time, or refuses.</summary>
+    public Task<bool> TryDeleteAsync(ApiCall call, KnownGateway other, string target, TimeSpan patience) =>
+        TrySendAsync(call, other, HttpMethod.Delete, target, patience, _ => Task.FromResult(true));
 
     public async Task ForwardAsync(ApiCall call, KnownGateway other, CancellationToken cancellation)
     {
@@ -39,6 +28,25 @@ internal sealed class PeerClient(GatewayParts gateway) : IDisposable
     public void Dispose()
     {
         if (_client.IsValueCreated) _client.Value.Dispose();
+    }
+
+    private async Task<T?> TrySendAsync<T>(
+        ApiCall call, KnownGateway other, HttpMethod method, string target, TimeSpan patience, Func<HttpContent, Task<T?>> read)
+    {
+        if (other is not { GoneSince: null, Record.Console: not null }) return default;
+
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(call.Aborted);
+        limit.CancelAfter(patience);
+        try
+        {
+            using var request = RequestOf(call, other, method, target);
+            using var response = await _client.Value.SendAsync(request, limit.Token);
+            return await read(response.EnsureSuccessStatusCode().Content);
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException or JsonException)
+        {
+            return default;
+        }
     }
 
     private static HttpRequestMessage RequestOf(ApiCall call, KnownGateway other, HttpMethod method, string target) =>

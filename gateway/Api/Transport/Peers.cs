@@ -34,6 +34,10 @@ internal sealed class Peers(GatewayParts gateway) : IDisposable
         where T : class =>
         name is not null && gateway.Gateways.Find(name) is { } other ? await _client.TryAskAsync<T>(call, other, target, patience) : null;
 
+    /// <inheritdoc cref="PeerClient.TryDeleteAsync"/>
+    public async Task<bool> TryDeleteAsync(ApiCall call, string? name, string target, TimeSpan patience) =>
+        name is not null && gateway.Gateways.Find(name) is { } other && await _client.TryDeleteAsync(call, other, target, patience);
+
     /// <summary>Forwards the request. False if the name is null or this gateway's own, or if the other gateway has no API.</summary>
     public async Task<bool> TryForwardAsync(ApiCall call, string? name, string hint)
     {

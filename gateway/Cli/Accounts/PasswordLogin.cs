@@ -1,3 +1,4 @@
+using Gateway.Api.Client;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Users;

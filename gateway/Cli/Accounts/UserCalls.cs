@@ -1,4 +1,5 @@
 using Gateway.Admin;
+using Gateway.Api.Client;
 using Gateway.Cli.Calls;
 using Gateway.Cluster;
 using Gateway.Operations;

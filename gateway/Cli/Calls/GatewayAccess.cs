@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Gateway.Api.Access;
+using Gateway.Api.Client;
 using Gateway.Api.Transport;
 using Gateway.Replication.Links;
 using Gateway.Settings;

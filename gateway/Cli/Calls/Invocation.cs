@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Gateway.Api.Client;
 using Gateway.Api.Transport;
 using Gateway.Cli.Printing;
 using Gateway.Settings;

@@ -2,6 +2,7 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using Gateway.Api;
+using Gateway.Api.Client;
 using Gateway.Api.Transport;
 using Gateway.Cluster;
 using Gateway.Settings;

@@ -11,6 +11,9 @@ internal static class ValueOptions
     public static Option<int?> Count(string name, string description) => Make<int?>(name, description, "COUNT", (text, result) =>
         CountText.TryParse(text, out var count) ? int.CreateSaturating(count) : Refuse<int?>(result, CountText.MistakeIn(text)));
 
+    public static Option<long?> Size(string name, string description) => Make<long?>(name, description, "SIZE", (text, result) =>
+        SizeText.TryParse(text, out var bytes) ? bytes : Refuse<long?>(result, SizeText.MistakeIn(text)));
+
     public static Option<TimeSpan?> Duration(string name, string description) =>
         Make<TimeSpan?>(name, description, "DURATION", (text, result) =>
             DurationText.TryParse(text, out var duration) ? duration : Refuse<TimeSpan?>(result, DurationText.MistakeIn(text)));

@@ -14,7 +14,11 @@ internal sealed class CsiCommands(CommonSettings common, Func<string, string?> e
         "driver-name NAME", "the driver's name in Kubernetes", "a domain name of up to 63 characters", IdentityService.DefaultDriverName,
         (text, out name) => IdentityService.IsDriverName(name = text));
 
-    public Command Csi() => new("csi", "Run the CSI driver for Kubernetes") { new CsiNodeCommand(this).Node() };
+    public Command Csi() => new("csi", "Run the CSI driver for Kubernetes")
+    {
+        new CsiControllerCommand(this).Controller(), new CsiNodeCommand(this).Node(),
+        new CsiCredentialsCommands(common, environment).Credentials(), new CsiCredentialsCommands(common, environment).Revoke(),
+    };
 
     /// <summary>Creates a command that serves a socket until it is stopped.</summary>
     /// <param name="options">Its options besides the shared ones.</param>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using Gateway.Api.Client;
 using Gateway.Api.Transport;
 using Gateway.Cli.Calls;
 using Microsoft.AspNetCore.Http;

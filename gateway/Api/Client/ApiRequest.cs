@@ -1,8 +1,7 @@
 using System.Globalization;
 using System.Net.Http.Json;
-using Gateway.Api;
 
-namespace Gateway.Cli.Calls;
+namespace Gateway.Api.Client;
 
 /// <summary>Builds the requests of an <see cref="ApiClient"/>.</summary>
 internal static class ApiRequest

@@ -1,8 +1,7 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Gateway.Api;
 
-namespace Gateway.Cli.Calls;
+namespace Gateway.Api.Client;
 
 /// <summary>Calls the API. An operation is written as <c>$"DELETE users/{name}"</c>, and the values in it are escaped.</summary>
 /// <param name="place">Where the gateway is, for messages.</param>
