@@ -1,5 +1,6 @@
 using System.Net;
 using Gateway.Addresses;
+using Gateway.Cluster;
 using Gateway.Settings;
 using k8s;
 using k8s.Models;
@@ -16,21 +17,29 @@ internal sealed class MachineLease : IAsyncDisposable
     public const string Label = "nasgate.io/machine";
     public const string AddressesAnnotation = "nasgate.io/addresses";
 
-    /// <summary>A bridge appears with the machine's first pod. Only a change costs a request.</summary>
+    /// <summary>A bridge appears with the machine's first pod.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
+    /// <summary>The Lease may have been deleted with a Node that has since registered again.</summary>
+    private static readonly TimeSpan RepeatAfter = TimeSpan.FromMinutes(5);
+
+    private readonly TimeProvider _time;
     private readonly IKubernetes _api;
     private readonly string _space;
     private readonly string _machine;
     private readonly Reconciler _loop;
     private string? _published;
+    private long _publishedAt;
 
     public MachineLease(IKubernetes api, string space, string machine, TimeProvider time, ILogger logger)
     {
-        (_api, _space, _machine) = (api, space, machine);
+        (_api, _space, _machine, _time) = (api, space, machine, time);
         _loop = new Reconciler("publish the addresses of this machine", time, logger);
         _loop.Start(PublishAsync);
     }
+
+    public static ClaimMachine Read(V1Lease lease) =>
+        new(lease.Name(), lease.Spec?.HolderIdentity ?? "", lease.GetAnnotation(AddressesAnnotation)?.Split(',') ?? []);
 
     public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
@@ -41,7 +50,7 @@ internal sealed class MachineLease : IAsyncDisposable
     private async Task<TimeSpan> PublishAsync(CancellationToken stop)
     {
         var addresses = string.Join(',', ListAddresses().Distinct());
-        if (addresses == _published) return Period;
+        if (addresses == _published && _time.GetElapsedTime(_publishedAt) < RepeatAfter) return Period;
 
         var node = await _api.CoreV1.ReadNodeAsync(_machine, cancellationToken: stop);
         var lease = new V1Lease { Metadata = new() { Name = _machine }, Spec = new() { HolderIdentity = Dns.GetHostName() } }.Initialize();
@@ -52,7 +61,7 @@ internal sealed class MachineLease : IAsyncDisposable
         lease.AddOwnerReference(new V1OwnerReference { ApiVersion = "v1", Kind = V1Node.KubeKind, Name = _machine, Uid = node.Uid() });
         await _api.CoordinationV1.PatchNamespacedLeaseAsync(
             new V1Patch(lease, V1Patch.PatchType.ApplyPatch), _machine, _space, fieldManager: "nasgate", force: true, cancellationToken: stop);
-        _published = addresses;
+        (_published, _publishedAt) = (addresses, _time.GetTimestamp());
         return Period;
     }
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Gateway.Admin;
+using Gateway.Api.Client;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Operations;

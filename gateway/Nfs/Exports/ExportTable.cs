@@ -162,6 +162,9 @@ internal sealed class ExportTable
         return null;
     }
 
+    /// <summary>The open volumes in which the peer may use an export or the claims.</summary>
+    public IEnumerable<FileTree> VolumesOf(RpcPeer peer) => _state.Volumes.Where(one => one.Admits(peer)).Select(one => one.Tree);
+
     /// <summary>Starts serving the volume, on connections that are accepted from now on.</summary>
     /// <param name="volume">Its name.</param>
     /// <param name="tree">Its files.</param>

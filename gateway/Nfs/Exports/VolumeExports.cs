@@ -12,6 +12,8 @@ internal sealed class VolumeExports(OpenedVolume opened, IEnumerable<Export> exp
 
     public FileTree Tree { get; } = opened.Tree;
 
+    public bool Admits(RpcPeer peer) => claims.Admits(peer) || _exports.Any(export => export.Find(peer) is not null);
+
     /// <summary>
     /// The connection predates our ownership of the volume. Its requests may have been abandoned, resent, and answered by a previous owner,
     /// so they must not be executed. The client resends what it still needs.

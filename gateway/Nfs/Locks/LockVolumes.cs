@@ -73,6 +73,5 @@ internal sealed class LockVolumes(ExportTable exports, GrantCallbacks callbacks,
     }
 
     // Anybody can send a name. Only hosts that may use the volume free locks with it.
-    private bool Admits(ClientMonitors volume, RpcPeer peer) =>
-        exports.Exports.Any(export => ReferenceEquals(export.Tree.Monitors, volume.Hosts) && export.Find(peer) is not null);
+    private bool Admits(ClientMonitors volume, RpcPeer peer) => exports.VolumesOf(peer).Any(tree => tree.Monitors == volume.Hosts);
 }
