@@ -24,7 +24,7 @@ internal static class ClaimAccessRoutes
                 "Release the locks of a machine that is being removed. Gateways ask this of each other")
             .ForDriver().AtOwner()
             .Does(call => call.Operations.ClaimAccess.ReleaseLocksAsync(call.RequireServedVolume(), call["name"], call.Aborted)),
-        new Route("DELETE csi-tokens", Role.Administrator, "csi revoke", "Revoke all tokens that the CSI driver has now")
+        new Route("DELETE csi-tokens", Role.Administrator, "csi invalidate", "Revoke all tokens that the CSI driver has now")
             .Does(call => call.Operations.ClaimAccess.RevokeAsync(call.Aborted)),
     ];
 

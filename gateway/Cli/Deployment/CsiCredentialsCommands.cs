@@ -32,6 +32,6 @@ internal sealed class CsiCredentialsCommands(CommonSettings common, Func<string,
     }
 
     public Command Revoke() => new Verbs(common, environment).Change(
-        "revoke", "Revoke all credentials that were written until now", [], run => run.SendAsync($"DELETE csi-tokens"),
+        "invalidate", "Revoke all credentials that were written until now", [], run => run.SendAsync($"DELETE csi-tokens"),
         _ => "revoked the credentials; restart the controller's pod to give it new ones");
 }

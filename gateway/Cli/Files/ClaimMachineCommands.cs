@@ -16,7 +16,8 @@ internal sealed class ClaimMachineCommands(Verbs verbs)
     {
         verbs.Make("list", "List the machines that may mount claims", [verbs.Json], run => run.ListAsync<ClaimMachine>(
             $"GET claim-machines", "name,host name,addresses",
-            one => [one.Name, one.HostName, string.Join(", ", one.Addresses.DefaultIfEmpty("being removed"))])),
+            one => [one.Name, one.HostName, AddressesOf(one)])),
+        verbs.Make("show", "Show a machine that may mount claims", [_name, verbs.Json], ShowAsync),
         verbs.Change(
             "set", "Let a machine mount all claims, as root", [_name, _addresses, _host],
             run => run.SendAsync(
@@ -26,4 +27,13 @@ internal sealed class ClaimMachineCommands(Verbs verbs)
             "remove", "Refuse a machine, then release its locks in all volumes", [_name],
             run => run.SendAsync($"DELETE claim-machines/{run.Get(_name)}"), run => $"{run.Get(_name)} may not mount claims"),
     };
+
+    private static string AddressesOf(ClaimMachine machine) => string.Join(", ", machine.Addresses.DefaultIfEmpty("being removed"));
+
+    private async Task ShowAsync(Invocation run)
+    {
+        var machine = (await run.AskAsync<List<ClaimMachine>>($"GET claim-machines")).Find(one => one.Name == run.Get(_name))
+            ?? throw OperationException.NotFound("claim machine", run.Get(_name));
+        run.PrintFields(machine, ("name", machine.Name), ("host name", machine.HostName), ("addresses", AddressesOf(machine)));
+    }
 }

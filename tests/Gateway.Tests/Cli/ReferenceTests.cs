@@ -54,7 +54,8 @@ public sealed partial class ReferenceTests
 
     private static IEnumerable<string> DescribeParameters(Command command)
     {
-        if (command is StartingCommand { Arguments.Count: 0 } || command.Name == "check") return [$"the [settings](settings.md) of `{command.Name.Replace("check", "up")}`"];
+        var hasSettings = command is StartingCommand { Arguments.Count: 0 } && command.Parents.OfType<RootCommand>().Any();
+        if (hasSettings || command.Name == "check") return [$"the [settings](settings.md) of `{command.Name.Replace("check", "up")}`"];
 
         var common = new CommonSettings();
         var shared = common.PlaceOptions.Append(common.Json).Select(option => option.Description).ToList();

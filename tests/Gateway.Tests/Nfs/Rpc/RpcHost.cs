@@ -67,7 +67,7 @@ internal sealed class RpcHost : IAsyncDisposable
 /// <summary>A simple client connection that sends and receives records.</summary>
 internal sealed class RpcSocket(Socket socket) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
 
     public Socket Socket { get; } = socket;
 
