@@ -55,7 +55,12 @@ internal static class RecordCheck
         else if (key == SidAuthority.Key) SidAuthority.Parse(value.Json);
         else if (key == RetiredIds.Key) RetiredIds.Parse(value.Json, hasUsers: true);
         else if (key == AdministrationRecord.Key) Administration.Parse(value.Json);
-        else if (NameIn(key, RootRecord.Prefix) is not null) ClusterJson.Read(key, value, ClusterJson.Default.RootRecord, Source);
+        else RequireNamed(key, value);
+    }
+
+    private static void RequireNamed(string key, ControlValue value)
+    {
+        if (NameIn(key, RootRecord.Prefix) is not null) ClusterJson.Read(key, value, ClusterJson.Default.RootRecord, Source);
         else if (NameIn(key, VolumeRecords.Prefix) is { } volume) RequireVolume(volume, value);
         else if (NameIn(key, NodeRecord.Prefix) is { } node)
             NodeRegistry.PlaceOf(node, ClusterJson.Read(key, value, ClusterJson.Default.NodeRecord, Source));

@@ -23,10 +23,10 @@ internal sealed class CsiServer : IAsyncDisposable
     public static async Task<CsiServer> ListenAsync<TService>(string socket, string driverName, TService service, ILoggerFactory loggers)
         where TService : class
     {
-        var application = Build(Path.GetFullPath(socket), new IdentityService(driverName), service, loggers);
+        var application = Build(Path.GetFullPath(socket), new CsiIdentity(driverName), service, loggers);
         try
         {
-            await RemoveStaleAsync(socket);
+            await StaleSocket.RemoveAsync(socket);
             await application.StartAsync();
             return new CsiServer(application);
         }
@@ -39,7 +39,7 @@ internal sealed class CsiServer : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _application.DisposeAsync();
 
-    private static WebApplication Build<TService>(string socket, IdentityService identity, TService service, ILoggerFactory loggers)
+    private static WebApplication Build<TService>(string socket, CsiIdentity identity, TService service, ILoggerFactory loggers)
         where TService : class
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -57,24 +57,8 @@ internal sealed class CsiServer : IAsyncDisposable
             options.Limits.KeepAliveTimeout = Timeout.InfiniteTimeSpan;
         });
         var application = builder.Build();
-        application.MapGrpcService<IdentityService>();
+        application.MapGrpcService<CsiIdentity>();
         application.MapGrpcService<TService>();
         return application;
-    }
-
-    private static async Task RemoveStaleAsync(string path)
-    {
-        // A socket has no length, so a mistyped path deletes no data.
-        if (new FileInfo(path) is not { Exists: true, Length: 0 }) return;
-
-        using var probe = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            await probe.ConnectAsync(new UnixDomainSocketEndPoint(path));
-        }
-        catch (SocketException error) when (error.SocketErrorCode == SocketError.ConnectionRefused)
-        {
-            File.Delete(path);
-        }
     }
 }

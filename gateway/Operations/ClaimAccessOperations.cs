@@ -1,9 +1,5 @@
-using System.Text;
 using Gateway.Cluster;
-using Gateway.FileSystem;
-using Gateway.FileSystem.Claims;
 using Gateway.Hosting;
-using Gateway.Nfs.Locks;
 using Gateway.Replication.Control;
 
 namespace Gateway.Operations;
@@ -60,13 +56,7 @@ internal sealed class ClaimAccessOperations(GatewayParts gateway)
         if (known.Find(name) is not { } machine || known.Machines.Any(one => one.HostName == machine.HostName && one.Addresses.Count > 0))
             return;
 
-        var (tree, host) = ((await OwnedFiles.RequireAsync(gateway, volume, cancellation)).Tree, Encoding.UTF8.GetBytes(machine.HostName));
-
-        // A host that only waits for a lock is monitored, and one that came when the list of monitors was full only has locks.
-        var clients = tree.Monitors.List().Select(one => one.Name).Concat(tree.Locks.ListAll().Select(held => held.Owner.Client.ToArray()))
-            .DistinctBy(Convert.ToHexString).Where(key => new LockClient(LockClient.AddressIn(key), host).Key.SequenceEqual(key)).ToList();
-        foreach (var client in clients) ClaimErrors.Require(await tree.Locks.ReleaseClientAsync(client.AsSpan(), cancellation));
-        if (!await tree.ConfirmOwnedAsync(cancellation)) ClaimErrors.Require(FileStatus.Unavailable);
+        await HostLocks.ReleaseAsync((await OwnedFiles.RequireAsync(gateway, volume, cancellation)).Tree, machine.HostName, cancellation);
     }
 
     /// <summary>Revokes all tokens of the driver that were issued until now.</summary>

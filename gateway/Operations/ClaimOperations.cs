@@ -1,12 +1,10 @@
-using Gateway.FileSystem;
 using Gateway.FileSystem.Claims;
 using Gateway.FileSystem.Tables;
-using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 
 namespace Gateway.Operations;
 
-/// <summary>Manages the claims of volumes that this gateway serves, and their snapshots (ADR 48).</summary>
+/// <summary>Manages the claims of volumes that this gateway serves (ADR 48).</summary>
 internal sealed class ClaimOperations(GatewayParts gateway)
 {
     public const int PageMax = 1000;
@@ -14,11 +12,10 @@ internal sealed class ClaimOperations(GatewayParts gateway)
     /// <summary>An older gateway would neither serve claims nor protect their directories.</summary>
     private static readonly FormatNeed Need = new("a claim", 5);
 
-    /// <summary>Short enough that Kubernetes gets an answer before it gives up on the call.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private readonly OwnedClaims _owned = new(gateway);
 
     /// <param name="after">The last name of the page before; empty for the first page.</param>
-    public Task<ClaimPage> ListAsync(string volume, string after, int limit, CancellationToken cancellation) => ReadAsync(
+    public Task<ClaimPage> ListAsync(string volume, string after, int limit, CancellationToken cancellation) => _owned.ReadAsync(
         volume,
         tree =>
         {
@@ -29,14 +26,14 @@ internal sealed class ClaimOperations(GatewayParts gateway)
         cancellation);
 
     public async Task<ClaimReport> GetAsync(string volume, string name, CancellationToken cancellation) =>
-        await ReadAsync(volume, tree => tree.Claims.Table.Find(ClaimName.Require(name)), cancellation) is ({ } claim, var account)
+        await _owned.ReadAsync(volume, tree => tree.Claims.Table.Find(ClaimName.Require(name)), cancellation) is ({ } claim, var account)
             ? ClaimReport.Of(volume, claim, account)
             : throw OperationException.NotFound("claim", name);
 
     /// <summary>A long copy goes on in the background. Repeat the call until the claim is ready.</summary>
     public async Task<ClaimReport> AddAsync(string volume, string name, ClaimSettings settings, CancellationToken cancellation)
     {
-        var (claims, terms) = (await FindAsync(volume, name, cancellation), settings.ToTerms());
+        var (claims, terms) = (await _owned.FindAsync(volume, name, cancellation), settings.ToTerms());
         if (claims.Table.Top == 0)
         {
             await gateway.Formats.RequireAsync(Need, cancellation);
@@ -44,76 +41,23 @@ internal sealed class ClaimOperations(GatewayParts gateway)
         }
 
         var limits = new QuotaLimits(HardBytes: settings.SizeBytes, HardFiles: settings.MaxFiles);
-        var isDone = await TryAsync(patience => claims.AddAsync(name, limits, terms, patience));
-        if (!isDone && claims.Table.Find(name).Claim?.Terms != terms) throw Busy();
+        var isDone = await _owned.TryAsync(patience => claims.AddAsync(name, limits, terms, patience));
+        if (!isDone && claims.Table.Find(name).Claim?.Terms != terms) throw OwnedClaims.Busy();
         return await GetAsync(volume, name, cancellation);
     }
 
     public async Task<ClaimReport> SetAsync(string volume, string name, ClaimChange change, CancellationToken cancellation)
     {
         change.Check();
-        await (await FindAsync(volume, name, cancellation)).ResizeAsync(name, change.SizeBytes, change.MaxFiles);
+        await (await _owned.FindAsync(volume, name, cancellation)).ResizeAsync(name, change.SizeBytes, change.MaxFiles);
         return await GetAsync(volume, name, cancellation);
     }
 
     public async Task<ClaimRemoved> RemoveAsync(string volume, string name, CancellationToken cancellation)
     {
-        var (claims, archive) = (await FindAsync(volume, name, cancellation), default(string));
-        return await TryAsync(async patience => archive = await claims.RemoveAsync(name, patience)) ? new(archive) : throw Busy();
-    }
-
-    /// <summary>In the order of their names.</summary>
-    public Task<List<ClaimSnapshotReport>> ListSnapshotsAsync(string volume, CancellationToken cancellation) =>
-        ReadAsync(volume, tree => tree.Claims.Table.ListSnapshots().ConvertAll(ClaimSnapshotReport.Of), cancellation);
-
-    public async Task<ClaimSnapshotReport> GetSnapshotAsync(string volume, string name, CancellationToken cancellation) =>
-        await ReadAsync(volume, tree => tree.Claims.Table.FindSnapshot(ClaimName.Require(name)), cancellation) is { } snapshot
-            ? ClaimSnapshotReport.Of(snapshot)
-            : throw OperationException.NotFound("claim snapshot", name);
-
-    public async Task<ClaimSnapshotReport> AddSnapshotAsync(string volume, string name, string claim, CancellationToken cancellation)
-    {
-        var claims = await FindAsync(volume, name, cancellation);
-        if (!await TryAsync(patience => claims.AddSnapshotAsync(name, ClaimName.Require(claim), patience))) throw Busy();
-        return await GetSnapshotAsync(volume, name, cancellation);
-    }
-
-    public async Task RemoveSnapshotAsync(string volume, string name, CancellationToken cancellation)
-    {
-        await GetSnapshotAsync(volume, name, cancellation);
-        var claims = await FindAsync(volume, name, cancellation);
-        if (!await TryAsync(patience => claims.RemoveSnapshotAsync(name, patience))) throw Busy();
-    }
-
-    private static OperationException Busy() => ClaimErrors.Busy("a restore, a copy or a snapshot is running in the volume");
-
-    /// <summary>False if the change was still waiting for other work when the time was up.</summary>
-    private async Task<bool> TryAsync(Func<CancellationToken, Task> change)
-    {
-        using var patience = new CancellationTokenSource(Patience, gateway.Time);
-        try
-        {
-            await change(patience.Token);
-            return true;
-        }
-        catch (OperationCanceledException) when (patience.IsCancellationRequested)
-        {
-            return false;
-        }
-    }
-
-    private Task<TreeClaims> FindAsync(string volume, string name, CancellationToken cancellation)
-    {
-        ClaimName.Require(name);
-        return ReadAsync(volume, tree => tree.Claims, cancellation);
-    }
-
-    // A former owner must not report a claim as missing: Kubernetes would take that as final.
-    private async Task<T> ReadAsync<T>(string volume, Func<FileTree, T> read, CancellationToken cancellation)
-    {
-        var tree = (await OwnedFiles.RequireAsync(gateway, volume, cancellation)).Tree;
-        var result = read(tree);
-        if (!await tree.ConfirmOwnedAsync(cancellation)) ClaimErrors.Require(FileStatus.Unavailable);
-        return result;
+        var (claims, archive) = (await _owned.FindAsync(volume, name, cancellation), default(string));
+        return await _owned.TryAsync(async patience => archive = await claims.RemoveAsync(name, patience))
+            ? new(archive)
+            : throw OwnedClaims.Busy();
     }
 }

@@ -45,6 +45,8 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public ClaimOperations Claims { get; } = new(gateway);
 
+    public ClaimSnapshotOperations ClaimSnapshots { get; } = new(gateway);
+
     public ClaimAccessOperations ClaimAccess { get; } = new(gateway);
 
     public PermissionOperations Permissions { get; } = new(gateway);

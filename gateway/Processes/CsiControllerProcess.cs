@@ -22,7 +22,7 @@ internal static class CsiControllerProcess
                 kubernetes.Value, nodeNamespace, new MachinesClient(api.Value), TimeProvider.System, host.Logger));
         }
 
-        host.Add("socket", _ => CsiServer.ListenAsync(options.Socket, options.DriverName, new ControllerService(api.Value), log.Factory));
+        host.Add("socket", _ => CsiServer.ListenAsync(options.Socket, options.DriverName, new CsiController(api.Value), log.Factory));
         return await host.RunAsync(_ => Console.Out.WriteLineAsync($"nasgate: ready, CSI controller on {options.Socket}"), stop);
     }
 }

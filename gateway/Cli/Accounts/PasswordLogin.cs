@@ -1,6 +1,5 @@
 using Gateway.Api.Client;
 using Gateway.Api.Resources;
-using Gateway.Cli.Calls;
 using Gateway.Users;
 
 namespace Gateway.Cli.Accounts;

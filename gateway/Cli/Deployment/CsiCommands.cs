@@ -11,8 +11,8 @@ internal sealed class CsiCommands(CommonSettings common, Func<string, string?> e
         "socket PATH", "Unix socket on which the driver answers", "a path", "/csi/csi.sock", SettingParsers.Text);
 
     private readonly Setting<string> _driverName = new(
-        "driver-name NAME", "the driver's name in Kubernetes", "a domain name of up to 63 characters", IdentityService.DefaultDriverName,
-        (text, out name) => IdentityService.IsDriverName(name = text));
+        "driver-name NAME", "the driver's name in Kubernetes", "a domain name of up to 63 characters", CsiIdentity.DefaultDriverName,
+        (text, out name) => CsiIdentity.IsDriverName(name = text));
 
     public Command Csi() => new("csi", "Run the CSI driver for Kubernetes")
     {

@@ -11,7 +11,6 @@ namespace Gateway.FileSystem.Claims;
 internal sealed class AddClaimMutation(VolumeContext volume, string name, QuotaLimits limits, ClaimTerms terms) : ClaimMutation(volume)
 {
     public const int ClaimsMax = QuotaTable.DirectoriesMax;
-    public const int CopiesMax = 100;
 
     private static readonly ClaimTerms OnlyRoot = new(Mode: 0x1C0);
 
@@ -30,7 +29,7 @@ internal sealed class AddClaimMutation(VolumeContext volume, string name, QuotaL
         }
 
         var top = ClaimRows.Top(context);
-        if ((CheckPlace(context, top) ?? CheckSource(context)) is { } refusal) return refusal;
+        if ((CheckPlace(context, top) ?? ClaimSource.Check(context, terms, limits)) is { } refusal) return refusal;
 
         if (top == 0) top = MakeDirectory(context, InodeId.RootInode, ClaimRows.TopName.ToArray(), OnlyRoot);
         var directory = MakeDirectory(context, top, _name, terms);
@@ -43,7 +42,7 @@ internal sealed class AddClaimMutation(VolumeContext volume, string name, QuotaL
 
     private OperationException? CheckPlace(MutationContext context, ulong top)
     {
-        if (context.IsFull) return new OperationException(ErrorCode.NoSpace, "no space left on the nodes");
+        if (context.IsFull) return ClaimErrors.NoSpace();
         if (ClaimRows.Count(context) >= ClaimsMax) return OperationException.LimitExceeded(ClaimsMax, "claims");
         if (top != 0) return InodeRows.TryGetLink(context, top, _name, out _) ? Taken(ClaimRows.PathOf(name)) : null;
 
@@ -55,26 +54,6 @@ internal sealed class AddClaimMutation(VolumeContext volume, string name, QuotaL
 
         static OperationException Taken(string path) =>
             OperationException.Conflict($"{path} exists, and was not created for a claim", "rename it, or use another volume");
-    }
-
-    private OperationException? CheckSource(MutationContext context)
-    {
-        long size;
-        if (terms.FromClaim is { } claim)
-        {
-            var source = ClaimRows.Find(context, claim);
-            if (source?.IsReady() != true) return ClaimErrors.NotReady(claim, source);
-            size = LimitsOf(context, source).HardBytes;
-        }
-        else
-        {
-            if (terms.FromSnapshot is not { } snapshot) return null;
-            if (ClaimSnapshot.Find(context, snapshot) is not { } source) return OperationException.NotFound("claim snapshot", snapshot);
-            size = source.SizeBytes;
-        }
-
-        if (limits.HardBytes < size) return OperationException.Invalid($"the size must be at least that of the source, {size} bytes");
-        return ClaimRows.ListCopies(context).Count < CopiesMax ? null : ClaimErrors.Busy($"{CopiesMax} claims are waiting to be copied");
     }
 
     private ulong MakeDirectory(MutationContext context, ulong above, byte[] entry, ClaimTerms wanted)

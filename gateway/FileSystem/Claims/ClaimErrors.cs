@@ -7,6 +7,8 @@ internal static class ClaimErrors
 {
     public static OperationException Busy(string reason) => new(ErrorCode.TooManyRequests, reason, "try again later");
 
+    public static OperationException NoSpace() => new(ErrorCode.NoSpace, "no space left on the nodes");
+
     /// <summary>For a claim that is not ready.</summary>
     public static OperationException NotReady(string name, Claim? claim) => claim switch
     {
@@ -25,7 +27,7 @@ internal static class ClaimErrors
         throw status switch
         {
             FileStatus.Unavailable => new OperationException(ErrorCode.Unavailable, "the volume is temporarily unavailable", "try again"),
-            FileStatus.NoSpace => new OperationException(ErrorCode.NoSpace, "no space left on the nodes"),
+            FileStatus.NoSpace => NoSpace(),
             FileStatus.Stale => new OperationException(ErrorCode.NotFound, "the source no longer exists"),
             _ => OperationException.Conflict($"the volume refused the change ({status})"),
         };

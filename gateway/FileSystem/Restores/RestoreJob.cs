@@ -3,6 +3,7 @@ using System.Text;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Rows.History;
+using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Restores;
 
@@ -51,6 +52,20 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
             Undo = BinaryPrimitives.ReadInt64LittleEndian(row[34..]),
             FirstNew = BinaryPrimitives.ReadUInt64LittleEndian(row[42..]),
         };
+    }
+
+    /// <summary>True for a restore that would have to replace <c>/claims</c>, or the directory of a claim.</summary>
+    public bool ReplacesClaims(IVolumeStore present, IVolumeStore past)
+    {
+        using var rows = present.OpenSnapshot();
+        var top = ClaimRows.Top(rows);
+        if (top == 0) return false;
+
+        using var then = past.OpenSnapshot();
+        if (Directory == 0) return InodeRows.TryGetLink(then, InodeId.RootInode, ClaimRows.TopName, out var link) && link.Inode != top;
+
+        return ClaimRows.Pins(rows, Directory, Name)
+            && !(Directory == top && InodeRows.TryGet(then, Source, out var source) && source.IsDirectory);
     }
 
     public byte[] ToRow()

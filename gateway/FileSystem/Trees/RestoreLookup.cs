@@ -1,5 +1,4 @@
 using System.Text;
-using Gateway.FileSystem.Claims;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Restores;
 
@@ -31,7 +30,7 @@ internal static class RestoreLookup
 
         var directory = target.Length == 0 ? 0 : to.Directory.Inode.Number;
         var job = new RestoreJob(time.Moment, second, from.Attributes.Inode.Number, directory, result.Path, IsCopy: order.To is not null);
-        if (ClaimGuard.Forbids(trees.Store, past.Store, job)) return (result with { Status = FileStatus.CannotDelete }, null, null);
+        if (job.ReplacesClaims(trees.Store, past.Store)) return (result with { Status = FileStatus.CannotDelete }, null, null);
         if (order.OnBehalfOf is { } user)
             job = job with { Rights = new(present, trees.AccessIn(null), user), Growth = new(trees.Store, clock) };
         return (result, job, result.Replaces ? to.Attributes.Inode : null);

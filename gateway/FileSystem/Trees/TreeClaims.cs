@@ -1,13 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Claims;
-using Gateway.FileSystem.History;
 using Gateway.FileSystem.Tables;
-using Gateway.Replication.Rows.History;
-using Gateway.Replication.Store.History;
 
 namespace Gateway.FileSystem.Trees;
 
-/// <summary>Changes the claims of a volume and their snapshots (ADR 48). Thread-safe.</summary>
+/// <summary>Changes the claims of a volume (ADR 48). Thread-safe.</summary>
 /// <remarks>Failures are <see cref="OperationException"/>s. Every call may be repeated after one.</remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle, and requests may outlive the tree.")]
 internal sealed class TreeClaims(FileTree tree)
@@ -16,6 +13,8 @@ internal sealed class TreeClaims(FileTree tree)
     private readonly SemaphoreSlim _turn = new(1);
 
     public ClaimTable Table { get; } = new(tree.Store);
+
+    public ClaimSnapshots Snapshots { get; } = new(tree);
 
     public ClaimCopies Copies { get; } = new(tree);
 
@@ -54,32 +53,6 @@ internal sealed class TreeClaims(FileTree tree)
         }
     }
 
-    /// <summary>Does nothing if the claim has a snapshot of this name.</summary>
-    public async Task AddSnapshotAsync(string name, string claim, CancellationToken patience)
-    {
-        if (Table.FindSnapshot(name) is null) await BetweenRestoresAsync(TakeAsync, patience);
-        if (Table.FindSnapshot(name)?.Claim != claim)
-            throw OperationException.AlreadyExists("claim snapshot", name, "it belongs to another claim");
-
-        async Task TakeAsync()
-        {
-            if (Table.FindSnapshot(name) is not null) return;
-
-            var (source, account) = Table.Find(claim);
-            if (source?.IsReady() != true) throw ClaimErrors.NotReady(claim, source);
-            await ClaimHistory.TakeAsync(tree, ClaimSnapshot.StoredName(name, claim, account.Bytes.Hard), SnapshotKind.Claim);
-        }
-    }
-
-    public Task RemoveSnapshotAsync(string name, CancellationToken patience) => BetweenRestoresAsync(
-        async () =>
-        {
-            var snapshot = Table.FindSnapshot(name) ?? throw OperationException.NotFound("claim snapshot", name);
-            if (Table.ListCopies().Find(one => one.Terms.FromSnapshot == name) is { } copy) throw ClaimErrors.InUse(name, copy);
-            ClaimErrors.Require(StoreStatus.Of(await tree.Store.ExecuteAsync(new DeleteSnapshot(snapshot.Stored.Name))));
-        },
-        patience);
-
     private async Task CommitAsync(ClaimMutation mutation)
     {
         // SMB clients may have cached the listing that changes.
@@ -88,10 +61,7 @@ internal sealed class TreeClaims(FileTree tree)
         await mutation.CommitAsync(tree.Mutations);
     }
 
-    private Task BetweenRestoresAsync(Func<Task> change, CancellationToken patience) =>
-        ClaimHistory.BetweenRestoresAsync(tree, () => InTurnAsync(change, patience), patience);
-
-    private async Task InTurnAsync(Func<Task> change, CancellationToken patience)
+    public async Task InTurnAsync(Func<Task> change, CancellationToken patience)
     {
         await _turn.WaitAsync(patience);
         try

@@ -2,7 +2,6 @@ using System.Net;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Rpc;
-using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Exports;
 
@@ -232,9 +231,9 @@ internal sealed class ExportTable
             }
 
             var exportId = ExportHandle.Unbind(handle, volume.Tree.Handles, unbound);
-            if (volume.Tree.Handles.TryOpen(unbound, out inode)) return Admit(volume, exportId, call.Peer, call.Caller);
+            if (volume.Tree.Handles.TryOpen(unbound, out inode)) return volume.Admit(exportId, call.Peer, call.Caller);
             return volume.Tree.TryOpenHistory(unbound, out var past, out inode)
-                ? Admit(volume, exportId, call.Peer, call.Caller).To(past)
+                ? volume.Admit(exportId, call.Peer, call.Caller).To(past)
                 : Admission.BadHandle;
         }
 
@@ -251,34 +250,6 @@ internal sealed class ExportTable
         }
 
         return false;
-    }
-
-    // The connection's array is replaced, never modified. Several calls may read it at once, and one of two concurrent additions may be
-    // lost.
-    private static Admission Admit(VolumeExports volume, ulong exportId, RpcPeer peer, RpcCredentials credentials)
-    {
-        if (ClaimExports.IsRemoved(volume.Tree, exportId)) return Admission.Stale;
-
-        var remembered = peer.Admissions;
-        foreach (var cached in remembered)
-        {
-            if (cached is Admission admission && admission.IsBy(volume, exportId, credentials)) return admission;
-        }
-
-        if (volume.Find(peer, exportId, out var export) is not { } client || !client.AcceptsPort(peer)) return Admission.Refused;
-
-        var caller = client.ToCaller(credentials) with { Origin = new Origin("NFS", null, peer.Address.ToString()) };
-        var admitted = new Admission(volume, export, credentials, caller, client.IsReadOnly);
-
-        // Replaces this caller's admission under earlier rules. Other admissions stay, because they record which volumes the peer has used.
-        peer.Admissions =
-        [
-            admitted,
-            .. remembered
-                .Where(cached => cached is not Admission earlier || !earlier.IsFor(exportId, credentials) || earlier.Tree != volume.Tree)
-                .Take(RpcPeer.AdmissionsMax - 1),
-        ];
-        return admitted;
     }
 
     private State NewState() => new([.. WithDefaults(_said, _declared.Keys).Where(IsActive)], _open, _declared, ClaimsOf);

@@ -1,5 +1,7 @@
+using Gateway.FileSystem;
 using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Rpc;
+using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Exports;
 
@@ -19,6 +21,34 @@ internal sealed class VolumeExports(OpenedVolume opened, IEnumerable<Export> exp
     /// so they must not be executed. The client resends what it still needs.
     /// </summary>
     public bool IsOlder(RpcPeer peer) => peer.Id <= opened.NewestPeer && !peer.IsDatagram;
+
+    // The connection's array is replaced, never modified. Several calls may read it at once, and one of two concurrent additions may be
+    // lost.
+    public Admission Admit(ulong exportId, RpcPeer peer, RpcCredentials credentials)
+    {
+        if (ClaimExports.IsRemoved(Tree, exportId)) return Admission.Stale;
+
+        var remembered = peer.Admissions;
+        foreach (var cached in remembered)
+        {
+            if (cached is Admission admission && admission.IsBy(this, exportId, credentials)) return admission;
+        }
+
+        if (Find(peer, exportId, out var export) is not { } client || !client.AcceptsPort(peer)) return Admission.Refused;
+
+        var caller = client.ToCaller(credentials) with { Origin = new Origin("NFS", null, peer.Address.ToString()) };
+        var admitted = new Admission(this, export, credentials, caller, client.IsReadOnly);
+
+        // Replaces this caller's admission under earlier rules. Other admissions stay, because they record which volumes the peer has used.
+        peer.Admissions =
+        [
+            admitted,
+            .. remembered
+                .Where(cached => cached is not Admission earlier || !earlier.IsFor(exportId, credentials) || earlier.Tree != Tree)
+                .Take(RpcPeer.AdmissionsMax - 1),
+        ];
+        return admitted;
+    }
 
     /// <summary>
     /// The rule for a client whose handle names an export; null when access is denied. For an unbound handle, which only earlier versions

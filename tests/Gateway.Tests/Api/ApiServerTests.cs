@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Gateway.Api.Client;
-using Gateway.Cli.Calls;
 using Gateway.Protocol.Nfs3;
 using Gateway.SmbClient;
 

@@ -2,7 +2,6 @@ using System.Net;
 using System.Text;
 using Gateway.Api.Client;
 using Gateway.Api.Transport;
-using Gateway.Cli.Calls;
 using Microsoft.AspNetCore.Http;
 
 namespace Gateway.Tests.Api;

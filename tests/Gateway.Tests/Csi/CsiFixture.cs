@@ -54,7 +54,7 @@ public abstract class CsiFixture : ApiFixture
     }
 
     private protected static Task<CsiServer> ListenAsync(string socket, DriverClient driver) =>
-        CsiServer.ListenAsync(socket, IdentityService.DefaultDriverName, new ControllerService(driver), NullLoggerFactory.Instance);
+        CsiServer.ListenAsync(socket, CsiIdentity.DefaultDriverName, new CsiController(driver), NullLoggerFactory.Instance);
 
     protected static GrpcChannel Connect(string path) => GrpcChannel.ForAddress("http://localhost", new()
     {

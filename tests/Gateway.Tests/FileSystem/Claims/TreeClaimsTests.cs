@@ -20,7 +20,7 @@ public sealed class TreeClaimsTests : HistoryFixture
     public async Task The_next_owner_finishes_a_copy_that_was_killed_at_any_mutation([Values] bool isClone, [Values] bool afterEffect)
     {
         await FillSourceAsync();
-        await Tree.Claims.AddSnapshotAsync("kept", "source", default);
+        await Tree.Claims.Snapshots.AddAsync("kept", "source", default);
         var (terms, slices) = (isClone ? Clone : Plain with { FromSnapshot = "kept" }, Store.LiveSlices());
         var step = 0;
         for (var isKilled = true; isKilled; step++)
@@ -52,8 +52,8 @@ public sealed class TreeClaimsTests : HistoryFixture
         Func<Task>[] changes =
         [
             () => AddAsync("one", Plain with { Archives = archives }), () => Tree.Claims.ResizeAsync("one", 2 << 20, 5),
-            () => Tree.Claims.AddSnapshotAsync("snap", "one", default), () => Tree.Claims.RemoveAsync("one", default),
-            () => Tree.Claims.RemoveSnapshotAsync("snap", default),
+            () => Tree.Claims.Snapshots.AddAsync("snap", "one", default), () => Tree.Claims.RemoveAsync("one", default),
+            () => Tree.Claims.Snapshots.RemoveAsync("snap", default),
         ];
         foreach (var change in changes) Assert.That((await KillAsync(0, false, change), await KillAsync(1, false, change)), Is.EqualTo((true, false)));
     }
@@ -81,15 +81,15 @@ public sealed class TreeClaimsTests : HistoryFixture
     public async Task An_unfinished_copy_cannot_be_used_and_holds_its_source()
     {
         await AddAsync("source");
-        await Tree.Claims.AddSnapshotAsync("snap", "source", default);
+        await Tree.Claims.Snapshots.AddAsync("snap", "source", default);
         await KillAsync(1, false, () => AddAsync("clone", Clone));
         await KillAsync(1, false, () => AddAsync("restored", Plain with { FromSnapshot = "snap" }));
 
         Assert.That(Table.FindReady(DirectoryOf("clone").Number), Is.Null);
         await Assert.ThatAsync(() => Tree.Claims.RemoveAsync("clone", default), Fails.With(ErrorCode.TooManyRequests));
-        await Assert.ThatAsync(() => Tree.Claims.AddSnapshotAsync("early", "clone", default), Fails.With(ErrorCode.TooManyRequests));
+        await Assert.ThatAsync(() => Tree.Claims.Snapshots.AddAsync("early", "clone", default), Fails.With(ErrorCode.TooManyRequests));
         await Assert.ThatAsync(() => Tree.Claims.RemoveAsync("source", default), Fails.With(ErrorCode.Conflict));
-        await Assert.ThatAsync(() => Tree.Claims.RemoveSnapshotAsync("snap", default), Fails.With(ErrorCode.Conflict));
+        await Assert.ThatAsync(() => Tree.Claims.Snapshots.RemoveAsync("snap", default), Fails.With(ErrorCode.Conflict));
     }
 
     [Test]
@@ -113,7 +113,7 @@ public sealed class TreeClaimsTests : HistoryFixture
         await OkAsync(Tree.History!.KeepAsync(null));
         await AddAsync("source");
 
-        await Assert.ThatAsync(() => Tree.Claims.AddSnapshotAsync("snap", "source", default), Fails.With(ErrorCode.Conflict, "history on"));
+        await Assert.ThatAsync(() => Tree.Claims.Snapshots.AddAsync("snap", "source", default), Fails.With(ErrorCode.Conflict, "history on"));
         await Assert.ThatAsync(() => AddAsync("clone", Clone), Fails.With(ErrorCode.Conflict, "history on"));
         Assert.That(Table.Find("clone").Claim, Is.Null);
     }

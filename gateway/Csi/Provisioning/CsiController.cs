@@ -4,7 +4,7 @@ using Grpc.Core;
 namespace Gateway.Csi.Provisioning;
 
 /// <summary>The Controller service of CSI. It keeps no state: the gateways have it all (ADR 48).</summary>
-internal sealed class ControllerService(DriverClient api) : Controller.ControllerBase
+internal sealed class CsiController(DriverClient api) : Controller.ControllerBase
 {
     public override Task<CreateVolumeResponse> CreateVolume(CreateVolumeRequest request, ServerCallContext context) =>
         RunAsync(VolumeCreation.RunAsync, request, context);
