@@ -13,9 +13,9 @@ internal sealed record AddressPlan(
     public static AddressPlan Empty { get; } = new([], new AddressRecord(), []);
 
     /// <inheritdoc cref="ServiceAddressOptions.Services"/>
-    public IReadOnlyList<VolumeService> Services { get; init; } = [];
+    public IReadOnlyList<ServiceName> Services { get; init; } = [];
 
-    public VolumeService? ServiceOf(string volume) => Services.FirstOrDefault(service => service.Volume == volume);
+    public ServiceName? ServiceOf(string volume) => Services.FirstOrDefault(service => service.Volume == volume);
 
     /// <summary>Whether a recorded address or a Service leads to this volume alone, so that it can move by itself.</summary>
     public bool MovesAlone(string volume) => Record.Addresses.Exists(address => address.Volume == volume) || ServiceOf(volume) is not null;

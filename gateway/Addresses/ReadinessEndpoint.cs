@@ -49,7 +49,8 @@ internal sealed class ReadinessEndpoint : IAsyncDisposable
                     methods,
                     (string volume, CancellationToken aborted) => endpoint.AnswerAsync(volume, aborted));
                 routes.MapMethods(
-                    "/caught-up/{node?}", methods, async (string? node, HttpContext http) => Answer(await endpoint._isCaughtUp(node, http)));
+                    "/caught-up/{node?}", methods,
+                    async (string? node, HttpContext http) => Answer(await endpoint._isCaughtUp(node, http)));
             },
             loggers);
         return endpoint;

@@ -25,7 +25,7 @@ internal sealed record ServiceAddressOptions
     public IReadOnlyList<ServiceAddress> Addresses { get; init; } = [];
 
     /// <summary>The Services that the owners of volumes point at themselves; none outside of Kubernetes.</summary>
-    public IReadOnlyList<VolumeService> Services { get; init; } = [];
+    public IReadOnlyList<ServiceName> Services { get; init; } = [];
 
     /// <summary>Absolute path of the program that is run when this gateway has acquired a volume; null for none.</summary>
     public string? OnAcquire { get; init; }

@@ -60,7 +60,8 @@ internal sealed class MachineLease : IAsyncDisposable
         // Kubernetes deletes the Lease with its Node.
         lease.AddOwnerReference(new V1OwnerReference { ApiVersion = "v1", Kind = V1Node.KubeKind, Name = _machine, Uid = node.Uid() });
         await _api.CoordinationV1.PatchNamespacedLeaseAsync(
-            new V1Patch(lease, V1Patch.PatchType.ApplyPatch), _machine, _space, fieldManager: "nasgate", force: true, cancellationToken: stop);
+            new V1Patch(lease, V1Patch.PatchType.ApplyPatch), _machine, _space, fieldManager: "nasgate", force: true,
+            cancellationToken: stop);
         (_published, _publishedAt) = (addresses, _time.GetTimestamp());
         return Period;
     }

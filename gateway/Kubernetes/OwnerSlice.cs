@@ -14,7 +14,7 @@ internal sealed record SliceOwner(ulong Epoch, string Nodes);
 /// <summary>The EndpointSlice of one volume, as one gateway reads and writes it (ADR 47).</summary>
 /// <param name="address">The address of this pod.</param>
 /// <param name="machine">Its Node, which traffic policies need; null if unknown.</param>
-internal sealed class OwnerSlice(IKubernetes api, VolumeService service, IPAddress address, string? machine)
+internal sealed class OwnerSlice(IKubernetes api, ServiceName service, IPAddress address, string? machine)
 {
     public const string EpochAnnotation = "nasgate.io/epoch";
     public const string NodesAnnotation = "nasgate.io/nodes";

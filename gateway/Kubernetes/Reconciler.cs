@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Kubernetes;
 
-/// <summary>Repeats a step that compares what is with what should be: when it is woken, and after the pause that the step asks for.</summary>
+/// <summary>Repeats a step that compares what is with what should be: when it is woken, and after the pause that it asks for.</summary>
 /// <remarks>Any thread may wake it. A step that fails is logged once, and repeated after growing pauses.</remarks>
 /// <param name="what">The work, to complete "Cannot …".</param>
 internal sealed class Reconciler(string what, TimeProvider time, ILogger logger) : IAsyncDisposable
@@ -43,7 +43,8 @@ internal sealed class Reconciler(string what, TimeProvider time, ILogger logger)
             catch (Exception error)
             {
                 var isExpected = KubernetesApi.IsFailure(error) || error is OperationException or StartException;
-                if (told != error.Message && !stop.IsCancellationRequested) Log.Failed(logger, what, error.Message, isExpected ? null : error);
+                if (told != error.Message && !stop.IsCancellationRequested)
+                    Log.Failed(logger, what, error.Message, isExpected ? null : error);
                 (told, retry) = (error.Message, retry < RetryMax ? retry * 2 : RetryMax);
             }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gateway.Addresses;
 using Gateway.Cluster;
 using Gateway.Hosting;
@@ -9,6 +10,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Kubernetes;
 
 /// <summary>Points the Services of the volumes that this gateway serves at its pod (ADR 47).</summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Connects the parts of the gateway to the slices.")]
 internal sealed class ServiceEndpoints : IAsyncDisposable
 {
     /// <summary>Repairs a slice that others have changed. A standby reads too, so that its connection is open when it takes over.</summary>
@@ -33,7 +35,8 @@ internal sealed class ServiceEndpoints : IAsyncDisposable
     }
 
     /// <exception cref="StartException">The process is not in a pod.</exception>
-    public static ServiceEndpoints Start(GatewayParts gateway, ILoggerFactory loggers) => new(gateway, loggers.CreateLogger<ServiceEndpoints>());
+    public static ServiceEndpoints Start(GatewayParts gateway, ILoggerFactory loggers) =>
+        new(gateway, loggers.CreateLogger<ServiceEndpoints>());
 
     /// <summary>Keeps the pod of an owner for a moment, so that late connections are refused and not lost.</summary>
     public async ValueTask DisposeAsync()
@@ -45,7 +48,7 @@ internal sealed class ServiceEndpoints : IAsyncDisposable
         if (_services.Any(service => service.Slice.LeadsHere)) await Task.Delay(Linger, _gateway.Time);
     }
 
-    private (OwnerSlice, Reconciler) Follow(VolumeService service)
+    private (OwnerSlice, Reconciler) Follow(ServiceName service)
     {
         var slice = new OwnerSlice(_api, service, _gateway.Options.Listen, Environment.GetEnvironmentVariable("NODE_NAME"));
         var loop = new Reconciler($"update the EndpointSlice {service.Name}", _gateway.Time, _logger);

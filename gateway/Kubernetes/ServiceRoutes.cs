@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using k8s;
 using k8s.Models;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Kubernetes;
 
 /// <summary>Follows the Services of the volumes in a namespace, and the pods that they lead to. Any thread.</summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Names the models and calls of two Kubernetes APIs.")]
 internal sealed class ServiceRoutes : IAsyncDisposable
 {
     private const string Label = "nasgate.io/volume";
@@ -31,7 +33,7 @@ internal sealed class ServiceRoutes : IAsyncDisposable
     /// <summary>Handlers must not block or throw.</summary>
     public event Action? Changed;
 
-    /// <summary>The owner's pod for each address and port of a Service. With ports, because Services can share an external address.</summary>
+    /// <summary>The owner's pod for each address and port of a Service. Services can share an external address.</summary>
     public Dictionary<IPEndPoint, IPAddress> List()
     {
         var routes = new Dictionary<IPEndPoint, IPAddress>();

@@ -28,7 +28,7 @@ internal static class CsiNodeProcess
         }
 
         host.Add("socket", _ => CsiServer.ListenAsync(
-            driver.Socket, driver.DriverName, new NodeService(options.Machine, new LinuxMounts(), time), loggers));
+            driver.Socket, driver.DriverName, new CsiNode(options.Machine, new LinuxMounts(), time), loggers));
         if (options.RegistrationSocket is { } socket)
         {
             host.Add("registration", () => new KubeletRegistration(socket, driver, host.Logger))

@@ -8,7 +8,7 @@ namespace Gateway.Settings;
 /// <summary>The settings of a gateway that clients reach through Kubernetes Services (ADR 47).</summary>
 internal sealed partial class KubernetesSettings
 {
-    private readonly Setting<IReadOnlyList<VolumeService>> _services = new(
+    private readonly Setting<IReadOnlyList<ServiceName>> _services = new(
         "kubernetes-services VOLUME=SERVICE.NAMESPACE,…",
         "in a pod: the owner of each volume writes its address into the EndpointSlice that has the name of the Service",
         "VOLUME=SERVICE.NAMESPACE,… with distinct volumes and Services", [], TryParse);
@@ -43,15 +43,15 @@ internal sealed partial class KubernetesSettings
         };
     }
 
-    internal static bool TryParse(string text, out IReadOnlyList<VolumeService> services)
+    internal static bool TryParse(string text, out IReadOnlyList<ServiceName> services)
     {
-        var list = new List<VolumeService>();
+        var list = new List<ServiceName>();
         services = list;
         foreach (var part in text.Split(',', StringSplitOptions.TrimEntries))
         {
             if (OneService().Match(part) is not { Success: true, Groups: var groups }) return false;
 
-            var service = new VolumeService(groups[1].Value, groups[2].Value, groups[3].Value);
+            var service = new ServiceName(groups[1].Value, groups[2].Value, groups[3].Value);
             var isRepeated = list.Exists(other => other.Volume == service.Volume || other.Host == service.Host);
             if (isRepeated || VolumeName.Problem(service.Volume) is not null) return false;
             list.Add(service);

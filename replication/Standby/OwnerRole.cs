@@ -21,7 +21,7 @@ internal sealed class OwnerRole(
     private readonly GuardedServer _server =
         new(server, site.Options.Volume, options.ServerStopTimeout, site.Time, logger);
 
-    private ulong _abandonedEpoch;
+    private volatile OwnedVolume? _abandoned;
     private long _refusedWish;
     private long _wish;
     private long? _tookBackAt;
@@ -60,9 +60,9 @@ internal sealed class OwnerRole(
     public void TookBack() => (_refusedWish, _tookBackAt) = (_wish, site.Time.GetTimestamp());
 
     /// <summary>Leaves the volume as a crash would: nothing is flushed or released. For drills.</summary>
-    public void Abandon(ulong epoch)
+    public void Abandon(OwnedVolume owned)
     {
-        Volatile.Write(ref _abandonedEpoch, epoch);
+        _abandoned = owned;
         signal.Raise();
     }
 
@@ -89,7 +89,7 @@ internal sealed class OwnerRole(
         {
             if (await EndOfAsync(owned) is { } ended) return ended;
             if (stop.IsCancellationRequested) return ServerStop.Shutdown;
-            if (Volatile.Read(ref _abandonedEpoch) == owned.Epoch) return ServerStop.Abandoned;
+            if (_abandoned == owned) return ServerStop.Abandoned;
             if (await lease.CheckAsync(owned) is { } lost) return lost;
             if (Successor() is not null || IsBetterElsewhere()) return ServerStop.HandOver;
             await signal.WaitAsync();
@@ -112,6 +112,7 @@ internal sealed class OwnerRole(
 
     private async Task<ServerStop> EndAsync(OwnedVolume owned, ServerStop reason)
     {
+        _abandoned = null;
         var began = site.Time.GetTimestamp();
         var isOrderly = reason is ServerStop.Shutdown or ServerStop.HandOver;
         if (!isOrderly)

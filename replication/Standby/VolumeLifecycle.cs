@@ -109,7 +109,7 @@ public sealed class VolumeLifecycle : IAsyncDisposable
         var ownership = _ownership;
         if (ownership is null) return false;
 
-        _ownerRole!.Abandon(ownership.Volume.Epoch);
+        _ownerRole!.Abandon(ownership.Volume);
         await ownership.Ended.Task;
         return true;
     }

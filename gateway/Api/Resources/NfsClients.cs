@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Locks;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
@@ -9,6 +10,7 @@ namespace Gateway.Api.Resources;
 /// <summary>
 /// The hosts that use NFS at this gateway, and their locks. A host that has crashed keeps its locks until they are released.
 /// </summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Its queries join peers, locks and their hosts.")]
 internal static class NfsClients
 {
     public static IEnumerable<ClientReport> List(GatewayParts gateway) =>
@@ -47,7 +49,8 @@ internal static class NfsClients
     {
         var names = ClientMonitors.ListNames(tree.Monitors);
         return tree.Locks.ListAll().Select(held => (
-            held, names.GetValueOrDefault(Convert.ToHexString(held.Owner.Client)) ?? LockClient.AddressIn(held.Owner.Client).ToPlainText()));
+            held,
+            names.GetValueOrDefault(Convert.ToHexString(held.Owner.Client)) ?? LockClient.AddressIn(held.Owner.Client).ToPlainText()));
     }
 
     private static string IdOf(GatewayParts gateway, string host) => $"{gateway.Options.Name}:{host}";

@@ -18,7 +18,8 @@ internal sealed class UpdateReadiness(ApiParts api)
     /// <param name="volumes">As their owners see them.</param>
     public static bool IsCaughtUp(string node, IReadOnlyList<VolumeReport> volumes) => volumes.Count > 0 && volumes.All(volume =>
         volume is { Role: "owner", State: "serving" } && volume.Nodes.Where(one => one.Id == node).All(one =>
-            one is { State: "up" or "full", OwedSlices: 0 } && (!one.Votes() || one.MatchIndex + BehindEntriesMax >= volume.CommittedIndex)));
+            one is { State: "up" or "full", OwedSlices: 0 }
+            && (!one.Votes() || one.MatchIndex + BehindEntriesMax >= volume.CommittedIndex)));
 
     /// <inheritdoc cref="Addresses.ReadinessEndpoint.IsCaughtUp"/>
     public async Task<bool> IsCaughtUpAsync(string? node, HttpContext http)

@@ -24,7 +24,8 @@ internal sealed class VolumeEnsureCommand(Verbs verbs)
         Arity = ArgumentArity.OneOrMore,
     };
 
-    private readonly Option<string> _nodes = Verbs.Option<string>("--nodes", "registered nodes that the spread volumes shall use", "NAME,…");
+    private readonly Option<string> _nodes =
+        Verbs.Option<string>("--nodes", "registered nodes that the spread volumes shall use", "NAME,…");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "confirm the protections");
     private readonly Option<string> _gateway =
         Verbs.Option<string>("--gateway", "call this HTTPS port with the cluster's secret", "HOST:PORT");
@@ -54,9 +55,9 @@ internal sealed class VolumeEnsureCommand(Verbs verbs)
         var nodes = run.Get(_nodes)?.Split(',') ?? [];
         foreach (var (name, protection) in volumes)
         {
-            for (var told = ""; await TryAsync(stop => EnsureAsync(api, name, protection, nodes, stop), run.Stop) is { } reason; told = reason)
+            for (var told = ""; await TryAsync(stop => EnsureAsync(api, name, protection, nodes, stop), run.Stop) is { } why; told = why)
             {
-                if (reason != told) await Console.Error.WriteLineAsync($"nasgate: waiting for volume {name}: {reason}");
+                if (why != told) await Console.Error.WriteLineAsync($"nasgate: waiting for volume {name}: {why}");
                 await Task.Delay(Pause, run.Stop);
             }
         }
@@ -85,7 +86,8 @@ internal sealed class VolumeEnsureCommand(Verbs verbs)
     {
         var volume = (await api.AskAsync<List<VolumeReport>>($"GET volumes", null, stop)).Find(volume => volume.Name == name);
         if (volume is null) await api.SendAsync($"POST volumes", new NewVolume(name), stop);
-        if (volume is not { Role: "owner", State: "serving" }) return volume is { Waits.Length: > 0 } ? volume.Waits : "no gateway serves it yet";
+        if (volume is not { Role: "owner", State: "serving" })
+            return volume is { Waits.Length: > 0 } ? volume.Waits : "no gateway serves it yet";
         if (protection is null) return null;
 
         var route = (FormattableString)$"POST volumes/{name}/layout";

@@ -45,7 +45,8 @@ internal static class PermissionWait
     {
         job = await FollowAsync(run, volume, job);
         var now = await ReadAsync(run, volume, job.Path);
-        string[] note = now.Type == InodeType.Directory && !job.Recursive ? ["What is in it is unchanged; --recursive changes that too."] : [];
+        string[] note =
+            now.Type == InodeType.Directory && !job.Recursive ? ["What is in it is unchanged; --recursive changes that too."] : [];
         run.Report(job, [.. PermissionText.Describe(now), .. note, .. PermissionText.Describe(run, volume, job)]);
     }
 

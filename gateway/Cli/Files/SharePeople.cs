@@ -115,7 +115,8 @@ internal sealed class SharePeople
     }
 
     /// <summary>Returns the lines that say what was done.</summary>
-    public static async Task<IEnumerable<string>> ChangeAsync(Invocation run, ShareOptions before, ShareOptions share, PermissionChange? change)
+    public static async Task<IEnumerable<string>> ChangeAsync(
+        Invocation run, ShareOptions before, ShareOptions share, PermissionChange? change)
     {
         if (change is null) return [];
 

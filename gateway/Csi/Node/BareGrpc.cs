@@ -60,7 +60,8 @@ internal static class BareGrpc
         .. Frame(Headers, EndHeaders | EndStream, stream, Field("grpc-status", "0")),
     ];
 
-    private static byte[] Frame(byte type, byte flags, byte[] stream, byte[] payload) => [.. Length(payload), type, flags, .. stream, .. payload];
+    private static byte[] Frame(byte type, byte flags, byte[] stream, byte[] payload) =>
+        [.. Length(payload), type, flags, .. stream, .. payload];
 
     private static byte[] Length(byte[] bytes) => [0, (byte)(bytes.Length >> 8), (byte)(bytes.Length & 0xFF)];
 

@@ -13,7 +13,7 @@ internal sealed class BlockingCalls(TimeSpan timeout, TimeProvider time)
     private readonly Lock _gate = new();
     private readonly HashSet<string> _running = [];
 
-    /// <exception cref="RpcException">ABORTED while an earlier call runs; DEADLINE_EXCEEDED if this one does not return in time.</exception>
+    /// <exception cref="RpcException">ABORTED while an earlier call runs; DEADLINE_EXCEEDED if this one takes too long.</exception>
     public async Task<T> RunAsync<T>(string path, Func<T> call)
     {
         lock (_gate)

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Locks;
@@ -16,6 +17,7 @@ namespace Gateway.Nfs.Locks;
 /// Threading: any. One loop per client with pending callbacks (ClientCallbacks), so that an unresponsive client does not delay others; at
 /// most <see cref="CallsMax"/> run at once. Locks that wait are bounded by the lock table, messages by <see cref="MessagesMax"/>.
 /// </remarks>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Holds the settings and queues of all callbacks.")]
 internal sealed class GrantCallbacks : IAsyncDisposable
 {
     /// <summary>The number of clients that are called concurrently.</summary>

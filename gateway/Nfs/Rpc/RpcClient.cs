@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -12,6 +13,7 @@ namespace Gateway.Nfs.Rpc;
 /// talks to the peer throws <see cref="IOException"/> or <see cref="SocketException"/> when it is unreachable,
 /// <see cref="ProtocolViolationException"/> when its reply is malformed.
 /// </remarks>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Names the types of sockets, records and the port mapper.")]
 internal sealed class RpcClient : IDisposable
 {
     /// <summary>The longest accepted reply. Replies to our calls are shorter.</summary>

@@ -31,7 +31,8 @@ internal sealed class Release(LabKubernetes cluster)
         return Pods("gateway").Single(pod => pod.Status.PodIP == address);
     }
 
-    public string Nasgate(string line) => cluster.Kubectl($"-n nasgate exec deploy/nasgate-gateway -- nasgate {line}");
+    /// <summary>Runs a command at the owner, because a standby reports only its own view.</summary>
+    public string Nasgate(string line) => cluster.Kubectl($"-n nasgate exec {Owner().Name()} -- nasgate {line}");
 
     public Task UntilHealthyAsync(int nodes = 3) => LabKubernetes.UntilAsync(
         () => Pods("gateway").Count == 2 && Pods("node").Count == nodes && Pods("etcd").Count == 3 && Pods("csi-controller").Count == 1,

@@ -59,7 +59,7 @@ public sealed class OwnerSliceTests : IDisposable
     public Task Another_address_family_is_explained() =>
         Assert.ThatAsync(() => UpdateAsync("fd00::1", 1), Throws.Exception.With.Message.Contains("ipFamily"));
 
-    private OwnerSlice At(string address) => new(_api, new VolumeService("files", "nasgate", "storage"), IPAddress.Parse(address), "m1");
+    private OwnerSlice At(string address) => new(_api, new ServiceName("files", "nasgate", "storage"), IPAddress.Parse(address), "m1");
 
     private Task<SliceOwner?> UpdateAsync(string address, ulong epoch) =>
         At(address).UpdateAsync(() => Task.FromResult<SliceOwner?>(new(epoch, "n1,n2")), default);

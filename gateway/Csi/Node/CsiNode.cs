@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gateway.Csi.V1;
 using Grpc.Core;
 using Capability = Gateway.Csi.V1.NodeServiceCapability.Types.RPC.Types.Type;
@@ -6,9 +7,11 @@ using Mode = Gateway.Csi.V1.VolumeCapability.Types.AccessMode.Types.Mode;
 namespace Gateway.Csi.Node;
 
 /// <summary>The Node service of CSI. It has no secret, and calls no gateway's API.</summary>
-internal sealed class NodeService(string machine, IMounts mounts, TimeProvider time) : V1.Node.NodeBase
+[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and responses of its calls.")]
+internal sealed class CsiNode(string machine, IMounts mounts, TimeProvider time) : V1.Node.NodeBase
 {
-    private static readonly Capability[] Capabilities = [Capability.GetVolumeStats, Capability.VolumeCondition, Capability.SingleNodeMultiWriter];
+    private static readonly Capability[] Capabilities =
+        [Capability.GetVolumeStats, Capability.VolumeCondition, Capability.SingleNodeMultiWriter];
 
     private readonly ClaimMounts _claims = new(mounts);
 

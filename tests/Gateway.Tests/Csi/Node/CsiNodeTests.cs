@@ -9,14 +9,14 @@ namespace Gateway.Tests.Csi.Node;
 
 /// <summary>Unless a test keeps one, every call goes to a new service, as after a kill.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
-public sealed class NodeServiceTests : IDisposable
+public sealed class CsiNodeTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("nasgate-node").FullName;
     private readonly MemoryMounts _mounts = new();
     private readonly ManualTime _time = new();
-    private NodeService? _kept;
+    private CsiNode? _kept;
 
-    private NodeService Service => _kept ?? new("m1", _mounts, _time);
+    private CsiNode Service => _kept ?? new("m1", _mounts, _time);
 
     private string Target => Path.Combine(_directory, "target");
 
