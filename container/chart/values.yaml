@@ -37,6 +37,8 @@ service:
 # The Service of the console and the API.
 console:
   type: ClusterIP
+  # A Secret of the type kubernetes.io/tls, for the name that people use. Without one, browsers warn about the certificate.
+  tlsSecret: ""
   annotations: {}
 
 gateway:

@@ -23,6 +23,10 @@ internal sealed record StatusReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Machine { get; init; }
 
+    /// <summary>The name of this gateway's pod; absent unless it keeps the endpoints of Kubernetes Services.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Pod { get; init; }
+
     /// <summary>Absent unless it was asked for.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public MachineList? Machines { get; init; }

@@ -114,7 +114,7 @@ internal sealed record ReadyNote
     private void AppendNfs(StringBuilder note)
     {
         foreach (var path in Exports) Append(note, $"  {MountCommand.Nfs(Place, path)}");
-        if (Exports.Count == 0) Append(note, $"It cannot be mounted over NFS, because it has no export.");
+        if (Exports.Count == 0) Append(note, $"It cannot be mounted over NFS, because it has no export. Claims need none.");
         note.AppendLine();
         if (Root is { } root) Append(note, $"{Writers(root)}");
         if (Exports.Count == 0) return;

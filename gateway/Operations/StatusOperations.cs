@@ -24,6 +24,7 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
         Rates = _load.Rates(),
         ResidentBytes = Environment.WorkingSet,
         Machine = gateway.Machines.View.Find(gateway.Options.Name)?.Name,
+        Pod = gateway.Options.IsPod ? gateway.Options.Name : null,
         Certificates = ListCertificates(),
         Processes = gateway.Formats.Processes,
     };

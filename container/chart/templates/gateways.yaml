@@ -89,6 +89,10 @@ spec:
             - --replicas={{ eq (int .Values.node.replicas) 1 | ternary 1 3 }}
             - --kubernetes-services={{ join "," $services }}
             - --hosts-by-name=true
+            {{- if .Values.console.tlsSecret }}
+            - --https-cert=/run/console/tls.crt
+            - --https-key=/run/console/tls.key
+            {{- end }}
             {{- if .Values.csi.enabled }}
             - --lock-relay-port={{ .Values.csi.node.lockRelayPort }}
             {{- end }}
@@ -111,8 +115,14 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/nasgate}
             - {name: settings, mountPath: /etc/nasgate, readOnly: true}
+            {{- if .Values.console.tlsSecret }}
+            - {name: console, mountPath: /run/console, readOnly: true}
+            {{- end }}
             {{- include "nasgate.secretMounts" . | nindent 12 }}
       volumes:
         - {name: data, emptyDir: {sizeLimit: {{ .Values.gateway.cacheSize }}}}
         - {name: settings, configMap: {name: {{ $name }}}}
+        {{- with .Values.console.tlsSecret }}
+        - {name: console, secret: {secretName: {{ quote . }} }}
+        {{- end }}
         {{- include "nasgate.secretVolumes" . | nindent 8 }}

@@ -11,7 +11,7 @@ namespace Gateway.Cli.Calls;
 /// </summary>
 internal static class Reports
 {
-    /// <summary>After a login, the volumes as their owners see them; otherwise as the local gateway does.</summary>
+    /// <summary>The volumes as their owners see them after a login, or as text in a pod; otherwise as the local gateway does.</summary>
     public static async Task<StatusReport> GetStatusAsync(Invocation run) =>
         await TryGetStatusAsync(run) ?? await UnversionedClient.GetStatusAsync(await FindPortAsync(run), run.Stop);
 
@@ -45,7 +45,10 @@ internal static class Reports
         try
         {
             var status = await run.AskAsync<StatusReport>($"GET status");
-            return run.IsLocal ? status : status with { Volumes = await run.AskAsync<List<VolumeReport>>($"GET volumes") };
+
+            // "kubectl exec deploy/…" reaches any pod. Scripts still get the role of that one.
+            var isOwnView = run.IsLocal && (status.Pod is null || run.IsJson);
+            return isOwnView ? status : status with { Volumes = await run.AskAsync<List<VolumeReport>>($"GET volumes") };
         }
         catch (OperationException error) when (error.Code == ErrorCode.Unauthenticated && run.IsLocal)
         {
@@ -76,7 +79,8 @@ internal static class Reports
         // A job that runs on every gateway's machine must not read each volume several times.
         var owned = status.Volumes.Where(volume => volume.Role == "owner").Select(volume => volume.Name).ToList();
         var reports = new List<T>();
-        foreach (var volume in run.IsLocal && owned.Count > 0 ? owned : all) reports.Add(await run.AskAsync<T>(operation(volume, null)));
+        var asked = run.IsLocal && status.Pod is null && owned.Count > 0 ? owned : all;
+        foreach (var volume in asked) reports.Add(await run.AskAsync<T>(operation(volume, null)));
         return reports;
     }
 }

@@ -14,7 +14,7 @@ public sealed class ChartTests
     [TestCase("node.replicas=2,witness.enabled=true")]
     [TestCase("node.replicas=1,etcd.replicas=1,gateway.replicas=1,csi.enabled=false,networkPolicy.enabled=false")]
     [TestCase("node.replicas=6,volumes.files.protection=4+2,volumes.more.storageClass.parameters.maxFiles=1000000")]
-    [TestCase("etcd.endpoints={https://etcd:2379},etcd.tlsSecret=tls,existingSecret=own,image.pullSecrets={pull}")]
+    [TestCase("etcd.endpoints={https://etcd:2379},etcd.tlsSecret=tls,existingSecret=own,console.tlsSecret=web,image.pullSecrets={pull}")]
     [TestCase("ipFamily=IPv6,service.type=LoadBalancer,networkPolicy.nfsClients={fd00::/8},csi.node.namespace=kube-system")]
     public void The_chart_passes_the_linter_and_has_only_known_fields(string values)
     {

@@ -108,7 +108,7 @@ public sealed class HelmTests
     [Test, DependsOnTest(nameof(A_further_node_brings_space_and_stays_until_it_is_removed))]
     public async Task Each_volume_moves_with_its_own_Service()
     {
-        var (first, other) = (_release.Owner().Name(), _release.Pods("gateway").Single(pod => pod.Name() != _release.Owner().Name()).Name());
+        var (first, other) = (_release.Owner().Name(), _release.Standby().Name());
         _release.Nasgate($"volume move more --to {first}");
         await SurviveAsync("move", () => _release.Nasgate($"volume move files --to {other}"));
         Assert.That((_release.Owner().Name(), _release.Owner("nasgate-more").Name()), Is.EqualTo((other, first)));

@@ -31,8 +31,15 @@ internal sealed class Release(LabKubernetes cluster)
         return Pods("gateway").Single(pod => pod.Status.PodIP == address);
     }
 
-    /// <summary>Runs a command at the owner, because a standby reports only its own view.</summary>
-    public string Nasgate(string line) => cluster.Kubectl($"-n nasgate exec {Owner().Name()} -- nasgate {line}");
+    /// <summary>A gateway that does not own the first volume.</summary>
+    public V1Pod Standby()
+    {
+        var owner = Owner().Name();
+        return Pods("gateway").First(pod => pod.Name() != owner);
+    }
+
+    /// <summary>Runs a command at the standby, which must ask the owner.</summary>
+    public string Nasgate(string line) => cluster.Kubectl($"-n nasgate exec {Standby().Name()} -- nasgate {line}");
 
     public Task UntilHealthyAsync(int nodes = 3) => LabKubernetes.UntilAsync(
         () => Pods("gateway").Count == 2 && Pods("node").Count == nodes && Pods("etcd").Count == 3 && Pods("csi-controller").Count == 1,
