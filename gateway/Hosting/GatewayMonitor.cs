@@ -28,6 +28,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
         Notifier = new Notifier(() => gateway.Administration.Known, new AdminSeal(gateway.Secret), Events, gateway.Time);
         Alerts = new AlertBook(Events.Add, Notify);
         Events.Add(Severity.Notice, $"{Title} has started");
+        gateway.Users.Tickets.Advice.Given += NoteAdvice;
         _running = RunAsync();
     }
 
@@ -43,6 +44,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _gateway.Users.Tickets.Advice.Given -= NoteAdvice;
         await _stopping.CancelAsync();
         await _running;
         await Notifier.DisposeAsync();
@@ -92,6 +94,12 @@ internal sealed class GatewayMonitor : IAsyncDisposable
 
     private SyslogTarget Unseal(SyslogTarget target) =>
         target.Key is null ? target : target with { Key = new AdminSeal(_gateway.Secret).OpenSetting(target.Key) };
+
+    private void NoteAdvice(string text)
+    {
+        Events.Add(Severity.Warning, text);
+        _logger.ClientRefused(text);
+    }
 
     private void NoteResumed(string volume, RestoreResult? restore)
     {

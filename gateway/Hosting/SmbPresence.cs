@@ -41,6 +41,7 @@ internal sealed class SmbPresence : IAsyncDisposable
         (_shares, _stopped) = (options.Smb.Shares, options.StoppedVolumes);
         _volumes = new Dictionary<string, FileTree> { [first.Volume] = first.Tree };
         users.Revoked += server.EndSessionsOf;
+        users.Domain.Changed += server.EndRefusedSessions;
     }
 
     public SmbServer Server { get; }
@@ -138,6 +139,7 @@ internal sealed class SmbPresence : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _users.Revoked -= Server.EndSessionsOf;
+        _users.Domain.Changed -= Server.EndRefusedSessions;
         await _endpoint.DisposeAsync();
         _connections.Dispose();
     }

@@ -1,5 +1,6 @@
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Connections;
+using Gateway.Sockets;
 using Gateway.Telemetry;
 
 namespace Gateway.Smb;

@@ -15,9 +15,19 @@ internal sealed partial class SmbServer
     {
         var revoked = AuthenticatedUser.Of(user);
         var sessions = Sessions.All.Where(session => session.State == SmbSessionState.Valid && session.IsOfUser(revoked)).ToList();
-        if (sessions.Count == 0) return;
+        if (sessions.Count > 0) End(user.Name, sessions);
+    }
 
-        Logger.SessionsRevoked(user.Name, sessions.Count);
+    /// <summary>Ends the sessions of blocked users, and all that came by ticket if the cluster has left its domain.</summary>
+    public void EndRefusedSessions()
+    {
+        var refused = Sessions.All.Where(one => one.State == SmbSessionState.Valid && !(IsCurrent(one.User) && IsCurrent(one.FirstUser!)));
+        foreach (var sessions in refused.ToLookup(session => session.FirstUser!.Name)) End(sessions.Key, [.. sessions]);
+    }
+
+    private void End(string user, List<SmbSession> sessions)
+    {
+        Logger.SessionsRevoked(user, sessions.Count);
         foreach (var session in sessions) _ = EndRevokedAsync(session);
     }
 

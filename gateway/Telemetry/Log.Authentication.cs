@@ -1,4 +1,5 @@
 using System.Net;
+using Gateway.Users;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Telemetry;
@@ -19,6 +20,9 @@ internal static partial class Log
         + "or LM, and Nasgate accepts only NTLMv2. Enable NTLMv2 in its settings, or update its firmware. On Windows, set the policy "
         + "\"LAN Manager authentication level\" to \"Send NTLMv2 response only\".")]
     public static partial void NtlmV1Refused(this ILogger logger, string user, IPAddress address, string device);
+
+    [LoggerMessage(1311, LogLevel.Warning, "{Advice}.")]
+    public static partial void ClientRefused(this ILogger logger, string advice);
 
     [LoggerMessage(1303, LogLevel.Error, "Cannot read the user database.")]
     public static partial void UsersUnavailable(this ILogger logger, Exception error);

@@ -31,6 +31,15 @@ internal sealed record AuthenticatedUser
 
     public required IReadOnlyList<uint> Groups { get; init; }
 
+    /// <summary>The groups of a ticket that have no gid, such as those of other domains.</summary>
+    public IReadOnlyList<Sid> OtherSids { get; init; } = [];
+
+    /// <summary>When a logon by ticket ends; null for other logons.</summary>
+    public DateTimeOffset? TicketEnd { get; init; }
+
+    /// <summary>An account of Active Directory. Its name is like <c>CORP\ann</c>, and it has no <see cref="UserRecord"/>.</summary>
+    public bool IsOfDomain => Name.Contains('\\', StringComparison.Ordinal);
+
     public bool IsAnonymous { get; init; }
 
     public bool IsGuest { get; init; }

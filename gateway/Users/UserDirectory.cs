@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Gateway.FileSystem;
 using Gateway.Replication.Control;
+using Gateway.Users.Domains;
 
 namespace Gateway.Users;
 
@@ -36,6 +37,8 @@ internal sealed class UserDirectory
     {
         (_control, _secrets) = (control, secrets);
         _known = new KnownUsers(control, time) { Replaced = RevokeGone };
+        Domain = new KnownDomain(control, secrets);
+        Tickets = new TicketAcceptor(Domain, _known, time);
     }
 
     /// <summary>
@@ -49,6 +52,10 @@ internal sealed class UserDirectory
 
     /// <summary>The known users, without a new read.</summary>
     public KnownUsers Known => _known;
+
+    public KnownDomain Domain { get; }
+
+    public TicketAcceptor Tickets { get; }
 
     /// <summary>Takes the present list from a watch of the control plane.</summary>
     /// <exception cref="ControlPlaneException">The value is not a list of users. The last known list stays.</exception>
@@ -76,9 +83,7 @@ internal sealed class UserDirectory
 
     /// <summary>Whether an earlier logon would still succeed, according to the known list.</summary>
     public bool IsCurrent(AuthenticatedUser user) =>
-        user.IsAnonymous
-        || (_known.Newest.Users.TryGetValue(user.Name, out var now)
-            && !now.Disabled && now.Uid == user.Uid && now.Secret.AsSpan().SequenceEqual(user.Secret.Span));
+        user.IsOfDomain ? Domain.Admits(user) : (user.TicketEnd is null || Domain.Admits(user)) && (user.IsAnonymous || IsListed(user));
 
     /// <summary>Opens a user's secret. Returns false if it was sealed with another cluster's secret.</summary>
     public bool TryOpenSecret(UserRecord user, Span<byte> ntHash) => _secrets.TryOpen(user.Name, user.Secret, ntHash);
@@ -242,6 +247,10 @@ internal sealed class UserDirectory
         if (!after.Any(Administers) && before.FirstOrDefault(Administers) is { } last)
             throw new UserException(ErrorCode.Conflict, $"{last.Name} is the last administrator: give that role to another user first");
     }
+
+    private bool IsListed(AuthenticatedUser user) =>
+        _known.Newest.Users.TryGetValue(user.Name, out var now)
+        && !now.Disabled && now.Uid == user.Uid && now.Secret.AsSpan().SequenceEqual(user.Secret.Span);
 
     private void RevokeGone(UserSnapshot before)
     {

@@ -15,12 +15,23 @@ internal sealed class UserSecrets(ClusterSecret secret, string purpose = "nasgat
     private const int NonceBytes = 12;
     private const int TagBytes = 16;
 
+    private readonly ClusterSecret _cluster = secret;
     private readonly byte[] _key = secret.DeriveKey(purpose);
 
     private int SealedBytes => NonceBytes + plainBytes + TagBytes;
 
     /// <summary>Seals the keys of second factors in the same way.</summary>
     public static UserSecrets OfFactors(ClusterSecret secret) => new(secret, "nasgate second factors", SecondFactors.KeyBytes);
+
+    /// <summary>Seals keys or a password of the cluster's account in its domain.</summary>
+    public byte[] SealForDomain(ReadOnlySpan<byte> plain) => OfDomain(plain.Length).Seal("", plain);
+
+    /// <summary>Null if the value was sealed with another cluster's secret, or changed.</summary>
+    public byte[]? OpenForDomain(ReadOnlySpan<byte> value)
+    {
+        var plain = new byte[Math.Max(0, value.Length - NonceBytes - TagBytes)];
+        return OfDomain(plain.Length).TryOpen("", value, plain) ? plain : null;
+    }
 
     public byte[] SealPassword(string user, string password)
     {
@@ -67,6 +78,8 @@ internal sealed class UserSecrets(ClusterSecret secret, string purpose = "nasgat
             return false;
         }
     }
+
+    private UserSecrets OfDomain(int bytes) => new(_cluster, "nasgate domain secrets", bytes);
 
     /// <summary>
     /// Changes only ASCII letters to capitals, because other runtimes may know other capitals. The result must not change, or

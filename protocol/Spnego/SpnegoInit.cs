@@ -15,11 +15,8 @@ public readonly ref struct SpnegoInit
     /// <summary>The list as it is encoded in the token: what mechListMIC signs.</summary>
     public ReadOnlySpan<byte> MechanismList { get; private init; }
 
-    /// <summary>The client supports NTLM.</summary>
-    public bool OffersNtlm { get; private init; }
-
-    /// <summary>NTLM is the client's first choice. Then <see cref="MechanismToken"/> is an NTLM token.</summary>
-    public bool PrefersNtlm { get; private init; }
+    /// <summary>In the client's order. <see cref="MechanismToken"/> belongs to the first.</summary>
+    public IReadOnlyList<SpnegoMechanism> Mechanisms { get; private init; }
 
     /// <summary>Empty when there is none.</summary>
     public ReadOnlySpan<byte> MechanismToken { get; private init; }
@@ -39,7 +36,7 @@ public readonly ref struct SpnegoInit
 
         var reader = new DerReader(body);
         if (!reader.TryReadField(0, Asn1Tag.Sequence, out var list, out var wholeList)
-            || !TryReadMechanisms(list, out var offersNtlm, out var prefersNtlm))
+            || !TryReadMechanisms(list, out var mechanisms))
         {
             return false;
         }
@@ -54,24 +51,20 @@ public readonly ref struct SpnegoInit
         init = new SpnegoInit
         {
             MechanismList = wholeList,
-            OffersNtlm = offersNtlm,
-            PrefersNtlm = prefersNtlm,
+            Mechanisms = mechanisms,
             MechanismToken = mechanismToken,
         };
         return true;
     }
 
-    private static bool TryReadMechanisms(ReadOnlySpan<byte> list, out bool offersNtlm, out bool prefersNtlm)
+    private static bool TryReadMechanisms(ReadOnlySpan<byte> list, out List<SpnegoMechanism> mechanisms)
     {
-        offersNtlm = prefersNtlm = false;
+        mechanisms = [];
         var reader = new DerReader(list);
         for (var count = 0; !reader.AtEnd; count++)
         {
             if (count == MechanismsMax || !reader.TryRead(Asn1Tag.ObjectIdentifier, out var identifier)) return false;
-            if (!identifier.SequenceEqual(SpnegoMechanisms.Ntlm)) continue;
-
-            offersNtlm = true;
-            prefersNtlm |= count == 0;
+            mechanisms.Add(SpnegoMechanisms.Find(identifier));
         }
 
         return true;

@@ -6,13 +6,12 @@ namespace Gateway.Protocol.Spnego;
 public static class SpnegoWriter
 {
     private const string SpnegoIdentifier = "1.3.6.1.5.5.2";
-    private const string NtlmIdentifier = "1.3.6.1.4.1.311.2.2.10";
 
     /// <summary>What MS-SPNG 2.2.1 puts where a principal once stood; clients ignore it.</summary>
     private static ReadOnlySpan<byte> HintName => "not_defined_in_RFC4178@please_ignore"u8;
 
-    /// <summary>NegTokenInit2 for the NEGOTIATE response: it offers only NTLM.</summary>
-    public static byte[] NegotiateHints()
+    /// <summary>NegTokenInit2 for the NEGOTIATE response.</summary>
+    public static byte[] NegotiateHints(params ReadOnlySpan<SpnegoMechanism> offered)
     {
         var writer = new AsnWriter(AsnEncodingRules.DER);
         using (writer.PushSequence(new Asn1Tag(TagClass.Application, 0)))
@@ -23,7 +22,9 @@ public static class SpnegoWriter
             {
                 using (writer.PushSequence(DerReader.Field(0)))
                 using (writer.PushSequence())
-                    writer.WriteObjectIdentifier(NtlmIdentifier);
+                {
+                    foreach (var mechanism in offered) Write(writer, mechanism);
+                }
 
                 using (writer.PushSequence(DerReader.Field(3)))
                 using (writer.PushSequence())
@@ -36,19 +37,19 @@ public static class SpnegoWriter
     }
 
     /// <summary>NegTokenResp.</summary>
-    /// <param name="namesNtlm">In the first response: says which mechanism was chosen.</param>
+    /// <param name="chosen">Null except in the first response.</param>
     /// <param name="token">Of the mechanism; empty for none.</param>
     /// <param name="mic">The server's signature of the client's list of mechanisms; empty for none.</param>
-    public static byte[] Response(SpnegoState state, bool namesNtlm, ReadOnlySpan<byte> token, ReadOnlySpan<byte> mic)
+    public static byte[] Response(SpnegoState state, SpnegoMechanism? chosen, ReadOnlySpan<byte> token, ReadOnlySpan<byte> mic)
     {
         var writer = new AsnWriter(AsnEncodingRules.DER);
         using (writer.PushSequence(DerReader.Field(1)))
         using (writer.PushSequence())
         {
             using (writer.PushSequence(DerReader.Field(0))) writer.WriteEnumeratedValue(state);
-            if (namesNtlm)
+            if (chosen is { } mechanism)
             {
-                using (writer.PushSequence(DerReader.Field(1))) writer.WriteObjectIdentifier(NtlmIdentifier);
+                using (writer.PushSequence(DerReader.Field(1))) Write(writer, mechanism);
             }
 
             if (!token.IsEmpty)
@@ -63,5 +64,11 @@ public static class SpnegoWriter
         }
 
         return writer.Encode();
+    }
+
+    private static void Write(AsnWriter writer, SpnegoMechanism mechanism)
+    {
+        var identifier = SpnegoMechanisms.IdentifierOf(mechanism);
+        writer.WriteEncodedValue([(byte)UniversalTagNumber.ObjectIdentifier, (byte)identifier.Length, .. identifier]);
     }
 }

@@ -9,8 +9,8 @@ public sealed partial class LayeringTests
     /// <summary>Each folder of the gateway may use those before it, and none after it.</summary>
     private static readonly string[] GatewayFolders =
     [
-        "FileSystem", "Sockets", "Users", "Audit", "Telemetry", "Nfs", "Smb", "Addresses", "Discovery", "Settings", "Cluster", "Drills",
-        "Admin", "Machines", "Alerts", "Extraction", "Recovery", "Importing", "Hosting", "Kubernetes",
+        "FileSystem", "Sockets", "Kerberos", "Users", "Audit", "Telemetry", "Nfs", "Smb", "Addresses", "Discovery", "Settings",
+        "Cluster", "Drills", "Admin", "Machines", "Alerts", "Extraction", "Recovery", "Importing", "Hosting", "Kubernetes",
         "Operations", "Api", "Csi", "Processes", "Cli",
     ];
 

@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gateway.Smb.Authentication;
 
-/// <summary>Authenticates users with NTLMv2. One instance per server.</summary>
+/// <summary>Checks NTLMv2 responses, and counts and audits all logons. One instance per server.</summary>
 /// <remarks>Threading: any.</remarks>
 internal sealed class Authenticator
 {
@@ -55,8 +55,13 @@ internal sealed class Authenticator
 
     public TimeProvider Time { get; }
 
+    /// <summary>What clients may use now, the best first.</summary>
+    public SpnegoMechanism[] Mechanisms => _users.Domain.AcceptsTickets
+        ? [SpnegoMechanism.MicrosoftKerberos, SpnegoMechanism.Kerberos, SpnegoMechanism.Ntlm]
+        : [SpnegoMechanism.Ntlm];
+
     /// <summary>The mechanism hints for the NEGOTIATE response.</summary>
-    public byte[] Hints { get; } = SpnegoWriter.NegotiateHints();
+    public byte[] Hints => SpnegoWriter.NegotiateHints(Mechanisms);
 
     /// <summary>True if the logon is still valid: the user has not been disabled or removed, and the password is unchanged.</summary>
     public bool IsCurrent(AuthenticatedUser user) => _users.IsCurrent(user);
@@ -75,7 +80,7 @@ internal sealed class Authenticator
 
         var throttled = UserName.CommonPart(attempt.User);
         if (_throttle.Reserve(throttled, client) is not { } wait)
-            return Refuse(attempt, client, NtStatus.LogonFailure, LogonFailure.Throttled);
+            return Refuse(attempt, client, LogonFailure.Throttled);
 
         if (wait > TimeSpan.Zero) await Task.Delay(wait, Time, cancellation);
 
@@ -83,29 +88,49 @@ internal sealed class Authenticator
         if (failure == LogonFailure.None)
         {
             _throttle.Succeeded(throttled, client);
-            return Admit(attempt, client, user!);
+            var admitted = AuthenticatedUser.Of(user!);
+            Admitted(admitted, client);
+            return new LogonResult(NtStatus.Success, admitted, attempt.SessionKey);
         }
 
-        // Only a client that knows the password learns that the user is disabled.
-        var status = failure switch
-        {
-            LogonFailure.Disabled => NtStatus.AccountDisabled,
-            LogonFailure.Altered or LogonFailure.Malformed => NtStatus.InvalidParameter,
-            LogonFailure.Unavailable => NtStatus.NoLogonServers,
-            _ => NtStatus.LogonFailure,
-        };
-        return Refuse(attempt, client, status, failure, _throttle.Failed(throttled, client));
+        if (failure is LogonFailure.UnknownUser or LogonFailure.WrongPassword)
+            _users.Tickets.AdviseOnPassword(attempt.User, attempt.Domain, client, isOwnUser: user is not null);
+        return Refuse(attempt, client, failure, _throttle.Failed(throttled, client));
     }
 
     /// <summary>
     /// Counts and logs a failure that is not a password guess, and so causes no delay. The first, second, fourth, … failure of each cause
     /// is logged.
     /// </summary>
-    public void Refused(IPAddress client, LogonFailure cause)
+    /// <param name="principal">The holder of a genuine ticket, for the audit trail.</param>
+    public LogonStep Refuse(IPAddress client, LogonFailure cause, string principal = "")
     {
         _metrics.LogonFailed(cause);
         if (long.IsPow2(_metrics.LogonFailuresOf(cause))) _logger.LogonRefused(client, cause);
+        if (principal.Length > 0) Note(UserName.ForLog(principal), client, "denied");
+        return LogonStep.Failed(StatusOf(cause));
     }
+
+    /// <summary>Counts and audits a logon.</summary>
+    public void Admitted(AuthenticatedUser user, IPAddress client)
+    {
+        _metrics.LoggedOn();
+        _logger.LoggedOn(user.Name, client);
+        Note(user.Name, client, "ok");
+    }
+
+    // Only a client that has proved who it is learns that the user is disabled.
+    private static NtStatus StatusOf(LogonFailure cause) => cause switch
+    {
+        LogonFailure.Disabled => NtStatus.AccountDisabled,
+        LogonFailure.Altered or LogonFailure.Malformed => NtStatus.InvalidParameter,
+        LogonFailure.Unavailable => NtStatus.NoLogonServers,
+        LogonFailure.ClockSkew => NtStatus.TimeDifferenceAtDc,
+        _ => NtStatus.LogonFailure,
+    };
+
+    private void Note(string user, IPAddress client, string result) =>
+        Audit?.Note(new Origin("SMB", user, client.ToPlainText()), "logon", result);
 
     // Takes the same steps whether or not the user exists: for an unknown user, a decoy secret is decrypted and the proof computed.
     private async ValueTask<(LogonFailure Failure, UserRecord? User)> CheckAsync(
@@ -134,14 +159,6 @@ internal sealed class Authenticator
         }
 
         return (failure == LogonFailure.None && user.Disabled ? LogonFailure.Disabled : failure, user);
-    }
-
-    private LogonResult Admit(LogonAttempt attempt, IPAddress client, UserRecord user)
-    {
-        _metrics.LoggedOn();
-        _logger.LoggedOn(user.Name, client);
-        Audit?.Note(new Origin("SMB", user.Name, client.ToPlainText()), "logon", "ok");
-        return new LogonResult(NtStatus.Success, AuthenticatedUser.Of(user), attempt.SessionKey);
     }
 
     // Other unknown names stay errors. Windows sends the name of its local user first, and asks for a password only when that fails.
@@ -175,16 +192,14 @@ internal sealed class Authenticator
         return new LogonResult(NtStatus.Success, AuthenticatedUser.Anonymous, attempt.SessionKey);
     }
 
-    private LogonResult Refuse(
-        LogonAttempt attempt, IPAddress client, NtStatus status, LogonFailure cause, bool isWorthLogging = false)
+    private LogonResult Refuse(LogonAttempt attempt, IPAddress client, LogonFailure cause, bool isWorthLogging = false)
     {
         _metrics.LogonFailed(cause);
         // Throttled attempts arrive fast enough to push other records out of the audit trail.
-        if (cause != LogonFailure.Throttled)
-            Audit?.Note(new Origin("SMB", UserName.ForLog(attempt.User), client.ToPlainText()), "logon", "denied");
+        if (cause != LogonFailure.Throttled) Note(UserName.ForLog(attempt.User), client, "denied");
         if (cause == LogonFailure.LegacyResponse) ReportLegacy(attempt, client);
         else if (isWorthLogging) _logger.LogonFailed(UserName.ForLog(attempt.User), client, cause);
-        return new LogonResult(status, null, []);
+        return new LogonResult(StatusOf(cause), null, []);
     }
 
     private void ReportLegacy(LogonAttempt attempt, IPAddress client)

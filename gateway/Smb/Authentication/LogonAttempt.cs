@@ -1,5 +1,5 @@
 using Gateway.Protocol.Ntlm;
-using Gateway.Telemetry;
+using Gateway.Users;
 
 namespace Gateway.Smb.Authentication;
 

@@ -1,162 +1,102 @@
 using System.Net;
-using System.Security.Cryptography;
+using Gateway.Protocol.Kerberos;
 using Gateway.Protocol.Ntlm;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Spnego;
-using Gateway.Telemetry;
+using Gateway.Users;
 
 namespace Gateway.Smb.Authentication;
 
-/// <summary>One logon from its first token to success or failure: NTLM in SPNEGO (RFC 4178, MS-SPNG), or raw NTLM.</summary>
-/// <remarks>
-/// <code>
-///               NTLM preferred, or raw                              AUTHENTICATE
-///   Begin ───────────────────────────────────────▶ Challenged ────────────────────▶ Done
-///     │                                                ▲
-///     │ NTLM offered behind another: request-mic       │ NEGOTIATE
-///     └──────────────────────────▶ Chosen ─────────────┘
-/// </code>
-/// The caller passes one token at a time. After a failure nothing more is accepted.
-/// </remarks>
+/// <summary>One logon from its first token to success or failure: SPNEGO (RFC 4178, MS-SPNG), or a mechanism without it.</summary>
+/// <remarks>The caller passes one token at a time. After success or failure nothing more is accepted.</remarks>
 internal sealed class LogonExchange(Authenticator authenticator, IPAddress client)
 {
-    private Stage _stage = Stage.Begin;
-    private bool _isRaw;
+    private ILogonMechanism? _mechanism;
+    private bool _isDone;
 
-    /// <summary>
-    /// An attacker might have removed the client's first choice from its mechanism list, so the client must sign the list.
-    /// </summary>
+    /// <summary>The client's mechanisms as it has encoded them; null without SPNEGO.</summary>
+    private byte[]? _list;
+
+    /// <summary>The choice, until a response has named it.</summary>
+    private SpnegoMechanism? _unnamed;
+
+    /// <summary>An attacker might have put a mechanism before the client's first choice, so the client must sign its list.</summary>
     private bool _requiresMic;
-    private byte[] _mechanismList = [];
-    private byte[] _negotiate = [];
-    private byte[] _challenge = [];
-    private byte[] _serverChallenge = [];
 
-    private enum Stage
-    {
-        Begin,
-
-        /// <summary>The server has selected NTLM, and the client has not sent its first NTLM token.</summary>
-        Chosen,
-        Challenged,
-        Done,
-    }
+    /// <summary>The mechanism's success, while the client's signature is still missing.</summary>
+    private LogonStep? _unsigned;
 
     /// <summary>Takes the client's next token.</summary>
     public async ValueTask<LogonStep> AcceptAsync(ReadOnlyMemory<byte> token, CancellationToken cancellation)
     {
-        var stage = _stage;
-        _stage = Stage.Done;
-        switch (stage)
-        {
-            case Stage.Begin:
-                return Begin(token.Span);
-            case Stage.Chosen:
-                return SpnegoResponse.TryParse(token.Span, out var response) && response.State != SpnegoState.Reject
-                    ? Challenge(response.ResponseToken, namesNtlm: false)
-                    : Refuse(LogonFailure.Malformed);
-            case Stage.Challenged:
-                return await FinishAsync(token, cancellation);
-            default:
-                return Refuse(LogonFailure.Malformed);
-        }
+        if (_isDone) return Refuse(LogonFailure.Malformed);
+
+        _isDone = true;
+        var step = await (_mechanism is null ? BeginAsync(token.Span, cancellation) : ContinueAsync(token.Span, cancellation));
+        _isDone = step.Status != NtStatus.MoreProcessingRequired;
+        if (_isDone) _mechanism?.Dispose();
+        return step;
     }
 
-    private LogonStep Begin(ReadOnlySpan<byte> token)
+    private ValueTask<LogonStep> BeginAsync(ReadOnlySpan<byte> token, CancellationToken cancellation)
     {
-        if (NtlmMessage.IsNtlm(token))
+        if (!SpnegoInit.TryParse(token, out var init))
         {
-            _isRaw = true;
-            return Challenge(token, namesNtlm: false);
+            _mechanism = NtlmMessage.IsNtlm(token) ? Create(SpnegoMechanism.Ntlm)
+                : ApRequest.TryParse(token) is not null ? Create(SpnegoMechanism.Kerberos)
+                : null;
+            return _mechanism is null ? new(Refuse(LogonFailure.Malformed)) : ContinueAsync(token, cancellation);
         }
 
-        if (!SpnegoInit.TryParse(token, out var init)) return Refuse(LogonFailure.Malformed);
-        if (!init.OffersNtlm) return Refuse(LogonFailure.NoCommonMechanism);
+        var chosen = init.Mechanisms.FirstOrDefault(authenticator.Mechanisms.Contains);
+        if (chosen == SpnegoMechanism.Unknown) return new(Refuse(LogonFailure.NoCommonMechanism));
 
-        _mechanismList = init.MechanismList.ToArray();
-        if (init.PrefersNtlm && !init.MechanismToken.IsEmpty) return Challenge(init.MechanismToken, namesNtlm: true);
-
-        // The optimistic token, if there is one, belongs to a mechanism that the server does not have.
-        _requiresMic = !init.PrefersNtlm;
-        _stage = Stage.Chosen;
-        var state = _requiresMic ? SpnegoState.RequestMic : SpnegoState.AcceptIncomplete;
-        return LogonStep.More(SpnegoWriter.Response(state, namesNtlm: true, default, default));
+        // The optimistic token, if there is one, belongs to the first mechanism.
+        (_mechanism, _unnamed, _list, _requiresMic) = (Create(chosen), chosen, init.MechanismList.ToArray(), chosen != init.Mechanisms[0]);
+        return _requiresMic || init.MechanismToken.IsEmpty
+            ? new(LogonStep.More(Respond(_requiresMic ? SpnegoState.RequestMic : SpnegoState.AcceptIncomplete)))
+            : PassAsync(init.MechanismToken.ToArray(), [], cancellation);
     }
 
-    private LogonStep Challenge(ReadOnlySpan<byte> message, bool namesNtlm)
+    private ValueTask<LogonStep> ContinueAsync(ReadOnlySpan<byte> token, CancellationToken cancellation)
     {
-        if (!NtlmNegotiate.TryParse(message, out var negotiate)) return Refuse(LogonFailure.Malformed);
+        if (_list is null) return _mechanism!.AcceptAsync(token.ToArray(), cancellation);
+        if (!SpnegoResponse.TryParse(token, out var response) || response.State == SpnegoState.Reject)
+            return new(Refuse(LogonFailure.Malformed));
+        if (_unsigned is not { } success)
+            return PassAsync(response.ResponseToken.ToArray(), response.MechanismListMic.ToArray(), cancellation);
 
-        _negotiate = message.ToArray();
-        _serverChallenge = RandomNumberGenerator.GetBytes(NtlmChallenge.ChallengeBytes);
-        _challenge = new NtlmChallenge
-        {
-            Flags = NtlmChallenge.Answer(negotiate.Flags),
-            ServerChallenge = _serverChallenge,
-            NetBiosName = authenticator.NetBiosName,
-            DnsName = authenticator.DnsName,
-            Timestamp = authenticator.Time.GetUtcNow().ToFileTime(),
-        }.ToBytes();
-        _stage = Stage.Challenged;
-        return LogonStep.More(_isRaw
-            ? _challenge
-            : SpnegoWriter.Response(SpnegoState.AcceptIncomplete, namesNtlm, _challenge, default));
+        return new(_mechanism!.Verify(_list, response.MechanismListMic) ? Complete(success) : Refuse(LogonFailure.Altered));
     }
 
-    private async ValueTask<LogonStep> FinishAsync(ReadOnlyMemory<byte> token, CancellationToken cancellation)
+    private async ValueTask<LogonStep> PassAsync(byte[] token, byte[] mic, CancellationToken cancellation)
     {
-        if (!TryUnwrap(token.Span, out var authenticate, out var listMic)
-            || LogonAttempt.TryMake(_negotiate, _challenge, authenticate, _serverChallenge) is not { } attempt)
-        {
-            return Refuse(LogonFailure.Malformed);
-        }
+        var step = await _mechanism!.AcceptAsync(token, cancellation);
+        if (step.Status == NtStatus.MoreProcessingRequired) return LogonStep.More(Respond(SpnegoState.AcceptIncomplete, step.Token));
+        if (step.Status != NtStatus.Success) return step;
 
-        var result = await authenticator.LogOnAsync(attempt, client, cancellation);
-        if (result.Status != NtStatus.Success) return LogonStep.Failed(result.Status);
-        if (_isRaw) return new LogonStep(NtStatus.Success, [], result.User, result.SessionKey);
+        // A client that signs its list gets the server's signature of it (RFC 4178, 5). A guest may have no key.
+        if (mic.Length > 0 && _mechanism.Verify(_list, mic)) return Complete(step, _mechanism.Sign(_list));
+        if ((mic.Length == 0 && !_requiresMic) || step.User!.IsGuest) return Complete(step);
+        if (mic.Length > 0 || step.Token.Length == 0) return Refuse(LogonFailure.Altered);
 
-        return TryCountersign(attempt, listMic, out var ourMic) || result.User!.IsGuest
-            ? new LogonStep(
-                NtStatus.Success,
-                SpnegoWriter.Response(SpnegoState.AcceptCompleted, namesNtlm: false, default, ourMic),
-                result.User,
-                result.SessionKey)
-            : Refuse(LogonFailure.Altered);
+        // The client can sign only when it has the mechanism's last token.
+        _unsigned = step with { Token = [] };
+        return LogonStep.More(Respond(SpnegoState.AcceptIncomplete, step.Token, _mechanism.Sign(_list)));
     }
 
-    private bool TryUnwrap(ReadOnlySpan<byte> token, out byte[] authenticate, out byte[] listMic)
+    private ILogonMechanism Create(SpnegoMechanism mechanism) =>
+        mechanism == SpnegoMechanism.Ntlm ? new NtlmMechanism(authenticator, client) : new KerberosMechanism(authenticator, client);
+
+    private LogonStep Complete(LogonStep success, byte[]? mic = null) =>
+        success with { Token = Respond(SpnegoState.AcceptCompleted, success.Token, mic) };
+
+    private byte[] Respond(SpnegoState state, byte[]? token = null, byte[]? mic = null)
     {
-        listMic = [];
-        authenticate = [];
-        if (_isRaw)
-        {
-            authenticate = token.ToArray();
-            return true;
-        }
-
-        if (!SpnegoResponse.TryParse(token, out var response) || response.State == SpnegoState.Reject) return false;
-
-        authenticate = response.ResponseToken.ToArray();
-        listMic = response.MechanismListMic.ToArray();
-        return true;
+        var response = SpnegoWriter.Response(state, _unnamed, token, mic);
+        _unnamed = null;
+        return response;
     }
 
-    // A client that signs its list gets the server's signature of it (RFC 4178, 5).
-    private bool TryCountersign(LogonAttempt attempt, byte[] theirMic, out byte[] ourMic)
-    {
-        ourMic = [];
-        if (theirMic.Length == 0) return !_requiresMic;
-        if ((attempt.Flags & NtlmFlags.ExtendedSessionSecurity) == 0) return false;
-        if (!NtlmSigner.OfClient(attempt.SessionKey, attempt.Flags).Verify(_mechanismList, theirMic)) return false;
-
-        ourMic = NtlmSigner.OfServer(attempt.SessionKey, attempt.Flags).Sign(_mechanismList);
-        return true;
-    }
-
-    private LogonStep Refuse(LogonFailure cause)
-    {
-        authenticator.Refused(client, cause);
-        return LogonStep.Failed(
-            cause == LogonFailure.NoCommonMechanism ? NtStatus.LogonFailure : NtStatus.InvalidParameter);
-    }
+    private LogonStep Refuse(LogonFailure cause) => authenticator.Refuse(client, cause);
 }

@@ -39,11 +39,13 @@ internal static class RequestChecks
         if (status == NtStatus.Success && command.Needs != SmbNeeds.Nothing) status = TakeSession(request, session);
         if (status == NtStatus.Success && command.Needs == SmbNeeds.Tree) status = TakeTree(request);
 
-        // Elements that are related to a request without session or tree fail too.
-        if (status != NtStatus.Success) request.ChainFailure = NtStatus.InvalidParameter;
+        if (status != NtStatus.Success) request.ChainFailure = FailureAfter(status);
         if (status == NtStatus.Success && !HasBody(request, command)) status = NtStatus.InvalidParameter;
         return status;
     }
+
+    // Elements that are related to a request without session or tree fail too. Clients repeat a chain whose session has expired.
+    private static NtStatus FailureAfter(NtStatus status) => status == NtStatus.NetworkSessionExpired ? status : NtStatus.InvalidParameter;
 
     private static SmbSession? FindSession(SmbRequest request)
     {
@@ -82,6 +84,10 @@ internal static class RequestChecks
     {
         if (session is null || session.State != SmbSessionState.Valid) return NtStatus.UserSessionDeleted;
         if (session.EncryptData && !request.IsEncrypted) return Refuse(request, SmbRefusal.Unencrypted);
+
+        // A client without a valid ticket may still release what it holds (3.3.5.2.9).
+        if (session.IsExpired && request.Header.Command is not (Smb2Command.Logoff or Smb2Command.Close or Smb2Command.Lock))
+            return NtStatus.NetworkSessionExpired;
 
         request.Session = session;
         return NtStatus.Success;

@@ -25,6 +25,7 @@ internal static class SessionBinding
         if (status != NtStatus.Success) return status;
         if (found.State == SmbSessionState.InProgress) return NtStatus.RequestNotAccepted;
         if (found.State == SmbSessionState.Ended) return NtStatus.UserSessionDeleted;
+        if (found.IsExpired) return NtStatus.NetworkSessionExpired;
         if (found.IsAnonymous) return NtStatus.NotSupported;
         if (found.ChannelOf(request.Connection) is not null) return NtStatus.RequestNotAccepted;
 

@@ -50,7 +50,8 @@ internal static class SessionCompletion
         session.Establish(user, server.TokenOf(user, session), keys);
         if (!user.IsAnonymous)
         {
-            session.SigningRequired = server.Options.SigningRequired
+            // A ticket can be replayed at another gateway. Only signatures prove that the client has its key.
+            session.SigningRequired = server.Options.SigningRequired || user.TicketEnd is not null
                 || ((asked.SecurityMode | negotiation.ClientSecurityMode) & Smb2SecurityMode.SigningRequired) != 0;
             session.EncryptData = negotiation.CanEncrypt && server.Options.Encryption != EncryptionPolicy.Off;
         }
@@ -83,6 +84,11 @@ internal static class SessionCompletion
     // but cannot connect to other shares.
     private static NtStatus Reauthenticate(SmbRequest request, SmbSession session, AuthenticatedUser user)
     {
+        // The key of this ticket is never used, so the client may only have overheard it.
+        if (user.TicketEnd is not null && user.Uid != session.FirstUser!.Uid) return NtStatus.AccessDenied;
+
+        // The session keeps its opens, so a logon without a ticket must not extend its life.
+        user = user with { TicketEnd = user.TicketEnd ?? session.User.TicketEnd };
         if (!session.TryReplaceUser(user, request.Server.TokenOf(user, session))) return NtStatus.UserSessionDeleted;
 
         request.ResponseSigner ??= session.ChannelOf(request.Connection)?.Signer;

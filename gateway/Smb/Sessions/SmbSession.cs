@@ -45,6 +45,9 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
     /// <summary>An anonymous session, which may only list shares and use those for guests.</summary>
     public bool IsAnonymous => User.IsAnonymous;
 
+    /// <summary>Its ticket has ended, and the client must authenticate again.</summary>
+    public bool IsExpired => User.TicketEnd is { } end && end <= Server.Time.GetUtcNow();
+
     /// <summary>When the session was begun, as a timestamp of the clock.</summary>
     public long BeganTimestamp { get; } = connection.Server.Time.GetTimestamp();
 
@@ -98,9 +101,13 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
     /// <summary>Session.SigningKey: of the connection it was set up on, and of those that are about to be bound.</summary>
     internal Smb2Signer? Signer { get; private set; }
 
+    /// <summary>The user from whose logon the keys are derived.</summary>
+    internal AuthenticatedUser? FirstUser { get; private set; }
+
     internal void Establish(AuthenticatedUser user, SecurityToken token, Smb2Keys keys)
     {
         Volatile.Write(ref _identity, new Identity(user, token));
+        FirstUser = user;
         ApplicationKey = keys.Application;
         Signer = new Smb2Signer(Negotiation.SigningAlgorithm, keys.Signing);
         if (keys.Decryption is null || keys.Encryption is null) return;

@@ -15,7 +15,7 @@ public sealed class SpnegoTests
     public void A_client_that_likes_ntlm_best()
     {
         Assert.That(SpnegoInit.TryParse(PublishedExchange.Init, out var init));
-        Assert.That(init.OffersNtlm && init.PrefersNtlm);
+        Assert.That(init.Mechanisms[0], Is.EqualTo(SpnegoMechanism.Ntlm));
         Assert.That(NtlmMessage.IsNtlm(init.MechanismToken));
         Assert.That(Convert.ToHexString(init.MechanismList), Is.EqualTo("300C060A2B06010401823702020A"));
     }
@@ -24,8 +24,8 @@ public sealed class SpnegoTests
     public void A_client_that_likes_kerberos_better()
     {
         Assert.That(SpnegoInit.TryParse(KerberosFirst, out var init));
-        Assert.That(init.OffersNtlm);
-        Assert.That(init.PrefersNtlm, Is.False);
+        Assert.That(init.Mechanisms, Does.Contain(SpnegoMechanism.Ntlm));
+        Assert.That(init.Mechanisms[0], Is.AnyOf(SpnegoMechanism.Kerberos, SpnegoMechanism.MicrosoftKerberos));
         Assert.That(init.MechanismToken.Length, Is.EqualTo(7));
     }
 
@@ -35,10 +35,10 @@ public sealed class SpnegoTests
         _ = SpnegoResponse.TryParse(PublishedExchange.ChallengeResponse, out var challenge);
         _ = SpnegoResponse.TryParse(PublishedExchange.FinalResponse, out var final);
         Assert.That(
-            SpnegoWriter.Response(SpnegoState.AcceptIncomplete, namesNtlm: true, challenge.ResponseToken, default),
+            SpnegoWriter.Response(SpnegoState.AcceptIncomplete, SpnegoMechanism.Ntlm, challenge.ResponseToken, default),
             Is.EqualTo(PublishedExchange.ChallengeResponse));
         Assert.That(
-            SpnegoWriter.Response(SpnegoState.AcceptCompleted, namesNtlm: false, default, final.MechanismListMic),
+            SpnegoWriter.Response(SpnegoState.AcceptCompleted, null, default, final.MechanismListMic),
             Is.EqualTo(PublishedExchange.FinalResponse));
         Assert.That(challenge.State, Is.EqualTo(SpnegoState.AcceptIncomplete));
         Assert.That(final.State, Is.EqualTo(SpnegoState.AcceptCompleted));
@@ -47,15 +47,15 @@ public sealed class SpnegoTests
     [Test]
     public void The_hints_can_be_parsed_as_an_offer()
     {
-        Assert.That(SpnegoInit.TryParse(SpnegoWriter.NegotiateHints(), out var init));
-        Assert.That(init.PrefersNtlm);
+        Assert.That(SpnegoInit.TryParse(SpnegoWriter.NegotiateHints(SpnegoMechanism.Ntlm), out var init));
+        Assert.That(init.Mechanisms, Is.EqualTo([SpnegoMechanism.Ntlm]));
         Assert.That(init.MechanismToken.IsEmpty);
     }
 
     [Test]
     public void Everything_cut_or_prolonged_is_refused()
     {
-        foreach (var token in new[] { PublishedExchange.Init, KerberosFirst, SpnegoWriter.NegotiateHints() })
+        foreach (var token in new[] { PublishedExchange.Init, KerberosFirst, SpnegoWriter.NegotiateHints(SpnegoMechanism.Ntlm) })
         {
             for (var length = 0; length < token.Length; length++)
                 Assert.That(SpnegoInit.TryParse(token.AsSpan(0, length), out _), Is.False, $"cut at {length}");

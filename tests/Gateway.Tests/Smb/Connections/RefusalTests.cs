@@ -1,6 +1,7 @@
 using Gateway.Protocol.Smb2;
 using Gateway.SmbClient;
 using Gateway.Telemetry;
+using Gateway.Users;
 using static Gateway.Tests.Smb.SmbTestClient;
 
 namespace Gateway.Tests.Smb.Connections;

@@ -1,11 +1,11 @@
-namespace Gateway.Telemetry;
+namespace Gateway.Users;
 
 /// <summary>Why a logon failed. For counters and the log; it is not reported to clients.</summary>
 internal enum LogonFailure
 {
     None,
 
-    /// <summary>A token that is not valid SPNEGO or NTLM, or that comes out of order.</summary>
+    /// <summary>A token that is not valid SPNEGO, NTLM or Kerberos, or that comes out of order.</summary>
     Malformed,
 
     /// <summary>Client and server have no mechanism in common.</summary>
@@ -25,4 +25,16 @@ internal enum LogonFailure
 
     /// <summary>The user's secret cannot be decrypted, or the control plane is unreachable.</summary>
     Unavailable,
+
+    /// <summary>The client needs a ticket, and has come without one.</summary>
+    NoTicket,
+
+    /// <summary>The ticket is for another server, or its holder is of another domain.</summary>
+    ForeignTicket,
+
+    /// <summary>The ticket is encrypted with a key that the cluster does not have.</summary>
+    UnknownKey,
+    TicketExpired,
+    ClockSkew,
+    Replayed,
 }

@@ -1,10 +1,10 @@
 using System.Net;
 
-namespace Gateway.Smb;
+namespace Gateway.Sockets;
 
 /// <summary>The clients that were logged within the last hour. A device that keeps trying must not fill the log.</summary>
 /// <remarks>Threading: any.</remarks>
-internal sealed class ReportedClients(TimeProvider time)
+internal sealed class ReportedClients(TimeProvider time, int clientsMax = ReportedClients.ClientsMax)
 {
     public const int ClientsMax = 256;
 
@@ -25,7 +25,7 @@ internal sealed class ReportedClients(TimeProvider time)
                 _since = time.GetTimestamp();
             }
 
-            return _clients.Count < ClientsMax && _clients.Add(client);
+            return _clients.Count < clientsMax && _clients.Add(client);
         }
     }
 }

@@ -1,0 +1,57 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Gateway.FileSystem.Security;
+
+namespace Gateway.Users.Domains;
+
+/// <summary>The domain of the cluster, in the control plane. After <c>domain leave</c> it stays without keys, for its ids.</summary>
+internal sealed record DomainRecord
+{
+    public const string Key = "domain";
+
+    public static readonly FormatNeed Need = new("a domain", 6);
+
+    /// <summary>Such as <c>CORP.TEST</c>.</summary>
+    public required string Realm { get; init; }
+
+    /// <summary>The host names that clients use, the main one first.</summary>
+    public required IReadOnlyList<string> Names { get; init; }
+
+    /// <summary>Null for a plain Kerberos realm, whose principals are the cluster's own users.</summary>
+    public string? Sid { get; init; }
+
+    /// <summary>The NetBIOS name, such as <c>CORP</c>. Only with <see cref="Sid"/>.</summary>
+    public string? ShortName { get; init; }
+
+    /// <summary>The id of RID 0. Only with <see cref="Sid"/>.</summary>
+    public uint FirstId { get; init; }
+
+    /// <summary>All keys that open tickets, sealed by <see cref="UserSecrets.SealForDomain"/>.</summary>
+    public byte[]? Keytab { get; init; }
+
+    /// <summary>The users and groups whose tickets are refused.</summary>
+    public IReadOnlyList<DomainAccount> Blocked { get => field ?? []; init; }
+
+    /// <exception cref="JsonException">The text is no such record.</exception>
+    public static DomainRecord Parse(string json)
+    {
+        var record = JsonSerializer.Deserialize(json, DomainJson.Default.DomainRecord);
+        if (record is not { Realm.Length: > 0, Names: [not null, ..] } || record.Blocked.Any(account => account is null))
+            throw new JsonException("the realm, the names or a blocked account are missing");
+
+        // Without this, a missing first id would give the accounts of the domain the ids of the cluster's own users.
+        var hasIds = record is { ShortName.Length: > 0, FirstId: >= DomainIds.Count and <= UserDirectory.IdsEnd - DomainIds.Count };
+        return record.Sid is null || (hasIds && record.FindIds() is not null)
+            ? record
+            : throw new JsonException("the SID, the short name or the first id is invalid");
+    }
+
+    public DomainIds? FindIds() => FileSystem.Security.Sid.TryParse(Sid ?? "", out var sid) ? new DomainIds(sid, FirstId) : null;
+
+    public string ToJson() => JsonSerializer.Serialize(this, DomainJson.Default.DomainRecord);
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(DomainRecord))]
+internal sealed partial class DomainJson : JsonSerializerContext;

@@ -1,0 +1,88 @@
+using System.Text.Json;
+using Gateway.FileSystem.Security;
+using Gateway.Replication.Control;
+
+namespace Gateway.Users.Domains;
+
+/// <summary>The domain at one moment.</summary>
+/// <param name="Keytab">Unsealed. Null after <c>domain leave</c>, or if it was sealed with another cluster's secret.</param>
+internal sealed record DomainSnapshot(long Version, DomainRecord Record, DomainIds? Ids, byte[]? Keytab)
+{
+    public bool Blocks(AuthenticatedUser user) =>
+        Record.Blocked.Any(account => account.Id == user.Uid || account.Id == user.Gid || user.Groups.Contains(account.Id));
+}
+
+/// <summary>The latest known <see cref="DomainRecord"/>. Any thread.</summary>
+internal sealed class KnownDomain(IControlPlane control, UserSecrets secrets)
+{
+    private readonly Lock _gate = new();
+    private volatile DomainSnapshot? _newest;
+
+    /// <summary>Raised when a newer record is known. Handlers must not block or throw.</summary>
+    public event Action? Changed;
+
+    /// <summary>Null if the cluster has never had a domain.</summary>
+    public DomainSnapshot? Newest => _newest;
+
+    /// <summary>Seals the secret fields of the record.</summary>
+    public UserSecrets Secrets => secrets;
+
+    public bool AcceptsTickets => _newest?.Keytab is not null;
+
+    /// <summary>Set at the start of a gateway. Null in commands that work without one.</summary>
+    public IDomainAccounts? Accounts { get; set; }
+
+    /// <exception cref="ControlPlaneException">The control plane does not answer, or the record is invalid.</exception>
+    public async ValueTask<DomainSnapshot?> ReadAsync(CancellationToken cancellation) =>
+        Learn(await control.ReadAsync(DomainRecord.Key, cancellation));
+
+    /// <param name="change">Called again if the record was changed concurrently.</param>
+    public async ValueTask<DomainSnapshot> ChangeAsync(Func<DomainSnapshot?, DomainRecord> change, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            var before = await ReadAsync(cancellation);
+            var json = change(before).ToJson();
+
+            // An invalid record would keep every gateway from starting.
+            DomainRecord.Parse(json);
+            if (Learn(await control.CompareAndSetAsync(DomainRecord.Key, before?.Version ?? 0, json, cancellation)) is { } written)
+                return written;
+        }
+    }
+
+    /// <summary>Takes a value of the control plane. An older one is returned, but does not replace <see cref="Newest"/>.</summary>
+    /// <exception cref="ControlPlaneException">The record is invalid. The last known one stays.</exception>
+    public DomainSnapshot? Learn(ControlValue? value)
+    {
+        if (value is null) return null;
+
+        var snapshot = Read(value);
+        lock (_gate)
+        {
+            if (snapshot.Version <= _newest?.Version) return snapshot;
+
+            _newest = snapshot;
+        }
+
+        Changed?.Invoke();
+        return snapshot;
+    }
+
+    /// <summary>Whether an earlier logon by ticket would still succeed, apart from its end.</summary>
+    public bool Admits(AuthenticatedUser user) =>
+        _newest is { Keytab: not null } domain && !domain.Blocks(user) && (!user.IsOfDomain || domain.Ids?.Contains(user.Uid) == true);
+
+    private DomainSnapshot Read(ControlValue value)
+    {
+        try
+        {
+            var record = DomainRecord.Parse(value.Json);
+            return new DomainSnapshot(value.Version, record, record.FindIds(), secrets.OpenForDomain(record.Keytab));
+        }
+        catch (JsonException error)
+        {
+            throw new ControlPlaneException($"The record of the domain cannot be read: {JsonMistake.Describe(error)}", error);
+        }
+    }
+}
