@@ -33,7 +33,13 @@ internal sealed class LabNetwork : IDisposable
     /// <summary>Command and leading arguments that run a program inside.</summary>
     public IReadOnlyList<string> Prefix => ["ip", "netns", "exec", _name];
 
+    // `ip netns exec` mounts the files of this directory over those of /etc.
+    private string Etc => "/etc/netns/" + _name;
+
     public static string AddressOf(int guest) => string.Create(CultureInfo.InvariantCulture, $"10.77.0.{guest + 1}");
+
+    /// <summary>Programs that start inside from now on see this text in a file of /etc. The host's file stays as it is.</summary>
+    public void ReplaceInEtc(string name, string text) => File.WriteAllText(Path.Combine(Directory.CreateDirectory(Etc).FullName, name), text);
 
     /// <summary>A tap for one more guest; the first guest is number 1.</summary>
     public (int Guest, string Tap) AddGuest()
@@ -49,6 +55,7 @@ internal sealed class LabNetwork : IDisposable
     /// <param name="port">The name of the cable's end at the bridge.</param>
     public void Plug(LabNetwork machine, string port, string address, string? hardwareAddress = null)
     {
+        if (File.Exists($"{Etc}/resolv.conf")) machine.ReplaceInEtc("resolv.conf", File.ReadAllText($"{Etc}/resolv.conf"));
         machine.Inside("ip", "link", "delete", "br0");
         Inside("ip", "link", "add", port, "type", "veth", "peer", "name", "eth0", "netns", machine._name);
         Inside("ip", "link", "set", port, "master", "br0", "up");
@@ -95,6 +102,7 @@ internal sealed class LabNetwork : IDisposable
         }
 
         HostCommand.Run("ip", "netns", "del", _name);
+        if (Directory.Exists(Etc)) Directory.Delete(Etc, recursive: true);
     }
 
     private void Inside(params ReadOnlySpan<string> command) =>

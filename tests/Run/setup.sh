@@ -1,9 +1,10 @@
 # What the tests need on the machine: installed by root, named for others. Sourced by ./test.
 
-packages_native=(liblmdb0)
+packages_native=(liblmdb0 libgssapi-krb5-2)
 packages_unit=(etcd-server etcd-client)
 packages_lab=(acl btrfs-progs e2fsprogs rsync xfsprogs user-mode-linux kmod iproute2 iputils-ping util-linux nfs-common rpcbind netbase fio sqlite3 git
   gcc libc6-dev make diffutils tar procps cifs-utils smbclient quota restic autofs nftables avahi-daemon avahi-utils curl dbus-daemon wsdd)
+packages_domain=(samba samba-ad-provision samba-dsdb-modules samba-vfs-modules krb5-user krb5-kdc krb5-admin-server dnsmasq-base keyutils)
 packages_peers=(samba nfs-ganesha nfs-ganesha-vfs)
 packages_browser=(chromium fonts-dejavu-core)
 packages_smbtorture=(samba-testsuite smbclient iproute2 iptables procps)
@@ -58,6 +59,17 @@ need_build() {
   need_sdk || { failed=$((failed + 1)); return 1; }
   need_packages "${packages_native[@]}" || { failed=$((failed + 1)); return 1; }
   build "$@"
+}
+
+# The lab starts the servers of these packages in its own networks. Debian would also start them on the host, now and at each boot.
+need_domain() {
+  local package
+  if is_root && [ -d /run/systemd/system ]; then
+    for package in $(missing_packages samba krb5-kdc krb5-admin-server); do
+      if [ "$package" = samba ]; then systemctl mask smbd nmbd samba-ad-dc; else systemctl mask "$package"; fi
+    done
+  fi
+  need_packages "${packages_domain[@]}"
 }
 
 # The kernel client needs its modules where modprobe looks for them.

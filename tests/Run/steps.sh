@@ -20,6 +20,7 @@ clean_up() {
     for namespace in $(ip netns list 2>/dev/null | awk -v p="ngl-$LAB_RUN-" 'index($1, p) == 1 { print $1 }'); do
       for pid in $(ip netns pids "$namespace" 2>/dev/null); do kill -KILL "$pid" 2>/dev/null; done
       ip netns del "$namespace" 2>/dev/null
+      rm -rf "/etc/netns/${namespace:?}"
     done
   fi
   for directory in /var/tmp/nasgate-lab-"$LAB_RUN"-*; do

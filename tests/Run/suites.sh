@@ -73,6 +73,12 @@ fixture() {
   suite Lab "FullyQualifiedName~.$1." "$1"
 }
 
+# domain NAME: one class of the lab that needs LabDomain.
+domain() {
+  need_domain || { fail "$1" "Samba's domain controller or MIT's KDC is missing"; return; }
+  fixture "$1"
+}
+
 # browser NAME: one class of the lab that needs Chromium.
 browser() {
   need_packages "${packages_browser[@]}" || { fail "$1" "Chromium is missing"; return; }
