@@ -9,6 +9,7 @@ internal static class RecordNeeds
     private static readonly FormatNeed EmptyList = new("an empty list of exports or shares", 3);
     private static readonly FormatNeed WebhookFormat = new("choosing the format of a webhook", 3);
     private static readonly FormatNeed SyslogCertificate = new("a client certificate for syslog", 3);
+    private static readonly FormatNeed ProtectedExport = new("an export with Kerberos or TLS", 6);
 
     /// <summary>The fields of a share that format 1 does not have.</summary>
     private static readonly (string Field, string Default, FormatNeed Need)[] ShareFields =
@@ -54,12 +55,15 @@ internal static class RecordNeeds
         {
             // Older gateways take an empty list for the default, which admits more clients.
             if (entries.Count == 0) yield return EmptyList;
+            if (entries.OfType<JsonObject>().Any(IsProtected)) yield return ProtectedExport;
             foreach (var (field, _, need) in ShareFields)
             {
                 if (entries.OfType<JsonObject>().Any(entry => entry.ContainsKey(field))) yield return need;
             }
         }
     }
+
+    private static bool IsProtected(JsonObject export) => export.ContainsKey("security") || export.ContainsKey("tls");
 
     // A record that was written manually may be invalid. It is about to be replaced.
     private static JsonObject? Parse(string? json)

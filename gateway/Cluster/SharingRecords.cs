@@ -155,8 +155,8 @@ internal static class SharingRecords
         }
     }
 
-    public static string Write(IReadOnlyList<ExportOptions> exports) =>
-        ClusterJson.Write(new ExportsRecord { Exports = exports }, ClusterJson.Default.ExportsRecord);
+    public static string Write(IReadOnlyList<ExportOptions> exports) => ClusterJson.Write(
+        new ExportsRecord { Exports = [.. exports.Select(export => export.WithoutDefaults())] }, ClusterJson.Default.ExportsRecord);
 
     public static string Write(IReadOnlyList<ShareOptions> shares) =>
         RecordNeeds.WithoutNewDefaults(ClusterJson.Write(new SharesRecord { Shares = shares }, ClusterJson.Default.SharesRecord));

@@ -54,6 +54,9 @@ internal sealed class FileServer(
     /// <summary>With the current address, exports and shares.</summary>
     public GatewayOptions Options => _options;
 
+    /// <summary>The name for which clients get tickets; null without a domain.</summary>
+    public string? NameInDomain => users.Domain.Newest?.Record.Names[0];
+
     /// <summary>The protocols that clients use; null while no volume is served.</summary>
     public ProtocolServer? Protocols => _protocols;
 

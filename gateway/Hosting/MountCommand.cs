@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Gateway.Admin;
 using Gateway.Settings;
 using Gateway.Sockets;
 
@@ -9,19 +10,28 @@ namespace Gateway.Hosting;
 internal static partial class MountCommand
 {
     /// <summary>Mounts over NFS without a port mapper. This always works, but locks are local to each client.</summary>
-    public static string Nfs(HostPort place, string path)
+    public static string Nfs(HostPort place, string path, IEnumerable<ProtectedExport>? needs = null)
     {
         var protocol = IsIPv6(place.Host) ? "tcp6" : "tcp";
         return string.Create(
             CultureInfo.InvariantCulture,
-            $"mount -t nfs -o vers=3,proto={protocol},port={place.Port},mountport={place.Port},nolock {Source(place, path)} /mnt");
+            $"mount -t nfs -o vers=3,proto={protocol},port={place.Port},mountport={place.Port},nolock{Ending(place, path, needs)}");
     }
 
     /// <summary>
     /// Mounts over NFS with locks that are valid between clients. Needs a port mapper on the gateway's machine that knows the
     /// gateway.
     /// </summary>
-    public static string NfsWithLocks(HostPort place, string path) => $"mount -t nfs -o vers=3 {Source(place, path)} /mnt";
+    public static string NfsWithLocks(HostPort place, string path, IEnumerable<ProtectedExport>? needs = null) =>
+        $"mount -t nfs -o vers=3{Ending(place, path, needs)}";
+
+    public static IReadOnlyList<ProtectedExport> ListProtected(FileServer server, string volume) =>
+    [
+        .. from export in server.Options.Exports
+           let protection = export.Protection()
+           where export.Volume == volume && protection.Restricts
+           select new ProtectedExport(export.Path, protection.MountOptions, protection.NeedsTicket ? server.NameInDomain : null),
+    ];
 
     /// <summary>Mounts over SMB from Linux.</summary>
     public static string Smb(HostPort place, string share, string user)
@@ -54,7 +64,11 @@ internal static partial class MountCommand
     public static string Word(string text) =>
         PlainWord().IsMatch(text) ? text : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
-    private static string Source(HostPort place, string path) => Word($"{Bracketed(place.Host)}:{path}");
+    private static string Ending(HostPort place, string path, IEnumerable<ProtectedExport>? needs)
+    {
+        var need = needs?.FirstOrDefault(export => export.Path == path);
+        return $"{(need is null ? "" : ",")}{need?.MountOptions} {Word($"{need?.Host ?? Bracketed(place.Host)}:{path}")} /mnt";
+    }
 
     private static bool IsIPv6(string host) => host.Contains(':', StringComparison.Ordinal);
 

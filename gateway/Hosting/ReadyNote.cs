@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text;
+using Gateway.Admin;
 using Gateway.FileSystem;
 using Gateway.Settings;
 using Gateway.Sockets;
@@ -23,6 +24,8 @@ internal sealed record ReadyNote
 
     /// <summary>The paths of the exports; empty if the volume is not exported.</summary>
     public required IReadOnlyList<string> Exports { get; init; }
+
+    public IReadOnlyList<ProtectedExport> ProtectedExports { get; init; } = [];
 
     /// <summary>Whether a port mapper leads clients to this gateway.</summary>
     public required bool HasPortmap { get; init; }
@@ -59,6 +62,7 @@ internal sealed record ReadyNote
             Nfs = protocols.NfsAddress,
             Place = (volumes.Find(volume) is { } lifecycle ? volumes.Places.Of(lifecycle.Status) : null) ?? OwnAddress.Of(options),
             Exports = server.PathsOf(volume),
+            ProtectedExports = MountCommand.ListProtected(server, volume),
             HasPortmap = protocols.IsInPortmap,
             Root = root.Status == FileStatus.Ok ? root.Attributes : null,
             Smb = protocols.SmbAddress,
@@ -113,7 +117,7 @@ internal sealed record ReadyNote
 
     private void AppendNfs(StringBuilder note)
     {
-        foreach (var path in Exports) Append(note, $"  {MountCommand.Nfs(Place, path)}");
+        foreach (var path in Exports) Append(note, $"  {MountCommand.Nfs(Place, path, ProtectedExports)}");
         if (Exports.Count == 0) Append(note, $"It cannot be mounted over NFS, because it has no export. Claims need none.");
         note.AppendLine();
         if (Root is { } root) Append(note, $"{Writers(root)}");
@@ -127,7 +131,7 @@ internal sealed record ReadyNote
 
         note.AppendLine();
         Append(note, $"With locks between clients:");
-        foreach (var path in Exports) Append(note, $"  {MountCommand.NfsWithLocks(Place, path)}");
+        foreach (var path in Exports) Append(note, $"  {MountCommand.NfsWithLocks(Place, path, ProtectedExports)}");
     }
 
     private void AppendSmb(StringBuilder note, IPEndPoint smb, string share)

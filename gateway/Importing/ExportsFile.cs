@@ -50,12 +50,16 @@ internal static partial class ExportsFile
 
     private static void ReadClient(ImportedItem item, string client, string text)
     {
+        var all = text.Split(',', StringSplitOptions.RemoveEmptyEntries);
+
         // Of two options that contradict each other, the later one counts there.
-        var options = text.Split(',', StringSplitOptions.RemoveEmptyEntries).Where(option => !Ignored.Contains(option.Split('=')[0]))
+        var options = all.Where(option => option.Split('=')[0] is not ("sec" or "xprtsec") and var name && !Ignored.Contains(name))
             .Reverse().DistinctBy(SubjectOf).Reverse();
         try
         {
+            var protection = ImportedProtection.Read(all);
             item.Clients.AddRange(ExportClientText.Read($"{client}({string.Join(',', options.DefaultIfEmpty("ro"))})"));
+            ImportedProtection.Add(item, protection);
         }
         catch (ExportException error)
         {

@@ -22,6 +22,9 @@ internal sealed class ImportedItem(string kind, string name, string path)
 
     public List<ExportClientOptions> Clients { get; } = [];
 
+    /// <summary>Null without clients.</summary>
+    public ExportProtection? Protection { get; set; }
+
     /// <summary>Who may use the share. If the three are empty, the permissions of the files decide alone.</summary>
     public List<string> Write { get; } = [];
 

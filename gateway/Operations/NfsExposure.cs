@@ -1,4 +1,5 @@
 using System.Net;
+using Gateway.Hosting;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
 
@@ -14,7 +15,9 @@ internal static class NfsExposure
     {
         if (options.NfsPort == 0 || IPAddress.IsLoopback(options.Listen)) return null;
 
-        var open = ExportTable.WithDefaults(options.Exports, volumes).Where(export => export.Clients.Any(IsWide)).ToList();
+        var open = ExportTable.WithDefaults(options.Exports, volumes)
+            .Where(export => export.Clients.Any(IsWide) && export.Protection() is { NeedsTicket: false, Tls: not ExportTls.Certificate })
+            .ToList();
         if (open.Count == 0) return null;
 
         var rules = open.SelectMany(export => export.Clients).Where(IsWide).ToList();
@@ -25,6 +28,15 @@ internal static class NfsExposure
             + $"whatever the permissions say. {advice}";
 
         static string List(IEnumerable<string> texts) => string.Join(", ", texts.Distinct());
+    }
+
+    /// <summary>Says what the gateway lacks to serve the export as it is configured.</summary>
+    public static IEnumerable<string> ListMissing(GatewayParts gateway, ExportOptions export)
+    {
+        if (export.Protection().OffersKerberos && !gateway.Users.Domain.AcceptsTickets)
+            yield return "no client can use Kerberos until the cluster has a domain: nasgate domain join";
+        if (export.Tls == ExportTls.Certificate && gateway.Options.NfsTls.ClientAuthorityFile is null)
+            yield return "no client can show a certificate until the gateways have --nfs-client-ca";
     }
 
     /// <summary>True for a volume's default export, even if its clients have been changed.</summary>

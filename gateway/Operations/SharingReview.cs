@@ -48,13 +48,14 @@ internal static class SharingReview
     {
         var removed = before is null
             ? []
-            : Move((before.Volume, before.Directory), (export.Volume, export.Directory)).Concat(Gains(before, export));
+            : Move((before.Volume, before.Directory), (export.Volume, export.Directory)).Concat(Gains(before, export))
+                .Concat(before.Protection().ListBeyond(export.Protection()).Select(need => $"the need for {need}"));
         var wider =
             from other in all
             where other.Path != export.Path && Holds((other.Volume, other.Directory), (export.Volume, export.Directory))
             where Gains(export, other with { Clients = [.. other.Clients.Where(client => !client.IsLocal())] }).Any()
             select $"the export {other.Path} has the same files, for more clients or with fewer restrictions";
-        return new(export, [.. removed], [.. Doubts(export), .. wider]);
+        return new(export, [.. removed], [.. Doubts(export), .. wider, .. Bypasses(export, all)]);
     }
 
     /// <summary>The rules of an export do not apply to SMB, and the default share has the whole volume.</summary>
@@ -62,6 +63,23 @@ internal static class SharingReview
         from share in shares
         where share.Directory != export.Directory && Holds((share.Volume, share.Directory), (export.Volume, export.Directory))
         select $"SMB users reach the same files through the share {share.Name}, as far as file permissions allow";
+
+    /// <summary>Where two exports overlap, a client chooses the weaker one, whichever of them is inside the other.</summary>
+    public static IEnumerable<string> Bypasses(ExportOptions export, IEnumerable<ExportOptions> all) =>
+        from other in all
+        where Holds(PlaceOf(other), PlaceOf(export)) || Holds(PlaceOf(export), PlaceOf(other))
+        from pair in new[] { (Strong: export, Weak: other), (Strong: other, Weak: export) }
+        let needs = string.Join(" or ", pair.Strong.Protection().ListBeyond(pair.Weak.Protection()))
+        where needs.Length > 0 && pair.Weak.Clients.Count > 0
+        select $"clients of the export {pair.Weak.Path} reach files of {pair.Strong.Path} without {needs}";
+
+    // A snapshot has the files of the directory whose path is left without .snapshots/NAME.
+    private static (string Volume, string Directory) PlaceOf(ExportOptions export)
+    {
+        var names = PathNames.Of(export.Directory);
+        var at = Array.IndexOf(names, ".snapshots");
+        return (export.Volume, at < 0 ? export.Directory : string.Join('/', names.Take(at).Concat(names.Skip(at + 2))));
+    }
 
     private static IEnumerable<string> Move((string Volume, string Directory) from, (string Volume, string Directory) to) =>
         Holds(from, to) ? [] : [$"the restriction to /{from.Directory} of the volume {from.Volume}"];

@@ -18,6 +18,7 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
         {
             Address = gateway.Volumes.Places.Of(status)?.ToString(),
             Exports = gateway.Server.PathsOf(status.Volume),
+            ProtectedExports = MountCommand.ListProtected(gateway.Server, status.Volume),
             IsStopped = gateway.Server.IsStopped(status.Volume),
         })],
         Clients = _load.Clients(),

@@ -18,6 +18,10 @@ internal static class ExportSettings
 
         try
         {
+            // The library would bind an empty value as the default, which is the weakest.
+            if (section.GetChildren().Any(export => SettingSection.Find(export, "security")?.GetChildren().Any() == false))
+                throw new ExportException($"\"security\" must be a list with at least one of {ExportProtection.FlavorNames}.");
+
             List<ExportOptions> named =
             [
                 .. SettingSection.ReadList<ExportOptions>(section).Select(export => export with

@@ -48,6 +48,8 @@ internal sealed record GatewayOptions
 
     public HttpsOptions Https { get; init; } = new();
 
+    public NfsTlsOptions NfsTls { get; init; } = new();
+
     /// <summary><see cref="Listen"/> is not set, so the console may change it.</summary>
     public bool MayChooseNetwork { get; init; }
 

@@ -7,6 +7,7 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
 {
     private readonly SmbSettings _smb = new();
     private readonly HttpsSettings _https = new();
+    private readonly NfsTlsSettings _nfsTls = new();
     private readonly AddressSettings _addresses = new();
 
     private readonly Setting<MemoryPlan> _memory = new(
@@ -17,7 +18,8 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
     public IEnumerable<Option> Options =>
     [
         common.Data.Option, common.Listen.Option, common.NfsPort.Option, common.HttpPort.Option, common.Portmap.Option, common.Owner.Option,
-        .. _https.Options, .. _smb.Options, .. _addresses.Options, _memory.Option, common.SecretFile.Option, .. common.ProcessOptions,
+        .. _https.Options, .. _nfsTls.Options, .. _smb.Options, .. _addresses.Options, _memory.Option, common.SecretFile.Option,
+        .. common.ProcessOptions,
     ];
 
     public GatewayOptions Read(ParseResult parse, SettingSources sources, IReadOnlyList<NodeEndPoint> nodes) => new()
@@ -31,6 +33,7 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
         Nodes = nodes,
         MayAnnounce = true,
         Https = _https.Read(parse, sources),
+        NfsTls = _nfsTls.Read(parse, sources),
         RootOwner = common.ReadOwner(parse, sources, environment),
         Smb = _smb.Read(parse, sources),
         Addresses = _addresses.Read(parse, sources, common.Listen.Read(parse, sources)),

@@ -54,7 +54,7 @@ internal static partial class SettingSection
                 throw Wrong(value, $"unknown setting; the valid ones are {names}");
             }
 
-            Check(value, property.PropertyType);
+            Check(value, Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType);
         }
     }
 

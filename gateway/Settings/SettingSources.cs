@@ -16,7 +16,7 @@ internal sealed class SettingSources
         "control", "control-ca", "control-cert", "control-key", "control-credentials", "advertise", "replicas", "witness",
         "location", "weight",
         "tls-ca", "tls-cert", "tls-key", "address", "on-acquire", "on-release", "ready-port", "metrics-port", "majority-reads",
-        "owner", "memory", "https-port", "https-cert", "https-key", "log-output",
+        "owner", "memory", "https-port", "https-cert", "https-key", "nfs-cert", "nfs-key", "nfs-client-ca", "nfs-names", "log-output",
         "kubernetes-services", "hosts-by-name", "lock-relay-port",
     ];
 

@@ -43,6 +43,10 @@ public enum RpcAuthStatus : uint
     TooWeak = 5,
     InvalidResponse = 6,
     Failed = 7,
+
+    /// <summary>RPCSEC_GSS_CREDPROBLEM: the client is to create another context.</summary>
+    GssCredentialProblem = 13,
+    GssContextProblem = 14,
 }
 
 /// <summary>auth_flavor, RFC 5531 §8.2 and its registry.</summary>
@@ -53,6 +57,14 @@ public enum RpcAuthFlavor : uint
     ShortHand = 2,
     Dh = 3,
     Gss = 6,
+
+    /// <summary>Only in the probe for TLS, RFC 9289 §4.1.</summary>
+    Tls = 7,
+
+    /// <summary>The pseudo flavors of RFC 2623 §4.2 stand for <see cref="Gss"/> with Kerberos and one service. No call has them.</summary>
+    Krb5 = 390_003,
+    Krb5i = 390_004,
+    Krb5p = 390_005,
 }
 
 /// <summary>Bounds of RFC 5531 that every message obeys.</summary>

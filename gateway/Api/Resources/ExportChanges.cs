@@ -27,14 +27,14 @@ internal static class ExportChanges
     }
 
     public static Task ReplaceAsync(ApiCall call, ExportOptions export) =>
-        List.ReplaceAsync(call, call["path"], Complete(call, export with { Path = call["path"] }));
+        List.EditAsync(call, call["path"], before => KeepProtection(before, Complete(call, export with { Path = call["path"] })));
 
     public static async Task<SharingChange<ExportOptions>> PatchAsync(ApiCall call)
     {
         var patch = new SharingPatch<ExportOptions>(await call.ReadAsync<JsonElement>());
         return await ReviewAsync(call, await List.ChangeAsync(call, call["path"], before =>
         {
-            var export = patch.ApplyTo(before);
+            var export = KeepProtection(before, patch.ApplyTo(before));
             if (!before.IsAt(export.Path)) throw ApiException.Invalid("an export cannot be renamed; add another, and remove this one");
             if (export.Volume != before.Volume) SharingFolders.RequireVolume(call, export.Volume);
             return export with
@@ -45,6 +45,10 @@ internal static class ExportChanges
             };
         }));
     }
+
+    // A client from before these fields drops them when it reads an export and writes it back.
+    private static ExportOptions KeepProtection(ExportOptions? before, ExportOptions export) =>
+        (export with { Security = export.Security ?? before?.Security, Tls = export.Tls ?? before?.Tls }).WithoutDefaults();
 
     private static ExportOptions Complete(ApiCall call, ExportOptions export) => export with
     {
@@ -65,9 +69,12 @@ internal static class ExportChanges
         }
     }
 
-    private static Task<SharingChange<ExportOptions>> ReviewAsync(ApiCall call, SharingEdit<ExportOptions> edit) =>
-        SharingFolders.WarnAsync(
+    private static Task<SharingChange<ExportOptions>> ReviewAsync(ApiCall call, SharingEdit<ExportOptions> edit)
+    {
+        var change = SharingReview.Of(edit.Before, edit.After, edit.All);
+        return SharingFolders.WarnAsync(
             call,
-            SharingReview.Of(edit.Before, edit.After, edit.All),
+            change with { Warnings = [.. change.Warnings, .. NfsExposure.ListMissing(call.Gateway, edit.After)] },
             new ServedFolder(ServedFolder.Export, edit.After.Path, edit.After.Volume, edit.After.Directory));
+    }
 }

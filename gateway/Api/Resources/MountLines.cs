@@ -18,7 +18,9 @@ internal static class MountLines
         place = place with { Host = HostOfVisitor(call, volume.Name) ?? place.Host };
         var isLocal = IPAddress.TryParse(place.Host, out var address) && IPAddress.IsLoopback(address);
         var nfs = (isLocal ? volume.Exports : server.NetworkPathsOf(volume.Name)).Select(path => new MountLine(
-            "Linux", "NFS", path, protocols.IsInPortmap ? MountCommand.NfsWithLocks(place, path) : MountCommand.Nfs(place, path)));
+            "Linux", "NFS", path, protocols.IsInPortmap
+                ? MountCommand.NfsWithLocks(place, path, volume.ProtectedExports)
+                : MountCommand.Nfs(place, path, volume.ProtectedExports)));
         if (protocols.SmbAddress is not { Port: var port }) return [.. nfs];
 
         var (smb, user) = (place with { Port = port }, UserOf(call));

@@ -70,7 +70,8 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Imported
                 ("options", ShareSettings.OptionsOf(item.Share)), ("write", Join(item.Write)), ("read", Join(item.Read)),
                 ("denied", Join(item.Deny)),
             ];
-        return parts.Where(part => part.Text.Length > 0).Select(part => $"{part.Name}: {part.Text}");
+        return parts.Where(part => part.Text.Length > 0).Select(part => $"{part.Name}: {part.Text}")
+            .Concat(item.Protection?.Describe() ?? []);
 
         static string Join(List<string> names) =>
             string.Join(", ", names.Select(name => name == ImportedItem.Everyone ? "everyone" : name));
@@ -85,6 +86,7 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Imported
         if (exists) return ImportState.Exists;
 
         var export = new ExportOptions { Path = item.Name, Volume = Volume, Directory = directory, Clients = item.Clients };
+        export = export with { Security = item.Protection?.Flavors, Tls = item.Protection?.Tls };
         item.Share = item.Share with { Name = ComposedLetters.Compose(item.Name), Volume = Volume, Directory = directory };
         var people = await lists.PlanAsync(item, directory);
         if (isExport) await ExportChanges.List.CheckNewAsync(call, export.Path, export);

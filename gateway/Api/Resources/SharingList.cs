@@ -64,7 +64,8 @@ internal sealed class SharingList<T>(string key, string noun)
         return list;
     });
 
-    private Task<SharingEdit<T>> EditAsync(ApiCall call, string name, Func<T?, T> edit) => WriteAsync(call, list =>
+    /// <param name="edit">Gets null if there is no such entry yet.</param>
+    public Task<SharingEdit<T>> EditAsync(ApiCall call, string name, Func<T?, T> edit) => WriteAsync(call, list =>
     {
         var at = list.FindIndex(entry => IsNamed(entry, name));
         var before = at < 0 ? null : list[at];

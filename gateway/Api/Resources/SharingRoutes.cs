@@ -28,7 +28,9 @@ internal static class SharingRoutes
         new Route("GET exports", Role.Viewer, "export list", "List the NFS exports").Answers(ExportChanges.List.ListAsync),
         new Route("POST exports", Role.Administrator, "export add", "Add an export")
             .Answers<ExportOptions, SharingChange<ExportOptions>>(ExportChanges.AddAsync),
-        new Route("PUT exports?path", Role.Administrator, "export set", "Add or replace an export. Absent fields get their defaults")
+        new Route(
+            "PUT exports?path", Role.Administrator, "export set",
+            "Add or replace an export. Absent fields get their defaults, but security and tls stay as they are")
             .Does<ExportOptions>(ExportChanges.ReplaceAsync),
         new Route("PATCH exports?path", Role.Administrator, "export set", "Change an export. Absent fields stay as they are")
         {

@@ -71,6 +71,7 @@ internal sealed class ClusterCommands(CommonSettings common, Func<string, string
                 {
                     removed.AddRange(SharingDifference.Removed(key, await control.ReadAsync(key, stop), json));
                     await SharingRecords.SetAsync(control, key, json, stop);
+                    SharingText.Warn(SharingDifference.Bypasses(key, json));
                     if (!parse.GetValue(_json)) Console.Out.WriteLine($"{key} set");
                 }
 

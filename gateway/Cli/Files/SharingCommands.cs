@@ -26,6 +26,7 @@ internal sealed class SharingCommands(Verbs verbs)
         Verbs.Option<string>("--options", $"all its options, such as ro:encrypt, or '' for none: {ShareSettings.Options}", "OPTION:…");
 
     private readonly SharePeople _people = new();
+    private readonly ProtectionOptions _protection = new();
     private readonly Argument<string> _path = Verbs.Argument("PATH", "the path that clients mount, such as /files");
     private readonly Option<bool> _noClients = Verbs.Option<bool>("--no-clients", "remove all clients, so that none can mount it");
 
@@ -60,13 +61,12 @@ internal sealed class SharingCommands(Verbs verbs)
 
     public Command Export()
     {
-        Symbol[] symbols = [_path, _volume, _directory, _clients, _noClients, verbs.Json];
+        Symbol[] symbols = [_path, _volume, _directory, _clients, _noClients, _protection.Security, _protection.Tls, verbs.Json];
         return new Command("export", "Manage NFS exports")
         {
             verbs.Make("add", "Add an export", symbols, run => SetExportAsync(run, mayExist: false)),
             verbs.Make("list", "List the exports", [verbs.Json], run => run.ListAsync<ExportOptions>(
-                $"GET exports", "path,volume,directory,clients,root",
-                one => [one.Path, one.Volume, "/" + one.Directory, SharingText.ClientsOf(one), SharingText.RootOf(one)])),
+                $"GET exports", "path,volume,directory,clients,root,security,tls", SharingText.RowOf)),
             verbs.Make("show", "Show an export", [_path, verbs.Json], async run =>
             {
                 var export = (await run.AskAsync<List<ExportOptions>>($"GET exports")).Find(one => one.IsAt(run.Get(_path)))
@@ -120,6 +120,7 @@ internal sealed class SharingCommands(Verbs verbs)
         var path = run.Get(_path);
         var fields = new JsonObject { ["path"] = path };
         AddPlace(run, fields);
+        _protection.AddFields(run, fields);
         if (ReadClients(run) is { } clients) fields["clients"] = JsonSerializer.SerializeToNode(clients, ApiJson.Options);
 
         var exports = mayExist ? await run.AskAsync<List<ExportOptions>>($"GET exports") : [];

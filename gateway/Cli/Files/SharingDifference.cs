@@ -28,6 +28,13 @@ internal static class SharingDifference
         }
     }
 
+    /// <summary>One line for each export of a valid record that undoes the protection of another.</summary>
+    public static IEnumerable<string> Bypasses(string key, string json)
+    {
+        var exports = key == ExportsRecord.Key ? SharingRecords.ReadExports(new ControlValue(0, json)) : [];
+        return exports.SelectMany(export => SharingReview.Bypasses(export, exports)).Distinct();
+    }
+
     private static IEnumerable<string> OfExports(ControlValue before, ControlValue after)
     {
         var earlier = SharingRecords.ReadExports(before);

@@ -29,6 +29,7 @@ internal static class SharingText
     public static string RootOf(ExportOptions export) => export.Clients.Where(client => client.Squash == Squash.None).ToList() switch
     {
         [] => "not trusted",
+        _ when export.Protection().NeedsTicket => "not trusted",
         var all when all.Count == export.Clients.Count => "trusted (no_root_squash)",
         var some => $"trusted on {string.Join(' ', some.Select(client => client.Match))}",
     };
@@ -45,5 +46,12 @@ internal static class SharingText
         $"export {export.Path}: directory /{export.Directory} of the volume {export.Volume}",
         $"clients: {ClientsOf(export)}",
         $"root: {RootOf(export)}",
+        .. export.Protection().Describe(),
+    ];
+
+    public static string[] RowOf(ExportOptions export) =>
+    [
+        export.Path, export.Volume, "/" + export.Directory, ClientsOf(export), RootOf(export), export.Protection().FlavorText,
+        ExportProtection.NameOf(export.Protection().Tls),
     ];
 }

@@ -44,7 +44,7 @@ internal static class StatusTables
     /// <summary>Complete mount commands, one for each export. Empty while no gateway serves the volume.</summary>
     public static IReadOnlyList<string> MountCommands(VolumeReport volume) =>
         volume.Waits.Length == 0 && HostPort.TryParse(volume.Address ?? "", out var place)
-            ? [.. volume.Exports.Select(path => MountCommand.Nfs(place, path))]
+            ? [.. volume.Exports.Select(path => MountCommand.Nfs(place, path, volume.ProtectedExports))]
             : [];
 
     // Prints only certificates that expire soon or have expired.

@@ -22,6 +22,7 @@ internal sealed class Export
     {
         (PathNames, DirectoryNames, _clients) = Parse(options);
         Path = options.Path;
+        Protection = options.Protection();
         Tree = tree;
         Id = IdOf(PathNames, DirectoryNames);
     }
@@ -51,6 +52,7 @@ internal sealed class Export
         if (!ExportPath.TrySplit(Encoding.UTF8.GetBytes(options.Directory), out var directory))
             throw new ExportException($"'{options.Directory}' is not a valid directory within a volume.");
 
+        options.Protection().Check();
         return (path, directory, [.. options.Clients.Select(client => new ExportClient(client))]);
     }
 
@@ -70,6 +72,8 @@ internal sealed class Export
     public bool IsClaim => ClaimExports.DirectoryOf(Id) != 0;
 
     public string Path { get; }
+
+    public ExportProtection Protection { get; } = ExportProtection.None;
 
     public IReadOnlyList<byte[]> PathNames { get; }
 

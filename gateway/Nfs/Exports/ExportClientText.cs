@@ -87,7 +87,7 @@ internal static partial class ExportClientText
         "anonuid" => client with { AnonymousUserId = IdIn(option) },
         "anongid" => client with { AnonymousGroupId = IdIn(option) },
         "fsid" => client,
-        "sec" => throw new ExportException($"'{option}' is not supported; only sec=sys is available"),
+        "sec" or "xprtsec" => throw new ExportException($"'{option}' applies to a whole export here; use --security and --tls"),
         "subtree_check" => throw new ExportException("'subtree_check' is not supported; remove it"),
         _ when AddressRange.TryParse(option, out _) =>
             throw new ExportException($"'{option}' is a client, not an option; separate clients with a space, not with a comma"),

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Gateway.FileSystem;
 
 namespace Gateway.Nfs.Exports;
@@ -19,12 +20,26 @@ internal sealed record ExportOptions
     /// </summary>
     public IReadOnlyList<ExportClientOptions> Clients { get; init; } = [];
 
+    /// <summary>The flavors that clients may use; null for <c>sys</c> alone.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ExportFlavor>? Security { get; init; }
+
+    /// <summary>Null for <see cref="ExportTls.Offered"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ExportTls? Tls { get; init; }
+
+    public ExportProtection Protection() => new(Security ?? [ExportFlavor.Sys], Tls ?? ExportTls.Offered);
+
+    /// <summary>Older gateways cannot read the fields of the protection, so they are stored only where they matter.</summary>
+    public ExportOptions WithoutDefaults() =>
+        this with { Security = Security is [ExportFlavor.Sys] ? null : Security, Tls = Tls == ExportTls.Offered ? null : Tls };
+
     /// <summary>True when clients mount this export by the path, however many slashes it is written with.</summary>
     public bool IsAt(string path) => ExportPath.Normalize(Path) == ExportPath.Normalize(path);
 
     /// <summary>True when this is the export of a volume that the configuration does not mention.</summary>
     public bool IsDefault() =>
-        Default(Volume) is var named && this with { Clients = named.Clients } == named && Clients.SequenceEqual(named.Clients);
+        Default(Volume) is var named && WithoutDefaults() with { Clients = named.Clients } == named && Clients.SequenceEqual(named.Clients);
 
     /// <summary>
     /// The export of a new volume: read and write for this machine and private networks, and root stays root. AUTH_SYS trusts the user ids

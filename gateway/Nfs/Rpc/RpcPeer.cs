@@ -36,6 +36,11 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     /// <summary>NAT may give the host another address at another gateway, so the name that it sends identifies it (ADR 47).</summary>
     public bool IsKnownByName { get; init; }
 
+    public bool UsesTls { get; private set; }
+
+    /// <summary>The host has shown a certificate of the authority for clients.</summary>
+    public bool HasCertificate { get; private set; }
+
     public bool IsAlive => !_closed;
 
     public bool IsLoopback => IPAddress.IsLoopback(Address);
@@ -70,6 +75,9 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
         Volatile.Write(ref _lastCall, timestamp);
         Interlocked.Increment(ref _calls);
     }
+
+    /// <summary>No call may be running.</summary>
+    internal void NoteTls(bool hasCertificate) => (UsesTls, HasCertificate) = (true, hasCertificate);
 
     internal void Close() => _closed = true;
 }

@@ -52,7 +52,7 @@ public sealed class ExportClientTextTests
     [TestCase("10.0.0.7,ro,rw", "both ro and rw")]
     [TestCase("10.0.0.7,readonly", "valid options are ro, rw")]
     [TestCase("10.0.0.7,anonuid=nobody", "needs a number")]
-    [TestCase("10.0.0.7(sec=krb5p)", "only sec=sys")]
+    [TestCase("10.0.0.7(sec=krb5p)", "use --security")]
     [TestCase("10.0.0.7(subtree_check)", "not supported")]
     public void Anything_else_is_told_what_to_write(string text, string advice) =>
         Assert.That(() => ExportClientText.Read(text), Throws.TypeOf<ExportException>().With.Message.Contains(advice));
