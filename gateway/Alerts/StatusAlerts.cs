@@ -17,7 +17,12 @@ internal sealed class StatusAlerts
         select AlertRule.CertificateEnds.Raise(
             $"{certificate.Role}/{certificate.Name}",
             $"The certificate of {certificate.Role} {certificate.Name} expires on {certificate.Expires:yyyy-MM-dd}",
-            certificate.Role == "console" ? "Replace the --https-cert file." : "Renew it: nasgate cluster renew --out DIR");
+            certificate.Role switch
+            {
+                "console" => "Replace the --https-cert file.",
+                "nfs" => "Replace the --nfs-cert file.",
+                _ => "Renew it: nasgate cluster renew --out DIR",
+            });
 
     /// <summary>How many more nodes may fail before the volume stops.</summary>
     public static int CountSpareNodes(VolumeReport volume)

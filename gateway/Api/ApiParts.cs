@@ -19,12 +19,18 @@ internal sealed class ApiParts : IAsyncDisposable
 {
     private readonly SemaphoreSlim _moving = new(1);
     private readonly ILoggerFactory _loggers;
+    private readonly NfsCertificates _nfs;
     private HttpsEndpoint? _https;
 
     public ApiParts(GatewayOperations operations, ConsoleCertificates certificates, NetworkPresence presence, ILoggerFactory loggers)
     {
         var gateway = operations.Gateway;
         (Operations, Certificates, _loggers) = (operations, certificates, loggers);
+        _nfs = new NfsCertificates(gateway.Options.NfsTls, gateway.Secret, gateway.Time, loggers.CreateLogger<NfsCertificates>())
+        {
+            Names = presence.ListMountNames,
+        };
+        gateway.Server.TlsIdentities = _nfs.Choose;
         Unversioned = new UnversionedRoutes(operations);
         Logons = new Logons(gateway, operations.Accounts.Factors);
         Peers = new Peers(gateway);
@@ -70,7 +76,8 @@ internal sealed class ApiParts : IAsyncDisposable
     /// <summary>Where other gateways find it. Those of a cluster on loopback are on this machine.</summary>
     public string? SharedAddress => IPAddress.IsLoopback(Gateway.Options.Listen) ? LocalAddress : NetworkAddress;
 
-    public IEnumerable<CertificateReport> ListCertificates() => [.. Operations.Status.ListCertificates(), .. Certificates.ListGiven()];
+    public IEnumerable<CertificateReport> ListCertificates() =>
+        [.. Operations.Status.ListCertificates(), .. Certificates.ListGiven(), .. _nfs.ListGiven(Gateway.Options.Name)];
 
     /// <summary>Opens HTTPS if the gateway listens beyond loopback.</summary>
     /// <exception cref="StartException">The configured port cannot be used.</exception>

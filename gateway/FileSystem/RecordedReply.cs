@@ -33,6 +33,9 @@ public abstract class RecordedReply
     /// </summary>
     public abstract ReadOnlySpan<byte> Request { get; }
 
+    /// <summary>What <see cref="Request"/> may have been at the previous owner, if the client has had to renumber it (ADR 50).</summary>
+    public IReadOnlyList<byte[]> EarlierRequests { get; protected init; } = [];
+
     /// <summary>The bytes of the reply, once the operation succeeded; empty when it failed.</summary>
     public ReadOnlyMemory<byte> Bytes { get; private set; }
 

@@ -8,6 +8,7 @@ using Gateway.Nfs.Exports;
 using Gateway.Replication.Links;
 using Gateway.Replication.Store;
 using Gateway.Settings;
+using Gateway.Sockets.Tls;
 using Gateway.Users;
 using Microsoft.Extensions.Logging;
 
@@ -42,6 +43,9 @@ internal sealed class FileServer(
 
     public AuditTrail? Audit { private get; init; }
 
+    /// <summary>The certificates of NFS over TLS. To be set before the first volume opens.</summary>
+    public Func<IPAddress, TlsIdentity>? TlsIdentities { private get; set; }
+
     /// <inheritdoc cref="ProtocolServer.GroupNames"/>
     public Func<IReadOnlyDictionary<string, uint>>? GroupNames { private get; init; }
 
@@ -54,8 +58,8 @@ internal sealed class FileServer(
     /// <summary>With the current address, exports and shares.</summary>
     public GatewayOptions Options => _options;
 
-    /// <summary>The name for which clients get tickets; null without a domain.</summary>
-    public string? NameInDomain => users.Domain.Newest?.Record.Names[0];
+    /// <summary>The names for which clients get tickets, the main one first.</summary>
+    public IReadOnlyList<string> NamesInDomain => users.Domain.Newest?.Record.Names ?? [];
 
     /// <summary>The protocols that clients use; null while no volume is served.</summary>
     public ProtocolServer? Protocols => _protocols;
@@ -365,6 +369,7 @@ internal sealed class FileServer(
         {
             ShareMissed = NoteMissedShare,
             Audit = Audit,
+            TlsIdentities = TlsIdentities,
             GroupNames = GroupNames,
         };
         _protocols = created;

@@ -30,7 +30,8 @@ internal static partial class MountCommand
         .. from export in server.Options.Exports
            let protection = export.Protection()
            where export.Volume == volume && protection.Restricts
-           select new ProtectedExport(export.Path, protection.MountOptions, protection.NeedsTicket ? server.NameInDomain : null),
+           let host = protection.NeedsTicket && server.NamesInDomain is [var name, ..] ? name : null
+           select new ProtectedExport(export.Path, protection.MountOptions, host),
     ];
 
     /// <summary>Mounts over SMB from Linux.</summary>

@@ -52,6 +52,12 @@ internal sealed class NetworkPresence : IAsyncDisposable
         }
     }
 
+    /// <summary>The names by which clients may mount: those in the domain, the announced one, and those of this gateway.</summary>
+    public IEnumerable<string> ListMountNames() =>
+    [
+        .. _gateway.Server.NamesInDomain, $"{Name.Record.NameInUse()}.local", Dns.GetHostName(), _gateway.Options.ReachedAt.Host,
+    ];
+
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();

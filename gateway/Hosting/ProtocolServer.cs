@@ -15,6 +15,7 @@ using Gateway.Replication.Links;
 using Gateway.Settings;
 using Gateway.Smb;
 using Gateway.Sockets;
+using Gateway.Sockets.Tls;
 using Gateway.Telemetry;
 using Gateway.Users;
 using Microsoft.Extensions.DependencyInjection;
@@ -44,6 +45,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
     private readonly TransferMemory _memory;
     private readonly ExportTable _exports;
     private readonly LockServer _locks;
+    private readonly RpcSecurity _security;
     private readonly RpcConnectionHandler _connections;
     private ClientPort? _endpoint;
     private RpcDatagramEndpoint? _notices;
@@ -67,8 +69,9 @@ internal sealed class ProtocolServer : IAsyncDisposable
         _locks = new LockServer(_exports, time, loggers, options.LockRelayPort);
         var nfs = new Nfs3Program(_exports, time);
         Programs = [nfs, new NfsAclProgram(_exports, nfs.Changes, time), Mount, .. _locks.Programs, new RquotaProgram(_exports, time)];
+        _security = new RpcSecurity(users, Limits, Metrics, time);
         _connections = new RpcConnectionHandler(
-            Programs, Limits, _memory, Metrics, time, loggers.CreateLogger<RpcConnectionHandler>(), _groups)
+            Programs, Limits, _memory, Metrics, time, loggers.CreateLogger<RpcConnectionHandler>(), _groups, _security)
         {
             KnowsHostsByName = options.KnowsHostsByName,
         };
@@ -97,7 +100,10 @@ internal sealed class ProtocolServer : IAsyncDisposable
     /// </summary>
     public Action<string, IPAddress>? ShareMissed { private get; init; }
 
-    public AuditTrail? Audit { private get; init; }
+    public AuditTrail? Audit { private get; init => _security.Reports.Audit = field = value; }
+
+    /// <inheritdoc cref="RpcTls.Identities"/>
+    public Func<IPAddress, TlsIdentity>? TlsIdentities { init => _security.Tls.Identities = value; }
 
     /// <inheritdoc cref="SmbServer.GroupNames"/>
     public Func<IReadOnlyDictionary<string, uint>>? GroupNames { private get; init; }
@@ -181,6 +187,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
         if (_notices is not null) await _notices.DisposeAsync();
         await _locks.DisposeAsync();
         _connections.Dispose();
+        _security.Dispose();
         Metrics.Dispose();
         await _services.DisposeAsync();
     }

@@ -36,6 +36,7 @@ internal sealed class MountLookup(ExportTable exports)
         if (export.Find(call.Peer) is not { } client || !client.AcceptsPort(call.Peer)) return MountStatus.Access;
         if (split.Count - export.PathNames.Count > DepthMax) return MountStatus.NameTooLong;
 
+        WeakCalls.NoteMount(call, export);
         names = [.. split.Skip(export.PathNames.Count)];
         return MountStatus.Ok;
     }
@@ -45,7 +46,7 @@ internal sealed class MountLookup(ExportTable exports)
     public Nfs3Handle HandleOf(Export export, FileTree tree, InodeId inode)
     {
         var restricts = export.DirectoryNames.Count > 0 || exports.Exports.Any(other => other.Tree == export.Tree && other.Id != export.Id);
-        if (restricts || export.Tree.Allows(BoundHandles)) return export.HandleOf(tree, inode);
+        if (restricts || export.Protection.Restricts || export.Tree.Allows(BoundHandles)) return export.HandleOf(tree, inode);
 
         Span<byte> bytes = stackalloc byte[HandleSeal.HandleBytesMax];
         return new Nfs3Handle(bytes[..tree.Handles.Seal(inode, bytes)]);

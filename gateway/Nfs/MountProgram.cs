@@ -77,7 +77,7 @@ internal sealed class MountProgram(ExportTable exports) : IRpcProgram
         {
             Status = MountStatus.Ok,
             Handle = handle.Span,
-            Flavors = [(uint)RpcAuthFlavor.Sys, (uint)RpcAuthFlavor.None],
+            Flavors = export.Protection.ListNumbers(),
         }.Write(call.Output);
         return RpcAcceptStatus.Success;
     }

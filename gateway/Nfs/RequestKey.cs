@@ -35,6 +35,16 @@ internal readonly struct RequestKey
         WriteRequest(key[ClientBytes..]);
     }
 
+    /// <summary>What the request part of the key may have been before the client had to create a context.</summary>
+    public IReadOnlyList<byte[]> ListEarlier(ReadOnlySpan<byte> request)
+    {
+        if (_call.Session is null || _call.Peer.Security!.Refused.FindEarlierIds(_call) is not { } ids) return [];
+
+        var requests = new byte[ids.Count][];
+        for (var at = 0; at < ids.Count; at++) BinaryPrimitives.WriteUInt32LittleEndian(requests[at] = request.ToArray(), ids[at]);
+        return requests;
+    }
+
     private void WriteClient(Span<byte> client)
     {
         client = client[..ClientBytes];

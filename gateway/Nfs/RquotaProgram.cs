@@ -43,7 +43,8 @@ internal sealed class RquotaProgram(ExportTable exports, TimeProvider time) : IR
         if (exports.Find(call, path, out _) is not { } export) return new(RquotaStatus.NoQuota);
 
         // The port is not checked: quota(1) runs without privileges.
-        if (export.Find(call.Peer) is not { } client || !MayAsk(client.ToCaller(call.Caller), args)) return new(RquotaStatus.NotPermitted);
+        if (export.Find(call.Peer) is not { } client || !export.Protection.Accepts(call) || !MayAsk(client.ToCaller(call), args))
+            return new(RquotaStatus.NotPermitted);
 
         var account = export.Tree.Quotas.Get(new AccountId(args.Type == RquotaType.User ? QuotaKind.User : QuotaKind.Group, args.Id));
         if (!account.IsLimited) return new(RquotaStatus.NoQuota);

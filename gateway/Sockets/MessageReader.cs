@@ -28,6 +28,9 @@ internal sealed class MessageReader<TMessage, TAnswer>(
     /// <summary>The timestamp at which the last bytes arrived, or at which the connection began.</summary>
     public long LastReadAt => Volatile.Read(ref _lastReadAt);
 
+    /// <summary>While a message is started: whether bytes behind it have been received.</summary>
+    public bool HasUnread => !_input.Unread.IsEmpty;
+
     /// <summary>Reads until the client closes the connection, the connection is stopped, or the assembler throws.</summary>
     /// <param name="start">Starts a complete message. The next message waits until this returns.</param>
     /// <param name="received">Gets the number of received bytes, for the statistics.</param>

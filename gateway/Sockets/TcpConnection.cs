@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Threading.Tasks.Sources;
 using Gateway.Replication;
+using Gateway.Sockets.Tls;
 
 namespace Gateway.Sockets;
 
@@ -41,6 +42,9 @@ internal sealed class TcpConnection : IValueTaskSource, IPolledSocket, IDisposab
 
     public IPEndPoint Local { get; }
 
+    /// <summary>Null while the connection is in clear.</summary>
+    public TlsChannel? Tls { get; set; }
+
     /// <summary>No further request is to be read.</summary>
     public bool IsStopped => _isStopped;
 
@@ -52,7 +56,11 @@ internal sealed class TcpConnection : IValueTaskSource, IPolledSocket, IDisposab
 
     /// <summary>Returns false if nothing has arrived. Zero bytes are the end of the stream.</summary>
     /// <exception cref="IOException">The connection is broken or was aborted.</exception>
-    public bool TryReceive(Span<byte> destination, out int bytes)
+    public bool TryReceive(Span<byte> destination, out int bytes) =>
+        Tls is { } tls ? tls.TryReceive(destination, out bytes) : TryReceiveRaw(destination, out bytes);
+
+    /// <summary>The same below TLS.</summary>
+    public bool TryReceiveRaw(Span<byte> destination, out int bytes)
     {
         try
         {
@@ -66,7 +74,11 @@ internal sealed class TcpConnection : IValueTaskSource, IPolledSocket, IDisposab
     }
 
     /// <summary>Sends as much as the socket takes now, which may be nothing. Returns false if the connection is broken.</summary>
-    public bool TrySend(List<ArraySegment<byte>> segments, out int bytes)
+    public bool TrySend(List<ArraySegment<byte>> segments, out int bytes) =>
+        Tls is { } tls ? tls.TrySend(segments, out bytes) : TrySendRaw(segments, out bytes);
+
+    /// <summary>The same below TLS.</summary>
+    public bool TrySendRaw(List<ArraySegment<byte>> segments, out int bytes)
     {
         try
         {
@@ -91,6 +103,11 @@ internal sealed class TcpConnection : IValueTaskSource, IPolledSocket, IDisposab
         lock (_gate)
         {
             if (_isStopped || _isClosed) return default;
+            if (Tls is { MayHaveMore: true })
+            {
+                ResumeLater(_resumeReader);
+                return task;
+            }
 
             _reader = _resumeReader;
             if (TryArm()) return task;
@@ -129,7 +146,11 @@ internal sealed class TcpConnection : IValueTaskSource, IPolledSocket, IDisposab
     public void Abort() => Close(resets: true);
 
     /// <summary>Ends the connection after the bytes that were sent.</summary>
-    public void Dispose() => Close(resets: false);
+    public void Dispose()
+    {
+        Close(resets: false);
+        Tls?.Dispose();
+    }
 
     /// <summary>If the connection ends from now on, its socket stays open until <see cref="ReleaseSocket"/>.</summary>
     public void KeepSocket()

@@ -5,6 +5,7 @@ namespace Gateway.Telemetry;
 internal sealed partial class GatewayMetrics
 {
     private readonly Lock _programsGate = new();
+    private readonly long[] _rpcRefusals = new long[Enum.GetValues<RpcRefusal>().Length];
     private RpcProgramCounters[] _programs = [];
     private long _rpcConnections;
     private long _rpcConnectionsTotal;
@@ -54,6 +55,10 @@ internal sealed partial class GatewayMetrics
 
     public void RpcViolation() => Interlocked.Increment(ref _rpcViolations);
 
+    public void RpcRefused(RpcRefusal cause) => Interlocked.Increment(ref _rpcRefusals[(int)cause]);
+
+    public long RpcRefusalsOf(RpcRefusal cause) => Volatile.Read(ref _rpcRefusals[(int)cause]);
+
     public void RpcReceived(long bytes) => Interlocked.Add(ref _rpcBytesIn, bytes);
 
     public void RpcSent(long bytes) => Interlocked.Add(ref _rpcBytesOut, bytes);
@@ -68,6 +73,8 @@ internal sealed partial class GatewayMetrics
         _meter.CreateObservableCounter(
             "nasgate.rpc.connections.refused", () => Volatile.Read(ref _rpcConnectionsRefused));
         _meter.CreateObservableCounter("nasgate.rpc.violations", () => Volatile.Read(ref _rpcViolations));
+        _meter.CreateObservableCounter("nasgate.rpc.refusals", () => Enum.GetValues<RpcRefusal>().Select(
+            cause => new Measurement<long>(RpcRefusalsOf(cause), new KeyValuePair<string, object?>("rpc.cause", cause.ToString()))));
         _meter.CreateObservableCounter("nasgate.rpc.received", () => Volatile.Read(ref _rpcBytesIn), "By");
         _meter.CreateObservableCounter("nasgate.rpc.sent", () => Volatile.Read(ref _rpcBytesOut), "By");
     }

@@ -37,4 +37,8 @@ internal enum LogonFailure
     TicketExpired,
     ClockSkew,
     Replayed,
+
+    /// <summary>An export needs TLS or a certificate, and the client has come without.</summary>
+    NoTls,
+    TlsHandshake,
 }

@@ -33,6 +33,11 @@ public readonly ref struct RpcCall
     /// <summary>Where the arguments begin in the record.</summary>
     public required int HeaderBytes { get; init; }
 
+    /// <summary>Where the verifier begins. RPCSEC_GSS signs the bytes before.</summary>
+    public int VerifierAt => (8 * sizeof(uint)) + ((Credential.Length + 3) & ~3);
+
+    public bool HasNoVerifier => VerifierFlavor == RpcAuthFlavor.None && Verifier.IsEmpty;
+
     /// <summary>Parses the header. With a fault other than <see cref="RpcCallFault.Unanswerable"/>, Xid is set.</summary>
     public static RpcCallFault Parse(ReadOnlySpan<byte> record, out RpcCall call)
     {

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Gateway.Protocol.Wire;
 
-/// <summary>The identity that a caller claims: AUTH_NONE (RFC 5531 §10.1) or AUTH_SYS (Appendix A). Immutable.</summary>
+/// <summary>The identity of a caller: AUTH_NONE (RFC 5531 §10.1), AUTH_SYS (Appendix A), or that of a ticket. Immutable.</summary>
 public sealed class RpcCredentials
 {
     private readonly uint[] _groups;
@@ -24,8 +24,8 @@ public sealed class RpcCredentials
 
     public RpcAuthFlavor Flavor { get; }
 
-    /// <summary>True for AUTH_SYS: only then are the ids meaningful.</summary>
-    public bool HasIds => Flavor == RpcAuthFlavor.Sys;
+    /// <summary>False for AUTH_NONE, whose ids mean nothing.</summary>
+    public bool HasIds => Flavor != RpcAuthFlavor.None;
 
     public uint UserId { get; }
 
@@ -48,6 +48,12 @@ public sealed class RpcCredentials
         ArgumentOutOfRangeException.ThrowIfGreaterThan(machineName.Length, RpcBounds.MachineNameBytesMax);
         return new RpcCredentials(RpcAuthFlavor.Sys, userId, groupId, groups, [], machineName);
     }
+
+    /// <summary>The holder of a ticket. It has any number of groups, and sends none.</summary>
+    /// <param name="flavor">A pseudo flavor.</param>
+    /// <param name="name">Stands in for the name of the machine.</param>
+    public static RpcCredentials OfTicket(RpcAuthFlavor flavor, uint userId, uint groupId, ReadOnlySpan<uint> groups, string name) =>
+        new(flavor, userId, groupId, [], groups, name);
 
     /// <summary>Parses authsys_parms: stamp, machinename&lt;255&gt;, uid, gid, gids&lt;16&gt;.</summary>
     public static bool TryParseSys(ReadOnlySpan<byte> body, out RpcCredentials credentials)

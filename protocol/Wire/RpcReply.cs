@@ -8,6 +8,9 @@ public static class RpcReply
     /// <summary>An accepted reply's header: the results follow it.</summary>
     public const int AcceptedBytes = 24;
 
+    /// <summary>Where the verifier of an accepted reply begins.</summary>
+    public const int VerifierAt = 12;
+
     /// <summary>The longest reply without results (PROG_MISMATCH with its range).</summary>
     public const int HeaderBytesMax = 32;
 

@@ -14,7 +14,11 @@ internal static class DiscoveryRoutes
         new Route("PUT settings/discovery", Role.Administrator, "setting set discovery", "Enable or disable announcements on the network")
             .Does<Switch>((call, discovery) => call.Api.Presence.Name.ChangeAsync(now => now with { On = discovery.On }, call.Aborted)),
         new Route("GET certificate", Role.Viewer, "certificate", "Get the certificate that makes browsers trust the console")
-            .Shows(call => new TrustedCertificate(ConsoleAuthority.Export(call.Gateway.Secret, call.Gateway.Time.GetUtcNow()))),
+            .Shows(call => new TrustedCertificate(DerivedAuthority.Console.Export(call.Gateway.Secret, call.Gateway.Time.GetUtcNow()))),
+        new Route("GET nfs-certificate", Role.Viewer, "certificate", "Get the certificate that makes NFS clients trust the cluster")
+            .Shows(call => call.Gateway.Options.NfsTls.CertificateFile is null
+                ? new TrustedCertificate(DerivedAuthority.Nfs.Export(call.Gateway.Secret, call.Gateway.Time.GetUtcNow()))
+                : throw new ApiException(409, "NFS presents the certificate of --nfs-cert", "clients must trust its authority")),
     ];
 
     public static async Task<SettingsReport> AddToAsync(SettingsReport report, ApiCall call)

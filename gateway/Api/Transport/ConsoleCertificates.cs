@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Gateway.Admin;
 using Gateway.Replication.Links;
@@ -16,16 +15,16 @@ internal sealed partial class ConsoleCertificates
     private readonly ClusterSecret _secret;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
+    private readonly ReloadedFiles<SslStreamCertificateContext>? _given;
     private SslStreamCertificateContext? _own;
     private SslStreamCertificateContext? _named;
-    private SslStreamCertificateContext? _given;
-    private (DateTime, DateTime) _givenTimes;
 
     /// <exception cref="StartException">The given certificate cannot be used.</exception>
     public ConsoleCertificates(GatewayOptions options, ClusterSecret secret, TimeProvider time, ILogger logger)
     {
         (_options, _secret, _time, _logger) = (options, secret, time, logger);
-        FindGiven();
+        if (options.Https is { CertificateFile: { } file, KeyFile: var key })
+            _given = new("--https-cert", file, key, () => Load(file, key), logger);
     }
 
     /// <summary>Of the key that browsers see.</summary>
@@ -62,40 +61,15 @@ internal sealed partial class ConsoleCertificates
         }
     }
 
-    private SslStreamCertificateContext? FindGiven()
+    private SslStreamCertificateContext? FindGiven() => _given?.Current;
+
+    private static SslStreamCertificateContext Load(string file, string? key)
     {
-        if (_options.Https is not { CertificateFile: { } file, KeyFile: var key }) return null;
-
-        var times = (TimeOf(file), TimeOf(key ?? file));
-        lock (_gate)
-        {
-            if (times == _givenTimes) return _given;
-
-            _givenTimes = times;
-            try
-            {
-                var chain = new X509Certificate2Collection();
-                chain.ImportFromPemFile(file);
-                _given = SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(file, key), chain, offline: true);
-            }
-            catch (Exception error) when (
-                error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
-            {
-                if (_given is null) throw new StartException($"--https-cert {file} cannot be used: {error.Message}", error);
-                LogUnusable(_logger, file, error.Message);
-            }
-
-            return _given;
-        }
-    }
-
-    // Programs that renew certificates often keep a link to the newest file.
-    private static DateTime TimeOf(string file)
-    {
-        var found = new FileInfo(file);
-        return (found.LinkTarget is null ? found : found.ResolveLinkTarget(returnFinalTarget: true)!).LastWriteTimeUtc;
+        var chain = new X509Certificate2Collection();
+        chain.ImportFromPemFile(file);
+        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(file, key), chain, offline: true);
     }
 
     [LoggerMessage(231, LogLevel.Warning, "The certificate file {File} cannot be used: {Cause}")]
-    private static partial void LogUnusable(ILogger logger, string file, string cause);
+    public static partial void LogUnusable(ILogger logger, string file, string cause);
 }

@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Gateway.Api.Transport;
 
-/// <summary>What the <see cref="ConsoleAuthority"/> may vouch for: <c>.local</c> names and private addresses.</summary>
+/// <summary>What the <see cref="DerivedAuthority.Console"/> may vouch for: <c>.local</c> names and private addresses.</summary>
 internal static class NameConstraints
 {
     private const string Domain = "local";

@@ -14,7 +14,7 @@ internal static class SelfMadeCertificate
     private static readonly TimeSpan Life = TimeSpan.FromDays(800);
 
     /// <param name="warn">Gets the reason if the file cannot be used. The certificate works without it.</param>
-    /// <param name="names">Null for the self-signed certificate of loopback. Otherwise the <see cref="ConsoleAuthority"/> signs.</param>
+    /// <param name="names">Null for the self-signed certificate of loopback. Otherwise the <see cref="DerivedAuthority"/> signs.</param>
     public static X509Certificate2 Open(
         string file, ClusterSecret secret, DateTimeOffset now, Action<string> warn, ConsoleNames? names = null)
     {
@@ -52,7 +52,7 @@ internal static class SelfMadeCertificate
         var request = new CertificateRequest($"CN={names.Subject}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(names.ToExtension());
         request.CertificateExtensions.Add(ForServers());
-        using var signed = ConsoleAuthority.Sign(secret, request, now.AddDays(-1), now + Life);
+        using var signed = DerivedAuthority.Console.Sign(secret, request, now.AddDays(-1), now + Life);
         return signed.CopyWithPrivateKey(key);
     }
 

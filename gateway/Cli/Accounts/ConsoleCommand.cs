@@ -10,12 +10,15 @@ internal static class ConsoleCommand
     public static Command Link(Verbs verbs) =>
         verbs.Make("console", "Print a link that opens the console without a password", [verbs.Json], RunAsync);
 
-    public static Command Certificate(Verbs verbs) =>
-        verbs.Make("certificate", "Print the certificate that makes browsers trust the console", [verbs.Json], async run =>
+    public static Command Certificate(Verbs verbs)
+    {
+        var nfs = Verbs.Option<bool>("--nfs", "print the one for clients of NFS over TLS instead");
+        return verbs.Make("certificate", "Print the certificate that makes browsers trust the console", [nfs, verbs.Json], async run =>
         {
-            var certificate = await run.AskAsync<TrustedCertificate>($"GET certificate");
+            var certificate = await run.AskAsync<TrustedCertificate>($"GET {(run.Get(nfs) ? "nfs-certificate" : "certificate")}");
             run.Report(certificate, certificate.Pem.Split('\n', StringSplitOptions.RemoveEmptyEntries));
         });
+    }
 
     private static async Task RunAsync(Invocation run)
     {

@@ -29,11 +29,13 @@ internal sealed class ReplyTable(SipHash hash)
     private readonly Dictionary<UInt128, LinkedListNode<Entry>> _byRequest = [];
     private readonly LinkedList<Entry> _byAge = new();
     private readonly Dictionary<UInt128, Queue<Entry>> _byClient = [];
+    private readonly Dictionary<ulong, UInt128> _heirs = [];
     private readonly RecentAnswers<FileStatus> _refusals = new();
     private readonly ArrayBufferWriter<byte> _encoder = new(1024);
     private ulong _epoch;
     private bool _loaded;
     private ulong _nextSequence;
+    private ulong _firstOwnSequence;
 
     /// <summary>No entry has a later clock.</summary>
     private long _latestClock;
@@ -50,7 +52,8 @@ internal sealed class ReplyTable(SipHash hash)
         Load(rows);
         FollowClock(rows.ClockNanoseconds);
         var hash = HashOf(reply.Client, reply.Request);
-        if (_byRequest.TryGetValue(hash, out var node) && TryReplay(rows, reply, node.Value))
+        if ((_byRequest.TryGetValue(hash, out var node) && TryReplay(rows, reply, reply.Request, node.Value))
+            || TryReplayEarlier(rows, reply, hash))
         {
             answer = DoneBefore;
             return true;
@@ -69,13 +72,29 @@ internal sealed class ReplyTable(SipHash hash)
         _refusals.Add(HashOf(reply.Client, reply.Request), rows.ClockNanoseconds, status);
     }
 
-    private static bool TryReplay(MutationContext rows, RecordedReply reply, Entry entry)
+    // A reply of an earlier owner passes to one renumbered request. The next equal one is a new request.
+    private bool TryReplayEarlier(MutationContext rows, RecordedReply reply, UInt128 hash)
+    {
+        foreach (var request in reply.EarlierRequests)
+        {
+            if (_byRequest.GetValueOrDefault(HashOf(reply.Client, request))?.Value is not { } entry) continue;
+            if (entry.Sequence >= _firstOwnSequence || _heirs.GetValueOrDefault(entry.Sequence, hash) != hash) continue;
+            if (!TryReplay(rows, reply, request, entry)) continue;
+
+            _heirs[entry.Sequence] = hash;
+            return true;
+        }
+
+        return false;
+    }
+
+    private static bool TryReplay(MutationContext rows, RecordedReply reply, ReadOnlySpan<byte> wanted, Entry entry)
     {
         Span<byte> key = stackalloc byte[KeyBytesMax];
         if (!reply.Client.SequenceEqual(entry.Client)
             || !rows.TryGet(KeyOf(key, entry.Client, entry.Sequence), out var row)
             || !TryParse(row, out _, out var request, out var bytes)
-            || !request.SequenceEqual(reply.Request)
+            || !request.SequenceEqual(wanted)
             || RecordedReply.IsExpired(entry.Clock, rows.ClockNanoseconds))
         {
             return false;
@@ -176,6 +195,7 @@ internal sealed class ReplyTable(SipHash hash)
         _byAge.Clear();
         _byClient.Clear();
         _refusals.Clear();
+        _heirs.Clear();
         var found = new List<Entry>();
         using (var cursor = rows.OpenCursor())
         {
@@ -191,7 +211,7 @@ internal sealed class ReplyTable(SipHash hash)
 
         found.Sort(static (a, b) => a.Sequence.CompareTo(b.Sequence));
         foreach (var entry in found) Add(entry);
-        _nextSequence = found.Count == 0 ? 1 : found[^1].Sequence + 1;
+        _firstOwnSequence = _nextSequence = found.Count == 0 ? 1 : found[^1].Sequence + 1;
         _epoch = rows.Epoch;
         _loaded = true;
     }

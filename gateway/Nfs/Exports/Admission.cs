@@ -45,6 +45,12 @@ internal sealed class Admission : IAdmission
 
     public static Admission Refused { get; } = new(AdmissionOutcome.Refused);
 
+    /// <summary>Refused for its flavor or transport alone.</summary>
+    public static Admission TooWeak { get; } = new(AdmissionOutcome.Refused);
+
+    /// <summary>The caller lacks the protection that the export demands, and may only use NLM.</summary>
+    public bool IsForLocksOnly { get; init; }
+
     public AdmissionOutcome Outcome { get; }
 
     public bool IsAdmitted => _rules is not null;

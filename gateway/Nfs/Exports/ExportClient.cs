@@ -23,16 +23,20 @@ internal sealed class ExportClient
 
     public bool IsReadOnly => _options.ReadOnly;
 
+    public bool SquashesAll => _options.Squash == Squash.All;
+
     public bool Matches(RpcPeer peer) => _range.Contains(peer.Address);
 
     public bool AcceptsPort(RpcPeer peer) => !_options.PrivilegedPortsOnly || peer.Port <= PrivilegedPortMax;
 
     /// <summary>The identity that the file system sees.</summary>
-    public Caller ToCaller(RpcCredentials credentials)
-    {
-        if (!credentials.HasIds || _options.Squash == Squash.All)
-            return new Caller(_options.AnonymousUserId, _options.AnonymousGroupId);
+    public Caller ToCaller(RpcContext call) => !call.Caller.HasIds || SquashesAll || call.Session is { User.IsAnonymous: true }
+        ? new Caller(_options.AnonymousUserId, _options.AnonymousGroupId)
+        : call.Session is { User.IsOfDomain: true } session ? session.User.ToCaller() : SquashRoot(call.Caller);
 
+    // No account of a domain has the id 0.
+    private Caller SquashRoot(RpcCredentials credentials)
+    {
         var groups = credentials.Groups.ToArray();
         if (_options.Squash == Squash.None) return new Caller(credentials.UserId, credentials.GroupId, groups);
 

@@ -214,7 +214,8 @@ internal sealed class ExportTable
     /// Checks a request against the exports and opens its handle. A handle of a volume that is not served here closes the connection if any
     /// exported volume is elsewhere, because it may be that one. A connection that predates the opening of the volume is closed too.
     /// </summary>
-    public Admission Enter(RpcContext call, ReadOnlySpan<byte> handle, out InodeId inode)
+    /// <param name="deniesWeak">False if the caller answers <see cref="Admission.TooWeak"/> itself.</param>
+    public Admission Enter(RpcContext call, ReadOnlySpan<byte> handle, out InodeId inode, bool deniesWeak = true)
     {
         inode = default;
         if (!ExportHandle.IsWellFormed(handle)) return Admission.BadHandle;
@@ -231,10 +232,13 @@ internal sealed class ExportTable
             }
 
             var exportId = ExportHandle.Unbind(handle, volume.Tree.Handles, unbound);
-            if (volume.Tree.Handles.TryOpen(unbound, out inode)) return volume.Admit(exportId, call.Peer, call.Caller);
-            return volume.Tree.TryOpenHistory(unbound, out var past, out inode)
-                ? volume.Admit(exportId, call.Peer, call.Caller).To(past)
-                : Admission.BadHandle;
+            FileTree? past = null;
+            if (!volume.Tree.Handles.TryOpen(unbound, out inode) && !volume.Tree.TryOpenHistory(unbound, out past, out inode))
+                return Admission.BadHandle;
+
+            var admission = volume.Admit(exportId, call, out var unmet);
+            if (admission == Admission.TooWeak && deniesWeak) WeakCalls.Deny(call, unmet!);
+            return past is null ? admission : admission.To(past);
         }
 
         var mayBeElsewhere = state.Elsewhere.Count > 0 || (state.LacksVolumes && ExportHandle.IsOfClaim(handle));

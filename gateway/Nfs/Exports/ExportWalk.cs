@@ -8,7 +8,8 @@ namespace Gateway.Nfs.Exports;
 
 /// <summary>
 /// Finds the directory that a client mounts, and where its export ends. The search has the rights of root, because every request that
-/// uses the handle is checked again.
+/// uses the handle is checked again. But MOUNT has no ticket, so below an export that needs one it has the rights of everyone: a user
+/// could otherwise mount past a directory that keeps them out.
 /// </summary>
 internal static class ExportWalk
 {
@@ -30,6 +31,7 @@ internal static class ExportWalk
 
         // A walk through links stays in one file system, so the path is cut at each name that leads into another.
         var first = 0;
+        var caller = export.Protection.NeedsTicket ? new Caller(Caller.Nobody, Caller.Nobody) : Caller.Root;
         for (var index = 0; index < names.Count; index++)
         {
             if (!RootWalk.IsVirtual(tree) && !FolderNames.IsSnapshots(names[index])) continue;
@@ -37,7 +39,7 @@ internal static class ExportWalk
             (status, var directory) = await WalkAsync(index);
             if (status != FileStatus.Ok) return (status, tree, default);
 
-            var found = await tree.Directories.LookupAsync(directory, names[index], Caller.Root);
+            var found = await tree.Directories.LookupAsync(directory, names[index], caller);
             if (found.Status != FileStatus.Ok) return (found.Status, tree, default);
             if (found.Attributes.Into is FileTree into) (tree, start, first) = (into.StandAlone(), found.Attributes.Inode, index + 1);
         }
@@ -48,6 +50,7 @@ internal static class ExportWalk
         async ValueTask<(FileStatus Status, InodeId Inode)> WalkAsync(int end)
         {
             var rules = new LinkRules { NamesMax = NamesMax, RootPath = [.. export.PathNames, .. names.Take(first)] };
+            if (!caller.IsRoot) rules = rules with { Token = new(caller, export.Tree.Sids) };
             var path = names.Take(first..end).Select(name => (ReadOnlyMemory<byte>)name).ToArray();
             var walk = (await LinkWalk.RunAsync(tree.Paths, start, path, last: true, rules, CancellationToken.None)).Walk;
             if (walk.Status != FileStatus.Ok) return (walk.Status, default);

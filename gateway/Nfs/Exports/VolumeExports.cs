@@ -1,6 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Rpc;
+using Gateway.Protocol.Nlm4;
 using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Exports;
@@ -24,26 +25,52 @@ internal sealed class VolumeExports(OpenedVolume opened, IEnumerable<Export> exp
 
     // The connection's array is replaced, never modified. Several calls may read it at once, and one of two concurrent additions may be
     // lost.
-    public Admission Admit(ulong exportId, RpcPeer peer, RpcCredentials credentials)
+    public Admission Admit(ulong exportId, RpcContext call, out Export? unmet)
     {
+        unmet = null;
         if (ClaimExports.IsRemoved(Tree, exportId)) return Admission.Stale;
 
-        var remembered = peer.Admissions;
-        foreach (var cached in remembered)
+        foreach (var cached in call.Peer.Admissions)
         {
-            if (cached is Admission admission && admission.IsBy(this, exportId, credentials)) return admission;
+            if (cached is Admission known && known.IsBy(this, exportId, call.Caller) && (!known.IsForLocksOnly || IsPlainLock(call)))
+                return known;
         }
 
+        return Decide(exportId, call, out unmet);
+    }
+
+    // Linux calls NLM with AUTH_SYS and in clear, whatever its mount uses. The sealed handle of the file is the proof there (ADR 50).
+    private static bool IsPlainLock(RpcContext call) => call.Program == Nlm4Protocol.Program && call.Caller.Flavor == RpcAuthFlavor.Sys;
+
+    // An unbound handle may be of any file. Unless the client gets the whole volume, it must meet the demands of every export.
+    private Export? FindUnmet(Export? named, RpcContext call)
+    {
+        var deciding = named ?? Array.Find(_exports, export => export.DirectoryNames.Count == 0 && export.Find(call.Peer) is not null);
+        return Array.Find(deciding is null ? _exports : [deciding], export => !export.Protection.Accepts(call));
+    }
+
+    private Admission Decide(ulong exportId, RpcContext call, out Export? unmet)
+    {
+        var (peer, credentials) = (call.Peer, call.Caller);
+        unmet = null;
         if (Find(peer, exportId, out var export) is not { } client || !client.AcceptsPort(peer)) return Admission.Refused;
 
-        var caller = client.ToCaller(credentials) with { Origin = new Origin("NFS", null, peer.Address.ToString()) };
-        var admitted = new Admission(this, export, credentials, caller, client.IsReadOnly);
+        unmet = FindUnmet(export, call);
+        if (unmet is not null && (export is null || !IsPlainLock(call))) return Admission.TooWeak;
+
+        // The ids of such a lock are not those of the ticket: they prove nothing, and may lack the group that has opened the file.
+        var caller = client.ToCaller(call) with
+        {
+            IsTrusted = unmet is { Protection.NeedsTicket: true } && !client.SquashesAll,
+            Origin = new Origin("NFS", call.Session?.Name, peer.Address.ToString()),
+        };
+        var admitted = new Admission(this, export, credentials, caller, client.IsReadOnly) { IsForLocksOnly = unmet is not null };
 
         // Replaces this caller's admission under earlier rules. Other admissions stay, because they record which volumes the peer has used.
         peer.Admissions =
         [
             admitted,
-            .. remembered
+            .. peer.Admissions
                 .Where(cached => cached is not Admission earlier || !earlier.IsFor(exportId, credentials) || earlier.Tree != Tree)
                 .Take(RpcPeer.AdmissionsMax - 1),
         ];

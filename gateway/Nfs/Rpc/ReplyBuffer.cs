@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+using Gateway.Kerberos;
 using Gateway.Protocol.Wire;
 using Gateway.Sockets;
 
@@ -11,12 +13,15 @@ namespace Gateway.Nfs.Rpc;
 /// <remarks>Threading: owned by the call. Bounded by <see cref="RpcLimits.ReplyBytesMax"/>.</remarks>
 internal sealed class ReplyBuffer : XdrWriter
 {
-    private const int SmallBytes = 1024;
-    private const int Headroom = RecordMark.Bytes + RpcReply.HeaderBytesMax;
+    private const int SmallBytes = Headroom + 1024;
+    private const int EmptyVerifierBytes = 8;
+    private const int Headroom = RecordMark.Bytes + RpcReply.HeaderBytesMax + GssContext.MicBytesMax;
 
+    private readonly byte[] _verifier = new byte[EmptyVerifierBytes + GssContext.MicBytesMax];
     private readonly byte[] _small;
     private int _start = Headroom;
     private int _sealedLength;
+    private int _verifierBytes;
 
     public ReplyBuffer()
         : this(GC.AllocateUninitializedArray<byte>(SmallBytes, pinned: true))
@@ -29,12 +34,45 @@ internal sealed class ReplyBuffer : XdrWriter
     /// <summary>The whole record with its mark; valid after sealing.</summary>
     internal ArraySegment<byte> Record => new(Buffer, _start, _sealedLength);
 
-    /// <summary>Puts the header of an accepted, successful reply and the record mark in front of the results.</summary>
-    internal void SealSuccess(uint xid)
+    /// <summary>For an accepted reply. The default is the empty one.</summary>
+    internal void SetVerifier(RpcAuthFlavor flavor, ReadOnlySpan<byte> body)
     {
-        _start = Headroom - RpcReply.AcceptedBytes - RecordMark.Bytes;
-        RpcReply.WriteAccepted(Buffer.AsSpan(_start + RecordMark.Bytes), xid, RpcAcceptStatus.Success);
-        WriteMark(RpcReply.AcceptedBytes + Length);
+        Array.Clear(_verifier);
+        BinaryPrimitives.WriteUInt32BigEndian(_verifier, (uint)flavor);
+        BinaryPrimitives.WriteInt32BigEndian(_verifier.AsSpan(sizeof(uint)), body.Length);
+        body.CopyTo(_verifier.AsSpan(EmptyVerifierBytes));
+        _verifierBytes = EmptyVerifierBytes + ((body.Length + 3) & ~3);
+    }
+
+    /// <summary>Puts a number in front of the results, at most twice. Returns the results with it.</summary>
+    internal ReadOnlySpan<byte> Prepend(uint value)
+    {
+        BinaryPrimitives.WriteUInt32BigEndian(Buffer.AsSpan(_start -= sizeof(uint)), value);
+        return Buffer.AsSpan(_start..(Headroom + Length));
+    }
+
+    /// <summary>Forgets the results. Their bytes stay until the next write.</summary>
+    internal void Discard()
+    {
+        Truncate(0);
+        _start = Headroom;
+    }
+
+    /// <summary>Puts the header of an accepted reply, the verifier and the record mark in front of the results.</summary>
+    /// <param name="header">With the empty verifier.</param>
+    internal void SealAccepted(ReadOnlySpan<byte> header)
+    {
+        if (_verifierBytes > 0)
+        {
+            Prepend(header[(RpcReply.VerifierAt + EmptyVerifierBytes)..]);
+            Prepend(_verifier.AsSpan(0, _verifierBytes));
+            header = header[..RpcReply.VerifierAt];
+        }
+
+        Prepend(header);
+        var messageBytes = Headroom + Length - _start;
+        _start -= RecordMark.Bytes;
+        WriteMark(messageBytes);
     }
 
     /// <summary>Discards the results: the whole message is what <paramref name="message"/> holds.</summary>
@@ -51,7 +89,7 @@ internal sealed class ReplyBuffer : XdrWriter
         Return(Buffer);
         Restart(_small);
         _start = Headroom;
-        _sealedLength = 0;
+        _sealedLength = _verifierBytes = 0;
     }
 
     protected override byte[] Rent(int needed, int wanted)
@@ -66,6 +104,8 @@ internal sealed class ReplyBuffer : XdrWriter
     {
         if (buffer != _small) TransferBuffers.Shared.Return(buffer);
     }
+
+    private void Prepend(ReadOnlySpan<byte> bytes) => bytes.CopyTo(Buffer.AsSpan(_start -= bytes.Length));
 
     private void WriteMark(int messageBytes)
     {

@@ -28,7 +28,7 @@ internal sealed class RpcConnection : IDisposable
         _replies = new RpcReplies(server, connection, Abort, _longCalls.StartDue);
         _reader = new MessageReader<RpcContext, RpcContext>(connection, _assembler, _replies, server.RequestBudget, server.Time);
         _completed = OnCompleted;
-        Peer = new RpcPeer(id, connection.Remote, connection.Local) { IsKnownByName = server.KnowsHostsByName };
+        Peer = server.CreatePeer(id, connection);
     }
 
     public RpcPeer Peer { get; }
@@ -110,10 +110,12 @@ internal sealed class RpcConnection : IDisposable
             throw new ProtocolViolationException("A record is not an RPC call.");
         }
 
+        if (routing == RpcRouting.StartsTls) return _server.StartTlsAsync(call, _connection, _replies, _reader.HasUnread);
         if (program is null)
         {
             _replies.Admit(call);
-            _replies.Answer(call);
+            if (routing == RpcRouting.Dropped) _replies.Forget(call);
+            else _replies.Answer(call);
             return default;
         }
 

@@ -28,10 +28,12 @@ internal sealed class RpcConnectionHandler : IDisposable
         GatewayMetrics metrics,
         TimeProvider time,
         ILogger<RpcConnectionHandler> logger,
-        KnownGroups? groups = null)
+        KnownGroups? groups = null,
+        RpcSecurity? security = null)
     {
         _logger = logger;
-        _server = new RpcServerState(new RpcPrograms(programs, metrics, groups), limits, memory, metrics, time, logger);
+        _server = new RpcServerState(
+            new RpcPrograms(programs, metrics, groups) { Security = security }, limits, memory, metrics, time, logger);
         _stallCheck = time.CreateTimer(_ => CheckStalls(), null, StallCheckInterval, StallCheckInterval);
     }
 

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Runtime.CompilerServices;
+using Gateway.Nfs.Rpc.Gss;
 using Gateway.Protocol.Wire;
+using Gateway.Replication;
 using Gateway.Sockets;
 using Gateway.Telemetry;
 
@@ -10,7 +12,7 @@ namespace Gateway.Nfs.Rpc;
 /// <remarks>
 /// Threading: owned by the program from dispatch until its task completes, by the connection otherwise.
 /// </remarks>
-internal sealed class RpcContext
+internal sealed class RpcContext : IThreadPoolWorkItem
 {
     private const int SmallBytes = 1024;
 
@@ -25,7 +27,7 @@ internal sealed class RpcContext
     internal RpcContext()
     {
         _request = _small;
-        _resume = Resume;
+        _resume = ResumeLater;
     }
 
     public uint Xid { get; private set; }
@@ -41,6 +43,9 @@ internal sealed class RpcContext
     /// them and the caller's groups stay as they are.
     /// </summary>
     public RpcCredentials Caller { get; private set; } = RpcCredentials.None;
+
+    /// <summary>The context of a caller with a ticket; null for others.</summary>
+    public GssSession? Session { get; internal set; }
 
     /// <summary>The connection the call came on.</summary>
     public RpcPeer Peer { get; internal set; } = null!;
@@ -84,6 +89,11 @@ internal sealed class RpcContext
 
     internal RpcProgramCounters? Counters { get; set; }
 
+    /// <summary>The sequence number of RPCSEC_GSS.</summary>
+    internal uint Sequence { get; private set; }
+
+    internal bool ProtectsResults => Caller.Flavor is RpcAuthFlavor.Krb5i or RpcAuthFlavor.Krb5p;
+
     internal bool IsDropped => _dropped;
 
     internal bool IsDisconnecting { get; private set; }
@@ -118,6 +128,24 @@ internal sealed class RpcContext
         Arguments = _request.AsMemory(header.HeaderBytes, RequestBytes - header.HeaderBytes);
     }
 
+    /// <summary>Takes what RPCSEC_GSS has verified and opened.</summary>
+    internal void Accept(RpcCredentials caller, uint sequence, ReadOnlyMemory<byte> arguments) =>
+        (Caller, Sequence, Arguments) = (caller, sequence, arguments);
+
+    /// <summary>Ends a call that no program runs.</summary>
+    internal RpcRouting Answer(RpcAcceptStatus status)
+    {
+        Seal(status);
+        return RpcRouting.Answered;
+    }
+
+    /// <inheritdoc cref="Answer"/>
+    internal RpcRouting Deny(RpcAuthStatus reason)
+    {
+        Refuse(reason);
+        return Answer(RpcAcceptStatus.SystemError);
+    }
+
     /// <summary>
     /// Starts the call; <paramref name="completed"/> is called exactly once, perhaps before this returns.
     /// </summary>
@@ -149,12 +177,11 @@ internal sealed class RpcContext
         if (_dropped) return false;
 
         Span<byte> message = stackalloc byte[RpcReply.HeaderBytesMax];
+        if (status != RpcAcceptStatus.Success) Output.Discard();
         if (_refusal != RpcAuthStatus.Ok)
             Output.Seal(message[..RpcReply.WriteAuthError(message, Xid, _refusal)]);
-        else if (status == RpcAcceptStatus.Success)
-            Output.SealSuccess(Xid);
         else
-            Output.Seal(message[..RpcReply.WriteAccepted(message, Xid, status)]);
+            Output.SealAccepted(message[..RpcReply.WriteAccepted(message, Xid, status)]);
         return true;
     }
 
@@ -169,6 +196,8 @@ internal sealed class RpcContext
         RequestBytes = RequestCharge = ReplyCharge = 0;
         Arguments = default;
         Caller = RpcCredentials.None;
+        Session?.Release();
+        Session = null;
         Peer = null!;
         Aborted = default;
         Counters = null;
@@ -179,6 +208,15 @@ internal sealed class RpcContext
         Output.Reset();
     }
 
+    void IThreadPoolWorkItem.Execute() => Resume();
+
+    // This thread may complete the requests of all clients. It must not encrypt, nor wait for a context that is busy with that.
+    private void ResumeLater()
+    {
+        if (ProtectsResults) Workers.Run(this);
+        else Resume();
+    }
+
     private void Resume()
     {
         RpcAcceptStatus status;
@@ -186,6 +224,7 @@ internal sealed class RpcContext
         try
         {
             status = _running.GetResult();
+            if (ProtectsResults && status == RpcAcceptStatus.Success) GssBodies.Protect(this);
         }
         catch (Exception error)
         {

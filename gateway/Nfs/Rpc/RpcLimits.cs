@@ -18,6 +18,20 @@ internal sealed record RpcLimits
     /// <summary>Open connections; further ones are closed at once.</summary>
     public int ConnectionsMax { get; init; } = 16_384;
 
+    /// <summary>Contexts of RPCSEC_GSS. A further one displaces one of the principal that has the most.</summary>
+    public int GssContextsMax { get; init; } = 16_384;
+
+    /// <summary>Those of one principal, which needs one on each machine.</summary>
+    public int PrincipalContextsMax { get; init; } = 2048;
+
+    /// <summary>TLS handshakes in progress. The connections of further ones are closed.</summary>
+    public int HandshakesMax { get; init; } = 512;
+
+    /// <summary>Those of one address.</summary>
+    public int AddressHandshakesMax { get; init; } = 64;
+
+    public TimeSpan HandshakeMax { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>Requests of one connection that are running or whose reply is not sent yet.</summary>
     public int ConnectionRequestsMax { get; init; } = 1024;
 

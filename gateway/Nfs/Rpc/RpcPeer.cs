@@ -36,6 +36,9 @@ internal sealed class RpcPeer(long id, IPEndPoint remote, IPEndPoint local, bool
     /// <summary>NAT may give the host another address at another gateway, so the name that it sends identifies it (ADR 47).</summary>
     public bool IsKnownByName { get; init; }
 
+    /// <summary>Of the port that it has reached; null if that has neither Kerberos nor TLS.</summary>
+    public RpcSecurity? Security { get; init; }
+
     public bool UsesTls { get; private set; }
 
     /// <summary>The host has shown a certificate of the authority for clients.</summary>

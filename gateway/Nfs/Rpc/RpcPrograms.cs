@@ -22,7 +22,10 @@ internal sealed class RpcPrograms
     private RpcPrograms((IRpcProgram, RpcProgramCounters)[] programs, KnownGroups? groups) =>
         (_programs, _groups) = (programs, groups);
 
-    /// <summary>Those that may be called by UDP.</summary>
+    /// <summary>Null to reject RPCSEC_GSS and TLS.</summary>
+    public RpcSecurity? Security { get; init; }
+
+    /// <summary>Those that may be called by UDP, which has no <see cref="Security"/>.</summary>
     public RpcPrograms ForDatagrams() => new([.. _programs.Where(known => known.Program.TakesDatagrams)], _groups);
 
     /// <summary>Parses the record in <paramref name="call"/> and finds its program.</summary>
@@ -32,26 +35,34 @@ internal sealed class RpcPrograms
         var fault = RpcCall.Parse(call.Record, out var header);
         if (fault == RpcCallFault.Unanswerable) return RpcRouting.Unanswerable;
 
-        var refusal = RpcAuthStatus.Ok;
         var caller = RpcCredentials.None;
-        if (fault == RpcCallFault.None)
-            refusal = Authenticate(header, credentials, out caller);
+        var refusal = fault switch
+        {
+            RpcCallFault.None => Authenticate(header, credentials, out caller),
+            RpcCallFault.VerifierOverlong => RpcAuthStatus.BadVerifier,
+            _ => RpcAuthStatus.BadCredential,
+        };
         call.Accept(header, caller);
+        if (refusal == RpcAuthStatus.Ok) return Find(call, out program);
+        if (refusal == RpcAuthStatus.RejectedCredential) return RouteProtected(call, header, out program);
+        if (fault != RpcCallFault.RpcVersionMismatch) return call.Deny(refusal);
 
         Span<byte> message = stackalloc byte[RpcReply.HeaderBytesMax];
-        var length = fault switch
-        {
-            RpcCallFault.RpcVersionMismatch => RpcReply.WriteRpcMismatch(message, header.Xid),
-            RpcCallFault.CredentialOverlong =>
-                RpcReply.WriteAuthError(message, header.Xid, RpcAuthStatus.BadCredential),
-            RpcCallFault.VerifierOverlong => RpcReply.WriteAuthError(message, header.Xid, RpcAuthStatus.BadVerifier),
-            _ when refusal != RpcAuthStatus.Ok => RpcReply.WriteAuthError(message, header.Xid, refusal),
-            _ => Find(call, message, out program),
-        };
-        if (program is not null) return RpcRouting.Program;
-
-        call.Output.Seal(message[..length]);
+        call.Output.Seal(message[..RpcReply.WriteRpcMismatch(message, header.Xid)]);
         return RpcRouting.Answered;
+    }
+
+    private RpcRouting RouteProtected(RpcContext call, in RpcCall header, out IRpcProgram? program)
+    {
+        program = null;
+        if (header.CredentialFlavor == RpcAuthFlavor.Tls && Security is not null) return Security.Tls.Probe(call, header);
+        if (header.CredentialFlavor != RpcAuthFlavor.Gss || Security is not { Logons.IsOffered: true })
+            return call.Deny(RpcAuthStatus.RejectedCredential);
+
+        var routing = Security.Calls.Open(call, header);
+        if (routing == RpcRouting.Program) routing = Find(call, out program);
+        if (routing == RpcRouting.Program && call.Session is null) program = Security.Logons;
+        return routing;
     }
 
     private RpcAuthStatus Authenticate(in RpcCall header, CredentialCache cache, out RpcCredentials caller)
@@ -67,21 +78,27 @@ internal sealed class RpcPrograms
         };
     }
 
-    private int Find(RpcContext call, Span<byte> message, out IRpcProgram? found)
+    private RpcRouting Find(RpcContext call, out IRpcProgram? found)
     {
         found = null;
         foreach (var (program, counters) in _programs)
         {
             if (program.Number != call.Program) continue;
-            if (!program.SupportsVersion(call.Version))
-                return RpcReply.WriteProgramMismatch(message, call.Xid, program.VersionMin, program.VersionMax);
+            if (!program.SupportsVersion(call.Version)) return AnswerMismatch(call, program);
 
             call.Counters = counters;
             found = program;
-            return 0;
+            return RpcRouting.Program;
         }
 
-        return RpcReply.WriteAccepted(message, call.Xid, RpcAcceptStatus.ProgramUnavailable);
+        return call.Answer(RpcAcceptStatus.ProgramUnavailable);
+    }
+
+    private static RpcRouting AnswerMismatch(RpcContext call, IRpcProgram program)
+    {
+        Span<byte> message = stackalloc byte[RpcReply.HeaderBytesMax];
+        call.Output.SealAccepted(message[..RpcReply.WriteProgramMismatch(message, call.Xid, program.VersionMin, program.VersionMax)]);
+        return RpcRouting.Answered;
     }
 }
 
@@ -93,6 +110,12 @@ internal enum RpcRouting
 
     /// <summary>The reply is in the context's output already.</summary>
     Answered,
+
+    /// <summary>The same, and the TLS handshake follows it.</summary>
+    StartsTls,
+
+    /// <summary>A replay, which gets no reply.</summary>
+    Dropped,
 
     /// <summary>Not a call: the peer is out of sync.</summary>
     Unanswerable,

@@ -1,3 +1,4 @@
+using System.Net;
 using Gateway.Protocol.Wire;
 using Gateway.Sockets;
 using Gateway.Telemetry;
@@ -35,12 +36,35 @@ internal sealed class RpcServerState(
     /// <summary>How long a connection may hold memory without progress. Shorter while others wait for memory.</summary>
     public TimeSpan StallMax => Memory.IsWanted ? Limits.StallWantedMax : Limits.StallMax;
 
+    public RpcPeer CreatePeer(long id, TcpConnection connection) =>
+        new(id, connection.Remote, connection.Local) { IsKnownByName = KnowsHostsByName, Security = Programs.Security };
+
     /// <summary>Releases the call's reservations and memory.</summary>
     public void Discard(RpcContext call)
     {
         if (call.RequestCharge > 0) RequestBudget.Return(call.RequestCharge);
         if (call.ReplyCharge > 0) ReplyBudget.Return(call.ReplyCharge);
         Contexts.Return(call);
+    }
+
+    /// <summary>Answers the probe for TLS, and completes after the handshake.</summary>
+    /// <param name="hasUnread">More bytes have come with the probe. They must never count as protected.</param>
+    /// <exception cref="IOException">The handshake has failed.</exception>
+    public async ValueTask StartTlsAsync(RpcContext probe, TcpConnection connection, RpcReplies replies, bool hasUnread)
+    {
+        var peer = probe.Peer;
+        if (hasUnread)
+        {
+            Discard(probe);
+            throw new ProtocolViolationException("Bytes in clear follow the probe for TLS.");
+        }
+
+        // Earlier calls end in clear, and with the rights of a connection in clear.
+        await replies.DrainAsync();
+        replies.Admit(probe);
+        replies.Answer(probe);
+        await replies.DrainAsync();
+        await Programs.Security!.Tls.AcceptAsync(connection, peer);
     }
 
     public bool IsOver(long since, long now, TimeSpan limit) =>

@@ -25,6 +25,7 @@ internal class Nfs3RecordedReply : RecordedReply
         _at = at;
         key.Write(_key);
         _key[^1] = ordinal;
+        EarlierRequests = key.ListEarlier(_key.AsSpan(RequestKey.ClientBytes));
     }
 
     public override ReadOnlySpan<byte> Client => _key.AsSpan(0, RequestKey.ClientBytes);

@@ -47,8 +47,9 @@ internal sealed class Nfs3Statistics(ExportTable exports)
     {
         if (!HandleArgs.TryParse(call.Arguments.Span, out var args)) return RpcAcceptStatus.GarbageArguments;
 
-        var at = exports.Enter(call, args.Handle, out var inode);
-        var (status, attributes) = await DescribeAsync(at, inode);
+        // An automounter asks this without a ticket (RFC 2623 §2.3.2). It gets the constants.
+        var at = exports.Enter(call, args.Handle, out var inode, deniesWeak: false);
+        var (status, attributes) = at == Admission.TooWeak ? (Nfs3Status.Ok, null) : await DescribeAsync(at, inode);
         new FsInfoRes
         {
             Status = status,

@@ -49,7 +49,7 @@ public sealed class ConsoleCertificatesTests
     [Test]
     public void One_imported_certificate_outlasts_new_names_and_the_key_stays()
     {
-        var imported = ConsoleAuthority.Export(ControlDirectory.Secret(), _time.GetUtcNow());
+        var imported = DerivedAuthority.Console.Export(ControlDirectory.Secret(), _time.GetUtcNow());
         var ofLoopback = Open(new()).Choose("").TargetCertificate;
         var first = Named("nas.local", "10.0.0.5", "fd00::5", "203.0.113.7");
         Assert.That(((string[])["nas.local", "10.0.0.5", "fd00::5", "203.0.113.7"]).Select(name => first.MatchesHostname(name)), Is.EqualTo([true, true, true, false]));
@@ -75,8 +75,8 @@ public sealed class ConsoleCertificatesTests
         if (IPAddress.TryParse(name, out var address)) names.AddIpAddress(address);
         else names.AddDnsName(name);
         request.CertificateExtensions.Add(names.Build());
-        using var signed = ConsoleAuthority.Sign(ControlDirectory.Secret(), request, now.AddDays(-1), now.AddDays(1));
-        Assert.That(IsTrusted(signed, ConsoleAuthority.Export(ControlDirectory.Secret(), now)), Is.EqualTo(isTrusted));
+        using var signed = DerivedAuthority.Console.Sign(ControlDirectory.Secret(), request, now.AddDays(-1), now.AddDays(1));
+        Assert.That(IsTrusted(signed, DerivedAuthority.Console.Export(ControlDirectory.Secret(), now)), Is.EqualTo(isTrusted));
     }
 
     [Test]

@@ -4,16 +4,19 @@ using Gateway.Replication.Links;
 
 namespace Gateway.Api.Transport;
 
-/// <summary>
-/// The certificate that people import, and that signs the console's certificate at every gateway. Its key is derived from the cluster's
-/// secret. Its <see cref="NameConstraints"/> keep it from vouching for a site on the internet (ADR 44).
-/// </summary>
-internal static class ConsoleAuthority
+/// <summary>A certificate that people import, and that signs those of all gateways. Its key is derived from the cluster's secret.</summary>
+internal sealed class DerivedAuthority(string use, bool isConstrained)
 {
     private static readonly TimeSpan Life = TimeSpan.FromDays(20 * 365);
 
+    /// <summary>Its <see cref="NameConstraints"/> keep it from vouching for a site on the internet (ADR 44).</summary>
+    public static DerivedAuthority Console { get; } = new("console", isConstrained: true);
+
+    /// <summary>Vouches for any name, so it belongs only in the trust store of an NFS client.</summary>
+    public static DerivedAuthority Nfs { get; } = new("NFS", isConstrained: false);
+
     /// <summary>As PEM. Each call makes another certificate with the same name and key, so any of them will do.</summary>
-    public static string Export(ClusterSecret secret, DateTimeOffset now)
+    public string Export(ClusterSecret secret, DateTimeOffset now)
     {
         using var key = KeyOf(secret);
         var request = new CertificateRequest(NameOf(secret), key, HashAlgorithmName.SHA256);
@@ -21,13 +24,13 @@ internal static class ConsoleAuthority
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
         request.CertificateExtensions.Add(SelfMadeCertificate.ForServers());
-        request.CertificateExtensions.Add(NameConstraints.ToExtension());
+        if (isConstrained) request.CertificateExtensions.Add(NameConstraints.ToExtension());
         using var certificate = request.CreateSelfSigned(now.AddDays(-1), now + Life);
         return certificate.ExportCertificatePem() + "\n";
     }
 
     /// <summary>Returns the certificate without a private key.</summary>
-    public static X509Certificate2 Sign(ClusterSecret secret, CertificateRequest request, DateTimeOffset from, DateTimeOffset until)
+    public X509Certificate2 Sign(ClusterSecret secret, CertificateRequest request, DateTimeOffset from, DateTimeOffset until)
     {
         using var key = KeyOf(secret);
         var signer = X509SignatureGenerator.CreateForECDsa(key);
@@ -36,7 +39,7 @@ internal static class ConsoleAuthority
         return request.Create(NameOf(secret), signer, from, until, [1, .. RandomNumberGenerator.GetBytes(15)]);
     }
 
-    private static ECDsa KeyOf(ClusterSecret secret) => ClusterKey.Derive(secret, "nasgate console authority");
+    private ECDsa KeyOf(ClusterSecret secret) => ClusterKey.Derive(secret, $"nasgate {use} authority");
 
-    private static X500DistinguishedName NameOf(ClusterSecret secret) => new($"CN=Nasgate console {secret.Cluster}");
+    private X500DistinguishedName NameOf(ClusterSecret secret) => new($"CN=Nasgate {use} {secret.Cluster}");
 }
