@@ -17,6 +17,9 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule AddressNotHeld = new(nameof(AddressNotHeld), Severity.Warning, TimeSpan.FromMinutes(1));
     public static readonly AlertRule CertificateEnds = new(nameof(CertificateEnds), Severity.Warning, TimeSpan.Zero);
     public static readonly AlertRule AuditNotShipped = new(nameof(AuditNotShipped), Severity.Warning, TimeSpan.FromMinutes(5));
+    public static readonly AlertRule TicketsRefused = new(nameof(TicketsRefused), Severity.Warning, TimeSpan.FromMinutes(1));
+    public static readonly AlertRule DomainUnreachable = new(nameof(DomainUnreachable), Severity.Warning, TimeSpan.FromMinutes(5));
+    public static readonly AlertRule KeysNotRotated = new(nameof(KeysNotRotated), Severity.Warning, TimeSpan.FromHours(1), true);
     public static readonly AlertRule ClockWentBack = new(nameof(ClockWentBack), Severity.Notice, TimeSpan.Zero);
     public static readonly AlertRule OverQuota = new(nameof(OverQuota), Severity.Notice, TimeSpan.Zero);
 
@@ -24,7 +27,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule[] All =
     [
         NobodyServes, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, Unreachable, Damage, LittleRoom, DirectoryMissing, Owed,
-        AddressNotHeld, CertificateEnds, AuditNotShipped, ClockWentBack, OverQuota,
+        AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, ClockWentBack, OverQuota,
     ];
 
     /// <summary>The index of an alert's rule in <see cref="All"/>.</summary>

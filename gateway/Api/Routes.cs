@@ -14,6 +14,7 @@ internal static class Routes
             .Does(call => Results.Text(OpenApi.Document, "application/json").ExecuteAsync(call.Http)),
         .. SessionRoutes.All, .. TokenRoutes.All, .. ClusterRoutes.All, .. EventRoutes.All, .. UserRoutes.All,
         .. AccountRoutes.All,
+        .. DomainRoutes.All,
         .. MachineRoutes.All,
         .. LayoutRoutes.All,
         .. GroupRoutes.All, .. SharingRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,

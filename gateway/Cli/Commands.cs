@@ -33,6 +33,7 @@ internal static class Commands
             new LoginCommand(common, environment).Login(), LogoutCommand.Logout(common, environment),
             new AccountCommands(verbs, environment).Account(),
             new UserCommands(verbs).User(), new GroupCommands(verbs).Group(), new TokenCommands(verbs).Token(),
+            new DomainCommands(verbs).Domain(),
             sharing.Share(), new HomeCommands(verbs).Homes(), sharing.Export(), new ImportCommand(verbs).Import(),
             new PermissionCommands(verbs).Permission(), new QuotaCommands(verbs).Quota(), new FileCommands(verbs).File(),
             new HistoryCommands(verbs).History(), new SnapshotCommands(verbs).Snapshot(), new DeletedCommand(verbs).Deleted(),

@@ -27,7 +27,7 @@ internal static class ClusterImport
         RecordCheck.RequireReadable(document);
         var present = await control.ListAsync("", cancellation);
         RequireNobodyRuns(present);
-        var changes = Changes(ImportedIds.Merge(document, present), present);
+        var changes = Changes(ImportedDomain.Merge(ImportedIds.Merge(document, present), present), present);
         RequireNothingOlder(changes);
         RequireNothingDeleted(changes, present, document);
         var others = changes.Where(change => change is { Before: not null, Key: not (RetiredIds.Key or ClusterRecord.Key) })

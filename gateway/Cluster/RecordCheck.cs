@@ -4,6 +4,7 @@ using Gateway.Addresses;
 using Gateway.Replication.Control;
 using Gateway.Replication.Trays;
 using Gateway.Users;
+using Gateway.Users.Domains;
 
 namespace Gateway.Cluster;
 
@@ -52,6 +53,7 @@ internal static class RecordCheck
         else if (key == DiscoveryRecord.Key) DiscoveryRecord.Read(value, Source);
         else if (key == ClaimAccessRecord.Key) ClaimAccessRecord.Read(value, Source);
         else if (key == UserDirectory.Key) RequireUsers(value);
+        else if (key == DomainRecord.Key) DomainRecord.Parse(value.Json);
         else if (key == SidAuthority.Key) SidAuthority.Parse(value.Json);
         else if (key == RetiredIds.Key) RetiredIds.Parse(value.Json, hasUsers: true);
         else if (key == AdministrationRecord.Key) Administration.Parse(value.Json);

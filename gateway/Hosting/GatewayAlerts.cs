@@ -25,7 +25,8 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
     {
         var survey = gateway.Machines.Survey([.. volumes.Where(volume => volume.Role == "owner")]);
         var own = gateway.Disks?.Nodes ?? [];
-        return [.. MachineAlerts.Restate(FindByRules(volumes), survey).Select(alert => DiskAlerts.Restate(alert, own))];
+        var domain = gateway.Domain.Health.FindAlerts(gateway.Options.Name);
+        return [.. MachineAlerts.Restate(FindByRules(volumes), survey).Select(alert => DiskAlerts.Restate(alert, own)), .. domain];
     }
 
     private List<Alert> FindByRules(IEnumerable<VolumeReport> volumes)

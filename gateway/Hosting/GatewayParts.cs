@@ -5,6 +5,7 @@ using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
 using Gateway.Machines.Disks;
 using Gateway.Machines.Members;
+using Gateway.Realms;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Settings;
@@ -22,6 +23,8 @@ internal sealed record GatewayParts(
     public required ServiceAddresses Addresses { get; init; }
 
     public required ClaimAccess ClaimAccess { get; init; }
+
+    public required DomainParts Domain { get; init; }
 
     public GatewayOptions Options => Server.Options;
 

@@ -81,4 +81,7 @@ internal static partial class Log
 
     [LoggerMessage(21, LogLevel.Error, "Failed to check for alerts.")]
     public static partial void MonitorFailed(ILogger logger, Exception error);
+
+    [LoggerMessage(7600, LogLevel.Information, "Changed the keys of the computer account in {Realm}.")]
+    public static partial void KeysRotated(ILogger logger, string realm);
 }

@@ -5,7 +5,7 @@ namespace Gateway.Kerberos;
 /// <summary>A call of the library has failed. Must be created on the thread of that call, which has the detailed message.</summary>
 internal sealed class GssException(uint major, int minor) : Exception(Describe(major, minor))
 {
-    private const int FirstKerberosError = -1765328384;
+    public const int FirstKerberosError = -1765328384;
 
     public uint Major { get; } = major;
 

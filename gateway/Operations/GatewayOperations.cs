@@ -57,6 +57,8 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public GroupOperations Groups { get; } = new(gateway.Users, gateway.Administration);
 
+    public DomainOperations Domain { get; } = new(gateway.Users.Domain, gateway.Domain);
+
     public TokenOperations Tokens { get; } = new(gateway.Administration, gateway.Time);
 
     public required InvitationOperations Invitations { get; init; }

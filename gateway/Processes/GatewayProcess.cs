@@ -10,6 +10,7 @@ using Gateway.Hosting;
 using Gateway.Kubernetes;
 using Gateway.Machines.Members;
 using Gateway.Operations;
+using Gateway.Realms;
 using Gateway.Recovery;
 using Gateway.Replication;
 using Gateway.Replication.Control;
@@ -111,6 +112,8 @@ internal sealed class GatewayProcess
         _host.Add("user watch", () => new UserWatch(Control(), users.Value, _time, _logger));
         var formats = _host.Add("formats", stop => ClusterFormats.StartAsync(
             _options.UsesEtcd ? Control() : null, _options.Name, _time, _logger, _options.IsPod, stop));
+        var domain = _host.Add("domain", () => new DomainParts(Control(), users.Value, formats.Value, _time));
+        _host.AddStep("read domain", async stop => await users.Value.Domain.ReadAsync(stop));
         var settings = _host.Add("cluster settings", () => new Administration(Control(), _time, _logger) { Formats = formats.Value });
         var machines = _host.Add("known machines", () => new KnownMachines(Control(), _time, _logger)
         {
@@ -152,6 +155,7 @@ internal sealed class GatewayProcess
             _secret, Control(), users.Value, server.Value, volumes.Value, settings.Value, gateways.Value, audit.Value, _time)
         {
             Machines = machines.Value,
+            Domain = domain.Value,
             ClaimAccess = claims.Value,
             Disks = _setup.Disks(),
             Formats = formats.Value,
@@ -163,6 +167,7 @@ internal sealed class GatewayProcess
 
     private Part<ApiParts> AddAdministration(EarlyParts early, Part<GatewayParts> gateway)
     {
+        _host.Add("domain upkeep", () => new DomainUpkeep(gateway.Value, _logger));
         _host.Add("volume metrics", () => new VolumeMetrics(
             () => gateway.Value.Volumes.Lifecycles.Select(volume => volume.Lifecycle.Status), _time));
         _host.Add("certificate metrics", () => new CertificateMetrics(() => _trust.Value.Certificate, _time));

@@ -3,6 +3,7 @@ using Gateway.Addresses;
 using Gateway.Cluster;
 using Gateway.Replication.Control;
 using Gateway.Users;
+using Gateway.Users.Domains;
 
 namespace Gateway.Recovery;
 
@@ -26,8 +27,13 @@ internal static class PublicValues
             open = open.With(UserDirectory.Key, JsonSerializer.Serialize(list, UserJson.Default.UserList));
         }
 
-        return open.With(AdministrationOf(values));
+        return open.With(AdministrationOf(values)).With(DomainOf(values));
     }
+
+    /// <summary>The domain as after <c>domain leave</c>: files keep their owners when the cluster joins it again.</summary>
+    public static ControlValues DomainOf(ControlValues values) => values.Find(DomainRecord.Key) is { } value
+        ? ControlValues.None.With(DomainRecord.Key, DomainRecord.Parse(value.Json).WithoutKeys().ToJson())
+        : ControlValues.None;
 
     /// <summary>The administration without what has secrets: tokens, and the destinations of alerts and of the audit trail.</summary>
     public static ControlValues AdministrationOf(ControlValues values)
@@ -47,7 +53,8 @@ internal static class PublicValues
     }
 
     /// <summary>False for the keys that belong to the machines of a cluster: their nodes, authority and invitations.</summary>
-    public static bool OutlivesMachines(string key) => key is UserDirectory.Key or AdministrationRecord.Key or AddressRecord.Key
+    public static bool OutlivesMachines(string key) =>
+        key is UserDirectory.Key or AdministrationRecord.Key or AddressRecord.Key or DomainRecord.Key
         || IsPublic(key) && !key.StartsWith(NodeRecord.Prefix, StringComparison.Ordinal);
 
     private static bool IsPublic(string key) =>

@@ -92,7 +92,7 @@ internal sealed class RecoveredValues(RecoveryPlan plan, Guid cluster, Guid? for
         var record = merged.Find(ClusterRecord.Key) is { } known
             ? ClusterJson.Read(ClusterRecord.Key, known, ClusterJson.Default.ClusterRecord) with { Cluster = cluster }
             : new ClusterRecord { Format = ClusterRecord.FormatNow, Cluster = cluster };
-        return values.With(PublicValues.AdministrationOf(merged))
+        return values.With(PublicValues.AdministrationOf(merged)).With(PublicValues.DomainOf(merged))
             .With(ClusterRecord.Key, ClusterJson.Write(record, ClusterJson.Default.ClusterRecord));
     }
 }

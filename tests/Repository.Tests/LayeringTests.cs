@@ -10,7 +10,7 @@ public sealed partial class LayeringTests
     private static readonly string[] GatewayFolders =
     [
         "FileSystem", "Sockets", "Kerberos", "Users", "Audit", "Telemetry", "Nfs", "Smb", "Addresses", "Discovery", "Settings",
-        "Cluster", "Drills", "Admin", "Machines", "Alerts", "Extraction", "Recovery", "Importing", "Hosting", "Kubernetes",
+        "Cluster", "Drills", "Admin", "Machines", "Alerts", "Realms", "Extraction", "Recovery", "Importing", "Hosting", "Kubernetes",
         "Operations", "Api", "Csi", "Processes", "Cli",
     ];
 

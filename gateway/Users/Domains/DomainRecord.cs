@@ -4,10 +4,16 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.Users.Domains;
 
+/// <summary>The ids that a domain has or has had.</summary>
+internal sealed record DomainRange(string Sid, uint FirstId);
+
 /// <summary>The domain of the cluster, in the control plane. After <c>domain leave</c> it stays without keys, for its ids.</summary>
 internal sealed record DomainRecord
 {
     public const string Key = "domain";
+
+    /// <summary>The <see cref="Sid"/> of an Active Directory that is about to be joined. Such a record cannot be stored.</summary>
+    public const string UnknownSid = "";
 
     public static readonly FormatNeed Need = new("a domain", 6);
 
@@ -32,12 +38,27 @@ internal sealed record DomainRecord
     /// <summary>The users and groups whose tickets are refused.</summary>
     public IReadOnlyList<DomainAccount> Blocked { get => field ?? []; init; }
 
+    /// <summary>Blocked while no controller answered, so their ids are unknown. Such as <c>CORP\ann</c>.</summary>
+    public IReadOnlyList<string> BlockedNames { get => field ?? []; init; }
+
+    /// <summary>The principal with which the cluster logs on to Active Directory, such as <c>FILES$</c>.</summary>
+    public string? Account { get; init; }
+
+    /// <summary>What <see cref="Keytab"/> is made of.</summary>
+    public DomainKeys? Keys { get; init; }
+
+    /// <summary>The controllers to use; empty for those in DNS.</summary>
+    public IReadOnlyList<string> Servers { get => field ?? []; init; }
+
+    /// <summary>Earlier domains. Files may still have their ids.</summary>
+    public IReadOnlyList<DomainRange> Former { get => field ?? []; init; }
+
     /// <exception cref="JsonException">The text is no such record.</exception>
     public static DomainRecord Parse(string json)
     {
         var record = JsonSerializer.Deserialize(json, DomainJson.Default.DomainRecord);
-        if (record is not { Realm.Length: > 0, Names: [not null, ..] } || record.Blocked.Any(account => account is null))
-            throw new JsonException("the realm, the names or a blocked account are missing");
+        if (record is not { Realm.Length: > 0, Names: [not null, ..] } || record.HasGaps())
+            throw new JsonException("the realm, a name, a key or an entry of a list is missing");
 
         // Without this, a missing first id would give the accounts of the domain the ids of the cluster's own users.
         var hasIds = record is { ShortName.Length: > 0, FirstId: >= DomainIds.Count and <= UserDirectory.IdsEnd - DomainIds.Count };
@@ -48,7 +69,19 @@ internal sealed record DomainRecord
 
     public DomainIds? FindIds() => FileSystem.Security.Sid.TryParse(Sid ?? "", out var sid) ? new DomainIds(sid, FirstId) : null;
 
+    public IReadOnlyList<DomainRange> ListRanges() => Sid is null ? Former : [.. Former, new(Sid, FirstId)];
+
+    /// <summary>Whether an id belongs to this domain or to an earlier one.</summary>
+    public bool Reserves(uint id) => ListRanges().Any(range => id >= range.FirstId && id - range.FirstId < DomainIds.Count);
+
+    public DomainRecord WithoutKeys() => this with { Keytab = null, Keys = null };
+
     public string ToJson() => JsonSerializer.Serialize(this, DomainJson.Default.DomainRecord);
+
+    private bool HasGaps() =>
+        Names.Concat(Servers).Concat(BlockedNames).Concat(Blocked.Select(one => one?.Name)).Concat(Former.Select(one => one?.Sid))
+            .Any(string.IsNullOrEmpty)
+        || Keys?.ListSets().Any(set => set?.Keytab is null) == true;
 }
 
 [JsonSourceGenerationOptions(

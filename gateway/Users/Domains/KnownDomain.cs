@@ -8,8 +8,14 @@ namespace Gateway.Users.Domains;
 /// <param name="Keytab">Unsealed. Null after <c>domain leave</c>, or if it was sealed with another cluster's secret.</param>
 internal sealed record DomainSnapshot(long Version, DomainRecord Record, DomainIds? Ids, byte[]? Keytab)
 {
+    /// <exception cref="OperationException">The cluster has no keys.</exception>
+    public static DomainRecord RequireJoined(DomainSnapshot? domain) => domain is { Keytab: not null }
+        ? domain.Record
+        : throw OperationException.Conflict("the cluster is in no domain", "see nasgate domain status");
+
     public bool Blocks(AuthenticatedUser user) =>
-        Record.Blocked.Any(account => account.Id == user.Uid || account.Id == user.Gid || user.Groups.Contains(account.Id));
+        Record.Blocked.Any(account => account.Id == user.Uid || account.Id == user.Gid || user.Groups.Contains(account.Id))
+        || Record.BlockedNames.Contains(user.Name, UserName.Comparer);
 }
 
 /// <summary>The latest known <see cref="DomainRecord"/>. Any thread.</summary>
@@ -36,15 +42,17 @@ internal sealed class KnownDomain(IControlPlane control, UserSecrets secrets)
     public async ValueTask<DomainSnapshot?> ReadAsync(CancellationToken cancellation) =>
         Learn(await control.ReadAsync(DomainRecord.Key, cancellation));
 
-    /// <param name="change">Called again if the record was changed concurrently.</param>
+    /// <param name="change">May return the same record, to write nothing. Called again if the record was changed concurrently.</param>
     public async ValueTask<DomainSnapshot> ChangeAsync(Func<DomainSnapshot?, DomainRecord> change, CancellationToken cancellation)
     {
         while (true)
         {
             var before = await ReadAsync(cancellation);
-            var json = change(before).ToJson();
+            var after = change(before);
+            if (before is not null && ReferenceEquals(after, before.Record)) return before;
 
             // An invalid record would keep every gateway from starting.
+            var json = after.ToJson();
             DomainRecord.Parse(json);
             if (Learn(await control.CompareAndSetAsync(DomainRecord.Key, before?.Version ?? 0, json, cancellation)) is { } written)
                 return written;

@@ -18,9 +18,9 @@ public sealed class PartOrderTests : IDisposable
     private static readonly string[] GatewayParts =
     [
         "readiness port", "control plane", "console certificates", "HTTP port", "wait for control plane",
-        "exports and shares", "users", "user watch", "formats", "cluster settings", "known machines", "known gateways", "audit trail", "file server",
+        "exports and shares", "users", "user watch", "formats", "domain", "read domain", "cluster settings", "known machines", "known gateways", "audit trail", "file server",
         "readiness answers", "sharing watch", "claim access", "personal folders", "service addresses", "address watch", "copy of the records", "volumes", "gateway",
-        "volume metrics", "certificate metrics", "metrics port", "operations", "discovery", "API", "HTTP requests",
+        "domain upkeep", "volume metrics", "certificate metrics", "metrics port", "operations", "discovery", "API", "HTTP requests",
     ];
 
     private readonly string _directory = Directory.CreateTempSubdirectory("nasgate-order").FullName;

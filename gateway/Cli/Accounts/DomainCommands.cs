@@ -1,0 +1,66 @@
+using System.CommandLine;
+using Gateway.Api.Resources;
+using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
+using Gateway.Operations;
+using Gateway.Realms;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Accounts;
+
+/// <summary>The commands under <c>domain</c>.</summary>
+internal sealed class DomainCommands(Verbs verbs)
+{
+    private readonly DomainJoinCommands _joining = new(verbs);
+    private readonly Argument<string> _account = Verbs.Argument("NAME", "a user or group of the domain, or its id or SID");
+    private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
+
+    public Command Domain() => new("domain", "Join Active Directory or a Kerberos realm")
+    {
+        _joining.Join(),
+        verbs.Make("status", "Show the domain, and test the keys against a controller", [verbs.Json], StatusAsync),
+        verbs.Make("rotate", "Change the keys of the computer account now", [verbs.Json], RotateAsync),
+        verbs.Make("leave", "Delete the keys, so that no ticket is accepted", [_yes, verbs.Json], LeaveAsync),
+        _joining.Alias(),
+        verbs.Make("block", "Refuse a user or group at once, even with a valid ticket", [_account, verbs.Json], BlockAsync),
+        verbs.Make("unblock", "Admit a blocked user or group again", [_account, verbs.Json], UnblockAsync),
+        new KeytabCommand(verbs).Keytab(),
+    };
+
+    /// <summary>Prints the result of a change, and what its test has found wrong.</summary>
+    public static void Report(Invocation run, DomainReport domain, params IEnumerable<string> lines) =>
+        run.Report(domain, lines.Concat(DomainText.Of(domain.Checks.Where(check => check.Result != CheckResult.Ok))));
+
+    private static async Task StatusAsync(Invocation run)
+    {
+        var domain = await run.AskAsync<DomainReport>($"GET domain?test=true");
+        run.Report(domain, DomainText.OfStatus(domain, run.FormatCommand));
+        run.HasFailed = domain.Checks.Any(check => check.Result == CheckResult.Problem);
+    }
+
+    private static async Task RotateAsync(Invocation run) =>
+        Report(run, await run.AskAsync<DomainReport>($"POST domain/rotation"), "Changed the keys. Earlier tickets stay valid.");
+
+    private async Task LeaveAsync(Invocation run)
+    {
+        var domain = await run.AskAsync<DomainReport>($"GET domain");
+        var question = $"All users of {domain.Realm} lose access at once. Their files stay. Leave?";
+        var isConfirmed = run.Get(_yes) || (domain.State == DomainState.Joined && Consent.Ask(question, Console.In, Console.Error));
+        if (!isConfirmed && domain.State == DomainState.Joined)
+            throw new SettingException("nothing was changed; --yes leaves without asking", ErrorCode.Conflict);
+
+        var left = await run.AskAsync<DomainReport>($"DELETE domain?confirmed={isConfirmed}");
+        run.Report(left, $"Left {left.Realm}. Delete the account of {left.Names[0]} there, so that clients get no more tickets for it.");
+    }
+
+    private async Task BlockAsync(Invocation run)
+    {
+        var domain = await run.AskAsync<DomainReport>($"POST domain/blocked", new NewBlock(run.Get(_account)));
+        var unconfirmed = domain.BlockedNames.Select(name =>
+            $"Warning: no controller has confirmed {name}. A user of that name is blocked now, a group only when a controller answers.");
+        run.Report(domain, unconfirmed.Prepend($"Blocked {run.Get(_account)}."));
+    }
+
+    private async Task UnblockAsync(Invocation run) =>
+        run.Report(await run.AskAsync<DomainReport>($"DELETE domain/blocked?name={run.Get(_account)}"), $"Unblocked {run.Get(_account)}.");
+}

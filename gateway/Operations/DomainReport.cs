@@ -1,0 +1,25 @@
+using Gateway.Realms;
+using Gateway.Users.Domains;
+
+namespace Gateway.Operations;
+
+internal enum DomainState
+{
+    None,
+    Joined,
+    Left,
+}
+
+/// <summary>The domain without its secrets. OpenApiFields.tsv describes the fields.</summary>
+internal sealed record DomainReport(
+    DomainState State, string? Realm, string? ShortName, string? Sid, uint? FirstId, string? Account, IReadOnlyList<string> Names,
+    bool Rotates, DateTimeOffset? KeysChanged, IReadOnlyList<DomainAccount> Blocked, IReadOnlyList<string> BlockedNames,
+    IReadOnlyList<DomainCheck> Checks)
+{
+    public static DomainReport Of(DomainRecord? domain, IReadOnlyList<DomainCheck> checks) => domain is null
+        ? new(DomainState.None, null, null, null, null, null, [], false, null, [], [], [])
+        : new(
+            domain.Keytab is null ? DomainState.Left : DomainState.Joined, domain.Realm, domain.ShortName, domain.Sid,
+            domain.FindIds()?.First, domain.Account, domain.Names, domain.Keys?.Current.Password is not null, domain.Keys?.Current.Since,
+            domain.Blocked, domain.BlockedNames, checks);
+}

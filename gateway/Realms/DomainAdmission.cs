@@ -1,0 +1,96 @@
+using Gateway.Cluster;
+using Gateway.FileSystem.Security;
+using Gateway.Replication.Control;
+using Gateway.Users;
+using Gateway.Users.Domains;
+
+namespace Gateway.Realms;
+
+/// <summary>The cluster's side of a join or an import: whether it can take a domain, and the record that results. Any thread.</summary>
+internal sealed class DomainAdmission(IControlPlane control, UserDirectory users, ClusterFormats formats, Keyring keyring)
+{
+    private const int FormerMax = 100;
+
+    /// <summary>Throws unless the cluster has no domain, or this one.</summary>
+    public static void RequireNoOther(DomainSnapshot? before, DomainRecord next)
+    {
+        if (before is { Keytab: not null, Record: var known }
+            && (known.Realm != next.Realm || (next.Sid != DomainRecord.UnknownSid && known.Sid != next.Sid)))
+        {
+            throw OperationException.Conflict(
+                $"the cluster is in another domain: {known.Realm} ({known.Sid ?? "a plain realm"})", "first run: nasgate domain leave");
+        }
+    }
+
+    public async Task<DomainCheck> CheckFormatsAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await formats.RequireAsync(DomainRecord.Need, cancellation);
+            return DomainCheck.Ok("versions", "all gateways support domains");
+        }
+        catch (OperationException error)
+        {
+            return DomainCheck.Problem("versions", error.Message, error.Hint);
+        }
+    }
+
+    public async Task<DomainCheck> CheckIdsAsync(string sid, CancellationToken cancellation)
+    {
+        var before = (await users.Domain.ReadAsync(cancellation))?.Record;
+        var ids = new DomainIds(Sid.Parse(sid), IdRanges.Choose(sid, before));
+        var range = $"the domain gets the ids {ids.First} to {ids.First + DomainIds.Count - 1}";
+        if (before?.Sid != sid && await FindHolderAsync(ids, cancellation) is { } holder)
+        {
+            return DomainCheck.Problem(
+                "ids", $"{range}, but {holder} has one of them", "remove it first; files with that id will belong to the domain's account");
+        }
+
+        return ids.First == IdRanges.OfSssd(sid)
+            ? DomainCheck.Ok("ids", $"{range}, as with SSSD")
+            : DomainCheck.Warning("ids", $"{range}, because an earlier domain has had those of SSSD", "set that range on NFS clients");
+    }
+
+    /// <summary>Checks everything that does not depend on the account.</summary>
+    public async Task RequireAsync(DomainRecord next, CancellationToken cancellation)
+    {
+        var before = await users.Domain.ReadAsync(cancellation);
+        RequireNoOther(before, next);
+        if (FormerOf(before?.Record, next).Count > FormerMax) throw OperationException.LimitExceeded(FormerMax, "earlier domains");
+
+        await formats.RequireAsync(DomainRecord.Need, cancellation);
+        if (next.Sid is not null) DomainCheck.Require(await CheckIdsAsync(next.Sid, cancellation));
+    }
+
+    /// <summary>It cannot be cancelled, because the domain may have the new keys already.</summary>
+    public async Task WriteAsync(DomainRecord next, KeySet keys)
+    {
+        await formats.RaiseAsync(control, DomainRecord.Need, CancellationToken.None);
+        await users.Domain.ChangeAsync(before => Merge(before, next, keys), CancellationToken.None);
+    }
+
+    private static List<DomainRange> FormerOf(DomainRecord? before, DomainRecord next) =>
+        [.. (before?.ListRanges() ?? []).Where(range => range.Sid != next.Sid)];
+
+    private DomainRecord Merge(DomainSnapshot? before, DomainRecord next, KeySet keys)
+    {
+        RequireNoOther(before, next);
+        var same = before?.Record.Sid == next.Sid ? before?.Record : null;
+        return keyring.With(next, keyring.Replace(same?.Keys, keys)) with
+        {
+            FirstId = next.Sid is null ? 0 : IdRanges.Choose(next.Sid, before?.Record),
+            Former = FormerOf(before?.Record, next),
+            Blocked = same?.Blocked ?? [],
+            BlockedNames = same?.BlockedNames ?? [],
+        };
+    }
+
+    private async Task<string?> FindHolderAsync(DomainIds ids, CancellationToken cancellation)
+    {
+        var groups = Administration.Read(await control.ReadAsync(AdministrationRecord.Key, cancellation)).Groups;
+        return groups.Where(group => ids.Contains(group.Value)).Select(group => $"group {group.Key}")
+            .Concat((await users.ListAsync(cancellation))
+                .Where(user => user.Groups.Append(user.Gid).Append(user.Uid).Any(ids.Contains)).Select(user => $"user {user.Name}"))
+            .FirstOrDefault();
+    }
+}

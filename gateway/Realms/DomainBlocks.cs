@@ -1,0 +1,87 @@
+using System.Globalization;
+using Gateway.FileSystem.Security;
+using Gateway.Users;
+using Gateway.Users.Domains;
+
+namespace Gateway.Realms;
+
+/// <summary>Refuses the tickets of users and groups. A name may also be an id or a SID. Any thread.</summary>
+internal sealed class DomainBlocks(KnownDomain known, CachedAccounts accounts)
+{
+    public const int BlockedMax = 1000;
+
+    public async Task BlockAsync(string name, CancellationToken cancellation)
+    {
+        var domain = DomainSnapshot.RequireJoined(await known.ReadAsync(cancellation));
+        if (domain.Sid is null)
+            throw OperationException.Conflict($"the users of {domain.Realm} are the cluster's own", "use: nasgate user disable");
+
+        try
+        {
+            var account = await FindAsync(name, domain, cancellation) ?? throw OperationException.NotFound("domain account", name);
+            await ChangeAsync(now => With(now, account), cancellation);
+        }
+        catch (DomainUnavailableException)
+        {
+            string[] added = [FullNameOf(name, domain)];
+            await ChangeAsync(now => now with { BlockedNames = [.. now.BlockedNames.Union(added, UserName.Comparer)] }, cancellation);
+        }
+    }
+
+    public Task UnblockAsync(string name, CancellationToken cancellation) => ChangeAsync(
+        now =>
+        {
+            var (full, id) = (FullNameOf(name, now), IdOf(name, now));
+            var next = now with
+            {
+                Blocked = [.. now.Blocked.Where(account => account.Id != id && !UserName.Comparer.Equals(account.Name, full))],
+                BlockedNames = [.. now.BlockedNames.Except([full], UserName.Comparer)],
+            };
+            return CountOf(next) < CountOf(now) ? next : throw OperationException.NotFound("blocked account", name);
+        },
+        cancellation);
+
+    /// <summary>Looks up the names that were blocked while no controller answered. Unknown ones stay.</summary>
+    /// <exception cref="DomainUnavailableException">Still no controller answers.</exception>
+    public async Task ResolveAsync(CancellationToken cancellation)
+    {
+        foreach (var name in known.Newest?.Record.BlockedNames ?? [])
+        {
+            if (await accounts.FindAsync(name, cancellation) is not { } account) continue;
+
+            await ChangeAsync(
+                now => now.BlockedNames.Contains(name)
+                    ? With(now, account) with { BlockedNames = [.. now.BlockedNames.Except([name])] }
+                    : now,
+                cancellation);
+        }
+    }
+
+    private static int CountOf(DomainRecord domain) => domain.Blocked.Count + domain.BlockedNames.Count;
+
+    private static DomainRecord With(DomainRecord domain, DomainAccount account) =>
+        domain with { Blocked = [.. domain.Blocked.Where(other => other.Id != account.Id), account] };
+
+    private static string FullNameOf(string name, DomainRecord domain) => $@"{domain.ShortName}\{DomainNames.AccountOf(name, domain)}";
+
+    private static uint? IdOf(string name, DomainRecord domain) =>
+        Sid.TryParse(name, out var sid) ? domain.FindIds()?.IdOf(sid)
+        : uint.TryParse(name, CultureInfo.InvariantCulture, out var id) && domain.FindIds()?.Contains(id) == true ? id
+        : null;
+
+    // A deleted account still has its tickets, so what is remembered of it counts too.
+    private async Task<DomainAccount?> FindAsync(string name, DomainRecord domain, CancellationToken cancellation)
+    {
+        if (IdOf(name, domain) is { } id)
+            return await accounts.FindAsync([id], cancellation) is [var found] ? found : new DomainAccount($"{id}", id, IsGroup: false);
+
+        var remembered = accounts.Recall(name);
+        return await accounts.FindAsync(name, asksAgain: true, cancellation) ?? remembered;
+    }
+
+    private async Task ChangeAsync(Func<DomainRecord, DomainRecord> change, CancellationToken cancellation) => await known.ChangeAsync(
+        now => change(DomainSnapshot.RequireJoined(now)) is var next && CountOf(next) <= BlockedMax
+            ? next
+            : throw OperationException.LimitExceeded(BlockedMax, "blocked accounts"),
+        cancellation);
+}
