@@ -9,23 +9,27 @@ namespace Gateway.FileSystem.Locks;
 /// grants both kinds and checks each against the other.
 /// </summary>
 /// <remarks>
-/// Thread-safe. Locks block other lock requests, and reads and writes through opens. Waiting requests are in memory only, and are served in
-/// the order of <see cref="LockWaiters"/>.
+/// Thread-safe. Locks block other lock requests, and reads and writes through opens. Waiting requests are served in the order of
+/// <see cref="LockWaiters"/>, and saved in <see cref="WaiterRows"/>.
 /// </remarks>
 public sealed partial class ByteRangeLocks
 {
     private readonly IVolumeStore _store;
     private readonly IOpenLocks _opens;
-    private readonly LockWaiters _waiters = new();
+    private readonly LockWaiters _waiters;
 
     internal ByteRangeLocks(IVolumeStore store, IOpenLocks opens)
     {
         _store = store;
         _opens = opens;
+        Saved = new WaiterRows(store);
+        _waiters = new LockWaiters(Saved);
         Inodes = new LockedInodes(store);
     }
 
     public int Waiting => _waiters.Count;
+
+    internal WaiterRows Saved { get; }
 
     /// <summary>Ok when the lock is free; otherwise LockConflict with one of the locks that conflict.</summary>
     public async ValueTask<LockResult> TestAsync(LockRequest request, CancellationToken cancellation = default)
@@ -53,14 +57,15 @@ public sealed partial class ByteRangeLocks
     /// held and durable; it must not block. A repeated request for the same owner, range and kind keeps its place in the queue and
     /// replaces the callback. Deadlock when the wait would never end.
     /// </summary>
+    /// <param name="describe">Returns what the next owner of the volume needs to restore the request.</param>
     public async ValueTask<LockResult> LockOrWaitAsync(
-        LockRequest request, Action<LockRequest> granted, CancellationToken cancellation = default)
+        LockRequest request, Action<LockRequest> granted, Func<byte[]>? describe = null, CancellationToken cancellation = default)
     {
         LockResult tried = new(FileStatus.LockConflict, null);
         if (!_waiters.MustQueue(request, _store.OpenSnapshot)) tried = await LockAsync(request, cancellation);
         if (tried.Status != FileStatus.LockConflict)
         {
-            _waiters.Remove(request);
+            if (_waiters.Remove(request, isGranted: tried.Status == FileStatus.Ok)) await Saved.DeleteEndedAsync();
             return tried;
         }
 
@@ -69,9 +74,22 @@ public sealed partial class ByteRangeLocks
 
         // A release between the attempt and the queueing has not woken this waiter.
         await WakeAsync(request.Inode.Number);
+        if (describe is not null) await Saved.SaveAsync(waiter.Row, describe());
         return _waiters.Announce(waiter)
             ? new LockResult(FileStatus.LockWaiting, tried.Conflict)
             : new LockResult(FileStatus.Ok, null);
+    }
+
+    /// <summary>Queues the request of a saved row. Call <see cref="Wake"/> once all are queued.</summary>
+    internal void Restore(ulong row, LockRequest request, Action<LockRequest> granted)
+    {
+        if (_waiters.Add(request, granted, _store.OpenSnapshot, out _, row)?.Row != row) Saved.End(row);
+    }
+
+    /// <summary>Removes the restored requests that the owner's client has not repeated.</summary>
+    internal void CancelRestored(LockOwner owner)
+    {
+        foreach (var inode in _waiters.RemoveAll(waiter => waiter.IsRestored && waiter.Request.IsOf(owner.Client, present: 0))) Wake(inode);
     }
 
     /// <summary>Removes a request from the queue. NoEntry when it is not there: it may have been granted.</summary>
@@ -114,7 +132,8 @@ public sealed partial class ByteRangeLocks
     {
         if (client.Length is 0 or > LockOwner.ClientBytesMax) return (FileStatus.Ok, 0);
 
-        _waiters.RemoveOfClient(client, present);
+        var queues = _waiters.RemoveAll(waiter => waiter.Request.IsOf(client, present));
+        await Saved.DeleteEndedAsync();
         var release = new ReleaseMutation(client, present);
         while (!release.Done)
         {
@@ -122,7 +141,8 @@ public sealed partial class ByteRangeLocks
             if (outcome != StoreOutcome.Ok) return (StoreStatus.Of(outcome), release.Inodes.Count);
         }
 
-        foreach (var inode in release.Inodes) await WakeAsync(inode);
+        queues.UnionWith(release.Inodes);
+        foreach (var inode in queues) await WakeAsync(inode);
         return (FileStatus.Ok, release.Inodes.Count);
     }
 
@@ -180,17 +200,20 @@ public sealed partial class ByteRangeLocks
             foreach (var waiter in _waiters.Candidates(inode)) await TryGrantAsync(waiter);
         }
         while (!_waiters.TryEndWaking(inode));
+
+        _ = Saved.DeleteEndedAsync();
     }
 
     private async ValueTask TryGrantAsync(LockWaiter waiter)
     {
-        var mutation = new LockMutation(waiter.Request, unlocks: false, this);
+        // The client of a restored request may have got the lock since. It would refuse the callback, and so lose what it holds.
+        var mutation = new LockMutation(waiter.Request, unlocks: false, this) { MustBeNew = waiter.IsRestored };
         var outcome = await ExecuteAsync(mutation, waiter.Request.Inode);
         if (outcome != StoreOutcome.Ok || mutation.Result.Status == FileStatus.LockConflict) return;
         if (mutation.Result.Status != FileStatus.Ok)
         {
-            // The file was deleted, or a limit is reached: waiting does not help.
-            _waiters.Remove(waiter.Request);
+            // The file was deleted, a limit is reached, or the lock is not new: waiting does not help.
+            Cancel(waiter.Request);
             return;
         }
 

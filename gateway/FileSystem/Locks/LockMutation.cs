@@ -11,6 +11,9 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
 {
     public override bool FreesSpace => unlocks;
 
+    /// <summary>Refuses with Exists if the owner holds a part of the range, so that an unlock undoes exactly this change.</summary>
+    public bool MustBeNew { get; init; }
+
     public LockResult Result { get; private set; }
 
     public override void Execute(MutationContext context)
@@ -28,6 +31,12 @@ internal sealed class LockMutation(LockRequest request, bool unlocks, ByteRangeL
         }
 
         var held = LockRows.ReadLocks(context, request.Inode);
+        if (MustBeNew && held.Exists(own => own.Lock.SharesBytesWith(request)))
+        {
+            Result = new LockResult(FileStatus.Exists, null);
+            return;
+        }
+
         if (!unlocks && (Conflict(held, request) ?? locks.ConflictWithOpens(request)) is { } conflict)
         {
             Result = new LockResult(FileStatus.LockConflict, conflict);

@@ -20,6 +20,9 @@ public sealed record LockRequest(InodeId Inode, LockOwner Owner, LockRange Range
     public bool ConflictsWith(LockRequest other) =>
         (Exclusive || other.Exclusive) && Range.Overlaps(other.Range) && !Owner.Equals(other.Owner);
 
+    /// <summary>True when both have the same owner and overlap, so that unlocking one cuts the other.</summary>
+    public bool SharesBytesWith(LockRequest other) => Inode == other.Inode && Range.Overlaps(other.Range) && Owner.Equals(other.Owner);
+
     /// <summary>True when the client requested it with a state number other than <paramref name="present"/>; 0 matches all.</summary>
     public bool IsOf(ReadOnlySpan<byte> client, int present) =>
         Owner.Client.SequenceEqual(client) && (present == 0 || Owner.ClientState != present);

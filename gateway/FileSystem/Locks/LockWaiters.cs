@@ -2,12 +2,12 @@ using Gateway.Replication.Rows;
 
 namespace Gateway.FileSystem.Locks;
 
-/// <summary>The requests that wait for a lock, per file in order of arrival. In memory only: clients retry. Thread-safe.</summary>
+/// <summary>The requests that wait for a lock, per file in order of arrival. Thread-safe.</summary>
 /// <remarks>
 /// A request does not overtake an earlier one that it conflicts with, or exclusive requests would starve. The exception is a request that
 /// would deadlock only because of the queue: an owner that holds what the earlier request waits for, and requests more, overtakes it.
 /// </remarks>
-internal sealed class LockWaiters
+internal sealed class LockWaiters(WaiterRows saved)
 {
     public const int WaitersPerFileMax = 1024;
 
@@ -32,8 +32,9 @@ internal sealed class LockWaiters
     /// Queues a request; a repeated one keeps its place. Null with LockLimit when a limit is reached, or with Deadlock when it would
     /// deadlock.
     /// </summary>
+    /// <param name="restoredRow">The row of a request that an earlier owner has saved.</param>
     public LockWaiter? Add(
-        LockRequest request, Action<LockRequest> granted, Func<IRowView> openSnapshot, out FileStatus status)
+        LockRequest request, Action<LockRequest> granted, Func<IRowView> openSnapshot, out FileStatus status, ulong? restoredRow = null)
     {
         lock (_sync)
         {
@@ -46,6 +47,7 @@ internal sealed class LockWaiters
                 // The same request, but possibly with another state number.
                 present.Request = request;
                 present.Granted = granted;
+                present.IsRestored = restoredRow is not null;
                 return present;
             }
 
@@ -54,7 +56,14 @@ internal sealed class LockWaiters
             else if (waiters.Count >= WaitersPerFileMax || _count >= WaitersMax) status = FileStatus.LockLimit;
             if (status != FileStatus.LockWaiting) return null;
 
-            var added = new LockWaiter(request) { Granted = granted, Overtakes = stance == Stance.Overtakes };
+            var added = new LockWaiter(request)
+            {
+                Granted = granted,
+                Overtakes = stance == Stance.Overtakes,
+                Row = restoredRow ?? saved.Reserve(),
+                IsRestored = restoredRow is not null,
+                IsAnnounced = restoredRow is not null,
+            };
             Enqueue(waiters, added);
             return added;
         }
@@ -80,32 +89,35 @@ internal sealed class LockWaiters
     internal IEnumerable<LockWaiter> AheadOf(LockWaiter waiter) =>
         waiter.Overtakes ? [] : _byInode[waiter.Request.Inode.Number].TakeWhile(other => other != waiter);
 
-    public bool Remove(LockRequest request)
+    /// <param name="isGranted">A repetition of the request has got the lock.</param>
+    public bool Remove(LockRequest request, bool isGranted = false)
     {
         lock (_sync)
         {
             if (!_byInode.TryGetValue(request.Inode.Number, out var waiters)) return false;
             var index = waiters.FindIndex(waiter => waiter.Request == request);
             if (index < 0) return false;
+            waiters[index].IsGranted = isGranted;
             RemoveAt(request.Inode.Number, waiters, index);
             return true;
         }
     }
 
-    /// <summary>Removes the waiters of a client whose state number is not <paramref name="present"/>; 0 removes all.</summary>
-    public void RemoveOfClient(ReadOnlySpan<byte> client, int present)
+    /// <summary>Returns the files whose queues have changed.</summary>
+    public HashSet<ulong> RemoveAll(Func<LockWaiter, bool> matches)
     {
+        var inodes = new HashSet<ulong>();
         lock (_sync)
         {
-            foreach (var inode in _byInode.Keys.ToArray())
+            foreach (var waiter in _byInode.Values.SelectMany(waiters => waiters).Where(matches).ToList())
             {
-                var waiters = _byInode[inode];
-                for (var i = waiters.Count - 1; i >= 0; i--)
-                {
-                    if (waiters[i].Request.IsOf(client, present)) RemoveAt(inode, waiters, i);
-                }
+                var inode = waiter.Request.Inode.Number;
+                RemoveAt(inode, _byInode[inode], _byInode[inode].IndexOf(waiter));
+                inodes.Add(inode);
             }
         }
+
+        return inodes;
     }
 
     /// <summary>
@@ -135,6 +147,8 @@ internal sealed class LockWaiters
     {
         lock (_sync)
         {
+            if (waiter.IsGranted) return GrantOutcome.Silent;
+
             var inode = waiter.Request.Inode.Number;
             if (!_byInode.TryGetValue(inode, out var waiters)) return GrantOutcome.Cancelled;
             var index = waiters.IndexOf(waiter);
@@ -201,6 +215,7 @@ internal sealed class LockWaiters
         var owner = waiters[index].Request.Owner;
         var ofOwner = _byOwner[owner];
         ofOwner.Remove(waiters[index]);
+        saved.End(waiters[index].Row);
         if (ofOwner.Count == 0) _byOwner.Remove(owner);
         waiters.RemoveAt(index);
         _count--;
@@ -223,6 +238,12 @@ internal sealed class LockWaiter(LockRequest request)
 
     /// <summary>Waits for holders only, not for earlier waiters.</summary>
     public bool Overtakes { get; init; }
+
+    /// <summary>Its id in <see cref="WaiterRows"/>, or 0.</summary>
+    public ulong Row { get; init; }
+
+    /// <summary>Known only from an earlier owner's row. Its client may have stopped waiting.</summary>
+    public bool IsRestored { get; set; }
 
     public bool IsGranted { get; set; }
 

@@ -38,6 +38,7 @@ internal static class RowKeys
     public const byte ClaimCopyPrefix = (byte)'j';
     public const byte TombstonePrefix = (byte)'g';
     public const byte FormerNamePrefix = (byte)'n';
+    public const byte WaiterPrefix = (byte)'q';
     public const byte UploadPrefix = (byte)'u';
     public const byte WaitingQuotaPrefix = (byte)'w';
 

@@ -134,18 +134,18 @@ internal sealed class ClientCallbacks
     private async Task NotifyAsync(LockManagerLink link, Grant grant)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(_stop);
-        patience.CancelAfter(_owner.Timings.AttemptMax);
+        patience.CancelAfter(grant.IsRestored ? _owner.Timings.RestoredConnectMax : _owner.Timings.AttemptMax);
         grant.Attempts++;
         var trouble = "no response";
         try
         {
             if (grant.ByMessage)
             {
-                await link.SendAsync(Nlm4Procedure.GrantedMessage, grant.WriteArguments, patience.Token);
+                await link.SendAsync(Nlm4Procedure.GrantedMessage, Write, patience.Token);
             }
-            else if (await link.GrantedAsync(grant.WriteArguments, patience.Token) is { } status)
+            else if (await link.GrantedAsync(Write, patience.Token) is { } status)
             {
-                await _owner.ConcludeAsync(grant, status);
+                await _owner.Pending.ConcludeAsync(grant, status);
                 trouble = "it is not ready";
                 link.Answered();
             }
@@ -163,7 +163,17 @@ internal sealed class ClientCallbacks
         // Only matters while the grant is pending: it is retried, then abandoned.
         if (link.WasSent) grant.MayBeKnown = true;
         grant.DueTimestamp = DueAfter(grant.Attempts);
-        if (grant.Attempts >= _owner.Timings.AttemptsMax) await _owner.AbandonAsync(grant, trouble);
+        if (grant.Attempts >= _owner.Timings.AttemptsMax || grant is { IsRestored: true, MayBeKnown: false })
+            await _owner.Pending.AbandonAsync(grant, trouble);
+
+        void Write(XdrWriter writer)
+        {
+            // While we connected, the client may have got the lock by asking again, released it, and begun another wait for it.
+            if (!_owner.Pending.Contains(grant)) throw new OperationCanceledException();
+
+            if (grant.IsRestored) patience.CancelAfter(_owner.Timings.AttemptMax);
+            grant.WriteArguments(writer);
+        }
     }
 
     private long DueAfter(int attempts)

@@ -108,7 +108,7 @@ internal sealed class ClientMonitors
     {
         var key = client.Key.ToArray();
         var (status, files) = await _locks.ReleaseClientAsync(key, present);
-        _callbacks.Forget(key, present);
+        _callbacks.Pending.Forget(key, present);
         if (files > 0) _logger.LocksOfClientFreed(client.Address, client.Name.Length == 0 ? "?" : TextOf(client.Name));
         return status == FileStatus.Ok ? await ForgetAsync(client, present) : status;
     }

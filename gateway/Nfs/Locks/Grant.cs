@@ -26,6 +26,9 @@ internal sealed class Grant(LockCall wanted, LockRequest request, ByteRangeLocks
     /// <summary>Chosen by us and unguessable, so a reply that carries it proves receipt.</summary>
     public byte[] Cookie { get; } = RandomNumberGenerator.GetBytes(CookieBytes);
 
+    /// <summary>The client has asked only an earlier owner of the volume, and may have died with it.</summary>
+    public bool IsRestored { get; init; }
+
     public int Attempts { get; set; }
 
     public long DueTimestamp { get; set; }
@@ -38,18 +41,5 @@ internal sealed class Grant(LockCall wanted, LockRequest request, ByteRangeLocks
 
     /// <summary>The arguments of GRANTED: the lock exactly as it was asked for (XNFS, NLM_GRANTED).</summary>
     public void WriteArguments(XdrWriter writer) =>
-        new Nlm4TestArgs
-        {
-            Cookie = Cookie,
-            Exclusive = wanted.Exclusive,
-            Lock = new Nlm4Lock
-            {
-                CallerName = wanted.CallerName,
-                Handle = wanted.Handle,
-                OwnerHandle = wanted.OwnerHandle,
-                Svid = wanted.Svid,
-                Offset = wanted.Offset,
-                Length = wanted.Length,
-            },
-        }.Write(writer);
+        new Nlm4TestArgs { Cookie = Cookie, Exclusive = wanted.Exclusive, Lock = wanted.Lock }.Write(writer);
 }

@@ -6,6 +6,9 @@ internal sealed record GrantTimings
     /// <summary>For one attempt: finding the client's lock manager, connecting, its answer.</summary>
     public TimeSpan AttemptMax { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>For connecting to the client of a restored request. If that fails, the lock goes to the next waiter.</summary>
+    public TimeSpan RestoredConnectMax { get; init; } = TimeSpan.FromSeconds(3);
+
     /// <summary>Between the first two attempts; doubles from one to the next.</summary>
     public TimeSpan RetryFirst { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -10,8 +10,11 @@ namespace Gateway.Nfs.Locks;
 internal sealed class LockCall
 {
     private LockCall(RpcContext call, ReadOnlySpan<byte> cookie, in Nlm4Lock alock, bool exclusive)
-    {
+        : this(call.PeerAddress, call.Peer.LocalAddress, LockClient.Of(call.Peer, alock.CallerName), alock, exclusive) =>
         Cookie = cookie.ToArray();
+
+    public LockCall(IPAddress address, IPAddress reachedAddress, LockClient client, in Nlm4Lock alock, bool exclusive)
+    {
         Handle = alock.Handle.ToArray();
         OwnerHandle = alock.OwnerHandle.ToArray();
         CallerName = alock.CallerName.ToArray();
@@ -19,13 +22,13 @@ internal sealed class LockCall
         Offset = alock.Offset;
         Length = alock.Length;
         Exclusive = exclusive;
-        Address = call.PeerAddress;
-        ReachedAddress = call.Peer.LocalAddress;
-        Client = LockClient.Of(call.Peer, alock.CallerName);
+        Address = address;
+        ReachedAddress = reachedAddress;
+        Client = client;
         Owner = LockOwners.Of(Client, Svid, OwnerHandle);
     }
 
-    public byte[] Cookie { get; }
+    public byte[] Cookie { get; } = [];
 
     public byte[] Handle { get; }
 
@@ -61,6 +64,10 @@ internal sealed class LockCall
     public bool IsInRange =>
         Offset <= (ulong)FileSystemLimits.FileBytesMax
         && (Length == 0 || Length - 1 <= (ulong)FileSystemLimits.FileBytesMax - Offset);
+
+    /// <summary>The lock exactly as it was asked for.</summary>
+    public Nlm4Lock Lock =>
+        new() { CallerName = CallerName, Handle = Handle, OwnerHandle = OwnerHandle, Svid = Svid, Offset = Offset, Length = Length };
 
     public LockRange Range => LockRange.Of(Offset, Length);
 

@@ -50,13 +50,17 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
 
         var request = wanted.Request(inode, state);
         var locks = admission.Tree.Locks;
+
+        // A callback that fails while this request runs must not release the lock that the reply confirms.
+        callbacks.Pending.Forget(request);
         var result = wanted.Block
-            ? await locks.LockOrWaitAsync(request, callbacks.For(wanted, locks, byMessage))
+            ? await locks.LockOrWaitAsync(
+                request, callbacks.For(wanted, locks, byMessage), () => SavedWaits.Describe(wanted, request, byMessage))
             : await locks.LockAsync(request);
 
         // This reply tells the client that it has the lock. A callback in flight is therefore redundant, and the client's reply to it must
         // be ignored.
-        if (result.Status == FileStatus.Ok) callbacks.Forget(request);
+        if (result.Status == FileStatus.Ok) callbacks.Pending.Confirm(request, locks);
         if (!monitored || result.Status is not (FileStatus.Ok or FileStatus.LockWaiting)) return result.Status.ToNlm4();
 
         // Meanwhile a notification may have freed the client's other locks, so that the client was forgotten.
@@ -71,8 +75,13 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
         if (status != Nlm4Status.Granted) return status;
 
         var request = wanted.Request(inode);
-        if (admission.Tree.Locks.Cancel(request) == FileStatus.Ok) return Nlm4Status.Granted;
-        if (!callbacks.Forget(request)) return Nlm4Status.Denied;
+        if (admission.Tree.Locks.Cancel(request) == FileStatus.Ok)
+        {
+            await admission.Tree.Locks.Saved.DeleteEndedAsync();
+            return Nlm4Status.Granted;
+        }
+
+        if (!callbacks.Pending.Forget(request)) return Nlm4Status.Denied;
 
         var unlocked = await admission.Tree.Locks.UnlockAsync(inode, request.Owner, request.Range);
         return unlocked.ToNlm4();
@@ -90,7 +99,7 @@ internal sealed class LockProcedures(ExportTable exports, LockVolumes volumes, G
         {
             var request = wanted.Request(inode) with { Exclusive = exclusive };
             admission.Tree.Locks.Cancel(request);
-            callbacks.Forget(request);
+            callbacks.Pending.Forget(request);
         }
 
         var unlocked = await admission.Tree.Locks.UnlockAsync(inode, wanted.Owner, wanted.Range);

@@ -33,16 +33,16 @@ internal sealed class LockServer : IAsyncDisposable
     public int ClientCount => _volumes.ClientCount;
 
     /// <summary>Granted locks whose clients have not been notified yet.</summary>
-    public int PendingGrants => _callbacks.PendingCount;
+    public int PendingGrants => _callbacks.Pending.Count;
 
     /// <summary>Call before the first request to a volume.</summary>
     public ValueTask<FileStatus> OpenAsync(FileTree tree) => _volumes.OpenAsync(tree);
 
-    /// <summary>Stops serving a volume. Its waiting locks are dropped, because their clients retry.</summary>
+    /// <summary>Stops serving a volume. Its waiting locks are left to the next owner.</summary>
     public void Close(FileTree tree)
     {
         _volumes.Close(tree);
-        _callbacks.Forget(tree.Locks);
+        _callbacks.Pending.Forget(tree.Locks);
     }
 
     /// <summary>Ends the callbacks. Locks stay held.</summary>

@@ -38,6 +38,7 @@ internal sealed class LockVolumes(ExportTable exports, GrantCallbacks callbacks,
         var numbered = await monitors.NumberLocksAsync();
         if (numbered != FileStatus.Ok) return numbered;
 
+        await SavedWaits.RestoreAsync(tree.Locks, callbacks);
         lock (_gate) _volumes = [.. _volumes, monitors];
         return FileStatus.Ok;
     }

@@ -101,10 +101,12 @@ public sealed class LockTests
     }
 
     [Test]
-    public async Task LocksOutliveAGatewayThatIsKilled()
+    public async Task LocksAndWaitersOutliveAGatewayThatIsKilled()
     {
         Assert.That(await _one.LockAsync("g1", "kept fcntl write 0 10 try"), Is.EqualTo(Held));
         Assert.That(await _one.LockAsync("g2", "kept-whole flock write 0 0 try"), Is.EqualTo(Held));
+        await _two.AskAsync("g6", "kept-whole flock write 0 0 wait");
+        Assert.That(await _two.StateAsync("g6", TimeSpan.FromSeconds(1)), Is.Null, "it waits");
         await _gateway.KillAsync();
         _gateway.Dispose();
         _gateway = await StartAsync();
@@ -114,6 +116,13 @@ public sealed class LockTests
         await _two.AskAsync("g5", "kept fcntl write 0 1 wait");
         await _one.ReleaseAsync("g1");
         Assert.That(await _two.StateAsync("g5", StepMax), Is.EqualTo(Held));
+
+        var released = Stopwatch.GetTimestamp();
+        await _one.ReleaseAsync("g2");
+        Assert.That(await _two.StateAsync("g6", CallBackMax / 2), Is.EqualTo(Held), "before the kernel asks again");
+        TestContext.Progress.WriteLine(
+            $"measured: a lock awaited since before the kill granted {Stopwatch.GetElapsedTime(released).TotalMilliseconds:0} ms after its release");
+        Assert.That(await _one.LockAsync("g7", "kept-whole flock write 0 0 try"), Is.EqualTo(Refused));
     }
 
     [Test]

@@ -80,15 +80,15 @@ public abstract class LockFixture
         return client;
     }
 
-    private protected async Task RestartAsync()
+    private protected async Task RestartAsync(TimeProvider? nextClock = null)
     {
         foreach (var client in _clients) client.Disconnect();
         await StopServerAsync();
-        await StartServerAsync();
+        await StartServerAsync(nextClock);
         foreach (var client in _clients) client.Server = _host;
     }
 
-    private async Task StartServerAsync()
+    private async Task StartServerAsync(TimeProvider? clock = null)
     {
         Tree = await FileTree.OpenAsync(
             _store, new FileTreeOptions { BackgroundPeriod = TimeSpan.Zero }, TimeProvider.System, NullLogger.Instance);
@@ -100,7 +100,7 @@ public abstract class LockFixture
             RetryMax = TimeSpan.FromMilliseconds(100),
             AttemptsMax = 8,
         };
-        var callbacks = new GrantCallbacks(timings, TimeProvider.System, NullLogger<GrantCallbacks>.Instance)
+        var callbacks = new GrantCallbacks(timings, clock ?? TimeProvider.System, NullLogger<GrantCallbacks>.Instance)
         {
             PortmapPort = _portmapPort,
             RelayPort = RelayPort,
