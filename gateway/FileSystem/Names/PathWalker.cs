@@ -67,11 +67,13 @@ public sealed class PathWalker
     }
 
     /// <summary>The directories above an inode, nearest first, each with the name in it that leads to the inode.</summary>
+    /// <remarks>Ends at <c>/claims</c>: who watches the whole volume must not learn the names in it (ADR 48).</remarks>
     internal IReadOnlyList<(InodeId Directory, ReadOnlyMemory<byte> Name)> Ascend(InodeId id)
     {
         var found = new List<(InodeId, ReadOnlyMemory<byte>)>();
         using var rows = Store.OpenSnapshot();
-        for (var number = id.Number; number != InodeId.RootInode && found.Count < LevelsMax;)
+        var claims = ClaimRows.Top(rows);
+        for (var number = id.Number; number != InodeId.RootInode && number != claims && found.Count < LevelsMax;)
         {
             if (!NameRows.TryGetOwn(rows, number, out var above, out var name)
                 || !InodeRows.TryGet(rows, above, out var inode))
