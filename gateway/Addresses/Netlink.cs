@@ -18,7 +18,8 @@ internal static class Netlink
 
     public const int NoSuchEntry = 2;
 
-    private const uint Sequence = 1;
+    public const uint Sequence = 1;
+
     private const ushort Done = 3;
     private const ushort Nested = 0x8000;
     private const int ReplyBytesMax = 32 << 10;

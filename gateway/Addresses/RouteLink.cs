@@ -1,15 +1,14 @@
+using static Gateway.Addresses.Netlink;
+
 namespace Gateway.Addresses;
 
 /// <summary>Changes the addresses of this host through rtnetlink(7). Any thread: each request has its own socket.</summary>
 internal static class RouteLink
 {
-    private const int RouteProtocol = 0;
-
     /// <summary>Enough for the largest reply: RTM_NEWLINK of a device with all its statistics has about 2 KiB.</summary>
     private const int ReplyBytesMax = 32 << 10;
 
     private const int AddressNotAvailable = 99;
-    private const uint Sequence = 1;
 
     /// <summary>The sockaddr_nl of the kernel.</summary>
     public static ReadOnlySpan<byte> Kernel => [RawSocket.Netlink, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
@@ -28,32 +27,16 @@ internal static class RouteLink
     /// <summary>Adds the address for the given time, or renews it for that time.</summary>
     /// <exception cref="NetworkRefusedException">The address was not added.</exception>
     public static void Put(ServiceAddress address, NetworkDevice device, uint lifetimeSeconds) =>
-        Order(RouteMessage.Put(address, device.Index, lifetimeSeconds, Sequence), $"add the address {address}");
+        Order(Routing, RouteMessage.Put(address, device.Index, lifetimeSeconds, Sequence), $"add the address {address}");
 
     /// <summary>Removes the address. Does nothing if it is gone already.</summary>
     /// <exception cref="NetworkRefusedException">The address was not removed.</exception>
-    public static void Remove(ServiceAddress address, NetworkDevice device)
-    {
-        try
-        {
-            Order(RouteMessage.Delete(address, device.Index, Sequence), $"remove the address {address}");
-        }
-        catch (NetworkRefusedException refused) when (refused.Errno == AddressNotAvailable)
-        {
-            // The address was gone already.
-        }
-    }
-
-    private static void Order(byte[] request, string what)
-    {
-        if (!RouteMessage.TryReadError(Ask(request, what), Sequence, out var errno))
-            throw new IOException($"cannot {what}: unexpected reply from the kernel");
-        if (errno != 0) throw new NetworkRefusedException(what, errno);
-    }
+    public static void Remove(ServiceAddress address, NetworkDevice device) =>
+        Order(Routing, RouteMessage.Delete(address, device.Index, Sequence), $"remove the address {address}", AddressNotAvailable);
 
     private static byte[] Ask(byte[] request, string what)
     {
-        using var socket = RawSocket.Open(RawSocket.Netlink, RawSocket.Raw, RouteProtocol);
+        using var socket = RawSocket.Open(RawSocket.Netlink, RawSocket.Raw, Routing);
         socket.Send(request, Kernel, what);
         var buffer = new byte[ReplyBytesMax];
         return buffer[..socket.Receive(buffer, what)];

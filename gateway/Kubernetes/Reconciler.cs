@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Kubernetes;
@@ -11,45 +10,32 @@ internal sealed class Reconciler(string what, TimeProvider time, ILogger logger)
     private static readonly TimeSpan RetryMin = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(4);
 
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly Channel<bool> _wake =
-        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-
-    private Task _running = Task.CompletedTask;
+    private readonly StepLoop _loop = new(time);
+    private string _logged = "";
+    private TimeSpan _retry = RetryMin;
 
     /// <param name="step">Returns the longest pause before the next step.</param>
-    public void Start(Func<CancellationToken, Task<TimeSpan>> step) => _running = Task.Run(() => RunAsync(step, _stopping.Token));
+    public void Start(Func<CancellationToken, Task<TimeSpan>> step) => _loop.Start(stop => TryAsync(step, stop));
 
-    public void Wake() => _wake.Writer.TryWrite(true);
+    public void Wake() => _loop.Wake();
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => _loop.DisposeAsync();
+
+    private async Task<TimeSpan> TryAsync(Func<CancellationToken, Task<TimeSpan>> step, CancellationToken stop)
     {
-        await _stopping.CancelAsync();
-        Wake();
-        await _running;
-        _stopping.Dispose();
-    }
-
-    private async Task RunAsync(Func<CancellationToken, Task<TimeSpan>> step, CancellationToken stop)
-    {
-        var (told, retry) = ("", RetryMin);
-        while (!stop.IsCancellationRequested)
+        var pause = _retry;
+        try
         {
-            var pause = retry;
-            try
-            {
-                (pause, told, retry) = (await step(stop), "", RetryMin);
-            }
-            catch (Exception error)
-            {
-                var isExpected = KubernetesApi.IsFailure(error) || error is OperationException or StartException;
-                if (told != error.Message && !stop.IsCancellationRequested)
-                    Log.Failed(logger, what, error.Message, isExpected ? null : error);
-                (told, retry) = (error.Message, retry < RetryMax ? retry * 2 : RetryMax);
-            }
-
-            await using var timer = time.CreateTimer(_ => Wake(), null, pause, Timeout.InfiniteTimeSpan);
-            await _wake.Reader.ReadAsync(CancellationToken.None);
+            (pause, _logged, _retry) = (await step(stop), "", RetryMin);
         }
+        catch (Exception error)
+        {
+            var isExpected = KubernetesApi.IsFailure(error) || error is OperationException or StartException;
+            if (_logged != error.Message && !stop.IsCancellationRequested)
+                Log.Failed(logger, what, error.Message, isExpected ? null : error);
+            (_logged, _retry) = (error.Message, _retry < RetryMax ? _retry * 2 : RetryMax);
+        }
+
+        return pause;
     }
 }

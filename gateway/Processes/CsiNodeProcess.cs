@@ -31,7 +31,7 @@ internal static class CsiNodeProcess
             driver.Socket, driver.DriverName, new CsiNode(options.Machine, new LinuxMounts(), time), loggers));
         if (options.RegistrationSocket is { } socket)
         {
-            host.Add("registration", () => new KubeletRegistration(socket, driver, host.Logger))
+            host.Add("registration", _ => KubeletRegistration.ListenAsync(socket, driver, host.Logger))
                 .FailsBy(registration => registration.Refused, KubeletRegistration.LogRefused);
         }
 

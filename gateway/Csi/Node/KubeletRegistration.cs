@@ -9,36 +9,27 @@ internal sealed partial class KubeletRegistration : IAsyncDisposable
 {
     private static readonly TimeSpan ConnectionMax = TimeSpan.FromMinutes(3);
 
-    private readonly Socket _listener = new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+    private readonly Socket _listener;
     private readonly CancellationTokenSource _stopping = new();
     private readonly TaskCompletionSource<Exception> _refused = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly PluginInfo _info;
     private readonly ILogger _logger;
     private readonly Task _serving;
 
-    /// <param name="driver">Its socket must have the same path on the machine.</param>
-    /// <exception cref="StartException">The socket cannot be created.</exception>
-    public KubeletRegistration(string socket, CsiOptions driver, ILogger logger)
+    private KubeletRegistration(Socket listener, CsiOptions driver, ILogger logger)
     {
         _info = new PluginInfo { Type = "CSIPlugin", Name = driver.DriverName, Endpoint = driver.Socket, SupportedVersions = { "1.0.0" } };
-        _logger = logger;
-        try
-        {
-            if (new FileInfo(socket) is { Exists: true, Length: 0 } stale) stale.Delete();
-            _listener.Bind(new UnixDomainSocketEndPoint(socket));
-            _listener.Listen();
-        }
-        catch (Exception error) when (error is IOException or SocketException or UnauthorizedAccessException or ArgumentException)
-        {
-            _listener.Dispose();
-            throw new StartException($"cannot listen on {socket}: {error.Message}", error);
-        }
-
+        (_listener, _logger) = (listener, logger);
         _serving = ServeAsync();
     }
 
     /// <summary>Completes if the kubelet refuses the plugin. Only a new socket makes it try again.</summary>
     public Task<Exception> Refused => _refused.Task;
+
+    /// <param name="driver">Its socket must have the same path on the machine.</param>
+    /// <exception cref="StartException">The socket cannot be created, or another process serves it.</exception>
+    public static async Task<KubeletRegistration> ListenAsync(string socket, CsiOptions driver, ILogger logger) =>
+        new(await StaleSocket.ReplaceAsync(socket), driver, logger);
 
     [LoggerMessage(7520, LogLevel.Critical, "The kubelet has refused the plugin: {Reason}")]
     public static partial void LogRefused(ILogger logger, string reason);

@@ -19,7 +19,7 @@ internal readonly record struct SizeRange(long Min, long Max)
 
     public bool Contains(long bytes) => bytes >= Min && bytes <= Max;
 
-    /// <summary>The size of a new claim. A copy gets no more than was asked for, because Kubernetes counts that against quotas.</summary>
+    /// <summary>The size of a new claim. A copy never exceeds the requested size, which Kubernetes counts against quotas.</summary>
     public long Choose(long? sourceBytes)
     {
         var bytes = Min > 0 ? Min : Math.Min(sourceBytes ?? DefaultBytes, Max);

@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Gateway.Replication.Control;
 using Gateway.Replication.Standby;
 using Microsoft.Extensions.Logging;
@@ -12,18 +11,14 @@ internal sealed class MachineUpkeep : IAsyncDisposable
     /// <summary>For what no watch reports: the state of nodes, and a volume that has become owned.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(2);
 
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
-        new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-
     private readonly string _gateway;
     private readonly KnownMachines _machines;
     private readonly Func<IEnumerable<(string Volume, VolumeLifecycle Lifecycle)>> _volumes;
     private readonly VolumePlacement _placement;
     private readonly MachineRemoval _removal;
     private readonly ILogger _logger;
-    private readonly ITimer _ticks;
-    private readonly Task _running;
+    private readonly StepLoop _loop;
+    private string _logged = "";
 
     /// <param name="gateway">The name of this gateway, and so of its machine.</param>
     public MachineUpkeep(
@@ -33,46 +28,35 @@ internal sealed class MachineUpkeep : IAsyncDisposable
         (_gateway, _machines, _volumes, _logger) = (gateway, machines, volumes, logger);
         _placement = new VolumePlacement(control, logger);
         _removal = new MachineRemoval(control, machines.Etcd, time, logger);
-        _ticks = time.CreateTimer(_ => Wake(), null, Period, Period);
-        machines.Changed += Wake;
-        _running = RunAsync();
+        _loop = new StepLoop(time);
+        machines.Changed += _loop.Wake;
+        _loop.Start(TryStepAsync);
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
-        _machines.Changed -= Wake;
-        await _ticks.DisposeAsync();
-        await _stopping.CancelAsync();
-        await _running;
-        _stopping.Dispose();
+        _machines.Changed -= _loop.Wake;
+        return _loop.DisposeAsync();
     }
 
-    private void Wake()
+    private async Task<TimeSpan> TryStepAsync(CancellationToken stop)
     {
-        if (_machines.View.Machines.Count > 0) _wake.Writer.TryWrite(true);
-    }
-
-    private async Task RunAsync()
-    {
-        var told = "";
-        while (!_stopping.IsCancellationRequested)
+        try
         {
-            try
-            {
-                await _wake.Reader.ReadAsync(_stopping.Token);
-                await StepAsync(_stopping.Token);
-                told = "";
-            }
-            catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
-            {
-                // The gateway is stopping, or has just closed a volume.
-            }
-            catch (Exception error)
-            {
-                if (told != error.Message) Log.UpkeepFailed(_logger, error.Message, error is ControlPlaneException ? null : error);
-                told = error.Message;
-            }
+            if (_machines.View.Machines.Count > 0) await StepAsync(stop);
+            _logged = "";
         }
+        catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
+        {
+            // The gateway is stopping, or has just closed a volume.
+        }
+        catch (Exception error)
+        {
+            if (_logged != error.Message) Log.UpkeepFailed(_logger, error.Message, error is ControlPlaneException ? null : error);
+            _logged = error.Message;
+        }
+
+        return Period;
     }
 
     private async Task StepAsync(CancellationToken cancellation)

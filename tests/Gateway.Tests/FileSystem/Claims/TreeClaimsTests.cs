@@ -178,7 +178,7 @@ public sealed class TreeClaimsTests : HistoryFixture
         Assert.That(await FindAsync(await FindAsync(DirectoryOf(name), "below"), "link"), Is.EqualTo(file));
     }
 
-    /// <summary>Lets some mutations succeed, and then opens the volume as the next owner. False if the change needed no more.</summary>
+    /// <summary>Lets some mutations succeed, and then opens the volume as the next owner. False if those mutations completed the change.</summary>
     private async Task<bool> KillAsync(int allowed, bool afterEffect, Func<Task> change)
     {
         Store.Interfere = call => call == StoreCall.Execute && --allowed < 0 ? new(StoreOutcome.Unavailable, AfterEffect: afterEffect && allowed == -1) : null;
