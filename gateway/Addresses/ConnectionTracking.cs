@@ -59,20 +59,28 @@ internal static class ConnectionTracking
     /// <exception cref="IOException">The kernel refuses.</exception>
     public static void TranslateSource(IPEndPoint from, IPEndPoint to, IPAddress source)
     {
+        var (key, request) = Translation(from, to, source);
+
+        // An earlier connection from the same port may still have its entry.
+        Delete(key);
+        Order(Netfilter, request, "translate the source of a connection");
+    }
+
+    /// <summary>The key of the entry for <see cref="TranslateSource"/>, and the request that creates it.</summary>
+    public static (byte[] Key, byte[] Request) Translation(IPEndPoint from, IPEndPoint to, IPAddress source)
+    {
         var isIPv6 = source.AddressFamily == AddressFamily.InterNetworkV6;
         byte[] key = [(byte)(isIPv6 ? RawSocket.IPv6 : RawSocket.IPv4), 0, 0, 0, .. Tuple(OriginalTuple, from, to, isIPv6)];
         var nat = Nest(SourceNat, Attribute((ushort)(isIPv6 ? 4 : 1), source.GetAddressBytes()));
         byte[] entry = [.. key, .. Tuple(ReplyTuple, to, from, isIPv6), .. Number(Lifetime, ConnectSecondsMax), .. nat];
-
-        // An earlier connection from the same port may still have its entry.
-        Delete(key);
-        Order(Netfilter, Message(NewEntry, Request | Acknowledge | Create, entry), "translate the source of a connection");
+        return (key, Message(NewEntry, Request | Acknowledge | Create, entry));
     }
 
     private static void Delete(byte[] key) =>
         Order(Netfilter, Message(DeleteEntry, Request | Acknowledge, key), "delete a tracked connection", NoSuchEntry);
 
-    private static TrackedConnection? Read(ReadOnlySpan<byte> body, Func<IPEndPoint, bool> isWanted)
+    /// <summary>Parses an entry of the kernel's list. Null if it is not wanted, or has no ports.</summary>
+    public static TrackedConnection? Read(ReadOnlySpan<byte> body, Func<IPEndPoint, bool> isWanted)
     {
         var isIPv6 = body[0] == RawSocket.IPv6;
         var attributes = body[HeadBytes..];

@@ -56,7 +56,7 @@ public abstract class CsiFixture : ApiFixture
     private protected static Task<CsiServer> ListenAsync(string socket, DriverClient driver) =>
         CsiServer.ListenAsync(socket, CsiIdentity.DefaultDriverName, new CsiController(driver), NullLoggerFactory.Instance);
 
-    protected static GrpcChannel Connect(string path) => GrpcChannel.ForAddress("http://localhost", new()
+    internal static GrpcChannel Connect(string path) => GrpcChannel.ForAddress("http://localhost", new()
     {
         DisposeHttpClient = true,
         HttpHandler = new SocketsHttpHandler
