@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Cluster;
 using Gateway.Kubernetes;
 using k8s;
@@ -8,7 +7,6 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Csi;
 
 /// <summary>Keeps the machines that may mount claims equal to the Nodes of the Kubernetes cluster (ADR 47).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the models and calls of two Kubernetes APIs.")]
 internal sealed class MachineAdmission : IAsyncDisposable
 {
     /// <summary>An administrator's word that the machine is off. One that is only unreachable may still use its locks.</summary>
@@ -27,15 +25,8 @@ internal sealed class MachineAdmission : IAsyncDisposable
     {
         (_gateway, _logger, _nodes, _leases) = (gateway, logger, new(time, logger), new(time, logger));
         _loop = new Reconciler("update the machines that may mount claims", time, logger);
-        _nodes.Start(
-            stop => api.CoreV1.ListNodeAsync(cancellationToken: stop),
-            (version, failed, stop) => api.CoreV1.WatchListNodeAsync(resourceVersion: version, onError: failed, cancellationToken: stop),
-            _loop.Wake);
-        _leases.Start(
-            stop => api.CoordinationV1.ListNamespacedLeaseAsync(space, labelSelector: MachineLease.Label, cancellationToken: stop),
-            (version, failed, stop) => api.CoordinationV1.WatchListNamespacedLeaseAsync(
-                space, labelSelector: MachineLease.Label, resourceVersion: version, onError: failed, cancellationToken: stop),
-            _loop.Wake);
+        _nodes.Start(api, _loop.Wake);
+        _leases.Start(api, space, MachineLease.Label, _loop.Wake);
         _loop.Start(UpdateAsync);
     }
 

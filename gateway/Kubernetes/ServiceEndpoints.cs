@@ -1,16 +1,11 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Addresses;
-using Gateway.Cluster;
 using Gateway.Hosting;
-using Gateway.Machines.Members;
-using Gateway.Replication.Control;
 using k8s;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Kubernetes;
 
 /// <summary>Points the Services of the volumes that this gateway serves at its pod (ADR 47).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Connects the parts of the gateway to the slices.")]
 internal sealed class ServiceEndpoints : IAsyncDisposable
 {
     /// <summary>Repairs a slice that others have changed. A standby reads too, so that its connection is open when it takes over.</summary>
@@ -23,15 +18,17 @@ internal sealed class ServiceEndpoints : IAsyncDisposable
     private readonly GatewayParts _gateway;
     private readonly ILogger _logger;
     private readonly (OwnerSlice Slice, Reconciler Loop)[] _services;
-    private readonly ControlWatch _records;
-    private volatile string _nodes = "";
+    private readonly VolumeOwnership _ownership;
 
     private ServiceEndpoints(GatewayParts gateway, ILogger logger)
     {
         (_gateway, _logger) = (gateway, logger);
+        _ownership = new VolumeOwnership(gateway, logger);
         _services = [.. gateway.Options.Addresses.Services.Select(Follow)];
-        _records = new ControlWatch(gateway.Control, VolumeRecords.Prefix, LearnAsync, gateway.Time, logger);
-        gateway.Server.SharesChanged += Wake;
+        _ownership.Changed += Wake;
+
+        // The first steps may have missed a change.
+        Wake();
     }
 
     /// <exception cref="StartException">The process is not in a pod.</exception>
@@ -41,8 +38,7 @@ internal sealed class ServiceEndpoints : IAsyncDisposable
     /// <summary>Keeps the pod of an owner for a moment, so that late connections are refused and not lost.</summary>
     public async ValueTask DisposeAsync()
     {
-        _gateway.Server.SharesChanged -= Wake;
-        await _records.DisposeAsync();
+        await _ownership.DisposeAsync();
         foreach (var (_, loop) in _services) await loop.DisposeAsync();
         _api.Dispose();
         if (_services.Any(service => service.Slice.LeadsHere)) await Task.Delay(Linger, _gateway.Time);
@@ -54,24 +50,11 @@ internal sealed class ServiceEndpoints : IAsyncDisposable
         var loop = new Reconciler($"update the EndpointSlice {service.Name}", _gateway.Time, _logger);
         loop.Start(async stop =>
         {
-            if (await slice.UpdateAsync(() => ConfirmAsync(service.Volume, stop), stop) is { } owner)
+            if (await slice.UpdateAsync(() => _ownership.ConfirmAsync(service.Volume, stop), stop) is { } owner)
                 Log.ServiceLeadsHere(_logger, service.Name, service.Volume, owner.Epoch);
             return Period;
         });
         return (slice, loop);
-    }
-
-    private async Task<SliceOwner?> ConfirmAsync(string volume, CancellationToken stop) =>
-        await _gateway.Server.ServesAsync(volume, stop) && _gateway.Volumes.Find(volume)?.Owned is { } owned
-            ? new SliceOwner(owned.Epoch, _nodes)
-            : null;
-
-    private Task LearnAsync(ControlView view, CancellationToken cancellation)
-    {
-        var nodes = MachineView.ReadVolumes(view).Values.SelectMany(MachineView.NodesOf).Distinct();
-        _nodes = string.Join(',', nodes.Order(StringComparer.Ordinal));
-        Wake();
-        return Task.CompletedTask;
     }
 
     private void Wake()

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using k8s;
 using k8s.Models;
@@ -7,7 +6,6 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Kubernetes;
 
 /// <summary>Follows the Services of the volumes in a namespace, and the pods that they lead to. Any thread.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the models and calls of two Kubernetes APIs.")]
 internal sealed class ServiceRoutes : IAsyncDisposable
 {
     private const string Label = "nasgate.io/volume";
@@ -18,16 +16,8 @@ internal sealed class ServiceRoutes : IAsyncDisposable
     public ServiceRoutes(IKubernetes api, string space, TimeProvider time, ILogger logger)
     {
         (_services, _slices) = (new(time, logger), new(time, logger));
-        _services.Start(
-            stop => api.CoreV1.ListNamespacedServiceAsync(space, labelSelector: Label, cancellationToken: stop),
-            (version, failed, stop) => api.CoreV1.WatchListNamespacedServiceAsync(
-                space, labelSelector: Label, resourceVersion: version, onError: failed, cancellationToken: stop),
-            () => Changed?.Invoke());
-        _slices.Start(
-            stop => api.DiscoveryV1.ListNamespacedEndpointSliceAsync(space, labelSelector: Label, cancellationToken: stop),
-            (version, failed, stop) => api.DiscoveryV1.WatchListNamespacedEndpointSliceAsync(
-                space, labelSelector: Label, resourceVersion: version, onError: failed, cancellationToken: stop),
-            () => Changed?.Invoke());
+        _services.Start(api, space, Label, () => Changed?.Invoke());
+        _slices.Start(api, space, Label, () => Changed?.Invoke());
     }
 
     /// <summary>Handlers must not block or throw.</summary>

@@ -1,16 +1,9 @@
-using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem.Locks;
-using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
-using Gateway.Nfs.Locks;
 using Gateway.Sockets;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>
-/// The hosts that use NFS at this gateway, and their locks. A host that has crashed keeps its locks until they are released.
-/// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Its queries join peers, locks and their hosts.")]
+/// <summary>The hosts that use NFS at this gateway.</summary>
 internal static class NfsClients
 {
     public static IEnumerable<ClientReport> List(GatewayParts gateway) =>
@@ -24,34 +17,5 @@ internal static class NfsClients
             gateway.Time.GetUtcNow() - gateway.Time.GetElapsedTime(host.Min(peer => peer.FirstCallTimestamp)), 0,
             host.Sum(peer => peer.Calls));
 
-    public static IEnumerable<LockReport> ListLocks(GatewayParts gateway) =>
-        from served in gateway.Trees
-        from held in ListLocks(served.Tree)
-        select new LockReport(
-            IdOf(gateway, held.Host), "NFS", "", held.Host, served.Volume, served.Tree.Paths.TextOf(held.Lock.Inode.Number),
-            LockReport.RangeOf(held.Lock.Range), held.Lock.Exclusive);
-
-    public static async Task<bool> TryReleaseAsync(GatewayParts gateway, string id)
-    {
-        var isFound = false;
-        foreach (var (volume, tree) in gateway.Trees)
-        {
-            var clients = ListLocks(tree).Where(held => IdOf(gateway, held.Host) == id)
-                .Select(held => held.Lock.Owner).DistinctBy(owner => Convert.ToHexString(owner.Client)).ToList();
-            foreach (var owner in clients) ApiException.Require(await tree.Locks.ReleaseClientAsync(owner.Client), volume);
-            isFound |= clients.Count > 0;
-        }
-
-        return isFound;
-    }
-
-    private static IEnumerable<(LockRequest Lock, string Host)> ListLocks(FileTree tree)
-    {
-        var names = ClientMonitors.ListNames(tree.Monitors);
-        return tree.Locks.ListAll().Select(held => (
-            held,
-            names.GetValueOrDefault(Convert.ToHexString(held.Owner.Client)) ?? LockClient.AddressIn(held.Owner.Client).ToPlainText()));
-    }
-
-    private static string IdOf(GatewayParts gateway, string host) => $"{gateway.Options.Name}:{host}";
+    public static string IdOf(GatewayParts gateway, string host) => $"{gateway.Options.Name}:{host}";
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Csi.V1;
 using Grpc.Core;
 using Capability = Gateway.Csi.V1.NodeServiceCapability.Types.RPC.Types.Type;
@@ -7,17 +6,16 @@ using Mode = Gateway.Csi.V1.VolumeCapability.Types.AccessMode.Types.Mode;
 namespace Gateway.Csi.Node;
 
 /// <summary>The Node service of CSI. It has no secret, and calls no gateway's API.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and responses of its calls.")]
 internal sealed class CsiNode(string machine, IMounts mounts, TimeProvider time) : V1.Node.NodeBase
 {
     private static readonly Capability[] Capabilities =
         [Capability.GetVolumeStats, Capability.VolumeCondition, Capability.SingleNodeMultiWriter];
 
     private readonly ClaimMounts _claims = new(mounts);
+    private readonly UsageCalls _usage = new(mounts, time);
 
-    // The kubelet waits for two minutes. A measurement that hangs must not keep a pod from being deleted.
+    // The kubelet waits for two minutes.
     private readonly BlockingCalls _changes = new(TimeSpan.FromSeconds(90), time);
-    private readonly BlockingCalls _measurements = new(TimeSpan.FromSeconds(30), time);
 
     public override Task<NodeGetInfoResponse> NodeGetInfo(NodeGetInfoRequest request, ServerCallContext context) =>
         Task.FromResult(new NodeGetInfoResponse { NodeId = machine });
@@ -49,27 +47,8 @@ internal sealed class CsiNode(string machine, IMounts mounts, TimeProvider time)
         });
     }
 
-    public override async Task<NodeGetVolumeStatsResponse> NodeGetVolumeStats(NodeGetVolumeStatsRequest request, ServerCallContext context)
-    {
-        CsiErrors.Required(request.VolumeId, "volume_id");
-        var path = Path.TrimEndingDirectorySeparator(CsiErrors.Required(request.VolumePath, "volume_path"));
-        if (!mounts.List().Any(entry => entry.Target == path)) throw CsiErrors.Of(StatusCode.NotFound, $"no volume is mounted at {path}");
-
-        try
-        {
-            var (bytes, bytesFree, available, files, filesFree) = await _measurements.RunAsync(path, () => mounts.Measure(path));
-            VolumeUsage[] usage =
-            [
-                new() { Unit = VolumeUsage.Types.Unit.Bytes, Total = bytes, Used = bytes - bytesFree, Available = available },
-                new() { Unit = VolumeUsage.Types.Unit.Inodes, Total = files, Used = files - filesFree, Available = filesFree },
-            ];
-            return new() { Usage = { usage }, VolumeCondition = new() { Message = "the server responds" } };
-        }
-        catch (Exception error) when (error is MountException or RpcException)
-        {
-            return new() { VolumeCondition = new() { Abnormal = true, Message = (error as RpcException)?.Status.Detail ?? error.Message } };
-        }
-    }
+    public override Task<NodeGetVolumeStatsResponse> NodeGetVolumeStats(NodeGetVolumeStatsRequest request, ServerCallContext context) =>
+        _usage.MeasureAsync(request);
 
     private static string TargetOf(string volume, string path)
     {

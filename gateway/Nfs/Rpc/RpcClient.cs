@@ -1,8 +1,6 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using Gateway.Protocol.Portmap;
 using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Rpc;
@@ -13,14 +11,10 @@ namespace Gateway.Nfs.Rpc;
 /// talks to the peer throws <see cref="IOException"/> or <see cref="SocketException"/> when it is unreachable,
 /// <see cref="ProtocolViolationException"/> when its reply is malformed.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the types of sockets, records and the port mapper.")]
 internal sealed class RpcClient : IDisposable
 {
     /// <summary>The longest accepted reply. Replies to our calls are shorter.</summary>
     private const int ReplyBytesMax = 64 << 10;
-
-    private const int ReservedPortMax = 1023;
-    private const int ReservedPortMin = 600;
 
     private readonly Socket _socket;
     private uint _xid;
@@ -38,7 +32,7 @@ internal sealed class RpcClient : IDisposable
     /// <param name="reservedPort">Use a port below 1024 if permitted: some servers trust only those.</param>
     public static Task<RpcClient> ConnectAsync(
         EndPoint endPoint, RpcCredentials credentials, bool reservedPort, CancellationToken cancellation) =>
-        ConnectAsync(endPoint, credentials, reservedPort ? BindReserved : null, cancellation);
+        ConnectAsync(endPoint, credentials, reservedPort ? ReservedPorts.Bind : null, cancellation);
 
     /// <summary>Connects from one of our addresses: some peers accept only the address that they know.</summary>
     public static Task<RpcClient> ConnectAsync(
@@ -77,15 +71,6 @@ internal sealed class RpcClient : IDisposable
         return xid;
     }
 
-    /// <summary>Asks a port mapper for the TCP port of a program; 0 if it has none.</summary>
-    public async Task<int> GetPortAsync(uint program, uint version, CancellationToken cancellation)
-    {
-        var wanted = new PortmapMapping(program, version, TransportProtocol.Tcp, 0);
-        var answer = await CallAsync(
-            PortmapProtocol.Program, PortmapProtocol.PortmapVersion, (uint)PortmapProcedure.GetPort, wanted.Write, cancellation);
-        return answer.Succeeded ? (int)Math.Min(new XdrReader(answer.Results.Span).ReadUInt32(), int.MaxValue) : 0;
-    }
-
     /// <summary>Whether a call has failed because of the peer, or its time limit.</summary>
     public static bool IsFailure(Exception error) =>
         error is IOException or SocketException or OperationCanceledException or ProtocolViolationException;
@@ -110,30 +95,6 @@ internal sealed class RpcClient : IDisposable
         {
             socket.Dispose();
             throw;
-        }
-    }
-
-    private static void BindReserved(Socket socket)
-    {
-        var any = socket.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
-        var first = RandomNumberGenerator.GetInt32(ReservedPortMin, ReservedPortMax + 1);
-        for (var i = 0; i <= ReservedPortMax - ReservedPortMin; i++)
-        {
-            var port = ReservedPortMin + ((first - ReservedPortMin + i) % (ReservedPortMax - ReservedPortMin + 1));
-            try
-            {
-                socket.Bind(new IPEndPoint(any, port));
-                return;
-            }
-            catch (SocketException busy) when (busy.SocketErrorCode == SocketError.AddressAlreadyInUse)
-            {
-                // The next one may be free.
-            }
-            catch (SocketException refused) when (refused.SocketErrorCode == SocketError.AccessDenied)
-            {
-                // Without the privilege, any port is used.
-                return;
-            }
         }
     }
 
