@@ -118,8 +118,9 @@ csi:
     # Gateways connect to this port of every machine.
     lockRelayPort: 29049
     env: []
+    # A failover waits for the plugin, so it must get its turn on a busy machine.
     resources:
-      requests: {cpu: 10m, memory: 128Mi}
+      requests: {cpu: 100m, memory: 128Mi}
       limits: {memory: 512Mi}
     nodeSelector: {}
     tolerations:

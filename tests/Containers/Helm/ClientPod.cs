@@ -48,6 +48,15 @@ internal sealed class ClientPod
         return longest;
     }
 
+    /// <summary>Ends <c>hold</c>, and returns the seconds until <c>wait</c> had the lock.</summary>
+    public async Task<string> ReleaseLockAsync()
+    {
+        Assert.That(Shell("cat /tmp/wait /tmp/errors; cp -f /proc/uptime /tmp/released; touch /tmp/release"), Is.Empty, "it still waits");
+        var seconds = "";
+        await LabKubernetes.UntilAsync(() => (seconds = Shell("cat /tmp/wait")).Length > 0, "the waiting lock is granted");
+        return seconds;
+    }
+
     /// <summary>Returns the number of acknowledged records.</summary>
     public async Task<int> StopWriterAsync()
     {

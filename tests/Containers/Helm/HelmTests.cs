@@ -98,7 +98,7 @@ public sealed class HelmTests
     {
         _cluster.Run("start", "4");
         await SurviveAsync("growth", () => _release.Helm("upgrade", $"{Grown},node.replicas=4"));
-        Assert.That(_release.Nasgate("volume show files"), Does.Contain("nasgate-node-3").And.Contain("protection 3"));
+        Assert.That(_release.Nasgate("volume show files"), Does.Contain("nasgate-node-3").And.Contain("3 copies"));
 
         Assert.That(_release.TryHelm("upgrade", Grown).Output, Does.Contain("nasgate-node-3 still has data"));
         _release.Nasgate("node remove nasgate-node-3 --wait");
@@ -188,10 +188,11 @@ public sealed class HelmTests
     private async Task SurviveAsync(string what, Action disturb)
     {
         await HoldAsync();
+        _client.Start("wait", "/again/held");
         disturb();
         var waited = await _client.FollowWriterAsync();
         Assert.That(_client.Run("try /again/held"), Is.EqualTo("held"));
-        var granted = _client.Run("wait /again/held");
+        var granted = await _client.ReleaseLockAsync();
         TestContext.Progress.WriteLine($"measured: {what}: the writer waited {waited} s; a waiting lock was granted after {granted} s");
     }
 }

@@ -5,7 +5,7 @@ use Fcntl qw(:DEFAULT :flock);
 $| = 1;
 my ($verb, $path) = @ARGV;
 
-sub now { open my $clock, '<', '/proc/uptime' or die $!; return (split ' ', <$clock>)[0] }
+sub now { open my $clock, '<', $_[0] // '/proc/uptime' or die $!; return (split ' ', <$clock>)[0] }
 sub pause { select undef, undef, undef, shift }
 sub record { return sprintf('%015d' . "\n", shift) x 256 }
 sub opened { sysopen my $file, shift, O_RDWR | O_CREAT | shift or die "open: $!"; return $file }
@@ -36,9 +36,7 @@ if ($verb eq 'write') {
     print flock(opened($path, 0), LOCK_EX | LOCK_NB) ? "free\n" : $!{EWOULDBLOCK} ? "held\n" : die "lock: $!";
 } else {
     # Waits for the lock of "hold", and prints how long that took after it was told to release. The kernel asks again after 30 s.
-    my ($file, $released) = (opened($path, 0), now() + 2);
-    if (!fork) { pause(2); opened('/tmp/release', 0); exit }
-    alarm 25;
+    my $file = opened($path, 0);
     flock $file, LOCK_EX or die "lock: $!";
-    printf "%.2f\n", now() - $released;
+    printf "%.2f\n", now() - now('/tmp/released');
 }
