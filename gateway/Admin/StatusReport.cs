@@ -37,7 +37,13 @@ internal sealed record StatusReport
     /// <summary>The gateways and nodes with their versions. Null from a gateway before format 4.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ProcessVersion>? Processes { get; init; }
+
+    /// <summary>Null from a gateway before format 6.</summary>
+    public IReadOnlyList<EncryptionReport>? EncryptionAtRest { get; init; }
 }
+
+/// <summary>Whether the directory of a gateway or node is on LUKS; null if that is unknown.</summary>
+internal sealed record EncryptionReport(string Role, string Name, bool? Encrypted);
 
 internal sealed record ClientsReport
 {

@@ -122,6 +122,10 @@ internal sealed record GatewayRecord
 
     /// <summary>As <c>nasgate --version</c> prints it; null before format 4.</summary>
     public string? Version { get; init; }
+
+    /// <summary>Whether its data directory is on LUKS; null if that is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Encrypted { get; init; }
 }
 
 /// <summary>Key <c>exports</c>: the exports over NFS, in the form of the configuration file.</summary>

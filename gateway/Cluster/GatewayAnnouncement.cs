@@ -18,7 +18,8 @@ internal sealed class GatewayAnnouncement : IAsyncDisposable
     private readonly Task _announcing;
 
     public GatewayAnnouncement(
-        IControlPlane control, string gateway, string address, TimeProvider time, ILogger logger, string? console = null)
+        IControlPlane control, string gateway, string address, TimeProvider time, ILogger logger, string? console = null,
+        bool? isEncrypted = null)
     {
         (_control, _gateway, _time, _logger) = (control, gateway, time, logger);
         var record = new GatewayRecord
@@ -28,6 +29,7 @@ internal sealed class GatewayAnnouncement : IAsyncDisposable
             KnowsQuotas = true,
             Format = FormatNeed.Newest,
             Version = ProcessVersions.OwnVersion,
+            Encrypted = isEncrypted,
         };
         _json = ClusterJson.Write(record, ClusterJson.Default.GatewayRecord);
         _announcing = AnnounceAsync();

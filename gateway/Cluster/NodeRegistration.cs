@@ -1,4 +1,5 @@
 using Gateway.Replication.Control;
+using Gateway.Replication.Disks;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Cluster;
@@ -13,10 +14,10 @@ internal sealed class NodeRegistration : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly Task _registering;
 
-    public NodeRegistration(ClusterControl control, string node, NodeRecord record, TimeProvider time, ILogger logger)
+    public NodeRegistration(ClusterControl control, string node, NodeRecord record, string directory, TimeProvider time, ILogger logger)
     {
         (_time, _logger) = (time, logger);
-        _registering = RegisterAsync(control.Plane, node, record);
+        _registering = RegisterAsync(control.Plane, node, record, VersionRecord.Own with { Encrypted = DiskEncryption.Covers(directory) });
     }
 
     public async ValueTask DisposeAsync()
@@ -26,7 +27,7 @@ internal sealed class NodeRegistration : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    private async Task RegisterAsync(IControlPlane control, string node, NodeRecord record)
+    private async Task RegisterAsync(IControlPlane control, string node, NodeRecord record, VersionRecord version)
     {
         var (registry, waits, isRegistered) = (new NodeRegistry(control, _logger), false, false);
         try
@@ -38,7 +39,7 @@ internal sealed class NodeRegistration : IAsyncDisposable
                     // The address comes first: a control plane that is full must not keep an upgraded node from being found.
                     if (!isRegistered) await registry.RegisterAsync(node, known => record with { Zone = known.Zone }, _stopping.Token);
                     isRegistered = true;
-                    await VersionRecord.Own.PublishAsync(control, VersionRecord.NodePrefix + node, _stopping.Token);
+                    await version.PublishAsync(control, VersionRecord.NodePrefix + node, _stopping.Token);
                     return;
                 }
                 catch (Exception error) when (error is ControlPlaneException or StartException)

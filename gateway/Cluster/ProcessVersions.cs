@@ -89,7 +89,11 @@ internal sealed record ProcessVersion(string Role, string Name, string? Version,
     public const string Gateway = "gateway";
     public const string Node = "node";
 
-    public static ProcessVersion Of(string role, string name, VersionRecord record) => new(role, name, record.Version, record.Format);
+    /// <summary>The status has it in a list of its own, with the nodes that have not registered.</summary>
+    internal bool? Encrypted { get; init; }
+
+    public static ProcessVersion Of(string role, string name, VersionRecord record) =>
+        new(role, name, record.Version, record.Format) { Encrypted = record.Encrypted };
 
     public bool IsGateway() => Role == Gateway;
 

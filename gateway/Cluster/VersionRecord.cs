@@ -26,8 +26,13 @@ internal sealed record VersionRecord(
         FormatNeed.Newest,
         typeof(VersionRecord).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion);
 
+    /// <summary>Whether its data directory is on LUKS; null if that is unknown.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Encrypted { get; init; }
+
     /// <summary>Formats 2 and 3 announce only that they know quotas, and format 1 announces neither.</summary>
-    public static VersionRecord Of(GatewayRecord presence) => new(presence.Format ?? (presence.KnowsQuotas ? 2 : 1), presence.Version);
+    public static VersionRecord Of(GatewayRecord presence) =>
+        new(presence.Format ?? (presence.KnowsQuotas ? 2 : 1), presence.Version) { Encrypted = presence.Encrypted };
 
     /// <summary>Ignores the fields of later versions. A value that is missing or invalid counts as the oldest format.</summary>
     public static VersionRecord Read(ControlValue? value)

@@ -83,7 +83,8 @@ internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity i
         foreach (var running in _running.Values)
         {
             var record = new NodeRecord { Address = $"{new HostPort(EndPointOf(running.Node))}", Witness = identity.Own.Witness };
-            running.Registration ??= new NodeRegistration(control, running.Node.Name, record, time, _logger);
+            running.Registration ??=
+                new NodeRegistration(control, running.Node.Name, record, directory.DirectoryOf(running.Node), time, _logger);
         }
     }
 

@@ -9,6 +9,7 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
 {
     private readonly long _began = gateway.Time.GetTimestamp();
     private readonly ClientLoad _load = new(gateway);
+    private readonly EncryptionSurvey _encryption = new(gateway);
 
     public StatusReport Get() => new()
     {
@@ -28,6 +29,7 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
         Pod = gateway.Options.IsPod ? gateway.Options.Name : null,
         Certificates = ListCertificates(),
         Processes = gateway.Formats.Processes,
+        EncryptionAtRest = _encryption.List(),
     };
 
     public IReadOnlyList<CertificateReport> ListCertificates() => CertificateReport.Of(trust, gateway.Time.GetUtcNow());

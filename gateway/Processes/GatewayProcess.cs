@@ -14,6 +14,7 @@ using Gateway.Realms;
 using Gateway.Recovery;
 using Gateway.Replication;
 using Gateway.Replication.Control;
+using Gateway.Replication.Disks;
 using Gateway.Replication.Links;
 using Gateway.Replication.Links.Tls;
 using Gateway.Replication.Owner;
@@ -201,7 +202,8 @@ internal sealed class GatewayProcess
         if (_options.Id is { } id)
         {
             _host.Add("announcement", () => new GatewayAnnouncement(
-                gateway.Value.Control, id, gateway.Value.Options.ReachedAt.ToString(), _time, _logger, api.Value.SharedAddress));
+                gateway.Value.Control, id, gateway.Value.Options.ReachedAt.ToString(), _time, _logger, api.Value.SharedAddress,
+                DiskEncryption.Covers(_options.Process.DataDirectory)));
             _host.Add("balancer", () => VolumeBalancer.Start(gateway.Value, _logger));
         }
 

@@ -36,7 +36,8 @@ internal static class NodeProcess
         if (options.Control.Etcd is not null)
         {
             var control = host.Add("control plane", () => ClusterControl.Open(options.Control, data, trust.Value.Cluster, time, loggers));
-            host.Add("registration", () => new NodeRegistration(control.Value, id, RecordOf(options, address.Value), time, host.Logger));
+            host.Add("registration", () => new NodeRegistration(
+                control.Value, id, RecordOf(options, address.Value), data, time, host.Logger));
         }
 
         return await host.RunAsync(_ => Console.Out.WriteLineAsync($"nasgate: ready, node {id} on {address.Value}"), stop);

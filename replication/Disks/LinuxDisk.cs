@@ -28,8 +28,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
     public string DirectoryPath => _path;
 
     /// <summary>The directory's path without symbolic links, as the kernel knows it.</summary>
-    public string RealPath =>
-        new FileInfo($"/proc/self/fd/{_directory.DangerousGetHandle()}").LinkTarget ?? _path;
+    public string RealPath => PathOf(_directory) ?? _path;
 
     public DiskSpace Space
     {
@@ -41,6 +40,16 @@ public sealed class LinuxDisk : IDisk, IDisposable
                 checked((long)status.Fragments * unit), checked((long)status.FragmentsAvailable * unit));
         }
     }
+
+    /// <summary>The <see cref="RealPath"/> of a directory, which is neither created nor flushed.</summary>
+    /// <exception cref="DiskException">The directory cannot be opened.</exception>
+    internal static string RealPathOf(string path)
+    {
+        using var directory = OpenHandle(path, Libc.ReadOnly | Libc.Directory | Libc.CloseOnExec);
+        return PathOf(directory) ?? Path.GetFullPath(path);
+    }
+
+    private static string? PathOf(SafeFileHandle file) => new FileInfo($"/proc/self/fd/{file.DangerousGetHandle()}").LinkTarget;
 
     /// <inheritdoc cref="FileSystemId"/>
     public Guid FindFileSystem() => FileSystemId.Of(MountTable.Read(), RealPath, FileSystemId.ReadBootId(), Space.TotalBytes);

@@ -25,6 +25,7 @@ internal static class StatusTables
             $"rates:   {report.Rates.Requests:N0} requests/s");
         console.MarkupLineInterpolated(
             $"         read {Size(report.Rates.ReadBytes)}/s, written {Size(report.Rates.WrittenBytes)}/s");
+        if (report.EncryptionAtRest is { } disks) console.WriteLine(EncryptionText.Line(disks));
     }
 
     /// <summary>
