@@ -177,7 +177,7 @@ public sealed class HelmTests
         await LabKubernetes.UntilAsync(() => !IsLocked(), "the lock is free");
     }
 
-    private bool IsLocked() => _release.Nasgate("lock list").Contains("/held");
+    private bool IsLocked() => _release.Nasgate("locks").Contains("/held");
 
     private Task HoldAsync()
     {
