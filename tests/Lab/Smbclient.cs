@@ -21,6 +21,9 @@ internal sealed class Smbclient
             "[global]\nclient min protocol = SMB2_02\n" + string.Concat(kinds.Select(kind => $"{kind} directory = {state}\n")));
     }
 
+    /// <summary>The smb.conf, for other programs of Samba.</summary>
+    public string Configuration => _configuration;
+
     /// <summary>The directory it puts from and gets to.</summary>
     public string Files { get; }
 
