@@ -10,7 +10,8 @@ internal class OperationException(ErrorCode code, string message, string? hint =
     public string? Hint => hint;
 
     /// <param name="kind">"volume", "user" or the like.</param>
-    public static OperationException NotFound(string kind, string name) => new(ErrorCode.NotFound, $"{kind} '{name}' does not exist");
+    public static OperationException NotFound(string kind, string name, string? hint = null) =>
+        new(ErrorCode.NotFound, $"{kind} '{name}' does not exist", hint);
 
     /// <inheritdoc cref="NotFound"/>
     public static OperationException AlreadyExists(string kind, string name, string? hint = null) =>

@@ -32,7 +32,7 @@ internal sealed class ApiParts : IAsyncDisposable
         };
         gateway.Server.TlsIdentities = _nfs.Choose;
         Unversioned = new UnversionedRoutes(operations);
-        Logons = new Logons(gateway, operations.Accounts.Factors);
+        Logons = new Logons(gateway, new PasswordLogon(gateway, operations.Accounts));
         Peers = new Peers(gateway);
         Selections = new Selections(gateway.Time);
         Monitor = new GatewayMonitor(gateway, ListCertificates, loggers.CreateLogger<GatewayMonitor>());

@@ -18,7 +18,7 @@ internal static class OpenApiParameters
         ["descending"] = ("boolean", null, "Reverse the order. Directories still come first."),
         ["did"] = ("string", null, $"Only records of this kind: {string.Join(", ", Audit.AuditRecord.Verbs)}."),
         ["directories"] = ("boolean", null, "Only directories."),
-        ["find"] = ("string", null, "A part of the path, the user or the address, in any case. For files: of the name, or a pattern."),
+        ["find"] = ("string", null, "A part of the path, user or address. For files: of the name, or a pattern. For accounts: its start."),
         ["force"] = ("boolean", null, "Proceed even if clients use the volume or its owner is unreachable."),
         ["host"] = ("string", null, "The name or address by which clients reach the gateway."),
         ["id"] = ("string", null, "The id from the list: `id` of a client or an open, `holder` of a lock."),

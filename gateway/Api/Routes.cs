@@ -13,7 +13,7 @@ internal static class Routes
         new Route("GET openapi.json", Role.None, "", "Get this document") { Answer = typeof(Stream) }
             .Does(call => Results.Text(OpenApi.Document, "application/json").ExecuteAsync(call.Http)),
         .. SessionRoutes.All, .. TokenRoutes.All, .. ClusterRoutes.All, .. EventRoutes.All, .. UserRoutes.All,
-        .. AccountRoutes.All,
+        .. AccountRoutes.All, .. DomainAccountRoutes.All,
         .. DomainRoutes.All,
         .. MachineRoutes.All,
         .. LayoutRoutes.All,

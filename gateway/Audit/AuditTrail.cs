@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Threading.Channels;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Audit;
-using Gateway.Users;
+using Gateway.Users.Domains;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Audit;
@@ -22,16 +22,16 @@ internal sealed class AuditTrail : IAsyncDisposable
     private readonly Channel<Entry> _queue = Channel.CreateBounded<Entry>(QueuedMax);
     private readonly SemaphoreSlim _turn = new(1);
     private readonly string _gateway;
-    private readonly KnownUsers _users;
+    private readonly AuditNames _users;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly Task _writing;
     private long _lost;
     private bool _hasFailed;
 
-    public AuditTrail(AuditStore store, string gateway, KnownUsers users, TimeProvider time, ILogger logger)
+    public AuditTrail(AuditStore store, string gateway, AccountLookup users, TimeProvider time, ILogger logger)
     {
-        (Store, _gateway, _users, _time, _logger) = (store, gateway, users, time, logger);
+        (Store, _gateway, _users, _time, _logger) = (store, gateway, new AuditNames(users), time, logger);
         _writing = WriteAsync();
     }
 
@@ -51,7 +51,9 @@ internal sealed class AuditTrail : IAsyncDisposable
         await _turn.WaitAsync();
         try
         {
-            WriteQueued();
+            var count = _queue.Reader.Count;
+            await _users.LearnAsync();
+            WriteQueued(count);
             _hasFailed = false;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -88,6 +90,7 @@ internal sealed class AuditTrail : IAsyncDisposable
 
     private void Add(in AuditEvent audited, string did, string result, string? volume, string? detail)
     {
+        if (audited.Origin.User is null) _users.Expect(audited.Uid);
         if (!_queue.Writer.TryWrite(new Entry(_time.GetUtcNow().UtcDateTime, audited, did, result, volume, detail)))
             Interlocked.Increment(ref _lost);
     }
@@ -101,9 +104,9 @@ internal sealed class AuditTrail : IAsyncDisposable
         }
     }
 
-    private void WriteQueued()
+    private void WriteQueued(int count)
     {
-        for (var left = _queue.Reader.Count; left > 0 && _queue.Reader.TryPeek(out var entry); left--)
+        for (var left = count; left > 0 && _queue.Reader.TryPeek(out var entry); left--)
         {
             Store.Append(ToRecord(entry));
             _queue.Reader.TryRead(out _);
@@ -124,7 +127,7 @@ internal sealed class AuditTrail : IAsyncDisposable
     {
         var (audited, origin) = (entry.AuditEvent, entry.AuditEvent.Origin);
         return new AuditRecord(
-            Store.NextNumber, entry.Time, _gateway, origin.Protocol, origin.User ?? _users.Newest.NameOf(audited.Uid), origin.Address,
+            Store.NextNumber, entry.Time, _gateway, origin.Protocol, origin.User ?? _users.NameOf(audited.Uid), origin.Address,
             entry.Did, entry.Result, entry.Volume, audited.Path.ToText(), audited.To.ToText(), entry.Detail);
     }
 

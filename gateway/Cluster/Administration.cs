@@ -63,7 +63,11 @@ internal sealed class Administration : IAsyncDisposable
         {
             var value = await _control.ReadAsync(AdministrationRecord.Key, cancellation);
             var next = change(Learn(value).WithoutExpired(_time.GetUtcNow()));
-            int[] counts = [next.Groups.Count, next.Tokens.Count, next.EndedSessions.Count, next.Silences.Count];
+            int?[] counts =
+            [
+                next.Groups.Count, next.Tokens.Count, next.EndedSessions.Count, next.Silences.Count, next.DomainRoles?.Count,
+                next.DomainFactors?.Count,
+            ];
             if (counts.Max() > AdministrationRecord.EntriesMax)
                 throw OperationException.LimitExceeded(AdministrationRecord.EntriesMax, "entries");
 

@@ -47,12 +47,23 @@ internal sealed record AdministrationRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public FactorRule SecondFactor { get; init; }
 
+    /// <summary>The roles of users and groups of the domain, by SID. Null for none, so that earlier versions can read the record.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableDictionary<string, DomainRole>? DomainRoles { get; init => field = value?.Count > 0 ? value : null; }
+
+    /// <summary>The second factors of users of the domain, likewise.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ImmutableDictionary<string, SecondFactor>? DomainFactors { get; init => field = value?.Count > 0 ? value : null; }
+
     public AdministrationRecord WithoutExpired(DateTimeOffset now) => this with
     {
         EndedSessions = EndedSessions.Where(session => session.Value > now).ToImmutableDictionary(),
         Silences = Silences.Where(silence => silence.Value > now).ToImmutableDictionary(),
     };
 }
+
+/// <param name="Name">At the time when the role was given. Only for display.</param>
+internal sealed record DomainRole(string Name, bool IsGroup, Role Role);
 
 internal sealed record TokenRecord(string Id, Role Role, DateTimeOffset Expires);
 

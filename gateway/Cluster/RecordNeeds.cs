@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Gateway.Users.Domains;
 
 namespace Gateway.Cluster;
 
@@ -48,6 +49,7 @@ internal static class RecordNeeds
 
         if (key == AdministrationRecord.Key)
         {
+            if (record.Any(field => field.Key is "domainRoles" or "domainFactors")) yield return DomainRecord.Need;
             if (record.ContainsKey("webhookFormat")) yield return WebhookFormat;
             if (record["syslog"] is JsonObject syslog && syslog.ContainsKey("certificate")) yield return SyslogCertificate;
         }

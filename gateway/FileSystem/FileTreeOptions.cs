@@ -3,12 +3,6 @@ namespace Gateway.FileSystem;
 /// <summary>Limits and intervals of one volume's file system.</summary>
 public sealed record FileTreeOptions
 {
-    /// <summary>
-    /// The source of the domain part of user and group SIDs: the cluster's id, so that all its volumes use the same SIDs. Null for the
-    /// volume's id.
-    /// </summary>
-    public Guid? SidAuthority { get; init; }
-
     /// <summary>The uid that owns the root directory of a new volume.</summary>
     public uint RootOwner { get; init; }
 

@@ -246,12 +246,12 @@ internal sealed class FileServer(
         {
             var treeOptions = new FileTreeOptions
             {
-                SidAuthority = _options.SidAuthority ?? secret.Cluster,
                 Allows = Allows,
                 RootOwner = Roots is not null && FileTree.IsNew(store) ? await Roots.FindOwnerAsync(volume, cancellation) : 0,
             };
             tree = await FileTree.OpenAsync(
-                store, treeOptions, time, loggers.CreateLogger<FileTree>(), Audit?.ListenerOf(volume), cancellation);
+                store, treeOptions, time, loggers.CreateLogger<FileTree>(), Audit?.ListenerOf(volume),
+                users.SidsOf(_options.SidAuthority ?? secret.Cluster), cancellation);
             if (_options.KeepsHistory && await tree.History!.KeepFromNowAsync() is var kept and not FileStatus.Ok)
                 Log.NoHistory(_logger, volume, kept);
             GuardRoots(volume, tree);

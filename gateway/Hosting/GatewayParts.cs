@@ -41,7 +41,7 @@ internal sealed record GatewayParts(
     public string NameOf(AccountId account, FileTree tree) => account.Kind switch
     {
         QuotaKind.Directory => tree.Paths.TextOf(account.Number),
-        QuotaKind.User => Users.Known.Newest.NameOf((uint)account.Number),
-        _ => Administration.Known.Groups.FirstOrDefault(group => group.Value == account.Number).Key ?? $"{account.Number}",
+        QuotaKind.User => Users.Lookup.NameOf((uint)account.Number),
+        _ => Users.Lookup.NameOf((uint)account.Number, Administration.Known.Groups),
     };
 }

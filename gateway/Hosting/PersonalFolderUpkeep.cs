@@ -10,7 +10,7 @@ namespace Gateway.Hosting;
 
 /// <summary>
 /// Gives each user their directory in the shares that have one for each, and keeps its quota that of the share. A logon over SMB creates
-/// it too, but NFS and the console have no such moment.
+/// it too, but NFS and the console have no such moment. Users of a domain get theirs at first use.
 /// </summary>
 internal sealed class PersonalFolderUpkeep : IAsyncDisposable
 {
@@ -97,6 +97,7 @@ internal sealed class PersonalFolderUpkeep : IAsyncDisposable
             Log.NoPersonalFolder(_logger, user.Name, share.Name, problem);
         }
 
-        return true;
+        return _users.Domain.Newest?.Ids is not { } ids
+            || await PersonalFolder.LimitAllAsync(root, ids.Contains, formerQuota, share.UserQuota);
     }
 }

@@ -1,7 +1,6 @@
 using System.Net;
 using Gateway.Audit;
 using Gateway.FileSystem;
-using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Trees;
 using Gateway.Replication.Links;
 using Gateway.Settings;
@@ -75,7 +74,7 @@ internal sealed class SmbPresence : IAsyncDisposable
             OptionsOf(options.Smb, secret, authenticator),
             new ShareTable([]),
             authenticator,
-            new SidMap(options.SidAuthority ?? secret.Cluster),
+            users.SidsOf(options.SidAuthority ?? secret.Cluster),
             memory,
             metrics,
             time,

@@ -9,9 +9,9 @@ using Gateway.Users;
 namespace Gateway.Operations;
 
 /// <summary>What a user may do with a file or directory, and why. The checks of the file system decide; this finds the words.</summary>
-/// <param name="user">Null for guests, and for a uid that no user has.</param>
+/// <param name="user">The name of the user; null if nobody can log on with the uid.</param>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Reads both kinds of ACL, and the shares.")]
-internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller caller, UserRecord? user, CancellationToken cancellation)
+internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller caller, string? user, CancellationToken cancellation)
 {
     private const AccessRights Wanted = AccessRights.Read | AccessRights.Lookup | AccessRights.Modify;
 
@@ -23,15 +23,18 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         if (path.Length == 0 || name.Length == 0) throw OperationException.Invalid("a user and a path are needed; the root directory is /");
 
         var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
-        var trustees = await Trustees.ReadAsync(gateway, cancellation);
+        var trustees = await Trustees.ReadAsync(gateway, [name], cancellation);
         var user = gateway.Users.Known.Newest.Users.GetValueOrDefault(name);
         var trustee = user is null ? trustees.Find(name) : Trustee.User(user.Uid);
         if (trustee.Kind != TrusteeKind.User) throw OperationException.Invalid($"{name} is not a user: name one of its members");
 
         user ??= gateway.Users.Known.Newest.Users.Values.FirstOrDefault(known => known.Uid == trustee.Id);
-        var caller = user is null ? new Caller(trustee.Id, Caller.Nobody) : user.ToCaller();
+        await gateway.Users.Lookup.LearnAsync([trustee.Id], cancellation);
+        var account = user is null ? await gateway.Users.Lookup.FindUserAsync(trustee.Id, cancellation) : AuthenticatedUser.Of(user);
+        var caller = account?.ToCaller() ?? new Caller(trustee.Id, Caller.Nobody);
+        var admitted = account is not null && gateway.Users.IsCurrent(account) ? account.Name : null;
         var shares = SmbPresence.OfferedIn(gateway.Options.Smb, volume);
-        return await new AccessExplanation(tree, trustees, caller, user, cancellation).ExplainAsync(path, shares);
+        return await new AccessExplanation(tree, trustees, caller, admitted, cancellation).ExplainAsync(path, shares);
     }
 
     private static string Verb(uint bits) => Grant.LevelOf(bits) switch
@@ -68,8 +71,9 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         var (depth, isGuest) = (PathNames.Of(share.Directory).Length, caller.Uid == Caller.Nobody);
         var (access, reason) = Judge(steps[depth..]);
         var (most, limit) = isGuest ? (share.GuestAccess(), share.Guest ? "guests may only read here" : "the share admits no guests")
-            : user is not { Disabled: false } ? (AccessLevel.None, $"{Name} cannot log on")
-            : share.PerUser && names.ElementAtOrDefault(depth) != user.Name ? (AccessLevel.None, "each user sees only their own folder")
+            : user is null ? (AccessLevel.None, $"{Name} cannot log on")
+            : share.PerUser && (names.ElementAtOrDefault(depth) ?? "") != trustees.Domain.Lookup.FolderOf(user)
+                ? (AccessLevel.None, "each user sees only their own folder")
             : (AccessLevel.Write, "");
         if (share.ReadOnly && most == AccessLevel.Write) (most, limit) = (AccessLevel.Read, "the share is read-only");
         return access > most ? new ShareAccess(share.Name, most, limit) : new ShareAccess(share.Name, access, reason);
@@ -82,6 +86,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
             await tree.Security.ReadDescriptorAsync(inode.Inode, cancellation));
         foreach (var status in (FileStatus[])[access.Status, lists.Status, stored.Status]) FileErrors.Require(status, path);
 
+        await trustees.Domain.LearnAsync(stored.Descriptor!, tree.Sids, cancellation);
         var level = access.Granted.HasFlag(AccessRights.Modify) ? AccessLevel.Write
             : access.Granted.HasFlag(AccessRights.Read) ? AccessLevel.Read
             : AccessLevel.None;

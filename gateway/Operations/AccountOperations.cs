@@ -9,10 +9,13 @@ internal sealed class AccountOperations(GatewayParts gateway)
     /// <summary>An older gateway would not ask for the code, and would drop all keys when it changes a user.</summary>
     private static readonly FormatNeed Need = new("a second factor", 5);
 
-    public SecondFactors Factors { get; } = new(gateway.Users, gateway.Secret, gateway.Time);
+    public ConsoleUsers Users { get; } = new(gateway);
+
+    public SecondFactors Factors => field ??= new(Users.UpdateFactorAsync, gateway.Secret, gateway.Time);
 
     public async Task<UserRecord> SetPasswordAsync(UserRecord user, string password, CancellationToken cancellation) =>
-        UserDirectory.IsShort(password)
+        user.Domain is not null ? throw OperationException.Conflict("your password is that of the domain", "change it on your computer")
+        : UserDirectory.IsShort(password)
             ? throw OperationException.Invalid($"the new password needs {UserDirectory.AdministratorPasswordLettersMin} characters or more")
             : await gateway.Users.UpdateAsync(user, now => gateway.Users.WithPassword(now, password), cancellation);
 
@@ -27,7 +30,7 @@ internal sealed class AccountOperations(GatewayParts gateway)
         if (user.Factor is null) throw OperationException.Conflict("you have no second factor");
         if (!await Factors.AcceptAsync(user, code, cancellation))
             throw new OperationException(ErrorCode.PermissionDenied, "the code is wrong, or was already used");
-        return await gateway.Users.UpdateAsync(user, now => now with { Factor = null }, cancellation);
+        return await Users.UpdateFactorAsync(user, _ => null, cancellation);
     }
 
     public async Task SetRuleAsync(FactorRule rule, CancellationToken cancellation)

@@ -23,6 +23,7 @@ internal sealed class GroupOperations(UserDirectory users, Administration admini
             throw OperationException.Invalid($"group names follow the rules for user names: {mistake}");
         if (group.Name.All(char.IsAsciiDigit)) throw OperationException.Invalid("the name of a group must not be a number");
 
+        if (group.Gid is { } gid) await users.RequireOwnIdsAsync([gid], cancellation);
         var members = RetiredIds.GidsOf(await users.ListAsync(cancellation)).ToList();
         var named = (await administration.ReadAsync(cancellation)).Groups.Values;
 

@@ -27,6 +27,8 @@ internal sealed record PermissionChange
     /// <summary>Confirms a recursive change in a volume without history.</summary>
     public bool WithoutUndo { get; init; }
 
+    public IEnumerable<string?> ListNames() => [.. Write.Concat(Read).Concat(Deny).Concat(Remove).Take(NamesMax), Owner];
+
     /// <summary>For the audit trail.</summary>
     public string Describe()
     {

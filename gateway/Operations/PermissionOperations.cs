@@ -5,6 +5,7 @@ using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
+using Gateway.Users;
 
 namespace Gateway.Operations;
 
@@ -26,7 +27,7 @@ internal sealed class PermissionOperations(GatewayParts gateway)
 
     public async Task<PermissionJobReport> ChangeAsync(string volume, string path, PermissionChange change, CancellationToken cancellation)
     {
-        var trustees = await Trustees.ReadAsync(gateway, cancellation);
+        var trustees = await Trustees.ReadAsync(gateway, change.ListNames(), cancellation);
         var (grants, owner) = (change.ToGrants(trustees), change.Owner is null ? (uint?)null : trustees.FindUid(change.Owner));
         if (grants.Count == 0 && owner is null) throw OperationException.Invalid("nothing to change: name a user or group, or an owner");
 
@@ -48,7 +49,8 @@ internal sealed class PermissionOperations(GatewayParts gateway)
 
         if (restore.Only is []) throw OperationException.Invalid("the list of those whose entries are to be restored is empty");
 
-        var only = new PermissionChange { Remove = restore.Only ?? [] }.ToGrants(await Trustees.ReadAsync(gateway, cancellation));
+        var named = new PermissionChange { Remove = restore.Only ?? [] };
+        var only = named.ToGrants(await Trustees.ReadAsync(gateway, named.ListNames(), cancellation));
         return await RunAsync(tree, job with { Source = time.Moment, Grants = only }, marksUndo: true, cancellation);
     }
 
@@ -73,7 +75,8 @@ internal sealed class PermissionOperations(GatewayParts gateway)
     /// <exception cref="OperationException">Another job runs, or this one has failed without a change.</exception>
     public async Task<PermissionJobReport> RunAsync(FileTree tree, PermissionJob job, bool marksUndo, CancellationToken cancellation)
     {
-        var users = gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller());
+        var users = gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller())
+            .Concat(await FindDomainOwnersAsync(tree, job, cancellation));
         if (await tree.Grants.BeginAsync(job, marksUndo, users, cancellation) is not var (run, ended))
             throw OperationException.Conflict("another change of permissions is running", "try again when it has ended");
 
@@ -88,6 +91,26 @@ internal sealed class PermissionOperations(GatewayParts gateway)
     {
         if (!tree.History!.IsKept)
             throw OperationException.Conflict($"volume {volume} keeps no history, so this cannot be undone", "confirm it with --yes");
+    }
+
+    // Whoever loses the right to write loses their files too. A domain has too many users to ask about all, so only owners count.
+    private async Task<List<Caller>> FindDomainOwnersAsync(FileTree tree, PermissionJob job, CancellationToken cancellation)
+    {
+        var (domain, callers) = (gateway.Users.Lookup, new List<Caller>());
+        if (domain.Member is null) return callers;
+
+        var owners = await Task.Run(
+            () => new PermissionRun(tree, job).ListOwnersAtRisk(cancellation).Where(domain.Contains).Distinct()
+                .Take(UserList.UsersMax + 1).ToList(),
+            cancellation);
+        if (owners.Count > UserList.UsersMax) throw OperationException.LimitExceeded(UserList.UsersMax, "owners in one change");
+
+        foreach (var uid in owners)
+        {
+            if (await domain.FindUserAsync(uid, cancellation) is { } user) callers.Add(user.ToCaller());
+        }
+
+        return callers;
     }
 
     private async Task<List<ulong>> FindSharedAsync(string volume, FileTree tree, PermissionJob job, CancellationToken cancellation)

@@ -22,9 +22,13 @@ internal sealed record PermissionReport(
 
         var attributes = found!.Value;
         var list = new GrantList(lists!.Access, attributes.Gid);
-        var entries = list.Entries.Where(entry => entry.Bits != 0 || entry.Trustee.Kind == TrusteeKind.User)
-            .Select(entry => new PermissionEntry(trustees.NameOf(entry.Trustee), entry.Trustee.Kind, Grant.LevelOf(entry.Bits)));
         var stored = descriptor!.Dacl?.Entries.ToArray() ?? [];
+        await trustees.Domain.LearnAsync(descriptor, tree.Sids, cancellation);
+
+        // The closest list has each SID of the domain as a user and as a group.
+        var entries = list.Entries.Where(entry => descriptor.IsFromMode || !trustees.Domain.HasWrongKind(entry.Trustee))
+            .Where(entry => entry.Bits != 0 || entry.Trustee.Kind == TrusteeKind.User)
+            .Select(entry => new PermissionEntry(trustees.NameOf(entry.Trustee), entry.Trustee.Kind, Grant.LevelOf(entry.Bits)));
         return new PermissionReport(
             path, attributes.Type, trustees.NameOf(Trustee.User(attributes.Uid)), Grant.LevelOf(list.OwnerBits),
             trustees.NameOf(Trustee.Group(attributes.Gid)), Convert.ToString(attributes.Mode & Permissions.All, 8).PadLeft(4, '0'),
@@ -41,7 +45,7 @@ internal sealed record PermissionReport(
             (AccessMask.WriteDacl, "change permissions"),
         ];
         var rights = known.Where(one => (mask & one.Right) != 0).Select(one => one.Name).DefaultIfEmpty($"0x{(uint)mask:x}");
-        var name = Trustee.Of(entry.Sid, sids) is { } trustee ? trustees.NameOf(trustee) : entry.Sid.ToString();
+        var name = Trustee.Of(entry.Sid, sids) is { } trustee ? trustees.NameOf(trustee) : trustees.Domain.NameOf(entry.Sid, sids);
         var note = entry.IsEffective ? "" : " (only for new files)";
         return $"{(entry.Denies ? "deny" : "allow")} {name}: {string.Join(", ", rights)}{note}";
     }

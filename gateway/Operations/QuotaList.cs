@@ -9,10 +9,13 @@ namespace Gateway.Operations;
 /// <param name="IsCounting">Files that existed before a quota was set are still being counted.</param>
 internal sealed record QuotaList(IReadOnlyList<QuotaReport> Items, bool IsCounting)
 {
-    public static QuotaList Of(GatewayParts gateway, FileTree tree)
+    public static async Task<QuotaList> ReadAsync(GatewayParts gateway, FileTree tree, CancellationToken cancellation)
     {
         var isCounting = tree.Quotas.IsCounting;
-        var quotas = tree.Quotas.List(UserList.UsersMax).Select(one => new QuotaReport(
+        var accounts = tree.Quotas.List(UserList.UsersMax);
+        var ids = accounts.Where(one => one.Id.Kind != QuotaKind.Directory).Select(one => (uint)one.Id.Number);
+        await gateway.Users.Lookup.LearnAsync(ids, cancellation);
+        var quotas = accounts.Select(one => new QuotaReport(
             one.Id.Kind, gateway.NameOf(one.Id, tree), long.CreateSaturating(one.Account.Bytes.Used), (long)one.Account.Files.Used,
             one.Account.Limits, one.Account.GraceEnds));
         var waiting = tree.Quotas.ListWaiting()

@@ -19,7 +19,7 @@ internal sealed class QuotaOperations(GatewayParts gateway)
     public async Task<QuotaList> ListAsync(string volume, CancellationToken cancellation)
     {
         var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
-        return QuotaList.Of(gateway, tree);
+        return await QuotaList.ReadAsync(gateway, tree, cancellation);
     }
 
     public async Task<QuotaChanged> SetAsync(string volume, QuotaTarget target, QuotaChange change, CancellationToken cancellation)

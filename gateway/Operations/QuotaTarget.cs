@@ -3,6 +3,7 @@ using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Users;
+using Gateway.Users.Domains;
 
 namespace Gateway.Operations;
 
@@ -17,10 +18,16 @@ internal sealed record QuotaTarget(QuotaKind Kind, string Name)
         if (Kind == QuotaKind.Directory) return await ResolvePathAsync(tree, cancellation);
 
         var id = Kind == QuotaKind.User ? await FindUidAsync(gateway, cancellation) : await FindGidAsync(gateway, cancellation);
-        id ??= uint.TryParse(Name, out var number)
-            ? number
-            : throw OperationException.NotFound(Kind == QuotaKind.User ? "user" : "group", Name);
+        id ??= uint.TryParse(Name, out var number) ? number : await FindInDomainAsync(gateway.Users.Lookup, cancellation);
         return new AccountId(Kind, id.Value);
+    }
+
+    private async Task<uint> FindInDomainAsync(AccountLookup domain, CancellationToken cancellation)
+    {
+        var kind = Kind == QuotaKind.User ? "user" : "group";
+        var account = await domain.FindAsync(Name, cancellation)
+            ?? throw OperationException.NotFound(kind, Name, await domain.AdviseAsync(Name, cancellation));
+        return account.IsGroup == (Kind == QuotaKind.Group) ? account.Id : throw OperationException.Invalid($"{account.Name} is no {kind}");
     }
 
     private async Task<AccountId> ResolvePathAsync(FileTree tree, CancellationToken cancellation)

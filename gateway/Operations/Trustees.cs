@@ -8,18 +8,33 @@ using Gateway.Users;
 namespace Gateway.Operations;
 
 /// <summary>The names by which permissions are given: <c>ann</c>, <c>group:sales</c>, <c>user:1005</c>, everyone and guests.</summary>
-internal sealed class Trustees(UserSnapshot users, IReadOnlyDictionary<string, uint> groups)
+/// <remarks>For one request. A name of the domain is found only after it was learned.</remarks>
+internal sealed class Trustees(UserSnapshot users, IReadOnlyDictionary<string, uint> groups, DomainTrustees domain)
 {
     private const string Everyone = "everyone";
     private const string Guests = "guests";
     private const string UserPrefix = "user:";
     private const string GroupPrefix = "group:";
 
-    public static async Task<Trustees> ReadAsync(GatewayParts gateway, CancellationToken cancellation) =>
-        new(await gateway.Users.Known.ReadAsync(cancellation), (await gateway.Administration.ReadAsync(cancellation)).Groups);
+    public DomainTrustees Domain => domain;
+
+    /// <summary>Reads the users and groups, and learns the given names.</summary>
+    public static async Task<Trustees> ReadAsync(GatewayParts gateway, IEnumerable<string?> texts, CancellationToken cancellation)
+    {
+        var users = await gateway.Users.Known.ReadAsync(cancellation);
+        var trustees = new Trustees(users, (await gateway.Administration.ReadAsync(cancellation)).Groups, new(gateway.Users.Lookup));
+        await trustees.LearnAsync(texts, cancellation);
+        return trustees;
+    }
 
     /// <summary>As last read, which does not need the control plane.</summary>
-    public static Trustees Recall(GatewayParts gateway) => new(gateway.Users.Known.Newest, gateway.Administration.Known.Groups);
+    public static Trustees Recall(GatewayParts gateway) =>
+        new(gateway.Users.Known.Newest, gateway.Administration.Known.Groups, new(gateway.Users.Lookup));
+
+    /// <param name="texts">The names that will be looked up.</param>
+    /// <exception cref="OperationException">One is of the domain, and no domain controller answers.</exception>
+    public Task LearnAsync(IEnumerable<string?> texts, CancellationToken cancellation) =>
+        domain.LearnAsync(texts.OfType<string>().Where(text => !users.Users.ContainsKey(text) && !Knows(text)), cancellation);
 
     /// <exception cref="OperationException">The name is unknown, or has several meanings.</exception>
     public Trustee Find(string text) => Meanings(text) switch
@@ -35,13 +50,15 @@ internal sealed class Trustees(UserSnapshot users, IReadOnlyDictionary<string, u
     /// <exception cref="OperationException">No user has the name.</exception>
     public uint FindUid(string text) =>
         FindUser(text.StartsWith(UserPrefix, StringComparison.Ordinal) ? text[UserPrefix.Length..] : text)?.Id
-        ?? throw OperationException.NotFound("user", UserName.ForLog(text));
+        ?? throw OperationException.NotFound("user", UserName.ForLog(text), domain.AdviceFor(text));
 
     /// <summary>The shortest text that <see cref="Find"/> reads as this trustee.</summary>
     public string NameOf(Trustee trustee)
     {
         if (trustee == Trustee.Everyone) return Meanings(Everyone).Count == 1 ? Everyone : "*";
         if (trustee == Trustee.Guests && Meanings(Guests).Count == 1) return Guests;
+
+        if (domain.NameOf(trustee) is { } qualified) return qualified;
 
         var isUser = trustee.Kind == TrusteeKind.User;
         var name = isUser ? users.NameOf(trustee.Id) : groups.FirstOrDefault(group => group.Value == trustee.Id).Key ?? $"{trustee.Id}";
@@ -65,15 +82,18 @@ internal sealed class Trustees(UserSnapshot users, IReadOnlyDictionary<string, u
         return [.. found.OfType<Trustee>().Distinct()];
     }
 
+    private uint? FindId(string name, bool isGroup) => domain.FindId(name, isGroup) ?? NumberOf(name);
+
     private Trustee? FindUser(string name) =>
-        (users.Users.GetValueOrDefault(name)?.Uid ?? (name == UserSnapshot.RootName ? 0 : NumberOf(name))) is { } uid
+        (users.Users.GetValueOrDefault(name)?.Uid ?? (name == UserSnapshot.RootName ? 0 : FindId(name, isGroup: false))) is { } uid
             ? Trustee.User(uid)
             : null;
 
     private Trustee? FindGroup(string name) =>
-        (GroupName.Find(groups, name) is { } known ? groups[known] : NumberOf(name)) is { } gid ? Trustee.Group(gid) : null;
+        (GroupName.Find(groups, name) is { } known ? groups[known] : FindId(name, isGroup: true)) is { } gid ? Trustee.Group(gid) : null;
 
     private string AdviceFor(string text) => NumberOf(text) is not null ? $"write {UserPrefix}{text} or {GroupPrefix}{text}"
+        : domain.AdviceFor(text) is { } advice ? advice
         : Misspelling.Nearest(text, [.. users.Users.Keys, .. groups.Keys, Everyone, Guests]) is { } near ? $"did you mean '{near}'?"
         : text is "users" or "all" ? $"all users are {Everyone}, and the default group is {GroupPrefix}{TeamGroup.Gid}"
         : "create it with nasgate user add or nasgate group add";

@@ -124,7 +124,7 @@ internal sealed class GatewayProcess
         {
             IsRemoved = name => _options.IsPod || machines.Value.IsRemoved(name),
         });
-        var audit = _host.Add("audit trail", () => new AuditTrail(OpenAudit(_options), _options.Name, users.Value.Known, _time, _logger)
+        var audit = _host.Add("audit trail", () => new AuditTrail(OpenAudit(_options), _options.Name, users.Value.Lookup, _time, _logger)
         {
             RecordsReads = () => settings.Value.Known.AuditsReads,
         });

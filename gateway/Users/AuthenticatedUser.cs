@@ -1,5 +1,6 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
+using Gateway.Users.Domains;
 
 namespace Gateway.Users;
 
@@ -40,6 +41,9 @@ internal sealed record AuthenticatedUser
     /// <summary>An account of Active Directory. Its name is like <c>CORP\ann</c>, and it has no <see cref="UserRecord"/>.</summary>
     public bool IsOfDomain => Name.Contains('\\', StringComparison.Ordinal);
 
+    /// <summary>The name without its domain.</summary>
+    public string AccountName => AccountLookup.WithoutDomain(Name);
+
     public bool IsAnonymous { get; init; }
 
     public bool IsGuest { get; init; }
@@ -53,5 +57,6 @@ internal sealed record AuthenticatedUser
     /// <summary>The identity for the access checks of a volume. Uid 0 is the volume's administrator.</summary>
     public SecurityToken ToToken(SidMap sids) => new(ToCaller(), sids, IsAnonymous);
 
-    public Caller ToCaller() => new(Uid, Gid, Groups.ToArray());
+    public Caller ToCaller() =>
+        new(Uid, Gid, Groups.ToArray()) { OtherSids = OtherSids.Count == 0 ? null : [.. OtherSids.Select(sid => sid.ToBytes())] };
 }

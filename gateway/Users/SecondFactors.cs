@@ -4,9 +4,13 @@ using OtpNet;
 
 namespace Gateway.Users;
 
+/// <summary>Changes a user's second factor by compare-and-set, unless the credentials have changed. Returns the new record.</summary>
+internal delegate ValueTask<UserRecord> FactorUpdate(
+    UserRecord user, Func<SecondFactor?, SecondFactor?> change, CancellationToken cancellation);
+
 /// <summary>Sets up and checks the one-time codes of users: six digits, HMAC-SHA-1, 30 seconds, as all apps have it (ADR 45).</summary>
-/// <remarks>Any thread. Each check is a compare-and-set of the users, so its limits hold across gateways and restarts.</remarks>
-internal sealed class SecondFactors(UserDirectory users, ClusterSecret secret, TimeProvider time)
+/// <remarks>Any thread. Each check is a compare-and-set, so its limits hold across gateways and restarts.</remarks>
+internal sealed class SecondFactors(FactorUpdate update, ClusterSecret secret, TimeProvider time)
 {
     /// <summary>As RFC 4226 §4 recommends.</summary>
     public const int KeyBytes = 20;
@@ -33,8 +37,8 @@ internal sealed class SecondFactors(UserDirectory users, ClusterSecret secret, T
         var bytes = Base32Encoding.ToBytes(key);
         var step = StepOf(bytes, code) ?? throw new OperationException(
             ErrorCode.Invalid, "the code does not match the key", "check the clocks of your phone and of the server");
-        var factor = new SecondFactor(_secrets.Seal(user.Name, bytes), step);
-        return users.UpdateAsync(user, now => now with { Factor = factor }, cancellation);
+        var factor = new SecondFactor(_secrets.Seal(HolderOf(user), bytes), step);
+        return update(user, _ => factor, cancellation);
     }
 
     /// <summary>True for a code of the user's key that is current, and newer than the last accepted one.</summary>
@@ -42,10 +46,13 @@ internal sealed class SecondFactors(UserDirectory users, ClusterSecret secret, T
     public async Task<bool> AcceptAsync(UserRecord user, string code, CancellationToken cancellation)
     {
         var key = new byte[KeyBytes];
-        var step = _secrets.TryOpen(user.Name, user.Factor!.Secret, key) ? StepOf(key, code) : null;
-        var after = await users.UpdateAsync(user, now => now with { Factor = Use(now.Factor!, step) }, cancellation);
+        var step = _secrets.TryOpen(HolderOf(user), user.Factor!.Secret, key) ? StepOf(key, code) : null;
+        var after = await update(user, now => Use(now!, step), cancellation);
         return after.Factor!.Failures == 0;
     }
+
+    // A user of the domain may be renamed.
+    private static string HolderOf(UserRecord user) => user.Domain?.Sid ?? user.Name;
 
     private SecondFactor Use(SecondFactor factor, long? step)
     {

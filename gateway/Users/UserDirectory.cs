@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Security;
 using Gateway.Replication.Control;
 using Gateway.Users.Domains;
 
@@ -39,6 +40,7 @@ internal sealed class UserDirectory
         _known = new KnownUsers(control, time) { Replaced = RevokeGone };
         Domain = new KnownDomain(control, secrets);
         Tickets = new TicketAcceptor(Domain, _known, time);
+        Lookup = new AccountLookup(Domain, _known);
     }
 
     /// <summary>
@@ -56,6 +58,11 @@ internal sealed class UserDirectory
     public KnownDomain Domain { get; }
 
     public TicketAcceptor Tickets { get; }
+
+    public AccountLookup Lookup { get; }
+
+    /// <summary>The SIDs of all users and groups. They follow a join at once.</summary>
+    public SidMap SidsOf(Guid cluster) => new(cluster) { FindJoined = () => Domain.Newest?.Ids };
 
     /// <summary>Takes the present list from a watch of the control plane.</summary>
     /// <exception cref="ControlPlaneException">The value is not a list of users. The last known list stays.</exception>
@@ -102,6 +109,9 @@ internal sealed class UserDirectory
     /// <exception cref="UserException">The name is invalid or in use, or an id or the password is invalid.</exception>
     public async ValueTask<UserRecord> AddAsync(NewUser added, CancellationToken cancellation)
     {
+        if (Lookup.Member is not null && Lookup.Qualify(added.Name) is not null)
+            throw Invalid($"'{UserName.ForLog(added.Name)}' is a name of the domain, whose users need not be added");
+
         RequireName(added.Name);
         added = added with { Name = UserName.ToStored(added.Name) };
         var gid = added.Gid ?? TeamGroup.Gid;
@@ -210,7 +220,19 @@ internal sealed class UserDirectory
         }
     }
 
-    private static UserException NoSuchUser(string name) => new(ErrorCode.NotFound, $"user '{UserName.ForLog(name)}' does not exist");
+    /// <exception cref="UserException">An id is in the range of the domain. Its files would be those of an account there.</exception>
+    public async ValueTask RequireOwnIdsAsync(IReadOnlyList<uint> ids, CancellationToken cancellation)
+    {
+        if (ids.Count > 0 && await Domain.ReadAsync(cancellation) is { Ids: { } range } domain && ids.Any(range.Contains))
+            throw Invalid($"the id {ids.First(range.Contains)} is reserved for the accounts of {domain.Record.Realm}");
+    }
+
+    private static IEnumerable<uint> IdsOf(IReadOnlyCollection<UserRecord> users) =>
+        users.Select(user => user.Uid).Concat(RetiredIds.GidsOf(users));
+
+    public static UserException NoSuchUser(string name) => new(ErrorCode.NotFound, AccountLookup.WithoutDomain(name) == name
+        ? $"user '{UserName.ForLog(name)}' does not exist"
+        : $"'{UserName.ForLog(name)}' is no local user; for accounts of a domain, see nasgate domain role and nasgate domain block");
 
     private static UserException Invalid(string message) => new(ErrorCode.Invalid, message);
 
@@ -292,6 +314,7 @@ internal sealed class UserDirectory
             var users = new Dictionary<string, UserRecord>(before.Users, UserName.Comparer);
             change(users, retired);
             RequireAdministratorLeft(before.Users.Values, users.Values);
+            await RequireOwnIdsAsync([.. IdsOf(users.Values).Except(IdsOf(before.Users.Values))], cancellation);
 
             // Ids are retired before they leave the list, so that a crash in between frees none.
             var next = retired.WithGone(before.Users.Values, users.Values);

@@ -33,6 +33,10 @@ internal sealed record UserRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SecondFactor? Factor { get; init; }
 
+    /// <summary>Only for a user of the domain in the console. Such a record is never stored.</summary>
+    [JsonIgnore]
+    public (string Sid, AuthenticatedUser Ticket)? Domain { get; set; }
+
     public Caller ToCaller() => new(Uid, Gid, Groups.ToArray());
 
     // The generated method would print the secret too.

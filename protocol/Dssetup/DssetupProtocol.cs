@@ -9,6 +9,7 @@ public static class DssetupProtocol
     public const ushort GetPrimaryDomainInformation = 0;
 
     private const ushort StandaloneServer = 2;
+    private const ushort MemberServer = 3;
 
     /// <summary>DSROLE_PRIMARY_DOMAIN_INFO_LEVEL.</summary>
     private enum Level : ushort
@@ -27,8 +28,9 @@ public static class DssetupProtocol
         return reader.Intact;
     }
 
-    /// <summary>Writes the reply of a server that is in a workgroup, and whose role is not being changed.</summary>
-    public static void WriteStandalone(NdrWriter writer, ushort level, string workgroup)
+    /// <summary>Writes the reply of a server whose role is not being changed.</summary>
+    /// <param name="dnsName">That of its domain, which is also given as the forest. Null in a workgroup.</param>
+    public static void WriteReply(NdrWriter writer, ushort level, string flatName, string? dnsName)
     {
         var isKnown = Enum.IsDefined((Level)level);
         writer.WritePointer(isKnown);
@@ -36,13 +38,13 @@ public static class DssetupProtocol
         {
             writer.WriteUInt16(level);
             writer.Align(sizeof(uint));
-            WriteInformation(writer, (Level)level, workgroup);
+            WriteInformation(writer, (Level)level, flatName, dnsName);
         }
 
         writer.WriteUInt32((uint)(isKnown ? Win32Error.Success : Win32Error.InvalidParameter));
     }
 
-    private static void WriteInformation(NdrWriter writer, Level level, string workgroup)
+    private static void WriteInformation(NdrWriter writer, Level level, string flatName, string? dnsName)
     {
         if (level != Level.Basic)
         {
@@ -52,12 +54,16 @@ public static class DssetupProtocol
         }
 
         // MS-DSSP 2.2.1: role, flags, flat name, DNS name, forest, GUID.
-        writer.WriteUInt16(StandaloneServer);
+        writer.WriteUInt16(dnsName is null ? StandaloneServer : MemberServer);
         writer.WriteUInt32(0);
         writer.WritePointer();
-        writer.WritePointer(false);
-        writer.WritePointer(false);
+        writer.WritePointer(dnsName is not null);
+        writer.WritePointer(dnsName is not null);
         writer.WriteGuid(Guid.Empty);
-        writer.WriteString(workgroup);
+        writer.WriteString(flatName);
+        if (dnsName is null) return;
+
+        writer.WriteString(dnsName);
+        writer.WriteString(dnsName);
     }
 }

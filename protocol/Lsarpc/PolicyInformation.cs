@@ -2,10 +2,11 @@ using Gateway.Protocol.DceRpc;
 
 namespace Gateway.Protocol.Lsarpc;
 
-/// <summary>LSAPR_POLICY_INFORMATION, MS-LSAD 2.2.4.2: the policy of a standalone server.</summary>
-/// <param name="Name">Of the domain; the machine's own or its workgroup.</param>
+/// <summary>LSAPR_POLICY_INFORMATION, MS-LSAD 2.2.4.2: the policy of a server that is no domain controller.</summary>
+/// <param name="Name">Of the machine, of its domain or of its workgroup.</param>
 /// <param name="Sid">Binary; null for a workgroup, which has none.</param>
-public readonly record struct PolicyInformation(PolicyInformationClass Class, string Name, byte[]? Sid)
+/// <param name="DnsName">That of its domain, which is also given as the forest. Empty in a workgroup.</param>
+public readonly record struct PolicyInformation(PolicyInformationClass Class, string Name, byte[]? Sid, string DnsName = "")
 {
     /// <summary>PolicyServerRolePrimary: this machine is the authority for its own accounts.</summary>
     private const ushort PrimaryRole = 3;
@@ -37,8 +38,8 @@ public readonly record struct PolicyInformation(PolicyInformationClass Class, st
         var isDns = Class == PolicyInformationClass.DnsDomain;
         if (isDns)
         {
-            writer.WriteCountedStringHead("");
-            writer.WriteCountedStringHead("");
+            writer.WriteCountedStringHead(DnsName);
+            writer.WriteCountedStringHead(DnsName);
             writer.WriteGuid(Guid.Empty);
         }
 
@@ -46,8 +47,8 @@ public readonly record struct PolicyInformation(PolicyInformationClass Class, st
         writer.WriteCountedString(Name);
         if (isDns)
         {
-            writer.WriteCountedString("");
-            writer.WriteCountedString("");
+            writer.WriteCountedString(DnsName);
+            writer.WriteCountedString(DnsName);
         }
 
         if (Sid is not null) ReferencedDomains.WriteSid(writer, Sid);

@@ -20,6 +20,10 @@ internal sealed record Identity(IdentityKind Kind, string Name, Role Role, strin
     /// <summary>Changes with the password and the second factor of a person, which ends the sessions.</summary>
     public string Stamp { get; init; } = "";
 
+    /// <summary>Only for a user of the domain: the <see cref="PackedIds"/> of the ticket.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public byte[]? Ids { get; init; }
+
     /// <summary>Null unless the caller is a person. It is not part of a token, because the rule may change at any time.</summary>
     [JsonIgnore]
     public FactorState? Factor { get; init; }
@@ -30,6 +34,8 @@ internal sealed record Identity(IdentityKind Kind, string Name, Role Role, strin
     [JsonIgnore]
     public Origin Origin =>
         new("HTTP", Kind is not (IdentityKind.Nobody or IdentityKind.Person) ? $"{ApiJson.NameOf(Kind)}:{Name}" : Name, From);
+
+    public AuthenticatedUser? FindDomainUser() => Ids is null ? null : PackedIds.Unpack(Name, Ids);
 }
 
 internal enum IdentityKind

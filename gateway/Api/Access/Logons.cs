@@ -1,15 +1,14 @@
 using Gateway.Hosting;
-using Gateway.Users;
 using Microsoft.AspNetCore.Http;
 
 namespace Gateway.Api.Access;
 
 /// <summary>Authenticates requests. Any thread.</summary>
-internal sealed class Logons(GatewayParts gateway, SecondFactors factors)
+internal sealed class Logons(GatewayParts gateway, PasswordLogon passwords)
 {
     private const string Scheme = "Bearer ";
 
-    public PasswordLogon Passwords { get; } = new(gateway, factors);
+    public PasswordLogon Passwords => passwords;
 
     public TokenSeal Tokens { get; } = new(gateway.Secret, gateway.Time);
 
@@ -43,6 +42,7 @@ internal sealed class Logons(GatewayParts gateway, SecondFactors factors)
         {
             await gateway.Administration.ReadAsync(request.HttpContext.RequestAborted);
             await gateway.Users.Known.ReadAsync(request.HttpContext.RequestAborted);
+            if (claimed.Ids is not null) await gateway.Users.Domain.ReadAsync(request.HttpContext.RequestAborted);
         }
 
         return Admit(claimed) is { } admitted ? admitted with { From = from } : null;
@@ -57,10 +57,6 @@ internal sealed class Logons(GatewayParts gateway, SecondFactors factors)
         if (claimed.Kind == IdentityKind.Script)
             return known.Tokens.TryGetValue(claimed.Name, out var one) && one.Id == claimed.Id ? claimed with { Role = one.Role } : null;
 
-        var user = gateway.Users.Known.Newest.Users.GetValueOrDefault(claimed.Name);
-        if (user is not { Disabled: false } || PasswordLogon.StampOf(user) != claimed.Stamp) return null;
-
-        // The loss of the role ends the sessions that began with one.
-        return claimed.Role > Role.None && user.Role == Role.None ? null : Passwords.Describe(claimed, user);
+        return passwords.Readmit(claimed);
     }
 }

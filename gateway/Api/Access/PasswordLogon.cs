@@ -1,15 +1,17 @@
 using System.Net;
 using System.Security.Cryptography;
 using Gateway.Hosting;
+using Gateway.Operations;
 using Gateway.Smb.Authentication;
 using Gateway.Users;
 
 namespace Gateway.Api.Access;
 
 /// <summary>Authenticates users by their password, and by a one-time code if they have a second factor. Any thread.</summary>
-internal sealed class PasswordLogon(GatewayParts gateway, SecondFactors factors)
+internal sealed class PasswordLogon(GatewayParts gateway, AccountOperations accounts)
 {
     private readonly LogonThrottle _throttle = new(gateway.Time);
+    private readonly DomainPasswords _domain = new(gateway, accounts.Users);
 
     // The secrets are sealed with a random nonce, so their hash says nothing about the password or the key.
     public static string StampOf(UserRecord user) =>
@@ -22,15 +24,27 @@ internal sealed class PasswordLogon(GatewayParts gateway, SecondFactors factors)
         return identity with { Role = factor == FactorState.Missing ? Role.None : user.Role, Factor = factor, Stamp = StampOf(user) };
     }
 
+    /// <summary>The same for the identity of a token; null if its session has ended.</summary>
+    public Identity? Readmit(Identity claimed)
+    {
+        var user = accounts.Users.Find(claimed.Name, claimed.FindDomainUser());
+        if (user is not { Disabled: false } || StampOf(user) != claimed.Stamp) return null;
+
+        // The loss of the role ends the sessions that began with one.
+        return claimed.Role > Role.None && user.Role == Role.None ? null : Describe(claimed, user);
+    }
+
     /// <param name="code">Null if the user has given none.</param>
     public async Task<Identity> LogOnAsync(string name, string password, string? code, string from, CancellationToken cancellation)
     {
-        var user = await CheckAsync(name, password, from, cancellation) ?? throw new ApiException(401, "wrong user name or password");
+        var user = await CheckAsync(name, password, from, cancellation)
+            ?? throw new ApiException(401, "wrong user name or password", _domain.AdviceFor(name));
         var identity = Describe(new Identity(IdentityKind.Person, user.Name, Role.None, from), user);
+        if (user.Domain is var (_, ticket)) identity = DomainPasswords.WithTicket(identity, ticket);
         if (user.Factor is null) return identity;
         if (string.IsNullOrEmpty(code))
             throw new ApiException(401, "the code from your authenticator app is missing") { Needs = LogonStep.Otp };
-        if (await factors.AcceptAsync(user, code, cancellation)) return identity;
+        if (await accounts.Factors.AcceptAsync(user, code, cancellation)) return identity;
 
         gateway.Audit.Note(identity.Origin, "logon", "denied", "wrong code");
         throw new ApiException(401, "the code is wrong, or was already used", "wait for the next one") { Needs = LogonStep.Otp };
@@ -39,12 +53,15 @@ internal sealed class PasswordLogon(GatewayParts gateway, SecondFactors factors)
     /// <summary>Checks a password, after a delay that depends on earlier failures. Null if it is wrong, or the user is disabled.</summary>
     public async Task<UserRecord?> CheckAsync(string name, string password, string from, CancellationToken cancellation)
     {
-        var (address, shown) = (IPAddress.Parse(from), UserName.ForLog(UserName.ToStored(name)));
+        var qualified = gateway.Users.Lookup.Qualify(name);
+        var (address, shown) = (IPAddress.Parse(from), UserName.ForLog(UserName.ToStored(qualified ?? name)));
         var wait = _throttle.Reserve(shown, address) ?? throw new ApiException(429, "too many failed logins; wait a few seconds");
         await Task.Delay(wait, gateway.Time, cancellation);
 
         var user = await gateway.Users.FindAsync(name, cancellation);
-        if (gateway.Users.HasPassword(user, password) && user is { Disabled: false })
+        var isOfDomain = user is null && qualified is not null;
+        if (isOfDomain) user = await _domain.CheckAsync(name, password, address, cancellation);
+        if ((isOfDomain || gateway.Users.HasPassword(user, password)) && user is { Disabled: false })
         {
             _throttle.Succeeded(shown, address);
             return user;

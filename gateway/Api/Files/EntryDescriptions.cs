@@ -6,17 +6,29 @@ namespace Gateway.Api.Files;
 /// <param name="listed">The present, or a point in time.</param>
 internal sealed class EntryDescriptions(ApiCall call, FileVisit present, FileVisit listed)
 {
-    /// <summary>Null if the entry has been removed since the scan.</summary>
-    public async Task<FileEntry?> DescribeAsync(ChosenEntry entry)
+    /// <summary>Leaves out the entries that have been removed since the scan.</summary>
+    public async Task<List<FileEntry>> DescribeAsync(IEnumerable<ChosenEntry> entries)
+    {
+        var (found, names) = (new List<(FileEntry Entry, uint? Owner)>(), call.Gateway.Users.Lookup);
+        foreach (var entry in entries)
+        {
+            if (await DescribeAsync(entry) is { } one) found.Add(one);
+        }
+
+        await names.LearnAsync(found.Select(one => one.Owner).OfType<uint>(), call.Aborted);
+        return found.ConvertAll(one => one.Owner is { } uid ? one.Entry with { Owner = names.NameOf(uid) } : one.Entry);
+    }
+
+    private async Task<(FileEntry Entry, uint? Owner)?> DescribeAsync(ChosenEntry entry)
     {
         var (visit, name) = (entry.IsNew ? present : listed, entry.Folder.PathOf(entry.Name));
         var found = await visit.Tree.Directories.LookupAsync(entry.Folder.Inode, entry.Name, visit.Caller, visit.Aborted);
         if (found.Status is FileStatus.NoEntry or FileStatus.Stale) return null;
-        if (found.Status == FileStatus.AccessDenied) return FileEntry.OfName(name, entry.Type);
+        if (found.Status == FileStatus.AccessDenied) return (FileEntry.OfName(name, entry.Type), null);
 
         ApiException.Require(found.Status, name);
         var fate = entry.IsNew ? Fate.New : visit.Tree.IsHistorical ? await CompareAsync(entry, found.Attributes) : null;
-        return FileEntry.Of(call, name, found.Attributes, fate);
+        return (FileEntry.Of(call, name, found.Attributes, fate), found.Attributes.Uid);
     }
 
     private async Task<Fate?> CompareAsync(ChosenEntry entry, InodeAttributes then)

@@ -35,8 +35,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     public static Caller CallerOf(ApiCall call)
     {
         var caller = call.Identity.Role == Role.Administrator ? Caller.Root
-            : UserOf(call) is { } user ? user.ToCaller()
-            : new Caller(Caller.Nobody, Caller.Nobody);
+            : UserOf(call) ?? new Caller(Caller.Nobody, Caller.Nobody);
         return caller with { Origin = call.Identity.Origin };
     }
 
@@ -121,8 +120,10 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
         return (await Tree.Names.RenameAsync(request, Caller, Aborted)).Status;
     }
 
-    private static UserRecord? UserOf(ApiCall call) =>
-        call.Identity.Kind == IdentityKind.Person ? call.Gateway.Users.Known.Newest.Users.GetValueOrDefault(call.Identity.Name) : null;
+    private static Caller? UserOf(ApiCall call) => call.Identity.Kind == IdentityKind.Person
+        ? call.Identity.FindDomainUser()?.ToCaller()
+            ?? call.Gateway.Users.Known.Newest.Users.GetValueOrDefault(call.Identity.Name)?.ToCaller()
+        : null;
 
     private static ReadOnlyMemory<byte>[] Split(string path)
     {

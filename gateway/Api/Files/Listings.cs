@@ -15,6 +15,7 @@ internal static class Listings
         var (directory, _, _, isEnterable) = await ScannedFolder.OpenAsync(visit, path);
         var page = await DirectoryPage.ReadAsync(visit, directory, call.Read("after", 0UL), limit, path);
         if (!isEnterable) return new Listing(page.Entries.ConvertAll(DescribeName), page.Next);
+        await call.Gateway.Users.Lookup.LearnAsync(page.Entries.Select(entry => entry.Attributes.Uid), call.Aborted);
         if (!visit.Tree.IsHistorical) return new Listing(page.Entries.ConvertAll(entry => Describe(call, entry, null)), page.Next);
 
         var now = await present.WalkAsync(path);
@@ -61,7 +62,7 @@ internal sealed record FileEntry(string Name, InodeType Type, long Bytes, string
     {
         var second =
             Math.Clamp(inode.ModifyTime.Seconds, DateTimeOffset.MinValue.ToUnixTimeSeconds(), DateTimeOffset.MaxValue.ToUnixTimeSeconds());
-        var owner = call.Gateway.Users.Known.Newest.NameOf(inode.Uid);
+        var owner = call.Gateway.Users.Lookup.NameOf(inode.Uid);
         return new FileEntry(name, inode.Type, inode.Size, owner, DateTimeOffset.FromUnixTimeSeconds(second), fate);
     }
 

@@ -14,6 +14,7 @@ internal sealed record OwnFolders(
         var all = new List<OwnFolders>();
         foreach (var (volume, tree) in call.Gateway.Trees)
         {
+            await FirstVisit.MakeFoldersAsync(call, volume, tree);
             var shared = SharedFolders.Of(call, volume);
             var folders = await KeepReadableAsync(new FileVisit(tree, FileVisit.CallerOf(call), call.Aborted) { Within = shared }, shared);
             var since = call.Gateway.Volumes.Find(volume)?.Status.History?.Since;

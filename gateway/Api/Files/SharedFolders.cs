@@ -4,6 +4,7 @@ using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Settings;
 using Gateway.Smb.Trees;
+using Gateway.Users.Domains;
 
 namespace Gateway.Api.Files;
 
@@ -13,12 +14,17 @@ internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
     /// <summary>Those in which files may be changed.</summary>
     public SharedFolders Writable => new([.. All.Where(folder => !folder.ReadOnly)]);
 
+    public static SharedFolders Of(ApiCall call, string volume) => new([.. SharesOf(call, volume).Select(share => FolderOf(share, call))]);
+
     /// <summary>Hidden shares do not count, nor those that hide unreadable files: the API would show these names.</summary>
-    public static SharedFolders Of(ApiCall call, string volume)
+    public static IEnumerable<ShareOptions> SharesOf(ApiCall call, string volume)
     {
         var shares = call.Gateway.Server.IsStopped(volume) ? [] : SmbPresence.OfferedIn(call.Gateway.Options.Smb, volume);
-        return new([.. shares.Where(share => !share.AccessBased && !share.Name.EndsWith('$')).Select(share => FolderOf(share, call))]);
+        return shares.Where(share => !share.AccessBased && !share.Name.EndsWith('$') && (!share.PerUser || OwnName(call) is not null));
     }
+
+    /// <summary>The name of the caller's private folders; null if the caller gets none.</summary>
+    public static string? OwnName(ApiCall call) => call.Gateway.Users.Lookup.FolderOf(call.Identity.Name);
 
     /// <summary>As over SMB, the directories above the innermost share need not admit the user. AccessDenied outside all shares.</summary>
     public async ValueTask<WalkResult> WalkAsync(
@@ -44,8 +50,8 @@ internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
 
     private static SharedFolder FolderOf(ShareOptions share, ApiCall call)
     {
-        var names = PathNames.Of(share.Directory).Concat(share.PerUser ? [call.Identity.Name] : []);
-        var name = share.PerUser && share.IsNamed(Share.HomesName) ? call.Identity.Name : share.Name;
+        var names = PathNames.Of(share.Directory).Concat(share.PerUser ? [OwnName(call) ?? call.Identity.Name] : []);
+        var name = share.PerUser && share.IsNamed(Share.HomesName) ? AccountLookup.WithoutDomain(call.Identity.Name) : share.Name;
         return new SharedFolder(name, "/" + string.Join('/', names), share.ReadOnly);
     }
 }

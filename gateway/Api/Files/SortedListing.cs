@@ -58,13 +58,8 @@ internal sealed class SortedListing
         if (isComplete && !descends && _visit.Tree.IsHistorical)
             isComplete = await new NewNames(_present, _visit, TakeNew).FindAsync(top, _lastCookie, _deadline);
 
-        var (chosen, items) = (_choice.ToList(), new List<FileEntry>());
-        var descriptions = new EntryDescriptions(_call, _present, _visit);
-        foreach (var entry in chosen)
-        {
-            if (await descriptions.DescribeAsync(entry) is { } item) items.Add(item);
-        }
-
+        var chosen = _choice.ToList();
+        var items = await new EntryDescriptions(_call, _present, _visit).DescribeAsync(chosen);
         var next = _choice.HasMore ? Base64Url.EncodeToString(chosen[^1].Key) : null;
         return new EntryPage(items, _choice.Total, _choice.Before, next, _skipped, isComplete);
     }

@@ -39,7 +39,7 @@ internal static class AuditRoutes
             Path = call["path"],
             Find = call["find"],
             Did = call["did"],
-            User = call["user"],
+            User = call.Gateway.Users.Lookup.Qualify(call["user"]) ?? call["user"],
             Volume = call["volume"],
             Since = call.ReadTime("since", DateTimeOffset.MinValue).UtcDateTime,
             Before = call.ReadTime("before", DateTimeOffset.MaxValue).UtcDateTime,

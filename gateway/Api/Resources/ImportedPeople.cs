@@ -28,6 +28,7 @@ internal sealed class ImportedPeople(ApiCall call, Trustees trustees, IReadOnlyL
     {
         var found = await _visit.WalkAsync(directory);
         if (found.Status is not (FileStatus.NoEntry or FileStatus.PathNotFound)) FileErrors.Require(found.Status, "/" + directory);
+        await trustees.LearnAsync([.. item.Write, .. item.Read, .. item.Deny], call.Aborted);
         foreach (var unknown in item.Deny.Where(name => !trustees.Knows(name)).ToList())
         {
             item.Notes.Add($"{unknown} does not exist here, and is not denied");
@@ -97,10 +98,11 @@ internal sealed class ImportedPeople(ApiCall call, Trustees trustees, IReadOnlyL
     private async Task<AccessLevel> FindLeastAsync(string name, InodeId directory)
     {
         var trustee = trustees.Find(name);
+        var account = trustee.Kind == TrusteeKind.User ? await trustees.Domain.Lookup.FindUserAsync(trustee.Id, call.Aborted) : null;
         var callers = call.Gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller())
             .Where(caller => trustee.Kind == TrusteeKind.User
                 ? caller.Uid == trustee.Id : trustee.Kind == TrusteeKind.Group && caller.IsMember(trustee.Id))
-            .DefaultIfEmpty(new Caller(uint.MaxValue, trustee.Kind == TrusteeKind.Group ? trustee.Id : uint.MaxValue));
+            .DefaultIfEmpty(account?.ToCaller() ?? new Caller(uint.MaxValue, trustee.Kind == TrusteeKind.Group ? trustee.Id : uint.MaxValue));
         var rights = AccessRights.Read | AccessRights.Modify;
         foreach (var caller in callers)
         {

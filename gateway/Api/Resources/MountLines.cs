@@ -37,7 +37,9 @@ internal static class MountLines
     }
 
     private static string UserOf(ApiCall call) =>
-        UserName.IsValid(call["user"]) ? call["user"] : call.Identity.Kind == IdentityKind.Person ? call.Identity.Name : FirstUser.Name;
+        UserName.IsValid(call["user"]) ? call["user"]
+        : call.Identity is { Kind: IdentityKind.Person, Ids: null } ? call.Identity.Name
+        : FirstUser.Name;
 
     // A single gateway on all addresses can only guess which one a client can reach, so the caller's value wins.
     private static string? HostOfVisitor(ApiCall call, string volume)

@@ -12,7 +12,7 @@ internal static class NfsClients
         group peer by peer.Address into host
         let users = host.SelectMany(peer => peer.Admissions).Select(admission => admission.Caller.Uid).Distinct().Order()
         select new ClientReport(
-            IdOf(gateway, host.Key.ToPlainText()), "NFS 3", string.Join(", ", users.Select(gateway.Users.Known.Newest.NameOf)),
+            IdOf(gateway, host.Key.ToPlainText()), "NFS 3", string.Join(", ", users.Select(gateway.Users.Lookup.NameOf)),
             host.Key.ToString(), "",
             gateway.Time.GetUtcNow() - gateway.Time.GetElapsedTime(host.Min(peer => peer.FirstCallTimestamp)), 0,
             host.Sum(peer => peer.Calls));

@@ -25,7 +25,8 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Imported
 
         call.RequireServedVolume();
         var root = request.Root is null ? FindRoot(items) : PathNames.Of(request.Root);
-        var lists = new ImportedPeople(call, await Trustees.ReadAsync(call.Gateway, call.Aborted), await ShareChanges.List.ListAsync(call));
+        var trustees = await Trustees.ReadAsync(call.Gateway, [], call.Aborted);
+        var lists = new ImportedPeople(call, trustees, await ShareChanges.List.ListAsync(call));
         var import = new ServerImport(call, request, lists, root);
         var steps = new List<ImportStep>();
         foreach (var item in items) steps.Add(await import.RunAsync(item));

@@ -28,7 +28,8 @@ internal static class SessionRoutes
                 ?? throw new ApiException(401, "this link was already used or has expired", "nasgate console prints a new one");
 
         // A link continues the session or token that created it, so it cannot outlive it.
-        if (identity.Id.Length == 0) identity = identity with { Id = TokenSeal.NewId(), Expires = call.Now + Life };
+        var end = identity.Ids is not null && identity.Expires < call.Now + Life ? identity.Expires : call.Now + Life;
+        if (identity.Id.Length == 0) identity = identity with { Id = TokenSeal.NewId(), Expires = end };
         call.Gateway.Audit.Note((identity with { From = from }).Origin, "logon", "ok");
         return Session.Of(identity, logons.Tokens.Seal(identity));
     }

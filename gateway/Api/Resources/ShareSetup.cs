@@ -70,8 +70,8 @@ internal sealed class ShareSetup(ApiCall call, ShareOptions share, NewShare aske
 
     private async Task<List<Grant>> ReadGrantsAsync()
     {
-        var grants = new PermissionChange { Write = asked.Write, Read = asked.Read }
-            .ToGrants(await Trustees.ReadAsync(call.Gateway, call.Aborted));
+        var people = new PermissionChange { Write = asked.Write, Read = asked.Read };
+        var grants = people.ToGrants(await Trustees.ReadAsync(call.Gateway, people.ListNames(), call.Aborted));
         if (grants.Exists(grant => grant.Trustee == Trustee.Guests)) throw ApiException.Invalid("guests are admitted by --guests");
         if (share.GuestAccess() != AccessLevel.None) grants.Add(new Grant(Trustee.Guests, share.GuestAccess()));
         if (!share.PerUser) return grants.Count > 0 ? grants : throw ApiException.Invalid("name who may write or read, or everyone");

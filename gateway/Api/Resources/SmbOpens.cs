@@ -30,7 +30,7 @@ internal static class SmbOpens
         gateway.Server.Protocols?.Smb?.Opens.ListAll().Where(open => open.File is { IsClosed: false, Tree.IsHistorical: false }) ?? [];
 
     private static OpenReport Describe(GatewayParts gateway, SmbOpen open, Open file) => new(
-        SmbClients.IdOf(gateway, open.Id.Persistent), gateway.Users.Known.Newest.NameOf(file.Caller.Uid), file.Caller.Origin?.Address ?? "",
+        SmbClients.IdOf(gateway, open.Id.Persistent), gateway.Users.Lookup.NameOf(file.Caller.Uid), file.Caller.Origin?.Address ?? "",
         gateway.Trees.FirstOrDefault(one => one.Tree == file.Tree).Volume ?? "", file.Tree.Paths.TextOf(file.File.Number),
         (file.Access & (AccessMask.WriteData | AccessMask.AppendData)) != 0, open.Session is null,
         file.IsPersistent || (file.IsRecorded && file.Caching.CachesHandle));

@@ -13,7 +13,7 @@ internal static class UserRoutes
         new Route("PATCH users/{name}", Role.Administrator, "user set", "Change the password, role or groups of a user, or disable it")
             .Does<UserChange>(ChangeAsync),
         new Route("DELETE users/{name}/second-factor", Role.Administrator, "user unenrol", "Remove the second factor of a user")
-            .Does(call => call.Operations.Users.RemoveFactorAsync(call["name"], call.Aborted)),
+            .Does(call => call.Operations.Accounts.Users.RemoveFactorAsync(call["name"], call.Aborted)),
         new Route("DELETE users/{name}", Role.Administrator, "user remove", "Remove a user. The user's files are kept")
             .Does(call => call.Operations.Users.RemoveAsync(call["name"], call.Aborted)),
         new Route("PUT settings/second-factor", Role.Administrator, "setting set second-factor", "Choose who needs a second factor")

@@ -15,7 +15,7 @@ internal sealed class UserCalls(Invocation run)
         AskAsync(() => run.AskAsync<List<UserReport>>($"GET users"), (users, _) => users.ListAsync(run.Stop));
 
     public async Task<UserReport> GetAsync(string name) => (await ListAsync()).Find(user => UserName.Comparer.Equals(user.Name, name))
-        ?? throw OperationException.NotFound("user", UserName.ForLog(name));
+        ?? throw UserDirectory.NoSuchUser(name);
 
     public Task<UserReport> AddAsync(NewUser user) =>
         AskAsync(() => run.AskAsync<UserReport>($"POST users", user), (users, _) => users.AddAsync(user, run.Stop));

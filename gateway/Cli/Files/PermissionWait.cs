@@ -64,6 +64,10 @@ internal static class PermissionWait
             {
                 // It is a group.
             }
+            catch (OperationException error) when (error.Code == ErrorCode.Unavailable)
+            {
+                SharingText.Warn([$"it is unknown whether {name} still has access: {error.Message}"]);
+            }
         }
     }
 

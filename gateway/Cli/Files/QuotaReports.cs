@@ -5,6 +5,7 @@ using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.Operations;
 using Gateway.Users;
+using Gateway.Users.Domains;
 
 namespace Gateway.Cli.Files;
 
@@ -37,12 +38,24 @@ internal static class QuotaReports
     private static async Task<string> FindListedNameAsync(Invocation run, string kind, string name)
     {
         if (kind == "directory") return "/" + string.Join('/', name.Split('/', StringSplitOptions.RemoveEmptyEntries));
-        if (kind == "group") return (await GroupCommands.FindAsync(run, name))?.Name ?? name;
+        if (kind == "group") return (await GroupCommands.FindAsync(run, name))?.Name ?? await FindInDomainAsync(run, name);
 
         var users = await new UserCalls(run).ListAsync();
         var user = users.Find(one => UserName.Comparer.Equals(one.Name, name))
             ?? users.Find(one => one.Uid.ToString(CultureInfo.InvariantCulture) == name);
-        return user?.Name ?? (name == "0" ? UserSnapshot.RootName : name);
+        return user?.Name ?? (name == "0" ? UserSnapshot.RootName : await FindInDomainAsync(run, name));
+    }
+
+    private static async Task<string> FindInDomainAsync(Invocation run, string name)
+    {
+        try
+        {
+            return (await run.AskAsync<DomainAccount>($"GET domain/account?name={name}")).Name;
+        }
+        catch (OperationException error) when (error.Code is ErrorCode.NotFound or ErrorCode.Unsupported)
+        {
+            return name;
+        }
     }
 
     private static object?[] Row(QuotaReport quota) =>

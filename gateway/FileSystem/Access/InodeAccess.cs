@@ -19,10 +19,11 @@ internal class InodeAccess(SidMap sids)
         if (!caller.BypassesChecks && (inode.Flags & InodeFlags.HasPosixAcls) != 0)
             return PosixAclRows.Allows(rows, number, inode, caller, wanted);
 
-        // Permission bits never grant more than the descriptor. If they allow the access, the descriptor need not be read.
-        if (AllowsByMode(inode, caller, wanted)) return true;
-        return !caller.BypassesChecks && HasDescriptor(inode)
-            && (ModeMapping.Bits(Granted(rows, number, inode, caller)) & wanted) == wanted;
+        if (caller.BypassesChecks || !HasDescriptor(inode)) return AllowsByMode(inode, caller, wanted);
+
+        // Permission bits grant no more than the descriptor, which then need not be read. But they may be older than the join of a domain.
+        return (AllowsByMode(inode, caller, wanted) && !sids.IsOfJoined(caller))
+            || (ModeMapping.Bits(Granted(rows, number, inode, caller)) & wanted) == wanted;
     }
 
     /// <summary>

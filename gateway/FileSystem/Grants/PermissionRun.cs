@@ -32,7 +32,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
     {
         var left = new Stack<(Item Directory, ulong Cookie)>();
         var status = await ChangeAsync([new Item(job.Top, 0, job.Path, job.IsRecursive, IsPrivate: false)], left, cancellation);
-        _progress = _progress with { Done = 1, Total = job.IsRecursive ? Count(cancellation) : 1 };
+        _progress = _progress with { Done = 1, Total = Survey(withOwners: false, cancellation).Sum(page => (long)page.Count) };
         while (status == FileStatus.Ok && left.TryPop(out var place))
         {
             cancellation.ThrowIfCancellationRequested();
@@ -60,30 +60,45 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         GrantList ListOf(InodePermissions permissions) => new(permissions.ToAcls(tree.Sids).Access, permissions.Gid);
     }
 
+    /// <summary>The owner of each inode, if it depends on their groups whether users lose the right to write. Else nothing.</summary>
+    public IEnumerable<uint> ListOwnersAtRisk(CancellationToken cancellation)
+    {
+        if (job.Owner is not null || Preview() is not var (before, after)) return [];
+
+        var isAtRisk = before.Entries.Concat(after.Entries).Select(entry => entry.Trustee).Any(one =>
+            !job.Grants.Any(grant => grant is { Trustee.Kind: TrusteeKind.User, Level: not null } && grant.Trustee == one)
+            && Writes(before.Find(one) ?? before.Find(Trustee.Everyone)) && !Writes(after.Find(one)));
+        return isAtRisk ? Survey(withOwners: true, cancellation).SelectMany(page => page.Owners) : [];
+
+        static bool Writes(uint? bits) => Grant.LevelOf(bits ?? 0) == AccessLevel.Write;
+    }
+
     // Claims are served on their own, like the directories of other shares.
     private bool IsExcluded(IRowReader rows, in NameLink link) =>
         _excluded.Contains(link.Inode) || (link.Type == InodeType.Directory && link.Inode == ClaimRows.Top(rows));
 
     private void Keep(string path, KeptReason reason) => _progress = _progress.Keep(path, reason);
 
-    private long Count(CancellationToken cancellation)
+    // The top, and then all entries below it in pages.
+    private IEnumerable<(int Count, List<uint> Owners)> Survey(bool withOwners, CancellationToken cancellation)
     {
-        var total = 1L;
+        yield return (1, tree.View.TryDescribe(job.Top, out var top) ? [top.Uid] : []);
+
         var left = new Stack<(ulong Directory, ulong Cookie)>([(job.Top.Number, 0)]);
-        while (left.TryPop(out var place))
+        while (job.IsRecursive && left.TryPop(out var place))
         {
             cancellation.ThrowIfCancellationRequested();
             using var rows = tree.Store.OpenSnapshot();
-            var entries = InodeRows.ListEntries(rows, place.Directory, Together, place.Cookie);
-            total += entries.Count;
+            var (entries, owners) = (InodeRows.ListEntries(rows, place.Directory, Together, place.Cookie), new List<uint>());
             if (entries.Count == Together) left.Push((place.Directory, entries[^1].Link.Cookie + 1));
             foreach (var (_, link) in entries)
             {
                 if (link.Type == InodeType.Directory && !IsExcluded(rows, link)) left.Push((link.Inode, 0));
+                if (withOwners && InodeRows.TryGet(rows, link.Inode, out var inode)) owners.Add(inode.Uid);
             }
-        }
 
-        return total;
+            yield return (entries.Count, owners);
+        }
     }
 
     private List<Item> List(Item directory, ulong cookie, out int count, out ulong next)

@@ -95,13 +95,14 @@ internal sealed partial class OpenAttempt
     {
         var group = (directory.Mode & Permissions.SetGid) != 0 ? table.Tree.Sids.OfGroup(directory.Gid) : null;
         var attributes = request.Attributes & ~DosAttributes.Sparse;
+        var given = request.Descriptor is null ? null : ClientSids.Take(request.Descriptor, null, request.Token);
         return new NewInode
         {
             Directory = directory.Inode,
             Name = name,
             Type = MakesDirectory ? InodeType.Directory : InodeType.File,
             Dos = MakesDirectory ? attributes : attributes | DosAttributes.Archive,
-            Descriptor = Inheritance.ForChild(parent, request.Descriptor, request.Token, MakesDirectory, group),
+            Descriptor = Inheritance.ForChild(parent, given, request.Token, MakesDirectory, group),
             ExtendedAttributes = request.ExtendedAttributes,
             Match = NameMatch.IgnoreCase,
         };

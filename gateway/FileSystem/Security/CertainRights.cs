@@ -3,7 +3,7 @@ namespace Gateway.FileSystem.Security;
 /// <summary>The rights on one inode that a DACL is certain to grant to every member of a class of users.</summary>
 /// <remarks>
 /// Group memberships are not known here. So an allow entry counts for a class only when it covers all members, and a deny entry as soon as
-/// it could cover one of them.
+/// it could cover one of them. A SID of Active Directory may be a user or a group, so a deny entry with one counts as that of a group.
 /// </remarks>
 internal sealed class CertainRights(AccessControlList dacl, SidMap sids, uint uid, uint gid, Sid? owner)
 {
@@ -17,11 +17,11 @@ internal sealed class CertainRights(AccessControlList dacl, SidMap sids, uint ui
     /// <summary>Members of the owning group, except the owner.</summary>
     public AccessMask OfGroup() => Of(
         sid => IsEverybody(sid) || IsAuthenticated(sid) || IsGroup(sid, gid),
-        sid => IsBroad(sid) || (IsLocal(sid) && !IsOwner(sid)));
+        sid => IsBroad(sid) || IsJoined(sid) || (IsLocal(sid) && !IsOwner(sid)));
 
     /// <summary>Users that are neither the owner nor members of the owning group.</summary>
     public AccessMask OfOthers() => Of(
-        IsEverybody, sid => IsBroad(sid) || (IsLocal(sid) && !IsOwner(sid) && !IsGroup(sid, gid)));
+        IsEverybody, sid => IsBroad(sid) || IsJoined(sid) || (IsLocal(sid) && !IsOwner(sid) && !IsGroup(sid, gid)));
 
     /// <summary>A user other than the owner.</summary>
     public AccessMask OfUser(uint id) => Of(
@@ -59,15 +59,17 @@ internal sealed class CertainRights(AccessControlList dacl, SidMap sids, uint ui
     }
 
     private bool IsBroad(Sid sid) => IsEverybody(sid) || IsAuthenticated(sid) || sid.Equals(WellKnownSids.Network)
-        || (!_ownerIsUser && sid.Equals(WellKnownSids.OwnerRights));
+        || sids.IsForeign(sid) || (!_ownerIsUser && sid.Equals(WellKnownSids.OwnerRights));
 
     private bool IsOwner(Sid sid) => (_ownerIsUser && sid.Equals(WellKnownSids.OwnerRights)) || IsUser(sid, uid);
 
-    private bool IsUser(Sid sid, uint id) => sids.TryUser(sid, out var user) && user == id;
+    private bool IsUser(Sid sid, uint id) => sids.TryUser(sid, out var user) ? user == id : sids.Joined?.IdOf(sid) == id;
 
-    private bool IsGroup(Sid sid, uint id) => sids.TryGroup(sid, out var group) && group == id;
+    private bool IsGroup(Sid sid, uint id) => sids.TryGroup(sid, out var group) ? group == id : sids.Joined?.IdOf(sid) == id;
 
-    private bool IsGroup(Sid sid) => sids.TryGroup(sid, out _);
+    private bool IsGroup(Sid sid) => sids.TryGroup(sid, out _) || IsJoined(sid);
+
+    private bool IsJoined(Sid sid) => sids.Joined?.IdOf(sid) is not null;
 
     private bool IsLocal(Sid sid) => sids.TryUser(sid, out _) || sids.TryGroup(sid, out _);
 }

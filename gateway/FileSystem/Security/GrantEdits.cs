@@ -38,7 +38,7 @@ internal static class GrantEdits
         foreach (var (trustee, level) in grants)
         {
             var sid = trustee.ToSid(sids);
-            entries.RemoveAll(entry => entry.Sid.Equals(sid));
+            entries.RemoveAll(entry => entry.Sid.Equals(sid) || entry.Sid.Equals(ClientSids.Show(sid, sids)));
             if (level is null) continue;
 
             // As in a POSIX ACL, the entry of a user decides alone, whatever the groups may do.

@@ -146,10 +146,12 @@ internal static class PosixMapping
         foreach (var entry in dacl.Entries)
         {
             if (!entry.IsEffective || !(entry.Allows || entry.Denies)) continue;
-            if (sids.TryUser(entry.Sid, out var user) && user != uid) users.Add(user);
-            else if (sids.TryGroup(entry.Sid, out var group) && group != gid) groups.Add(group);
+            if (sids.UidOf(entry.Sid) is { } user) users.Add(user);
+            if (sids.GidOf(entry.Sid) is { } group) groups.Add(group);
         }
 
+        users.Remove(uid);
+        groups.Remove(gid);
         if (users.Count + groups.Count > PosixAcl.EntriesMax) return null;
 
         var certain = new CertainRights(dacl, sids, uid, gid, owner);

@@ -3,7 +3,7 @@ namespace Gateway.FileSystem.Security;
 /// <summary>The identity of a session for access checks (MS-DTYP 2.5.2). Created once per session; immutable.</summary>
 public sealed class SecurityToken
 {
-    private readonly HashSet<Sid> _all;
+    private readonly Caller _member;
     private SecurityToken? _bypassing;
 
     public SecurityToken(Caller caller, SidMap sids, bool isAnonymous = false)
@@ -13,18 +13,8 @@ public sealed class SecurityToken
         IsAnonymous = isAnonymous;
         User = isAnonymous ? WellKnownSids.Anonymous : sids.OfUser(caller.Uid);
         PrimaryGroup = sids.OfGroup(caller.Gid);
-        List<Sid> groups = [PrimaryGroup, WellKnownSids.Everyone, WellKnownSids.Network];
-        if (!isAnonymous)
-        {
-            groups.AddRange([WellKnownSids.AuthenticatedUsers, WellKnownSids.Users]);
-            foreach (var gid in caller.Groups.Span) groups.Add(sids.OfGroup(gid));
-        }
-
-        if (IsAdministrator) groups.Add(WellKnownSids.Administrators);
-        Groups = groups;
-
         // Guests own files and are named in POSIX ACLs by their uid.
-        _all = [User, sids.OfUser(caller.Uid), .. groups];
+        _member = isAnonymous ? new Caller(caller.Uid, caller.Gid) : caller;
     }
 
     public Caller Caller { get; }
@@ -35,9 +25,6 @@ public sealed class SecurityToken
     public Sid User { get; }
 
     public Sid PrimaryGroup { get; }
-
-    /// <summary>The user's groups, including the well-known ones.</summary>
-    public IReadOnlyList<Sid> Groups { get; }
 
     /// <summary>For a caller without an SMB session. The uid of nobody counts as anonymous.</summary>
     public static SecurityToken Of(Caller caller, SidMap sids) => new(caller, sids, caller.Uid == Caller.Nobody);
@@ -54,5 +41,7 @@ public sealed class SecurityToken
     public SecurityToken WithTraversalBypass() => _bypassing ??= new SecurityToken(Caller, Sids, IsAnonymous) { BypassesTraversal = true };
 
     /// <summary>Whether the token is that user or in that group.</summary>
-    public bool Contains(Sid sid) => _all.Contains(sid);
+    public bool Contains(Sid sid) => Sids.Names(sid, _member) || sid.Equals(WellKnownSids.Everyone) || sid.Equals(WellKnownSids.Network)
+        || (IsAnonymous ? sid.Equals(User) : sid.Equals(WellKnownSids.AuthenticatedUsers) || sid.Equals(WellKnownSids.Users))
+        || (IsAdministrator && sid.Equals(WellKnownSids.Administrators));
 }

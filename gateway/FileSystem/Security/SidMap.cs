@@ -6,7 +6,8 @@ namespace Gateway.FileSystem.Security;
 /// <remarks>
 /// A volume is its own account domain, S-1-5-21-a-b-c with a, b and c from the volume's identity. The relative identifier is 1000 + 2·uid
 /// for a user and 1001 + 2·gid for a group, the scheme Samba calls algorithmic. Ids too large for it are written as S-1-22-1-uid and
-/// S-1-22-2-gid; that form is accepted for every id.
+/// S-1-22-2-gid; that form is accepted for every id. An id of Active Directory also has its SID there, which does not tell a user from a
+/// group (ADR 51).
 /// </remarks>
 public sealed class SidMap
 {
@@ -34,6 +35,11 @@ public sealed class SidMap
     /// <summary>The account domain.</summary>
     public Sid Domain { get; }
 
+    /// <summary>Returns the ids of the domain that the cluster has joined, also after it has left. Must not block.</summary>
+    public Func<DomainIds?> FindJoined { private get; init; } = () => null;
+
+    public DomainIds? Joined => FindJoined();
+
     public Sid OfUser(uint uid) =>
         uid <= AlgorithmicMax ? Domain.With(FirstRelativeId + (2 * uid)) : WellKnownSids.UnixUsers.With(uid);
 
@@ -43,6 +49,41 @@ public sealed class SidMap
     public bool TryUser(Sid sid, out uint uid) => TryRead(sid, WellKnownSids.UnixUsers, 0, out uid);
 
     public bool TryGroup(Sid sid, out uint gid) => TryRead(sid, WellKnownSids.UnixGroups, 1, out gid);
+
+    /// <summary>The uid that a SID may stand for. One of Active Directory has both a uid and a gid.</summary>
+    public uint? UidOf(Sid sid) => TryUser(sid, out var uid) ? uid : Joined?.IdOf(sid);
+
+    /// <inheritdoc cref="UidOf"/>
+    public uint? GidOf(Sid sid) => TryGroup(sid, out var gid) ? gid : Joined?.IdOf(sid);
+
+    /// <summary>True if the SID is that of the caller, or of one of the caller's groups.</summary>
+    public bool Names(Sid sid, in Caller caller)
+    {
+        var isOwn = sid.IsIn(Domain);
+        if (TryUser(sid, out var id)) return id == caller.Uid && (isOwn || id > AlgorithmicMax);
+        if (TryGroup(sid, out id)) return caller.IsMember(id) && (isOwn || id > AlgorithmicMax);
+        if (Joined?.IdOf(sid) is { } either) return caller.Uid == either || caller.IsMember(either);
+        if (caller.OtherSids is not { } others || !IsForeign(sid)) return false;
+
+        Span<byte> bytes = stackalloc byte[Sid.BytesMax];
+        bytes = bytes[..sid.Write(bytes)];
+        for (var at = 0; at < others.Count; at++)
+        {
+            if (bytes.SequenceEqual(others[at])) return true;
+        }
+
+        return false;
+    }
+
+    /// <summary>An account without an id that a ticket may name. No domain controller has a say about the cluster's own.</summary>
+    public bool IsForeign(Sid sid) =>
+        sid is { Authority: NtAuthority, SubAuthorities: [DomainRevision, _, _, _, _] } && !sid.IsIn(Domain)
+        && Joined is { } joined && joined.IdOf(sid) is null;
+
+    /// <summary>True if the caller has SIDs that permission bits from before the join did not consider.</summary>
+    public bool IsOfJoined(in Caller caller) => Joined is { } ids
+        && (ids.Contains(caller.Uid) || ids.Contains(caller.Gid)
+            || caller.Groups.Span.ContainsAnyInRange(ids.First, ids.First + DomainIds.Count - 1));
 
     private bool TryRead(Sid sid, Sid unixDomain, uint parity, out uint id)
     {

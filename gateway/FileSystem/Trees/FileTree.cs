@@ -83,15 +83,16 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
     /// <summary>Opens the file system of a volume. If the volume is new, creates its root directory and the key of the handles.</summary>
     /// <exception cref="IOException">The store is not available.</exception>
     /// <param name="audit">Receives the events for the audit trail; null for none.</param>
+    /// <param name="sids">Those of the cluster. Null derives them from the volume's id.</param>
     internal static async ValueTask<FileTree> OpenAsync(
-        IVolumeStore store, FileTreeOptions options, TimeProvider clock, ILogger logger, AuditListener? audit = null,
+        IVolumeStore store, FileTreeOptions options, TimeProvider clock, ILogger logger, AuditListener? audit = null, SidMap? sids = null,
         CancellationToken cancellation = default)
     {
         var found = new InitializeVolumeMutation(options.RootOwner);
         var outcome = await store.ExecuteAsync(found, cancellation);
         if (outcome != StoreOutcome.Ok) throw new IOException($"Cannot read the metadata of the volume: {outcome}.");
 
-        var tree = Create(store, found.Identity, origin: null, options, clock, logger, audit);
+        var tree = Create(store, found.Identity, origin: null, options, clock, logger, audit, sids);
         if (tree.Claims.Table.Top != 0) tree.Names.Roots.GuardClaims();
         await tree.History!.UpgradeAsync();
         await tree.Opens.RestoreAsync();
@@ -138,11 +139,11 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
 
     private static FileTree Create(
         IVolumeStore store, VolumeIdentity identity, HistoryOrigin? origin, FileTreeOptions options, TimeProvider clock, ILogger logger,
-        AuditListener? audit)
+        AuditListener? audit, SidMap? sids = null)
     {
         var opens = new OpenTable(store, options.Opens, identity, clock, options.Allows);
         var dirty = new DirtyFiles(store, clock);
-        var access = origin?.Trees.AccessIn(origin.Folder) ?? new InodeAccess(new SidMap(options.SidAuthority ?? identity.VolumeId));
+        var access = origin?.Trees.AccessIn(origin.Folder) ?? new InodeAccess(sids ?? new SidMap(identity.VolumeId));
         var volume = new VolumeContext(store, identity, access, opens, dirty, new TreeChanges(), options.LinksMax, origin)
         {
             Audit = new TreeAudit(store, audit, clock),

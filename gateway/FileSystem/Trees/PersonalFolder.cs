@@ -10,9 +10,24 @@ namespace Gateway.FileSystem.Trees;
 internal sealed record PersonalFolder(string Name, uint Uid, uint Gid, long QuotaBytes)
 {
     private const uint OwnerOnly = 0x1C0;
+    private const int PageEntries = 256;
 
     /// <summary>A limit of this size came from the share, and follows it.</summary>
     public long FormerQuotaBytes { get; init; }
+
+    /// <summary>Changes the limit of the existing folders of users who cannot be listed. False if it must be repeated.</summary>
+    public static async Task<bool> LimitAllAsync(ServedRoot parent, Func<uint, bool> isOwner, long formerBytes, long bytes)
+    {
+        for (ulong? cookie = 0; cookie is { } first;)
+        {
+            foreach (var inode in List(parent, isOwner, first, out cookie))
+            {
+                if (await LimitAsync(parent.Tree, inode, formerBytes, bytes) == FileStatus.Unavailable) return false;
+            }
+        }
+
+        return true;
+    }
 
     /// <summary>Creates it unless it exists. Safe to call concurrently, and again after any failure.</summary>
     /// <returns>AccessDenied if it belongs to somebody else, such as an earlier user of the same name.</returns>
@@ -33,7 +48,8 @@ internal sealed record PersonalFolder(string Name, uint Uid, uint Gid, long Quot
             return parent with { Status = FileStatus.AccessDenied };
 
         var inode = found.Attributes.Inode;
-        return new ServedRoot(tree.IsHistorical ? FileStatus.Ok : await LimitAsync(tree, inode), tree, inode, inode);
+        var status = tree.IsHistorical ? FileStatus.Ok : await LimitAsync(tree, inode.Number, FormerQuotaBytes, QuotaBytes);
+        return new ServedRoot(status, tree, inode, inode);
     }
 
     private async Task<FileStatus> MakeAsync(FileTree tree, InodeId parent, byte[] name, CancellationToken cancellation)
@@ -47,11 +63,20 @@ internal sealed record PersonalFolder(string Name, uint Uid, uint Gid, long Quot
         return (await tree.Security.SetPosixAclsAsync(made.Inode.After!.Value.Inode, none, Caller.Root, null, cancellation)).Status;
     }
 
-    private async Task<FileStatus> LimitAsync(FileTree tree, InodeId inode)
+    private static List<ulong> List(ServedRoot parent, Func<uint, bool> isOwner, ulong cookie, out ulong? next)
     {
-        var account = AccountId.OfDirectory(inode.Number);
+        using var rows = parent.Tree.Store.OpenSnapshot();
+        var entries = InodeRows.ListEntries(rows, parent.Inode.Number, PageEntries, cookie);
+        next = entries.Count == PageEntries ? entries[^1].Link.Cookie + 1 : null;
+        return entries.ConvertAll(entry => entry.Link.Inode)
+            .FindAll(number => InodeRows.TryGet(rows, number, out var inode) && inode.IsDirectory && isOwner(inode.Uid));
+    }
+
+    private static async Task<FileStatus> LimitAsync(FileTree tree, ulong inode, long formerBytes, long bytes)
+    {
+        var account = AccountId.OfDirectory(inode);
         var limits = tree.Quotas.Get(account).Limits;
-        var isDue = limits.HardBytes != QuotaBytes && (limits.HardBytes == 0 || limits.HardBytes == FormerQuotaBytes);
-        return isDue ? await tree.Quotas.SetAsync(account, limits with { HardBytes = QuotaBytes }) : FileStatus.Ok;
+        var isDue = limits.HardBytes != bytes && (limits.HardBytes == 0 || limits.HardBytes == formerBytes);
+        return isDue ? await tree.Quotas.SetAsync(account, limits with { HardBytes = bytes }) : FileStatus.Ok;
     }
 }

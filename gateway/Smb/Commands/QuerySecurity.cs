@@ -20,7 +20,7 @@ internal static class QuerySecurity
         var read = await file.Tree.Security.ReadDescriptorAsync(file.File, request.Aborted);
         if (read.Status != FileStatus.Ok) return read.Status.ToNtStatus();
 
-        var descriptor = WithoutAudit(read.Descriptor!, wanted);
+        var descriptor = WithoutAudit(ClientSids.Show(read.Descriptor!, file.Tree.Sids), wanted);
         if (request.Session.IsApple && request.Tree.Share.HasAppleModes && (wanted & SecurityInformation.Dacl) != 0)
         {
             var described = await file.Tree.Attributes.GetAsync(file.File, request.Aborted);

@@ -42,7 +42,8 @@ internal static class SetSecurity
         var read = await file.Tree.Security.ReadDescriptorAsync(file.File, request.Aborted);
         if (read.Descriptor is not { } present) return read.Status.ToNtStatus();
 
-        if (Equals(given.Dacl, present.Dacl) && !described.Attributes.HasDescriptor) parts &= ~SecurityInformation.Dacl;
+        if (Equals(given.Dacl, ClientSids.Show(present, file.Tree.Sids).Dacl) && !described.Attributes.HasDescriptor)
+            parts &= ~SecurityInformation.Dacl;
         var status = await SetAsync(request, file, given, parts);
         var setsMode = request.Tree.Share.HasAppleModes && !described.Attributes.HasDescriptor && mode != described.Attributes.Mode;
         return status == NtStatus.Success && setsMode
@@ -59,7 +60,7 @@ internal static class SetSecurity
         var read = await file.Tree.Security.ReadDescriptorAsync(file.File, request.Aborted);
         if (read.Status != FileStatus.Ok) return read.Status.ToNtStatus();
 
-        var merged = read.Descriptor!.With(given, parts);
+        var merged = read.Descriptor!.With(ClientSids.Take(given, read.Descriptor, file.Token), parts);
         return (await file.Tree.Security.SetDescriptorAsync(file.File, merged, file.Caller, request.Aborted)).Status.ToNtStatus();
     }
 }

@@ -15,7 +15,7 @@ internal sealed class DssetupInterface(IServerDirectory directory) : IRpcInterfa
         if (call.Operation != DssetupProtocol.GetPrimaryDomainInformation) return new(DceFaultStatus.OperationRange);
         if (!DssetupProtocol.TryParseRequest(call.Stub.Span, out var level)) return new(DceFaultStatus.BadStubData);
 
-        DssetupProtocol.WriteStandalone(call.Reply, level, directory.Workgroup);
+        DssetupProtocol.WriteReply(call.Reply, level, directory.Workgroup, directory.Domain?.DnsName);
         return new(DceFaultStatus.None);
     }
 }

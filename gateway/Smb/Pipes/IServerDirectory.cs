@@ -13,7 +13,11 @@ internal interface IServerDirectory
 
     string Comment { get; }
 
-    string Workgroup { get; }
+    /// <summary>The NetBIOS name of the domain, or else the default workgroup of Windows.</summary>
+    string Workgroup => Domain?.Name ?? "WORKGROUP";
+
+    /// <summary>Null unless the server is a member of Active Directory.</summary>
+    JoinedDomain? Domain { get; }
 
     SidMap Sids { get; }
 

@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Security;
 using Gateway.Protocol.DceRpc;
 using Gateway.Protocol.Lsarpc;
 using Gateway.Protocol.Smb2;
@@ -24,10 +23,10 @@ internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterfac
             return CallPolicy(call, operation);
         }
 
-        var names = await directory.GetAccountsAsync(cancellation);
+        var lookups = new LsarpcLookups(directory, Policy);
         return operation is LsarpcOperation.LookupSids or LsarpcOperation.LookupSids2
-            ? LookupSids(call, names, operation)
-            : LookupNames(call, names, operation);
+            ? await lookups.FindSidsAsync(call, operation, cancellation)
+            : await lookups.FindNamesAsync(call, operation, cancellation);
     }
 
     private DceFaultStatus CallPolicy(PipeCall call, LsarpcOperation operation) => operation switch
@@ -76,7 +75,8 @@ internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterfac
         new PolicyInformation(
             asked,
             isAccounts ? directory.ServerName : directory.Workgroup,
-            isAccounts ? directory.Sids.Domain.ToBytes() : null).Write(call.Reply);
+            isAccounts ? directory.Sids.Domain.ToBytes() : directory.Domain?.Ids.Domain.ToBytes(),
+            directory.Domain?.DnsName ?? "").Write(call.Reply);
         return Done(call, NtStatus.Success);
     }
 
@@ -84,64 +84,12 @@ internal sealed class LsarpcInterface(IServerDirectory directory) : IRpcInterfac
     {
         if (!GetUserNameRequest.TryParse(call.Stub.Span, out var request)) return DceFaultStatus.BadStubData;
 
-        request.WriteReply(call.Reply, call.Caller.UserName, directory.ServerName);
+        if (call.Caller.UserName.Split('\\') is [var domain, var account]) request.WriteReply(call.Reply, account, domain);
+        else request.WriteReply(call.Reply, call.Caller.UserName, directory.ServerName);
         return Done(call, NtStatus.Success);
     }
 
-    private static DceFaultStatus LookupSids(PipeCall call, AccountNames names, LsarpcOperation operation)
-    {
-        if (!LookupSidsRequest.TryParse(call.Stub.Span, out var request)) return DceFaultStatus.BadStubData;
-        if (call.Handles.Find(request.Policy) != Policy) return DceFaultStatus.ContextMismatch;
-
-        var domains = new ReferencedDomains();
-        var results = new List<TranslatedName>(request.Sids.Count);
-        var mapped = 0;
-        foreach (var bytes in request.Sids)
-        {
-            var found = Sid.TryParse(bytes, out var sid, out _) ? names.Find(sid) : null;
-            if (found is not null) mapped++;
-
-            // An unknown SID is its own name, as MS-LSAT 3.1.4.9 specifies.
-            results.Add(found is null
-                ? new TranslatedName(SidNameUse.Unknown, sid.ToString(), ReferencedDomains.None)
-                : new TranslatedName(found.Use, found.Name, domains.Add(found.Domain, found.DomainSid.ToBytes())));
-        }
-
-        domains.Write(call.Reply);
-        TranslatedName.WriteAll(call.Reply, results, extended: operation == LsarpcOperation.LookupSids2);
-        return DoneLookup(call, mapped, results.Count);
-    }
-
-    private static DceFaultStatus LookupNames(PipeCall call, AccountNames names, LsarpcOperation operation)
-    {
-        if (!LookupNamesRequest.TryParse(call.Stub.Span, out var request)) return DceFaultStatus.BadStubData;
-        if (call.Handles.Find(request.Policy) != Policy) return DceFaultStatus.ContextMismatch;
-
-        var domains = new ReferencedDomains();
-        var results = new List<TranslatedSid>(request.Names.Count);
-        var mapped = 0;
-        foreach (var name in request.Names)
-        {
-            var found = names.Find(name);
-            if (found is not null) mapped++;
-            results.Add(found is null
-                ? new TranslatedSid(SidNameUse.Unknown, null, ReferencedDomains.None)
-                : new TranslatedSid(found.Use, found.Sid.ToBytes(), domains.Add(found.Domain, found.DomainSid.ToBytes())));
-        }
-
-        domains.Write(call.Reply);
-        if (operation == LsarpcOperation.LookupNames3) TranslatedSid.WriteAllWhole(call.Reply, results);
-        else TranslatedSid.WriteAll(call.Reply, results, extended: operation == LsarpcOperation.LookupNames2);
-        return DoneLookup(call, mapped, results.Count);
-    }
-
-    private static DceFaultStatus DoneLookup(PipeCall call, int mapped, int asked)
-    {
-        call.Reply.WriteUInt32((uint)mapped);
-        return Done(call, mapped == asked ? NtStatus.Success : mapped > 0 ? NtStatus.SomeNotMapped : NtStatus.NoneMapped);
-    }
-
-    private static DceFaultStatus Done(PipeCall call, NtStatus status)
+    public static DceFaultStatus Done(PipeCall call, NtStatus status)
     {
         call.Reply.WriteUInt32((uint)status);
         return DceFaultStatus.None;

@@ -1,6 +1,7 @@
 using System.Buffers;
 using Gateway.Protocol.Srvsvc;
 using Gateway.Smb.Trees;
+using Gateway.Users.Domains;
 
 namespace Gateway.Smb.Pipes;
 
@@ -38,7 +39,10 @@ internal sealed class ShareListing(SmbServer server, PipeCaller caller)
         if (caller.IsAnonymous && server.Options.AllowsAnonymousList) return [Describe(share, share.Name, share.IsListed)];
         if (!await share.AdmitsAsync(caller.Token, cancellation)) return caller.IsAnonymous ? [] : [Describe(share, share.Name, false)];
 
-        var own = caller.UserName;
+        if (share.IsPerUser && server.Authenticator.Users.Lookup.FolderOf(caller.UserName) is null)
+            return [Describe(share, share.Name, isListed: false)];
+
+        var own = AccountLookup.WithoutDomain(caller.UserName);
         return share.IsHomes && !server.Shares.TryFind(own, out _) && !own.AsSpan().ContainsAny(Forbidden)
             ? [Describe(share, own, isListed: true), Describe(share, share.Name, isListed: false)]
             : [Describe(share, share.Name, share.IsListed)];

@@ -14,8 +14,7 @@ internal sealed class SmbServerDirectory(SmbServer server) : IServerDirectory
 
     public string Comment => "Nasgate";
 
-    /// <summary>The server is in no domain. This is the default workgroup name of Windows.</summary>
-    public string Workgroup => "WORKGROUP";
+    public JoinedDomain? Domain => JoinedDomain.Of(server.Authenticator.Users.Domain);
 
     public SidMap Sids => server.Sids;
 

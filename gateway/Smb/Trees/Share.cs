@@ -2,6 +2,7 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Trees;
 using Gateway.Smb.Names;
+using Gateway.Smb.Sessions;
 using Gateway.Users;
 
 namespace Gateway.Smb.Trees;
@@ -96,14 +97,23 @@ internal sealed record Share
     }
 
     /// <summary>The same for one user, whose own directory is created if the share has one for each.</summary>
-    public async ValueTask<ServedRoot> FindRootAsync(AuthenticatedUser user, CancellationToken cancellation)
+    public async ValueTask<ServedRoot> FindRootAsync(SmbSession session, CancellationToken cancellation)
     {
         var root = await FindRootAsync(cancellation);
         if (!IsPerUser || root.Status != FileStatus.Ok) return root;
 
-        return await IsReadableAsync(root, user.ToCaller(), cancellation)
-            ? await new PersonalFolder(user.Name, user.Uid, user.Gid, UserQuotaBytes).EnsureAsync(root, cancellation)
-            : root with { Status = FileStatus.AccessDenied };
+        var (user, users) = (session.User, session.Server.Authenticator.Users);
+        if (users.Lookup.FolderOf(user.Name) is not { } name || !await IsReadableAsync(root, user.ToCaller(), cancellation))
+            return root with { Status = FileStatus.AccessDenied };
+
+        var own = await new PersonalFolder(name, user.Uid, user.Gid, UserQuotaBytes).EnsureAsync(root, cancellation);
+        if (own.Status == FileStatus.AccessDenied && user.IsOfDomain)
+        {
+            users.Tickets.Advice.Give(session.ClientAddress, LogonFailure.Disabled,
+                $"the folder {UserName.ForLog(name)} in the share {Name} belongs to another account; rename it, or change its owner");
+        }
+
+        return own;
     }
 
     /// <summary>True if the user can do anything in it. So can one who may only drop files there.</summary>

@@ -24,7 +24,7 @@ internal static class SharePath
 
         var (server, began) = (request.Server, request.Server.Time.GetTimestamp());
         var (user, mayWait) = (request.Session.User, !request.Session.IsAnonymous || server.Authenticator.AdmitsGuests);
-        var isOwn = !user.IsAnonymous && UserName.Comparer.Equals(name, user.Name);
+        var isOwn = !user.IsAnonymous && UserName.Comparer.Equals(name, user.AccountName);
         while (true)
         {
             // In this order, a share that arrives between the two is found.

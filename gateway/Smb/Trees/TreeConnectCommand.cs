@@ -25,7 +25,7 @@ internal static class TreeConnectCommand
         var (root, isSnapshot) = (default(InodeId), false);
         if (share.Type == ShareType.Disk)
         {
-            var found = await share.FindRootAsync(session.User, request.Aborted);
+            var found = await share.FindRootAsync(session, request.Aborted);
             if (found.Status != FileStatus.Ok) return RefusalOf(found.Status);
             (root, isSnapshot) = (found.Inode, found.Tree.IsHistorical);
         }

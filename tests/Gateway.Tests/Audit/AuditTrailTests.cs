@@ -14,7 +14,7 @@ public sealed class AuditTrailTests
     {
         using var control = new ControlDirectory();
         var store = new AuditStore(Path.Combine(control.Path, "audit"), 1 << 30);
-        await using var trail = new AuditTrail(store, "gw", control.Users().Known, new ManualTime(), NullLogger.Instance);
+        await using var trail = new AuditTrail(store, "gw", control.Users().Lookup, new ManualTime(), NullLogger.Instance);
         for (var i = 0; i < AuditTrail.QueuedMax + 5; i++) trail.Note(Origin.Unknown, "logon", "ok");
 
         await trail.FlushAsync();

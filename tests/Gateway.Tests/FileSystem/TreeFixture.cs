@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Names;
+using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Trees;
 using Gateway.Replication.Store;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -20,6 +21,8 @@ public abstract class TreeFixture
     protected MemoryVolumeStore Store { get; private set; } = new();
 
     protected FileTree Tree { get; private set; } = null!;
+
+    protected virtual SidMap? OwnSids => null;
 
     protected virtual TimeProvider Clock => TimeProvider.System;
 
@@ -46,7 +49,7 @@ public abstract class TreeFixture
     /// <summary>Opens the volume again, as another process would.</summary>
     protected async Task<FileTree> ReopenAsync()
     {
-        Tree = await FileTree.OpenAsync(Store, Options, Clock, NullLogger.Instance);
+        Tree = await FileTree.OpenAsync(Store, Options, Clock, NullLogger.Instance, sids: OwnSids);
         _opened.Add(Tree);
         return Tree;
     }

@@ -80,7 +80,8 @@ public sealed class SecondFactorsTests
     public void The_public_copy_of_the_records_has_no_key() => Assert.That(
         PublicValues.Of(ControlValues.None.With(UserDirectory.Key, UserJson.Write([_ann]))).Find(UserDirectory.Key)!.Json, Does.Contain("ann").And.Not.Contain("factor"));
 
-    private SecondFactors NewGateway(byte secret = 1) => new(_control.Users(), ControlDirectory.Secret(secret), _clock);
+    private SecondFactors NewGateway(byte secret = 1) => new(
+        (user, change, cancellation) => _control.Users().UpdateAsync(user, now => now with { Factor = change(now.Factor) }, cancellation), ControlDirectory.Secret(secret), _clock);
 
     private Task<bool> TryAsync(int steps) => NewGateway().AcceptAsync(_ann, AuthenticatorApp.CodeOf(Key, _clock.Now.AddSeconds(30 * steps)), default);
 

@@ -29,7 +29,7 @@ internal sealed class InvitingCluster : IAsyncDisposable
     {
         Control = new FailingControl(_control.Control);
         Authority = MachineAuthority.Create(Secret, Time.GetUtcNow());
-        _audit = new AuditTrail(new AuditStore(Path.Combine(_control.Path, "audit"), 2 << 20), "a", _control.Users().Known, Time, NullLogger.Instance);
+        _audit = new AuditTrail(new AuditStore(Path.Combine(_control.Path, "audit"), 2 << 20), "a", _control.Users().Lookup, Time, NullLogger.Instance);
         using var key = FilesOf("a").LoadOrCreateKey();
         FilesOf("a").SaveKey(key);
         _own = new MachineRecord

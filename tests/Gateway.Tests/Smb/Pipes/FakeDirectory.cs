@@ -11,7 +11,7 @@ internal sealed class FakeDirectory : IServerDirectory
 
     public string Comment => "a comment";
 
-    public string Workgroup => "WORKGROUP";
+    public JoinedDomain? Domain { get; set; }
 
     public SidMap Sids { get; } = new(new Guid(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11));
 

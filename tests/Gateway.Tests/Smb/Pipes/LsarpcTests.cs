@@ -1,8 +1,11 @@
+using System.Text;
 using Gateway.FileSystem.Security;
 using Gateway.Protocol.DceRpc;
 using Gateway.Protocol.Lsarpc;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Pipes;
+using Gateway.Tests.Kerberos;
+using Gateway.Tests.Users.Domains;
 
 namespace Gateway.Tests.Smb.Pipes;
 
@@ -188,6 +191,25 @@ internal sealed class LsarpcTests : PipeFixture
     {
         var answer = await TransceiveAsync(pipe, message);
         Assert.That((DcePduType)answer[2], Is.EqualTo(DcePduType.Fault).Or.EqualTo(DcePduType.Response));
+    }
+
+    [Test]
+    public async Task AccountsOfTheDomainAreLookedUpWhileItAnswers([Values] bool answers)
+    {
+        var accounts = new FakeAccounts { IsAway = !answers };
+        var sid = TestRealm.Ids.SidOf(accounts.AddUser("eve"))!;
+        Directory.Domain = new JoinedDomain("CORP", "corp.test", TestRealm.Ids, accounts);
+        using var pipe = await BindAsync("lsarpc", LsarpcProtocol.Syntax);
+        var policy = await OpenPolicyAsync(pipe);
+
+        var names = await CallAsync(pipe, 57, LookupSids(policy, sid, TestRealm.Ids.Domain));
+        var sids = await CallAsync(pipe, 68, LookupNames(policy, "CORP\\eve", "eve"));
+        Assert.That(new[] { names, sids }.Select(StatusOf), Is.All.EqualTo(answers ? NtStatus.Success : NtStatus.SomeNotMapped));
+        Assert.That(Has(names, Encoding.Unicode.GetBytes(answers ? "eve" : $"{sid}")));
+        Assert.That((Has(sids, sid.ToBytes()), Has(sids, Directory.Sids.OfUser(1001).ToBytes())), Is.EqualTo((answers, true)));
+        Assert.That(Has(await CallAsync(pipe, 7, Query(policy, 3)), TestRealm.Ids.Domain.ToBytes()));
+
+        static bool Has(byte[] answer, byte[] part) => answer.AsSpan().IndexOf(part) >= 0;
     }
 
     private static async Task<PolicyHandle> OpenPolicyAsync(Pipe pipe)
