@@ -1,5 +1,6 @@
 import {
   Bell,
+  Building2,
   Settings as Cog,
   Folder,
   Gauge,
@@ -22,6 +23,7 @@ import { consoles, useOverview } from "./failover";
 import { Account } from "./pages/Account";
 import { Audit } from "./pages/Audit";
 import { Clients } from "./pages/Clients";
+import { Domain } from "./pages/Domain";
 import { Events } from "./pages/Events";
 import { Files } from "./pages/Files";
 import { Machines } from "./pages/Machines";
@@ -44,6 +46,7 @@ const pages = [
   { title: "Snapshots", icon: History, Page: Snapshots, hasVolume: true },
   { title: "Shares", icon: Share2, Page: Shares, hasVolume: false },
   { title: "Users", icon: UsersIcon, Page: Users, hasVolume: false },
+  { title: "Domain", icon: Building2, Page: Domain, hasVolume: false },
   { title: "Quotas", icon: Gauge, Page: Quotas, hasVolume: true },
   { title: "Clients", icon: Monitor, Page: Clients, hasVolume: false },
   { title: "Machines", icon: Network, Page: Machines, hasVolume: false },

@@ -5,14 +5,14 @@ using Gateway.Users.Domains;
 namespace Gateway.Operations;
 
 /// <summary>The accounts of the domain among the <see cref="Trustees"/> of one request.</summary>
-internal sealed class DomainTrustees(AccountLookup lookup)
+internal sealed class DomainTrustees(UserDirectory users)
 {
     private readonly Dictionary<string, DomainAccount> _accounts = new(UserName.Comparer);
 
     /// <summary>Only for the first unknown name, at which a request fails.</summary>
     private (string Text, string? Hint)? _advice;
 
-    public AccountLookup Lookup => lookup;
+    public AccountLookup Lookup => users.Lookup;
 
     /// <exception cref="OperationException">A name is of the domain, and no domain controller answers.</exception>
     public async Task LearnAsync(IEnumerable<string> texts, CancellationToken cancellation)
@@ -20,15 +20,15 @@ internal sealed class DomainTrustees(AccountLookup lookup)
         foreach (var text in texts)
         {
             var name = text[(text.IndexOf(':', StringComparison.Ordinal) + 1)..];
-            if (await lookup.FindAsync(name, cancellation) is { } account) _accounts[name] = account;
-            else _advice ??= (text, await lookup.AdviseAsync(name, cancellation));
+            if (await Lookup.FindAsync(name, cancellation) is { } account) _accounts[name] = account;
+            else _advice ??= (text, await Lookup.AdviseAsync(name, cancellation));
         }
     }
 
     public ValueTask LearnAsync(SecurityDescriptor descriptor, SidMap sids, CancellationToken cancellation)
     {
         Sid?[] named = [descriptor.Owner, descriptor.Group, .. (descriptor.Dacl?.Entries.ToArray() ?? []).Select(entry => entry.Sid)];
-        return lookup.LearnAsync(named.OfType<Sid>().Select(sid => sids.UidOf(sid) ?? sids.GidOf(sid)).OfType<uint>(), cancellation);
+        return Lookup.LearnAsync(named.OfType<Sid>().Select(sid => sids.UidOf(sid) ?? sids.GidOf(sid)).OfType<uint>(), cancellation);
     }
 
     public uint? FindId(string name, bool isGroup) =>
@@ -36,11 +36,11 @@ internal sealed class DomainTrustees(AccountLookup lookup)
 
     public string? AdviceFor(string text) => _advice?.Text == text ? _advice.Value.Hint : null;
 
-    public string? NameOf(Trustee trustee) => HasWrongKind(trustee) ? null : lookup.Recall(trustee.Id)?.Name;
+    public string? NameOf(Trustee trustee) => HasWrongKind(trustee) ? null : Lookup.Recall(trustee.Id)?.Name;
 
     /// <summary>The SID itself if the name is unknown.</summary>
-    public string NameOf(Sid sid, SidMap sids) => (sids.Joined?.IdOf(sid) is { } id ? lookup.Recall(id)?.Name : null) ?? sid.ToString();
+    public string NameOf(Sid sid, SidMap sids) => (sids.Joined?.IdOf(sid) is { } id ? Lookup.Recall(id)?.Name : null) ?? sid.ToString();
 
     /// <summary>True for the uid of a group, and for the gid of a user.</summary>
-    public bool HasWrongKind(Trustee trustee) => lookup.Recall(trustee.Id)?.IsGroup == (trustee.Kind == TrusteeKind.User);
+    public bool HasWrongKind(Trustee trustee) => Lookup.Recall(trustee.Id)?.IsGroup == (trustee.Kind == TrusteeKind.User);
 }

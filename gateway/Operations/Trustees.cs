@@ -22,14 +22,14 @@ internal sealed class Trustees(UserSnapshot users, IReadOnlyDictionary<string, u
     public static async Task<Trustees> ReadAsync(GatewayParts gateway, IEnumerable<string?> texts, CancellationToken cancellation)
     {
         var users = await gateway.Users.Known.ReadAsync(cancellation);
-        var trustees = new Trustees(users, (await gateway.Administration.ReadAsync(cancellation)).Groups, new(gateway.Users.Lookup));
+        var trustees = new Trustees(users, (await gateway.Administration.ReadAsync(cancellation)).Groups, new(gateway.Users));
         await trustees.LearnAsync(texts, cancellation);
         return trustees;
     }
 
     /// <summary>As last read, which does not need the control plane.</summary>
     public static Trustees Recall(GatewayParts gateway) =>
-        new(gateway.Users.Known.Newest, gateway.Administration.Known.Groups, new(gateway.Users.Lookup));
+        new(gateway.Users.Known.Newest, gateway.Administration.Known.Groups, new(gateway.Users));
 
     /// <param name="texts">The names that will be looked up.</param>
     /// <exception cref="OperationException">One is of the domain, and no domain controller answers.</exception>

@@ -223,8 +223,8 @@ internal sealed class UserDirectory
     /// <exception cref="UserException">An id is in the range of the domain. Its files would be those of an account there.</exception>
     public async ValueTask RequireOwnIdsAsync(IReadOnlyList<uint> ids, CancellationToken cancellation)
     {
-        if (ids.Count > 0 && await Domain.ReadAsync(cancellation) is { Ids: { } range } domain && ids.Any(range.Contains))
-            throw Invalid($"the id {ids.First(range.Contains)} is reserved for the accounts of {domain.Record.Realm}");
+        if (ids.Count > 0 && await Domain.ReadAsync(cancellation) is { Record: var domain } && ids.Any(domain.Reserves))
+            throw Invalid($"the id {ids.First(domain.Reserves)} is reserved for the accounts of a domain");
     }
 
     private static IEnumerable<uint> IdsOf(IReadOnlyCollection<UserRecord> users) =>

@@ -85,6 +85,12 @@ browser() {
   fixture "$1"
 }
 
+# domain_browser NAME: one that needs both.
+domain_browser() {
+  need_packages "${packages_browser[@]}" || { fail "$1" "Chromium is missing"; return; }
+  domain "$1"
+}
+
 # The types and the linter of the console, and that the committed bundle is made from its sources.
 console() {
   command -v npm >/dev/null || need_packages npm || { fail console "npm is missing"; return; }

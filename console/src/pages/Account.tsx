@@ -78,6 +78,7 @@ export function Account() {
   if (!value) return error ? <Failure error={error} /> : <p aria-busy="true">Loading…</p>;
   if (!value.secondFactor) return <p>You are logged in with a link from the gateway machine, which belongs to no user.</p>;
 
+  const isOfDomain = value.name.includes("\\");
   const isOn = value.secondFactor === "on";
   const setUp = (
     <button type="button" onClick={() => makeKey().then((key) => begin(enrol(key)), showFailure)}>
@@ -86,8 +87,12 @@ export function Account() {
   );
   return (
     <>
-      <Card title="Password" tools={<Do needs="none" label="Change password" action={setPassword} />}>
-        <p>The shares and this console have the same password.</p>
+      <Card title="Password" tools={!isOfDomain && <Do needs="none" label="Change password" action={setPassword} />}>
+        <p>
+          {isOfDomain
+            ? "Your password is that of the domain. Change it on your computer."
+            : "The shares and this console have the same password."}
+        </p>
       </Card>
       <Card title="Second factor" tools={isOn ? <Do needs="none" label="Remove" action={unenrol} /> : setUp}>
         <p>

@@ -1,6 +1,7 @@
 import { Download } from "lucide";
 import { useState } from "preact/hooks";
 import { type Api, send } from "../api";
+import { suggest } from "../domain/Accounts";
 import { save } from "../files/downloads";
 import { link, parameter } from "../place";
 import { refresh, useResource } from "../polling";
@@ -86,7 +87,11 @@ function Search({ asked }: { asked: Asked }) {
       <div class="filters">
         <Field form={{ label: "Name contains", optional: true }} value={draft.find} change={(find) => setDraft({ ...draft, find })} />
         <Field form={{ label: "Path", optional: true }} value={draft.path} change={(path) => setDraft({ ...draft, path })} />
-        <Field form={{ label: "User", optional: true }} value={draft.user} change={(user) => setDraft({ ...draft, user })} />
+        <Field
+          form={{ label: "User", below: suggest("user"), optional: true }}
+          value={draft.user}
+          change={(user) => setDraft({ ...draft, user })}
+        />
         <Field
           form={{ label: "Action", choices: [["", "any"], ...verbs.map((verb): [string, string] => [verb, labelOf(verb)])] }}
           value={draft.did}

@@ -3,6 +3,7 @@ import { type Api, ask, url } from "../api";
 import { useResource } from "../polling";
 import { command } from "../text";
 import { Do } from "../ui/Dialog";
+import { Field } from "../ui/Field";
 import { action } from "../ui/Form";
 import { Card } from "../ui/parts";
 import { Table } from "../ui/Table";
@@ -38,18 +39,52 @@ const linesOf = (text: string) =>
     .map((line) => line.trim())
     .filter(Boolean);
 
-type Values = { volume: string; directory: string; clients: string };
+const flavors = {
+  sys: "Trust the user ids that clients send (sys)",
+  krb5: "Kerberos (krb5)",
+  krb5i: "Kerberos, signed (krb5i)",
+  krb5p: "Kerberos, encrypted (krb5p)",
+};
+const tlsModes = { offered: "Offered", required: "Required", certificate: "Required, with a client certificate" };
 
-const valuesOf = ({ volume, directory, clients }: Export): Values => ({ volume, directory, clients: clients.map(format).join("\n") });
+function Flavors({ value, change }: { value: string; change: (value: string) => void }) {
+  const has = (flavor: string) => value.split(",").includes(flavor);
+  const set = (flavor: string, on: string) =>
+    change(
+      Object.keys(flavors)
+        .filter((one) => (one === flavor ? on : has(one)))
+        .join(),
+    );
+  return (
+    <fieldset class="choices">
+      <legend>Security</legend>
+      {Object.entries(flavors).map(([flavor, label]) => (
+        <Field form={{ label, type: "checkbox" }} value={has(flavor) ? "on" : ""} change={(on) => set(flavor, on)} />
+      ))}
+    </fieldset>
+  );
+}
 
-const bodyOf = ({ clients, ...place }: Partial<Values>) => ({
+type Values = Record<"volume" | "directory" | "clients" | "security" | "tls", string>;
+const usual = { security: "sys", tls: "offered" };
+
+const valuesOf = ({ volume, directory, clients, security, tls }: Export): Values => ({
+  volume,
+  directory,
+  clients: clients.map(format).join("\n"),
+  security: security?.join() ?? usual.security,
+  tls: tls ?? usual.tls,
+});
+
+const bodyOf = ({ clients, security, ...place }: Partial<Values>) => ({
+  security: security?.split(",").filter(Boolean),
   ...place,
   clients: clients === undefined ? undefined : linesOf(clients).map((match) => ({ match })),
 });
 
-function setCommand(path: string, { volume, directory, clients }: Partial<Values>) {
+function setCommand(path: string, { clients, ...others }: Partial<Values>) {
   const client = linesOf(clients ?? "");
-  return command("export set", [path], { client, "no-clients": clients !== undefined && !client.length }) + named({ volume, directory });
+  return command("export set", [path], { client, "no-clients": clients !== undefined && !client.length }) + named(others);
 }
 
 const set = (cluster: Api["Overview"], old?: Export) =>
@@ -67,16 +102,22 @@ const set = (cluster: Api["Overview"], old?: Export) =>
         optional: true,
         hint: "One per line, such as 10.0.0.0/24,ro. Options: ro, root_squash, all_squash, secure, anonuid=N, anongid=N.",
       },
+      security: {
+        label: "Security",
+        value: (old ? valuesOf(old) : usual).security,
+        editor: (value, change) => <Flavors value={value} change={change} />,
+      },
+      tls: { label: "TLS", value: old?.tls, choices: Object.entries(tlsModes) },
     },
     command: ({ path, clients, ...place }) =>
       old
         ? setCommand(path, changed({ ...place, clients }, valuesOf(old)))
-        : command("export add", [path], { ...place, client: linesOf(clients) }),
+        : command("export add", [path], { ...changed(place, usual), client: linesOf(clients) }),
     run: async ({ path, ...values }) =>
       review(
         old
           ? await ask<Change>(url`PATCH exports?path=${path}`, bodyOf(changed(values, valuesOf(old))))
-          : await ask<Change>("POST exports", { path, ...bodyOf(values) }),
+          : await ask<Change>("POST exports", { path, ...bodyOf(changed(values, usual)) }),
       ),
   });
 
@@ -102,6 +143,7 @@ export function Exports({ cluster }: { cluster: Api["Overview"] }) {
           Path: (one) => one.path,
           Folder: (one) => `${one.volume}/${one.directory}`,
           Clients: (one) => one.clients.map(format).join(" · ") || "none",
+          Security: (one) => valuesOf(one).security + (valuesOf(one).tls === usual.tls ? "" : ` · TLS ${one.tls}`),
         }}
         actions={(one) => (
           <>

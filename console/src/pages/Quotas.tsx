@@ -1,5 +1,6 @@
 import { Plus } from "lucide";
 import { type Api, ask, url } from "../api";
+import { suggest } from "../domain/Accounts";
 import type { PageProps } from "../place";
 import { useResource } from "../polling";
 import { command, exactSize, moment, number, size } from "../text";
@@ -28,7 +29,7 @@ const set = (volume: string, old?: Quota) =>
     verb: "Save",
     fields: {
       kind: { label: "Type", value: old?.kind, choices: ["directory", "user", "group"], fixed: !!old },
-      name: { label: "Path or name", value: old?.name, fixed: !!old },
+      name: { label: "Path or name", below: suggest(), value: old?.name, fixed: !!old },
       hard: sizeField("Hard limit", "With a unit, such as 50G or 1.5T. Writes beyond this limit fail.", old?.limits.hardBytes),
       soft: sizeField("Soft limit", "With a unit. Can be exceeded for a grace period of seven days.", old?.limits.softBytes),
       hardFiles: {

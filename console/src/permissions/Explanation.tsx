@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import { type Api, url } from "../api";
+import { suggest, useAccounts } from "../domain/Accounts";
 import { useResource } from "../polling";
 import { plain } from "../text";
 import { Field } from "../ui/Field";
@@ -27,11 +28,22 @@ function Answer({ volume, path, user }: { volume: string; path: string; user: st
 export function Explanation({ volume, path }: { volume: string; path: string }) {
   const users = useResource<Api["UserReport"][]>("users", 0).value ?? [];
   const [user, setUser] = useState("");
+  const [text, setText] = useState("");
+  const { domain, found } = useAccounts(text);
+  const asked = text ? found.find((one) => one.name.toLowerCase() === text.toLowerCase())?.name : user;
   const choices = [["", "Choose a user"], ...users.map(({ name }) => [name, plain(name)]), ["user:65534", "guests"]] as [string, string][];
   return (
     <>
-      <Field form={{ label: "What may this user do now, and why?", choices, optional: true }} value={user} change={setUser} />
-      {user && <Answer volume={volume} path={path} user={user} />}
+      <Field
+        form={{ label: "What may this user do now, and why?", choices, optional: true }}
+        value={user}
+        change={(name) => {
+          setUser(name);
+          setText("");
+        }}
+      />
+      {domain && <Field form={{ label: `Or a user of ${domain}`, optional: true, below: suggest("user") }} value={text} change={setText} />}
+      {asked && <Answer volume={volume} path={path} user={asked} />}
     </>
   );
 }

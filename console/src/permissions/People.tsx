@@ -1,5 +1,6 @@
 import { useId, useState } from "preact/hooks";
 import type { Api } from "../api";
+import { kindOf, useAccounts } from "../domain/Accounts";
 import { useResource } from "../polling";
 import { plain } from "../text";
 import type { FieldForm } from "../ui/Field";
@@ -56,24 +57,31 @@ function People({ choice, value, change }: { choice: Choice; value: string; chan
   const [users, groups] = [useResource<Api["UserReport"][]>("users", 0), useResource<Api["GroupReport"][]>("groups", 0)];
   const [filter, setFilter] = useState("");
   const id = useId();
+  const { domain, found, error } = useAccounts(filter);
+  // An account of the domain keeps its row when the search moves on.
+  const [chosen, setChosen] = useState<Row[]>([]);
   if (!users.value || !groups.value) return <Failure error={users.error ?? groups.error} />;
 
   const levels = new Map(levelsOf(value));
-  const all = [...new Map([...rowsOf(users.value, groups.value), ...(choice.listed ?? [])].map((row) => [row.name, row])).values()];
-  const matches = all.filter((row) => !levels.has(row.name) && row.name.toLowerCase().includes(filter.toLowerCase()));
+  const ofDomain = found.map((one) => ({ name: one.name, kind: kindOf(one) }));
+  const rows = [...rowsOf(users.value, groups.value), ...(choice.listed ?? []), ...ofDomain, ...chosen];
+  const all = [...new Map(rows.map((row) => [row.name, row])).values()];
+  const isWanted = ({ name }: Row) => name.toLowerCase().includes(filter.toLowerCase()) || found.some((one) => one.name === name);
+  const matches = all.filter((row) => !levels.has(row.name) && isWanted(row));
   const shown = new Set(matches.slice(0, rowsMax));
   function set(name: string, access: string) {
+    setChosen([...chosen, ...ofDomain.filter((row) => row.name === name)]);
     const others = [...levels].filter(([other]) => other !== name);
     change(JSON.stringify(access ? [...others, [name, access]] : others));
   }
   return (
     <fieldset class="people">
       <legend>People</legend>
-      {all.length > rowsMax && (
+      {(domain || all.length > rowsMax) && (
         <input
           type="search"
           aria-label="Find a user or group"
-          placeholder="Find a user or group"
+          placeholder={domain ? `Find a user or group, also in ${domain}` : "Find a user or group"}
           onInput={(event) => setFilter(event.currentTarget.value)}
         />
       )}
@@ -94,6 +102,7 @@ function People({ choice, value, change }: { choice: Choice; value: string; chan
           </div>
         ))}
       {matches.length > rowsMax && <small>{matches.length - rowsMax} more; type a name to find them.</small>}
+      <Failure error={error} />
     </fieldset>
   );
 }

@@ -1,4 +1,5 @@
 import { type Api, ask, may, url } from "../api";
+import { suggest } from "../domain/Accounts";
 import { command, plain } from "../text";
 import { begin, show, showFailure } from "../ui/Dialog";
 import { action } from "../ui/Form";
@@ -57,7 +58,7 @@ function edit(volume: string, report: Report, keepsHistory: boolean, isPerUser: 
       people,
       recursive: { label: "Also change everything inside", type: "checkbox", value: isTree, shown: () => isTree },
       withoutUndo: withoutUndoField(keepsHistory || !isTree),
-      owner: { label: "New owner", optional: true, advanced: true },
+      owner: { label: "New owner", below: suggest("user"), optional: true, advanced: true },
       replace: { label: "Give everything exactly this list, also what is private", type: "checkbox", advanced: true },
     },
     command: ({ people, recursive, owner, replace, withoutUndo }) =>

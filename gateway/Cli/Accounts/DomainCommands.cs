@@ -25,6 +25,7 @@ internal sealed class DomainCommands(Verbs verbs)
         verbs.Make("block", "Refuse a user or group at once, even with a valid ticket", [_account, verbs.Json], BlockAsync),
         verbs.Make("unblock", "Admit a blocked user or group again", [_account, verbs.Json], UnblockAsync),
         new KeytabCommand(verbs).Keytab(),
+        DomainAccountCommands.Find(verbs), DomainAccountCommands.Role(verbs),
     };
 
     /// <summary>Prints the result of a change, and what its test has found wrong.</summary>

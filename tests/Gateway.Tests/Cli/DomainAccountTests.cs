@@ -38,7 +38,7 @@ public sealed class DomainAccountTests : JoinedFixture
     [TestCase("quota set group kim@corp.test --hard 1G", @"CORP\kim is no group")]
     [TestCase(@"user set CORP\kim --role viewer", "nasgate domain role")]
     [TestCase("user add kim@corp.test --password-stdin", "is a name of the domain")]
-    [TestCase("user add other --uid 400000 --password-stdin", "reserved for the accounts of CORP.TEST")]
+    [TestCase("user add other --uid 400000 --password-stdin", "reserved for the accounts of a domain")]
     [TestCase("user set nas --groups 599999", "reserved")]
     [TestCase("group add other --gid 400513", "reserved")]
     public async Task A_mistake_is_explained(string command, string error)
