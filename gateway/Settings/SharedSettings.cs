@@ -22,6 +22,7 @@ internal static class SharedSettings
         };
         if (options.Smb.Port is { } smb) settings["smb-port"] = TextOf(smb);
         if (options.Https.Port is { } https) settings["https-port"] = TextOf(https);
+        if (options.NfsTls.Names.Count > 0) settings["nfs-names"] = string.Join(',', options.NfsTls.Names);
         return settings;
     }
 

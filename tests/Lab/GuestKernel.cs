@@ -66,9 +66,10 @@ internal sealed class GuestKernel : IDisposable
 
         var init = Path.Combine(work, "guest/init.sh");
         File.SetUnixFileMode(init, File.GetUnixFileMode(init) | UnixFileMode.UserExecute);
+        var kernel = variables?.GetValueOrDefault("LAB_TLS_CLIENT") is { } newer ? $"{newer}/usr/bin/linux.uml" : "linux.uml";
         List<string> command =
         [
-            .. network.Prefix, "linux.uml", $"mem={memoryMebibytes}M", "root=/dev/root", "rootfstype=hostfs",
+            .. network.Prefix, kernel, $"mem={memoryMebibytes}M", "root=/dev/root", "rootfstype=hostfs",
             "rootflags=/", "rw", $"init={init}", $"eth0=tuntap,{tap}", "con=null", "con0=fd:0,fd:1", "quiet",
             $"LAB_WORK={work}", $"LAB_ADDRESS={address}", $"LAB_HOST={server}",
             $"LAB_SCRIPT={script}", $"LAB_GUEST={Path.GetFileName(work)}",

@@ -15,6 +15,9 @@ internal sealed class NfsConnection(RpcSocket socket, RpcCredentials credentials
 
     public RpcCredentials Credentials { get; set; } = credentials;
 
+    /// <summary>Replaces <see cref="Credentials"/>.</summary>
+    public GssClient? Gss { get; set; }
+
     public RpcSocket Socket { get; } = socket;
 
     public static byte[] Encode(Action<XdrWriter> write)
@@ -43,6 +46,8 @@ internal sealed class NfsConnection(RpcSocket socket, RpcCredentials credentials
         uint program, uint version, uint procedure, byte[] arguments)
     {
         var xid = NextXid++;
+        if (Gss is not null) return await Gss.CallAsync(Socket, Gss.Encode(xid, program, version, procedure, arguments));
+
         var record = RpcSocket.Call(xid, program, version, procedure, arguments, Credentials);
         await Socket.SendAsync(RpcSocket.Marked(record));
         var reply = await Socket.ReplyAsync();
@@ -265,7 +270,11 @@ internal sealed class NfsConnection(RpcSocket socket, RpcCredentials credentials
         return new DirectoryPage(await CallAsync(Nfs3Procedure.ReadDirPlus, arguments), plus: true);
     }
 
-    public void Dispose() => Socket.Dispose();
+    public void Dispose()
+    {
+        Socket.Dispose();
+        Gss?.Dispose();
+    }
 }
 
 /// <summary>A reply of READDIR or READDIRPLUS, its entries copied.</summary>

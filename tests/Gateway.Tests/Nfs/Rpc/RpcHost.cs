@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Net;
+using System.Net.Security;
 using System.Net.Sockets;
 using Gateway.Nfs.Rpc;
 using Gateway.Protocol.Wire;
@@ -17,15 +18,18 @@ internal sealed class RpcHost : IAsyncDisposable
     private readonly ServiceProvider _services = new ServiceCollection().AddMetrics().AddSingleton<GatewayMetrics>().BuildServiceProvider();
     private readonly ClientPort _port;
 
-    private RpcHost(IPEndPoint listenAt, RpcLimits limits, TimeProvider time, KnownGroups? groups, IRpcProgram[] programs)
+    private RpcHost(IPEndPoint listenAt, RpcLimits limits, TimeProvider time, KnownGroups? groups, IRpcProgram[] programs, UserDirectory? users = null)
     {
         Metrics = _services.GetRequiredService<GatewayMetrics>();
-        Handler = new RpcConnectionHandler(programs, limits, Memory, Metrics, time, NullLogger<RpcConnectionHandler>.Instance, groups);
+        Security = users is null ? null : new RpcSecurity(users, limits, Metrics, time);
+        Handler = new RpcConnectionHandler(programs, limits, Memory, Metrics, time, NullLogger<RpcConnectionHandler>.Instance, groups, Security);
         _port = ClientPort.Listen(PortUse.Nfs, listenAt, Handler.ServeAsync, NullLoggerFactory.Instance);
         EndPoint = new IPEndPoint(IPAddress.Loopback, _port.Address.Port);
     }
 
     public RpcConnectionHandler Handler { get; }
+
+    public RpcSecurity? Security { get; }
 
     public TransferMemory Memory { get; } = new();
 
@@ -46,6 +50,9 @@ internal sealed class RpcHost : IAsyncDisposable
     public static Task<RpcHost> StartAsync(KnownGroups? groups, params IRpcProgram[] programs) =>
         Task.FromResult(new RpcHost(new IPEndPoint(IPAddress.Loopback, 0), new RpcLimits(), TimeProvider.System, groups, programs));
 
+    public static RpcHost StartWithSecurity(UserDirectory users, RpcLimits limits, TimeProvider time, params IRpcProgram[] programs) =>
+        new(new IPEndPoint(IPAddress.Loopback, 0), limits, time, null, programs, users);
+
     public async Task<RpcSocket> ConnectAsync(IPAddress? from = null)
     {
         var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
@@ -60,6 +67,7 @@ internal sealed class RpcHost : IAsyncDisposable
         await _port.StopAsync(soon.Token);
         await _port.DisposeAsync();
         Handler.Dispose();
+        Security?.Dispose();
         await _services.DisposeAsync();
     }
 }
@@ -70,6 +78,9 @@ internal sealed class RpcSocket(Socket socket) : IDisposable
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(10);
 
     public Socket Socket { get; } = socket;
+
+    /// <summary>Null in clear.</summary>
+    public SslStream? Tls { get; set; }
 
     public static byte[] Call(
         uint xid, uint program, uint version, uint procedure, byte[]? arguments = null, RpcCredentials? caller = null)
@@ -92,7 +103,8 @@ internal sealed class RpcSocket(Socket socket) : IDisposable
     public async Task SendAsync(byte[] bytes)
     {
         var sent = 0;
-        while (sent < bytes.Length) sent += await Socket.SendAsync(bytes.AsMemory(sent));
+        if (Tls is not null) await Tls.WriteAsync(bytes);
+        while (Tls is null && sent < bytes.Length) sent += await Socket.SendAsync(bytes.AsMemory(sent));
     }
 
     /// <summary>The next record, or null when the server closed the connection.</summary>
@@ -131,14 +143,14 @@ internal sealed class RpcSocket(Socket socket) : IDisposable
         {
             while (target.Length > 0)
             {
-                var count = await Socket.ReceiveAsync(target, cancellation);
+                var count = await (Tls?.ReadAsync(target, cancellation) ?? Socket.ReceiveAsync(target, cancellation));
                 if (count == 0) return false;
                 target = target[count..];
             }
 
             return true;
         }
-        catch (SocketException)
+        catch (Exception error) when (error is SocketException or IOException)
         {
             return false;
         }

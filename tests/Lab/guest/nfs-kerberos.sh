@@ -1,0 +1,72 @@
+# Mounts with Kerberos. The uids here differ from those of the tickets: ann's files must get LAB_ANN.
+. "$LAB_WORK/guest/common.sh"
+. "$LAB_WORK/guest/in-domain.sh"
+flavors=${LAB_FLAVORS//,/ }
+modprobe rpcsec_gss_krb5
+mount -t rpc_pipefs rpc_pipefs /run/rpc_pipefs
+rpc.gssd -k "$LAB_DOMAIN/ws1.keytab" -p /run/rpc_pipefs -d /tmp
+start_locking
+log_on ann 10001
+log_on bob 10002
+head -c 3000001 /dev/urandom > /tmp/content
+
+as() { setpriv --reuid="$1" --regid="$1" --clear-groups -- "${@:2}"; }
+
+use() {
+  local file=/mnt/$1/$1.file
+  mkdir "/mnt/$1"
+  mount -t nfs -o "vers=3,sec=$1" files.corp.test:/files "/mnt/$1"
+  as 10001 install -m 600 /tmp/content "$file"
+  echo 3 > /proc/sys/vm/drop_caches
+  as 10001 cmp /tmp/content "$file"
+  [ "$(as 10001 stat -c %u "$file")" = "$LAB_ANN" ]
+
+  # Root, another user, and ann's number without her ticket.
+  for other in 0 10002 "$LAB_ANN"; do if as "$other" head -c 1 "$file"; then return 1; fi; done
+  as 10001 setfacl -m o:r "$file"
+  as 10002 cmp /tmp/content "$file"
+  as 10001 chmod 600 "$file"
+  as 10001 flock "$file" true
+}
+
+refused() { ! mount -t nfs -o vers=3,sec=sys files.corp.test:/files "$share"; }
+
+# Holds a lock, and makes changes that fail if they run twice.
+work() {
+  as 10001 flock "/mnt/$1/$1.file" python3 - "/mnt/$1/$1" "/tmp/$1" <<'END' || touch /tmp/failed
+import os, sys
+name, state = sys.argv[1:]
+while not os.path.exists('/tmp/stop'):
+    os.mkdir(name)
+    os.rename(name, name + '.moved')
+    os.rmdir(name + '.moved')
+    open(state + '.works', 'w').close()
+END
+}
+
+all_work() {
+  rm -f /tmp/*.works
+  for flavor in $flavors; do until [ -e "/tmp/$flavor.works" ]; do [ ! -e /tmp/failed ]; sleep 0.1; done; done
+}
+
+failover() {
+  for flavor in $flavors; do work "$flavor" & done
+  set +x
+  all_work
+  mark working
+  await moved
+  all_work
+  set -x
+
+  # Through another mount, so that the server decides.
+  mount -t nfs -o vers=3,nosharecache files.corp.test:/files "$share"
+  for flavor in $flavors; do as 10001 flock -n -E 0 "$share/$flavor.file" false; done
+  touch /tmp/stop
+  wait
+  [ ! -e /tmp/failed ]
+  for flavor in $flavors; do as 10001 flock -w 40 "$share/$flavor.file" cmp /tmp/content "$share/$flavor.file"; done
+}
+
+check refused refused
+for flavor in $flavors; do check "$flavor" use "$flavor" || exit; done
+[ -z "${LAB_FAILOVER:-}" ] || check failover failover
