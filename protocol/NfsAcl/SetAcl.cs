@@ -6,6 +6,9 @@ namespace Gateway.Protocol.NfsAcl;
 /// <summary>SETACL3args. The handle is a view of the request, alive as long as its buffer.</summary>
 public readonly ref struct SetAclArgs
 {
+    /// <summary>Linux reserves four entries for an absent access list, as at mkdir below a minimal default list, and sends them.</summary>
+    private const int UnusedBytes = 4 * 12;
+
     public required ReadOnlySpan<byte> Handle { get; init; }
 
     /// <summary>Which of the lists are to be set.</summary>
@@ -27,7 +30,7 @@ public readonly ref struct SetAclArgs
             Access = NfsAclEntry.ReadList(ref reader, (mask & NfsAclMask.Access) != 0),
             Default = NfsAclEntry.ReadList(ref reader, (mask & NfsAclMask.Default) != 0),
         };
-        return reader.IsComplete;
+        return reader.IsComplete || (args.Access.Length == 0 && reader.Rest.Length == UnusedBytes);
     }
 
     public void Write(XdrWriter writer)

@@ -72,6 +72,16 @@ public sealed class NfsAclProgramTests : NfsFixture
     }
 
     [Test]
+    public async Task The_room_that_Linux_leaves_for_an_absent_access_list_is_ignored()
+    {
+        var directory = await Client.DirectoryAsync(Root, "d");
+        NfsAclEntry[] inherited = [new(0x1001, 0, 7), new(0x1004, 100, 7), new(0x1010, 0, 7), new(0x1020, 0, 7)];
+        var set = await SetAsync(Client, directory, NfsAclMask.Access | NfsAclMask.Default, [], inherited, unusedBytes: 48);
+        Assert.That(set.Status, Is.EqualTo(Nfs3Status.Ok));
+        Assert.That((await GetAsync(directory, NfsAclMask.All)).Default.ToArray(), Is.EqualTo(inherited));
+    }
+
+    [Test]
     public async Task What_cannot_be_set_is_refused_with_the_attributes()
     {
         var file = await Client.FileAsync(Root, "f");
@@ -121,11 +131,11 @@ public sealed class NfsAclProgramTests : NfsFixture
     }
 
     private static async Task<SetAclRes> SetAsync(
-        NfsConnection client, Nfs3Handle handle, NfsAclMask mask, NfsAclEntry[] access, NfsAclEntry[]? inherited = null)
+        NfsConnection client, Nfs3Handle handle, NfsAclMask mask, NfsAclEntry[] access, NfsAclEntry[]? inherited = null, int unusedBytes = 0)
     {
         var arguments = NfsConnection.Encode(writer =>
             new SetAclArgs { Handle = handle.Span, Mask = mask, Access = access, Default = inherited ?? [] }.Write(writer));
-        var (header, results) = await client.RawAsync(NfsAclProtocol.Program, 3, (uint)NfsAclProcedure.SetAcl, arguments);
+        var (header, results) = await client.RawAsync(NfsAclProtocol.Program, 3, (uint)NfsAclProcedure.SetAcl, [.. arguments, .. new byte[unusedBytes]]);
         Assert.That(header.Succeeded);
         Assert.That(SetAclRes.TryParse(results, out var parsed));
         return parsed;
