@@ -42,4 +42,6 @@ internal sealed class ImportedItem(string kind, string name, string path)
     public string? Refusal { get; set; }
 
     public bool HasPeople => Write.Count + Read.Count + Deny.Count > 0;
+
+    public ExportOptions ToExport() => new() { Path = Name, Clients = Clients, Security = Protection?.Flavors, Tls = Protection?.Tls };
 }

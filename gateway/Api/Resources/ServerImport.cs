@@ -86,8 +86,7 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Imported
             : (await ShareChanges.List.ListAsync(call)).Any(share => share.IsNamed(item.Name));
         if (exists) return ImportState.Exists;
 
-        var export = new ExportOptions { Path = item.Name, Volume = Volume, Directory = directory, Clients = item.Clients };
-        export = export with { Security = item.Protection?.Flavors, Tls = item.Protection?.Tls };
+        var export = item.ToExport() with { Volume = Volume, Directory = directory };
         item.Share = item.Share with { Name = ComposedLetters.Compose(item.Name), Volume = Volume, Directory = directory };
         var people = await lists.PlanAsync(item, directory);
         if (isExport) await ExportChanges.List.CheckNewAsync(call, export.Path, export);

@@ -24,7 +24,7 @@ internal sealed class Nfs3Lookups(ExportTable exports)
 
         var mayLeave = at.IsConfined && FileName.IsDotDot(args.Name);
         var found = await at.Tree.Directories.LookupAsync(directory, args.Name, at.Caller, call.Aborted);
-        if (mayLeave && found.Status == FileStatus.Ok) found = await ExportWalk.ConfineAsync(at, directory, found, call.Aborted);
+        if (mayLeave && found.Status == FileStatus.Ok) found = await ExportBoundary.ConfineAsync(at, directory, found, call.Aborted);
 
         // A claim has no .snapshots: history is that of the whole volume.
         if (found.Attributes.Into is not null && at.Export is { IsClaim: true }) found = found with { Status = FileStatus.NoEntry };

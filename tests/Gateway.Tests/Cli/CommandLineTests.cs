@@ -317,7 +317,7 @@ public sealed class CommandLineTests
             "tls-ca", "tls-cert", "tls-key", "https-cert", "https-key", "nfs-cert", "nfs-key", "nfs-client-ca", "nfs-names",
         ];
         // What a command is asked for is no setting.
-        string[] asked = ["at", "to", "since", "volume", "limit", "find", "path", "with", "did", "user", "before", "csv", "fingerprint", "password-stdin", "token-stdin"];
+        string[] asked = ["at", "to", "since", "volume", "limit", "find", "path", "with", "did", "user", "before", "csv", "nfs", "fingerprint", "password-stdin", "token-stdin"];
         var root = Commands.Root(_ => null);
         var tested = Settings.Select(setting => (setting.Command, setting.Name));
         var all =

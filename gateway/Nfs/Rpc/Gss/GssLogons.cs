@@ -34,7 +34,8 @@ internal sealed class GssLogons(UserDirectory users, GssSessions sessions, Expec
 
         var token = call.Arguments.Slice(sizeof(uint), length);
         expected.NoteArrival(call.PeerAddress);
-        Answer(call, await await _opening.StartNew(() => users.Tickets.AcceptAsync(token, call.PeerAddress, call.Aborted).AsTask()));
+        var opened = _opening.StartNew(() => users.Tickets.AcceptAsync(token, call.PeerAddress, call.Aborted).AsTask(), call.Aborted);
+        Answer(call, await opened.Unwrap());
         return RpcAcceptStatus.Success;
     }
 
