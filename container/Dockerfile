@@ -23,8 +23,9 @@ FROM ${PROGRAM} AS program
 
 FROM ${BASE}
 # rpcbind and rpc.statd are for the machines that mount claims.
-RUN { ldconfig -p | grep -q 'liblmdb\.so\.0' && [ -x /sbin/rpc.statd ]; } \
-  || { apt-get update && apt-get install -y --no-install-recommends liblmdb0 nfs-common netbase && rm -rf /var/lib/apt/lists/*; }
+RUN { ldconfig -p | grep -q 'liblmdb\.so\.0' && ldconfig -p | grep -q 'libgssapi_krb5\.so\.2' && [ -x /sbin/rpc.statd ]; } \
+  || { apt-get update && apt-get install -y --no-install-recommends libgssapi-krb5-2 liblmdb0 nfs-common netbase \
+    && rm -rf /var/lib/apt/lists/*; }
 COPY --from=program /publish/ /opt/nasgate/
 COPY container/health /usr/local/bin/nasgate-health
 COPY container/statd /usr/local/bin/nasgate-statd

@@ -25,6 +25,9 @@ internal sealed class DirectoryLink(Controllers controllers, Keyring keyring, Ti
     /// <summary>For this long after a failure, searches fail at once.</summary>
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
 
+    /// <summary>The same after imported keys were refused, until there are others. Attempts could lock the account.</summary>
+    private static readonly TimeSpan RefusalPause = TimeSpan.FromMinutes(10);
+
     private readonly CancellationTokenSource _stopping = new();
     private readonly Lock _gate = new();
     private Task _last = Task.CompletedTask;
@@ -32,7 +35,7 @@ internal sealed class DirectoryLink(Controllers controllers, Keyring keyring, Ti
 
     // Only the search whose turn it is uses these.
     private (LdapConnection Ldap, string Root, string? Sid, long UsedAt)? _open;
-    private (string Message, long At)? _failure;
+    private (string Message, DateTimeOffset? Keys, long At, TimeSpan Pause)? _failure;
 
     public Task<List<LdapEntry>> SearchAsync(DomainRecord domain, LdapSearch search)
     {
@@ -62,7 +65,9 @@ internal sealed class DirectoryLink(Controllers controllers, Keyring keyring, Ti
     {
         await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         lock (_gate) _waiting--;
-        if (_failure is { } failure && time.GetElapsedTime(failure.At) < Pause) throw new DomainUnavailableException(failure.Message);
+        var keys = domain.Keys?.Current;
+        if (_failure is { } failure && failure.Keys == keys?.Since && time.GetElapsedTime(failure.At) < failure.Pause)
+            throw new DomainUnavailableException(failure.Message);
 
         try
         {
@@ -72,8 +77,10 @@ internal sealed class DirectoryLink(Controllers controllers, Keyring keyring, Ti
         catch (Exception error) when (
             error is DomainUnavailableException or KerberosException or LdapException or OperationCanceledException)
         {
+            var pause = error is KerberosException { Error: KerberosException.WrongKey } && keys?.Password is null ? RefusalPause : Pause;
+
             // One refused search says nothing about the others.
-            if (_open is null) _failure = (error.Message, time.GetTimestamp());
+            if (_open is null) _failure = (error.Message, keys?.Since, time.GetTimestamp(), pause);
             throw new DomainUnavailableException(error.Message, error);
         }
     }

@@ -23,7 +23,8 @@ internal static class DomainDns
         var name = $"{service}.{realm.ToLowerInvariant()}";
         try
         {
-            NameServer[] servers = [.. NameServer.ResolveNameServers(skipIPv6SiteLocal: true, fallbackToGooglePublicDns: false)];
+            // Every device has those of resolv.conf. The library's own search finds none unless a device besides loopback is up.
+            var servers = NetworkInterface.GetAllNetworkInterfaces().Take(1).SelectMany(d => d.GetIPProperties().DnsAddresses).ToArray();
             if (servers.Length == 0) throw new DomainUnavailableException("/etc/resolv.conf has no name server");
 
             var options = new LookupClientOptions(servers) { Timeout = TimeSpan.FromSeconds(2), Retries = 1, UseRandomNameServer = false };
@@ -37,7 +38,7 @@ internal static class DomainDns
                 : throw new DomainUnavailableException($"the name server {response.NameServer} does not find {name}");
         }
         catch (Exception error) when (error is DnsResponseException or DnsResponseParseException or DnsXidMismatchException
-            or NetworkInformationException or AggregateException or InvalidOperationException)
+            or NetworkInformationException or ArgumentException)
         {
             cancellation.ThrowIfCancellationRequested();
             throw new DomainUnavailableException($"no name server of /etc/resolv.conf answers for {name}", error);

@@ -6,7 +6,6 @@ namespace Gateway.Realms;
 /// <summary>The latest findings of this gateway about the domain, and their alerts. Any thread.</summary>
 internal sealed class DomainHealth(KnownDomain known, KeyTest test, TimeProvider time)
 {
-    /// <summary>Also after a refusal: a test with wrong keys counts as a wrong password, and frequent ones would lock an account.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(15);
 
     private volatile Findings? _last;
@@ -15,10 +14,13 @@ internal sealed class DomainHealth(KnownDomain known, KeyTest test, TimeProvider
     public string? RotationFailure { get; set; }
 
     public bool IsDue => _last is not { } last || last.Version != known.Newest?.Version || time.GetElapsedTime(last.At) >= Period
-        || last.Checks.Exists(check => check.Result == CheckResult.Problem && check.Topic != DomainCheck.KeysTopic);
+        || last.Checks.Exists(check => check.Result == CheckResult.Problem && (check.Topic != DomainCheck.KeysTopic || !CanLock));
 
     public IReadOnlyList<DomainCheck> Checks =>
         known.Newest?.Record is { Keytab: not null } domain ? [.. _last?.Checks ?? [], .. CheckRotation(domain)] : [];
+
+    // A test with wrong keys counts as a wrong password. An imported account may be a user, whom frequent ones would lock.
+    private bool CanLock => known.Newest?.Record.Keys?.Current.Password is null;
 
     public async Task TestAsync(CancellationToken cancellation)
     {

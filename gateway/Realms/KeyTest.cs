@@ -52,7 +52,11 @@ internal sealed class KeyTest(Controllers controllers, Keyring keyring)
         }
         catch (GssException)
         {
-            return Problem(KeysTopic, $"tickets for {service} do not open: they need key {ticket.KeyVersion}", RepairOf(domain));
+            var isExpected = domain.Keys?.Current.Password is not null
+                || (Keytab.TryParse(keytab, out var keys) && keys.Any(key => key.Name.Equals(service, StringComparison.OrdinalIgnoreCase)));
+            return isExpected
+                ? Problem(KeysTopic, $"tickets for {service} do not open: they need key {ticket.KeyVersion}", RepairOf(domain))
+                : Warning(KeysTopic, $"the keytab has no key for {service}", "clients of that protocol need it");
         }
     }
 

@@ -18,7 +18,7 @@ internal static class DomainRoutes
             .Unaudited().Answers<JoinTarget, List<DomainCheck>>((call, target) => call.Operations.Domain.CheckAsync(target, call.Aborted)),
         new Route("POST domain", Role.Administrator, "domain join", "Join an Active Directory domain")
             .Answers<DomainJoinRequest, DomainReport>((call, asked) =>
-                About(call, asked.Target.Domain, asked.Target.Replace ? "replacing" : "as", asked.Target.Name ?? "-", "by", asked.User)
+                About(call, asked.Target.Domain, asked.Target.Name, "by", asked.User, asked.Target.Replace ? "(replace)" : null)
                     .JoinAsync(asked, call.Aborted)),
         new Route("DELETE domain?confirmed", Role.Administrator, "domain leave", "Leave the domain")
             .Answers(call => call.Operations.Domain.LeaveAsync(call.Read("confirmed", false), call.Aborted)),
@@ -37,9 +37,9 @@ internal static class DomainRoutes
             .Answers(call => call.Operations.Domain.UnblockAsync(call["name"], call.Aborted)),
     ];
 
-    private static DomainOperations About(ApiCall call, params string[] subject)
+    private static DomainOperations About(ApiCall call, params string?[] subject)
     {
-        call.Subject = string.Join(' ', subject.Select(UserName.ForLog));
+        call.Subject = string.Join(' ', subject.OfType<string>().Select(UserName.ForLog));
         return call.Operations.Domain;
     }
 

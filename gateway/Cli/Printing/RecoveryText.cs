@@ -18,7 +18,8 @@ internal static class RecoveryText
             yield return $"The {key} were in the settings of a gateway. They move to the control plane, which overrides those.";
         if (plan.Closed.Count > 0)
             yield return $"The exports and shares of {string.Join(", ", plan.Closed)} are unknown, so no client is admitted there yet.";
-        if (plan.NewSecret) yield return "The data gets a new secret. Passwords, tokens, mail, webhook and syslog must be set again.";
+        if (plan.NewSecret)
+            yield return "The data gets a new secret. Passwords, tokens, mail, webhook, syslog and any domain must be set again.";
         if (plan.LeavesCluster) yield return "This machine leaves its cluster, and runs alone. The other machines cannot return.";
     }
 

@@ -3,7 +3,7 @@
 # with the .NET runtime of this machine, etcd, Prometheus, clients, and the Docker command line that Testcontainers runs in a container.
 # Prints its path. Made once per list of packages and runtime. With BASE_IS_SMALL it has only what the pods of the chart need.
 set -euo pipefail
-packages=liblmdb0,libssl3t64,ca-certificates,etcd-server,nfs-common,netbase
+packages=libgssapi-krb5-2,liblmdb0,libssl3t64,ca-certificates,etcd-server,nfs-common,netbase
 [ -n "${BASE_IS_SMALL:-}" ] || packages+=,etcd-client,libnfs-utils,smbclient,prometheus,docker-cli,docker-compose,docker-buildx
 suite=trixie
 mirror=${DEBIAN_MIRROR:-http://deb.debian.org/debian}

@@ -1,0 +1,154 @@
+using System.Text;
+using Gateway.Protocol.Ldap;
+using Gateway.Realms;
+using Gateway.Tests.Kerberos;
+using Gateway.Users.Domains;
+
+namespace Gateway.Tests.Realms;
+
+public sealed class CachedAccountsTests : RealmFixture, IDirectoryLink
+{
+    private static readonly DomainAccount Ann = new(@"CORP\ann", 401_104, IsGroup: false);
+
+    private CachedAccounts _accounts = null!;
+    private Func<Task<List<LdapEntry>>> _answer = null!;
+    private int _searches;
+
+    private DomainBlocks Blocks => new(Users.Domain, _accounts);
+
+    [SetUp]
+    public void Create()
+    {
+        (_accounts, _searches) = (new CachedAccounts(Users.Domain, this, new PasswordTickets(new Controllers(Time), Users.Tickets), Time), 0);
+        Answer(Entry("ann", 1104));
+    }
+
+    [TestCase("ann", true)]
+    [TestCase(@"corp\ANN", true)]
+    [TestCase("ann@corp.test", true)]
+    [TestCase(@"OTHER\ann", false)]
+    [TestCase("ann@other.test", false)]
+    [TestCase("ann\0", false)]
+    [TestCase(@"CORP\", false)]
+    public async Task Only_names_of_the_domain_are_looked_up(string name, bool isFound) =>
+        Assert.That(await _accounts.FindAsync(name, default), Is.EqualTo(isFound ? Ann : null));
+
+    [Test]
+    public async Task An_answer_is_fresh_for_an_hour_and_serves_for_a_week_without_a_controller()
+    {
+        await _accounts.FindAsync("ann", default);
+        GoAway();
+        foreach (var (minutes, searches) in new[] { (59, 1), (1, 3), ((7 * 24 * 60) - 61, 5) })
+        {
+            Time.Advance(TimeSpan.FromMinutes(minutes));
+            Assert.That((await _accounts.FindAsync("ann", default), (await _accounts.FindAsync([Ann.Id, 1000], default)).Single(), _searches), Is.EqualTo((Ann, Ann, searches)));
+        }
+
+        Time.Advance(TimeSpan.FromMinutes(1));
+        Assert.That(await _accounts.FindAsync([Ann.Id], default), Is.Empty);
+        await Assert.ThatAsync(async () => await _accounts.FindAsync("ann", default), Throws.TypeOf<DomainUnavailableException>());
+    }
+
+    [Test]
+    public async Task A_slow_answer_is_not_waited_for_but_kept()
+    {
+        var slow = new TaskCompletionSource<List<LdapEntry>>();
+        _answer = () => slow.Task;
+        var finding = _accounts.FindAsync([Ann.Id], default);
+        Time.Advance(TimeSpan.FromSeconds(1));
+        Assert.That(await finding, Is.Empty);
+
+        slow.SetResult([Entry("ann", 1104)]);
+        await Gateway.Tests.Api.ApiFixture.UntilAsync(() => Task.FromResult(_accounts.Recall(Ann.Id) == Ann));
+    }
+
+    [Test]
+    public async Task A_deleted_account_is_forgotten_and_has_no_groups()
+    {
+        _accounts.Remember(Ann);
+        Time.Advance(TimeSpan.FromHours(1));
+        Answer();
+
+        Assert.That(await _accounts.FindAsync([Ann.Id], default), Is.Empty);
+        Assert.That(await _accounts.ListGroupsAsync(Ann.Id, default), Is.Empty);
+    }
+
+    [Test]
+    public async Task Mailing_lists_and_accounts_without_an_id_are_not_found()
+    {
+        Answer(Entry("all", 1300, "2"), Entry("alan", 200_000), Entry("ann", 1104));
+
+        Assert.That((await _accounts.SearchAsync("a", default)).Single(), Is.EqualTo(Ann));
+    }
+
+    [Test]
+    public async Task Another_domain_of_the_same_name_does_not_get_the_answers()
+    {
+        _accounts.Remember(Ann);
+        await Users.Domain.ChangeAsync(now => now!.Record with { Sid = "S-1-5-21-7-8-9", FirstId = 800_000 }, default);
+
+        Assert.That(await _accounts.FindAsync("ann", default) ?? _accounts.Recall(Ann.Id), Is.Null);
+    }
+
+    [Test]
+    public void Absent_accounts_make_room_first()
+    {
+        var cache = new AnswerCache<int, string>(Time, 2);
+        foreach (var key in Enumerable.Range(0, 10)) cache.Set(key, key == 0 ? "kept" : null);
+
+        Assert.That((cache.Find(0).Value, cache.Find(8).IsFresh, cache.Find(9).IsFresh), Is.EqualTo(("kept", false, true)));
+    }
+
+    [TestCase("ANN")]
+    [TestCase("401104")]
+    [TestCase("S-1-5-21-1-2-3-1200")]
+    public async Task A_block_needs_no_controller(string name)
+    {
+        GoAway();
+        await Blocks.BlockAsync(name, default);
+        Assert.That(await AdmitsAsync(Record.Keys!.Current), Is.False);
+
+        await Blocks.UnblockAsync(name, default);
+        Assert.That(await AdmitsAsync(Record.Keys!.Current));
+        await Assert.ThatAsync(() => Blocks.UnblockAsync(name, default), Fails.With(ErrorCode.NotFound));
+    }
+
+    [Test]
+    public async Task A_group_that_was_blocked_by_name_counts_when_a_controller_answers()
+    {
+        GoAway();
+        await Blocks.BlockAsync("staff", default);
+        Answer(Entry("staff", 1200, "-2147483646"));
+        await Blocks.ResolveAsync(default);
+
+        Assert.That((await AdmitsAsync(Record.Keys!.Current), Record.BlockedNames.Count), Is.EqualTo((false, 0)));
+    }
+
+    [Test]
+    public async Task A_deleted_user_who_has_logged_on_can_be_blocked_but_a_mistyped_name_cannot()
+    {
+        _accounts.Remember(Ann);
+        Answer();
+        await Blocks.BlockAsync("ann", default);
+
+        Assert.That(Record.Blocked.Single(), Is.EqualTo(Ann));
+        await Assert.ThatAsync(() => Blocks.BlockAsync("anne", default), Fails.With(ErrorCode.NotFound));
+    }
+
+    Task<List<LdapEntry>> IDirectoryLink.SearchAsync(DomainRecord domain, LdapSearch search)
+    {
+        _searches++;
+        return _answer();
+    }
+
+    private static LdapEntry Entry(string name, uint rid, string groupType = "") => new(name, new Dictionary<string, byte[]>
+    {
+        ["sAMAccountName"] = Encoding.UTF8.GetBytes(name),
+        ["objectSid"] = TestRealm.Ids.Domain.With(rid).ToBytes(),
+        ["groupType"] = Encoding.UTF8.GetBytes(groupType),
+    }.ToLookup(pair => pair.Key, pair => pair.Value));
+
+    private void Answer(params LdapEntry[] entries) => _answer = () => Task.FromResult(entries.ToList());
+
+    private void GoAway() => _answer = () => throw new DomainUnavailableException("away");
+}
