@@ -36,7 +36,8 @@ internal sealed class KeyRotation(
         if (domain.Keys?.Pending is not { } pending || !await AwaitGatewaysAsync(pending, cancellation)) return;
 
         var next = _keyring.Renumber(pending, await apply(domain, cancellation));
-        await ChangeAsync(keys => IsSame(keys.Pending, pending) ? _keyring.Replace(keys with { Pending = null }, next) : null, cancellation);
+        await ChangeAsync(
+            keys => IsSame(keys.Pending, pending) ? _keyring.Replace(keys with { Pending = null }, next) : null, cancellation);
     }
 
     /// <summary>Records that a gateway accepts the pending keys. Reading the record has made it so.</summary>

@@ -18,7 +18,7 @@ internal sealed record KeytabFile(string Realm, IReadOnlyList<string> Names, IRe
             throw OperationException.Invalid($"the keytab must be for one realm, not for {UserName.ForLog(string.Join(", ", realms))}");
 
         List<string> hosts = [.. (names.Count > 0 ? names : HostsOf(keys)).Select(name => DomainNames.ParseName(name, realm)).Distinct()];
-        if (hosts.Count == 0) throw OperationException.Invalid("the keytab has no key for cifs/HOST or nfs/HOST: name the host with --name");
+        if (hosts.Count == 0) throw OperationException.Invalid("the keytab has no key for cifs/HOST or nfs/HOST: give HOST with --name");
         if (hosts.Count > DomainNames.NamesMax) throw OperationException.LimitExceeded(DomainNames.NamesMax, "names");
 
         keys = Select(keys, hosts);

@@ -32,13 +32,32 @@ internal sealed class DomainJoinCommands(Verbs verbs)
         Verbs.Option<string[]>("--server", "a controller to use instead of those in DNS; can be repeated", "HOST");
 
     public Command Join() => verbs.Make(
-        "join", "Join an Active Directory domain", [_domain, _name, _user, _stdin, _ou, _servers, _replace, _dryRun, verbs.Json], JoinAsync);
+        "join", "Join an Active Directory domain",
+        [_domain, _name, _user, _stdin, _ou, _servers, _replace, _dryRun, verbs.Json], JoinAsync);
 
     public Command Alias() => new("alias", "Manage further names for which clients get tickets")
     {
         verbs.Make("add", "Add a name", [_alias, _user, _stdin, verbs.Json], run => ChangeAliasAsync(run, removes: false)),
+        verbs.Make("list", "List the names besides the main one", [verbs.Json], ListAliasesAsync),
+        verbs.Make("show", "Show whether a name is in DNS, and its tickets work", [_alias, verbs.Json], ShowAliasAsync),
         verbs.Make("remove", "Remove a name", [_alias, _user, _stdin, verbs.Json], run => ChangeAliasAsync(run, removes: true)),
     };
+
+    private static async Task ListAliasesAsync(Invocation run)
+    {
+        string[] aliases = [.. (await run.AskAsync<DomainReport>($"GET domain")).Names.Skip(1)];
+        run.Print(aliases, "name", aliases.Select(name => (object?[])[name]));
+    }
+
+    private async Task ShowAliasAsync(Invocation run)
+    {
+        var domain = await run.AskAsync<DomainReport>($"GET domain?test=true");
+        var name = DomainNames.ParseName(run.Get(_alias), domain.Realm ?? "");
+        if (domain.State != DomainState.Joined || !domain.Names.Contains(name)) throw OperationException.NotFound("alias", name);
+
+        var checks = domain.Checks.Where(one => one.Result == CheckResult.Problem || one.Text.Split(' ', '/').Contains(name)).ToList();
+        run.Report(new { Name = name, Checks = checks }, DomainText.Of(checks));
+    }
 
     private string ReadPassword(Invocation run) =>
         UserInput.ReadPassword(run.Get(_stdin), isNew: false, Markup.Escape($"Password of {run.Get(_user)}:"));

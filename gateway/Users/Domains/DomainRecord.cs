@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Gateway.FileSystem.Security;
@@ -87,4 +88,5 @@ internal sealed record DomainRecord
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(DomainRecord))]
+[SuppressMessage("Maintainability", "CA1506", Justification = "Generated code.")]
 internal sealed partial class DomainJson : JsonSerializerContext;

@@ -65,6 +65,8 @@ public sealed class DomainJoinTests : DomainFixture
         {
             await Machines.ShellAsync(1, $"echo {LabDomain.Password} | nasgate domain alias {verb} nas --password-stdin");
             Assert.That(Lists(Domain.Kinit("bob"), "nas.corp.test"), Is.EqualTo(verb == "add"));
+            Assert.That((await Machines.AskAsync(1, "domain", "alias", "list")).GetArrayLength(), Is.EqualTo(verb == "add" ? 1 : 0));
+            Assert.That((await Machines.TryAsync(1, "domain", "alias", "show", "nas")).Output, Does.Contain(verb == "add" ? "nfs/nas.corp.test open" : "does not exist"));
         }
     }
 
@@ -86,9 +88,13 @@ public sealed class DomainJoinTests : DomainFixture
     // An import keeps newer keys, so the cluster leaves first.
     private async Task RestartWithAsync(Action<JsonNode> changeKeys)
     {
-        var export = JsonNode.Parse(await Machines.RunAsync(1, "cluster", "export"))!;
+        await Machines[1].KillAsync();
+        File.Delete(Machines.Directory["export"]);
+        await Machines.RunAsync(1, "cluster", "export", Machines.Directory["export"]);
+        var export = JsonNode.Parse(await File.ReadAllTextAsync(Machines.Directory["export"]))!;
         changeKeys(export["values"]!["domain"]!["keys"]!);
         await File.WriteAllTextAsync(Machines.Directory["export"], export.ToJsonString());
+        await UpAsync();
         await Machines.RunAsync(1, "domain", "leave", "--yes");
         await Machines[1].KillAsync();
         await Machines.RunAsync(1, "cluster", "import", Machines.Directory["export"], "--overwrite");
