@@ -61,15 +61,12 @@ internal sealed class CachedAccounts(KnownDomain known, IDirectoryLink link, Pas
         }
     }
 
-    public ValueTask<DomainAccount?> FindAsync(string name, CancellationToken cancellation) => FindAsync(name, false, cancellation);
-
-    /// <param name="asksAgain">Prefers the controller to a fresh answer, because the name may belong to another account by now.</param>
-    public async ValueTask<DomainAccount?> FindAsync(string name, bool asksAgain, CancellationToken cancellation)
+    // Names and groups decide about rights, and may have just been changed. For them, the cache is only the fallback.
+    public async ValueTask<DomainAccount?> FindAsync(string name, CancellationToken cancellation)
     {
         if (Joined is not { } domain || DomainNames.AccountOf(name, domain.Record) is not { Length: > 0 } account) return null;
 
-        var cached = _byName.Find(KeyOf(domain, account));
-        return cached.IsFresh && !asksAgain ? cached.Value : await RefreshAsync(AskAsync(), cached.Value, cancellation);
+        return await RefreshAsync(AskAsync(), Recall(name), cancellation);
 
         async Task<DomainAccount?> AskAsync()
         {
@@ -93,8 +90,7 @@ internal sealed class CachedAccounts(KnownDomain known, IDirectoryLink link, Pas
     {
         if (Joined is not { } domain || !domain.Ids!.Contains(uid)) return [];
 
-        var cached = _groups.Find(uid);
-        return (cached.IsFresh ? cached.Value : await RefreshAsync(AskAsync(), cached.Value, cancellation)) ?? [];
+        return await RefreshAsync(AskAsync(), _groups.Find(uid).Value, cancellation) ?? [];
 
         async Task<uint[]?> AskAsync()
         {

@@ -76,7 +76,7 @@ internal sealed class DomainBlocks(KnownDomain known, CachedAccounts accounts)
             return await accounts.FindAsync([id], cancellation) is [var found] ? found : new DomainAccount($"{id}", id, IsGroup: false);
 
         var remembered = accounts.Recall(name);
-        return await accounts.FindAsync(name, asksAgain: true, cancellation) ?? remembered;
+        return await accounts.FindAsync(name, cancellation) ?? remembered;
     }
 
     private async Task ChangeAsync(Func<DomainRecord, DomainRecord> change, CancellationToken cancellation) => await known.ChangeAsync(

@@ -38,7 +38,7 @@ public sealed class CachedAccountsTests : RealmFixture, IDirectoryLink
     {
         await _accounts.FindAsync("ann", default);
         GoAway();
-        foreach (var (minutes, searches) in new[] { (59, 1), (1, 3), ((7 * 24 * 60) - 61, 5) })
+        foreach (var (minutes, searches) in new[] { (59, 2), (1, 4), ((7 * 24 * 60) - 61, 6) })
         {
             Time.Advance(TimeSpan.FromMinutes(minutes));
             Assert.That((await _accounts.FindAsync("ann", default), (await _accounts.FindAsync([Ann.Id, 1000], default)).Single(), _searches), Is.EqualTo((Ann, Ann, searches)));
@@ -47,6 +47,15 @@ public sealed class CachedAccountsTests : RealmFixture, IDirectoryLink
         Time.Advance(TimeSpan.FromMinutes(1));
         Assert.That(await _accounts.FindAsync([Ann.Id], default), Is.Empty);
         await Assert.ThatAsync(async () => await _accounts.FindAsync("ann", default), Throws.TypeOf<DomainUnavailableException>());
+    }
+
+    [Test]
+    public async Task A_name_gives_the_new_id_as_soon_as_its_account_is_created_again()
+    {
+        _accounts.Remember(Ann);
+        Answer(Entry("ann", 1500));
+
+        Assert.That((await _accounts.FindAsync("ann", default))!.Id, Is.EqualTo(401_500));
     }
 
     [Test]
