@@ -85,7 +85,7 @@ public sealed class DomainJoinTests : DomainFixture
         }
     }
 
-    // An import keeps newer keys, so the cluster leaves first.
+    // An import keeps newer keys, so a first one removes them.
     private async Task RestartWithAsync(Action<JsonNode> changeKeys)
     {
         await Machines[1].KillAsync();
@@ -93,11 +93,14 @@ public sealed class DomainJoinTests : DomainFixture
         await Machines.RunAsync(1, "cluster", "export", Machines.Directory["export"]);
         var export = JsonNode.Parse(await File.ReadAllTextAsync(Machines.Directory["export"]))!;
         changeKeys(export["values"]!["domain"]!["keys"]!);
-        await File.WriteAllTextAsync(Machines.Directory["export"], export.ToJsonString());
-        await UpAsync();
-        await Machines.RunAsync(1, "domain", "leave", "--yes");
-        await Machines[1].KillAsync();
-        await Machines.RunAsync(1, "cluster", "import", Machines.Directory["export"], "--overwrite");
+        var keyless = export.DeepClone();
+        keyless["values"]!["domain"]!.AsObject().Remove("keys");
+        foreach (var file in new[] { keyless, export })
+        {
+            await File.WriteAllTextAsync(Machines.Directory["export"], file.ToJsonString());
+            await Machines.RunAsync(1, "cluster", "import", Machines.Directory["export"], "--overwrite");
+        }
+
         await UpAsync();
         await Machines.AwaitAsync(1, ["domain", "status"], domain => domain.GetProperty("keysChanged").GetDateTimeOffset().Year > 2020);
         Assert.That(await Machines.RunAsync(1, "domain", "status"), Does.Contain("open with key 2").And.Not.Contain("unfinished"));
