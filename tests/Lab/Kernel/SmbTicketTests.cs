@@ -69,7 +69,7 @@ public sealed class SmbTicketTests
             "smbtorture", Share, "--use-kerberos=required", "-U", $"ann@CORP.TEST%{LabDomain.Password}", "--option=torture:user2name=bob@CORP.TEST",
             $"--option=torture:user2password={LabDomain.Password}", .. tests.Select(test => $"smb2.session.{test}"),
         ]))));
-        var output = string.Concat(outputs);
+        var output = Regex.Replace(string.Concat(outputs), @"(?m)^(time|test): .*\n", "");
         Assert.That(expiries.Concat(listed).Where(test => !Regex.IsMatch(output, $"(?m)^success: {test}$")), Is.Empty, output);
     }
 

@@ -16,8 +16,11 @@ round_trip() {
 
 # The file stays open while the first ticket ends.
 renewal() {
-  echo Lab-pass-1 | kinit -l 15s ann
-  local end=$((SECONDS + 17)) lines=0
+  # Samba refuses a short ticket-granting ticket. So a short service ticket is appended to the cache, without its header of 44 bytes.
+  log_on ann 0
+  echo Lab-pass-1 | kinit -c /tmp/short -l 15s -S cifs/files.corp.test ann
+  tail -c +45 /tmp/short >> /tmp/krb5cc_0
+  local end=$((SECONDS + 18)) lines=0
   mount_by_ticket vers=3.1.1
   exec 3> "$share/renewed"
   log_on ann 0
