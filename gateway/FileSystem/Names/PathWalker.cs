@@ -66,6 +66,14 @@ public sealed class PathWalker
         return new InodeId(number, InodeRows.TryGet(rows, number, out var inode) ? inode.Generation : 0);
     }
 
+    /// <summary>Whether a user may enter and list each of the directories.</summary>
+    internal bool MayList(List<InodeId> directories, SecurityToken token)
+    {
+        using var rows = Store.OpenSnapshot();
+        return directories.TrueForAll(id => InodeRows.TryGet(rows, id.Number, out var inode)
+            && Volume.Access.AllowsTraversal(rows, id.Number, inode, token) && Volume.Access.AllowsReading(rows, id.Number, inode, token));
+    }
+
     /// <summary>The directories above an inode, nearest first, each with the name in it that leads to the inode.</summary>
     /// <remarks>Ends at <c>/claims</c>: who watches the whole volume must not learn the names in it (ADR 48).</remarks>
     internal IReadOnlyList<(InodeId Directory, ReadOnlyMemory<byte> Name)> Ascend(InodeId id)

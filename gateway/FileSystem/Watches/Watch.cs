@@ -1,4 +1,5 @@
 using Gateway.FileSystem.Notices;
+using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Watches;
 
@@ -38,6 +39,9 @@ public sealed class Watch : IDisposable
     public ChangedParts Filter { get; }
 
     public bool Subtree { get; }
+
+    /// <summary>Only changes in the subdirectories that this user may list are reported. Null reports all.</summary>
+    public SecurityToken? Reader { get; init; }
 
     /// <summary>Returns the events since the last request, or waits for the next one.</summary>
     /// <param name="bytesMax">The most that the result may hold, counted as <see cref="WatchEvent.Bytes"/>; Overflow beyond that.</param>

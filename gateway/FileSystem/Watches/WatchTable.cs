@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Notices;
+using Gateway.FileSystem.Security;
 
 namespace Gateway.FileSystem.Watches;
 
@@ -31,13 +32,13 @@ public sealed class WatchTable : TreeListener
     /// <summary>Watches a directory. Null when there are too many watches.</summary>
     /// <param name="subtree">True to watch everything below the directory too. Names are then paths from it.</param>
     /// <param name="bytesMax">The most that the watch buffers between two requests: the size of the client's buffer.</param>
-    public Watch? Add(InodeId directory, ChangedParts filter, bool subtree, int bytesMax)
+    public Watch? Add(InodeId directory, ChangedParts filter, bool subtree, int bytesMax, SecurityToken? reader = null)
     {
         lock (_sync)
         {
             if (_count >= WatchesMax) return null;
 
-            var added = new Watch(this, directory, filter, subtree, Math.Clamp(bytesMax, 0, BytesMax));
+            var added = new Watch(this, directory, filter, subtree, Math.Clamp(bytesMax, 0, BytesMax)) { Reader = reader };
             _watches[directory.Number] = [.. _watches.GetValueOrDefault(directory.Number, []), added];
             _count++;
             if (subtree) _subtrees++;
@@ -133,13 +134,17 @@ public sealed class WatchTable : TreeListener
         foreach (var watch in Of(directory)) Notify(watch, path, stream, action, parts);
         if (Volatile.Read(ref _subtrees) == 0) return;
 
+        List<InodeId> between = [directory];
         foreach (var (above, below) in _paths.Ascend(directory))
         {
             path.Insert(0, below);
             foreach (var watch in Of(above))
             {
-                if (watch.Subtree) Notify(watch, path, stream, action, parts);
+                if (!watch.Subtree || (watch.Filter & parts) == 0) continue;
+                if (watch.Reader is null || _paths.MayList(between, watch.Reader)) Notify(watch, path, stream, action, parts);
             }
+
+            between.Add(above);
         }
     }
 

@@ -39,7 +39,7 @@ internal static class ChangeNotifyCommand
     private static async ValueTask<NtStatus> WaitAsync(SmbRequest request, SmbOpen open, ChangeNotifyRequest asked)
     {
         var outputMax = (int)asked.OutputBufferLength;
-        if (open.Changes.Start(open, (ChangedParts)asked.Filter, asked.WatchTree, outputMax) is not { } watch)
+        if (open.Changes.Start(open, (ChangedParts)asked.Filter, asked.WatchTree, outputMax, request.Tree.Token) is not { } watch)
             return NtStatus.InsufficientResources;
 
         using var waiting = new PendingWait(request);

@@ -1,4 +1,5 @@
 using Gateway.FileSystem.Notices;
+using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Watches;
 
 namespace Gateway.Smb.Opens;
@@ -14,14 +15,14 @@ internal sealed class DirectoryWatch
     /// The directory's watch. The first request sets the filter and the buffer size; later ones get the accumulated changes
     /// (MS-FSA 2.1.5.10). Null if there are too many watches.
     /// </summary>
-    public Watch? Start(SmbOpen open, ChangedParts filter, bool subtree, int bytesMax)
+    public Watch? Start(SmbOpen open, ChangedParts filter, bool subtree, int bytesMax, SecurityToken reader)
     {
         Watch added;
         lock (_gate)
         {
             if (_watch is { } present) return present;
-            if (open.File is not { } directory || directory.Tree.Watches.Add(directory.File, filter, subtree, bytesMax) is not { } watch)
-                return null;
+            if (open.File is not { } directory) return null;
+            if (directory.Tree.Watches.Add(directory.File, filter, subtree, bytesMax, reader) is not { } watch) return null;
 
             _watch = added = watch;
         }

@@ -1,6 +1,7 @@
 using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Notices;
+using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Watches;
 using Gateway.Tests.FileSystem.Opens;
 
@@ -52,6 +53,20 @@ public sealed class WatchTests : OpenFixture
         Assert.That(await NextAsync(deep), Is.EqualTo("Added:d/e/f Removed:d/e/f Added:d/g"));
         await CreateAsync(Tree.Root, "x");
         Assert.That(await NextAsync(flat), Is.EqualTo("Added:x"));
+    }
+
+    [TestCase("755", "Added:d/e/f Added:x")]
+    [TestCase("751", "Added:x")]
+    [TestCase("754", "Added:x")]
+    public async Task NamesBelowAPrivateDirectoryAreNotReported(string mode, string expected)
+    {
+        var directory = await MakeDirectoryAsync(Tree.Root, "d");
+        var below = await MakeDirectoryAsync(directory, "e");
+        await Tree.Attributes.SetAsync(directory, new AttributeChanges { Mode = Convert.ToUInt16(mode, 8) }, null, Root);
+        using var watch = Tree.Watches.Add(Tree.Root, Names, true, 1 << 16, SecurityToken.Of(new Caller(4000, 4000), Tree.Sids))!;
+        await CreateAsync(below, "f");
+        await CreateAsync(Tree.Root, "x");
+        Assert.That(await NextAsync(watch), Is.EqualTo(expected));
     }
 
     [Test]
