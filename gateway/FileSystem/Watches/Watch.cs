@@ -59,7 +59,10 @@ public sealed class Watch : IDisposable
         }
 
         pending?.Invoke();
-        using var registered = cancellation.UnsafeRegister(_ => Cancel(request), null);
+
+        // A cancellation continues on its own thread, so that it is answered before the client's next request.
+        await ((Task)request.Answer.Task).WaitAsync(cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (cancellation.IsCancellationRequested) Cancel(request);
         return await request.Answer.Task;
     }
 

@@ -66,7 +66,7 @@ public sealed class SmbTicketTests
             .Where(fields => fields is ["smb2.session", not ("ntlmssp_bug14932" or "reauth6")]).Select(fields => fields[1]).ToArray();
         var outputs = await Task.WhenAll(expiries.Chunk(1).Append(listed).Select(tests => Task.Run(() => Run(
         [
-            "smbtorture", Share, "--use-kerberos=required", "-U", $"ann@CORP.TEST%{LabDomain.Password}", "--option=torture:user2name=bob@CORP.TEST",
+            "smbtorture", Share, "--use-kerberos=required", "-U", $"ann@CORP.TEST%{LabDomain.Password}", "--option=torture:user2name=bob", "--option=torture:user2domain=CORP",
             $"--option=torture:user2password={LabDomain.Password}", .. tests.Select(test => $"smb2.session.{test}"),
         ]))));
         var output = Regex.Replace(string.Concat(outputs), @"(?m)^(time|test): .*\n", "");
