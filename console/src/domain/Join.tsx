@@ -15,7 +15,7 @@ export const Checks = ({ of }: { of: Check[] }) => (
   <>
     {of.map((check) => (
       <p>
-        <Badge tone={tones[check.result]} text={check.result} /> {plain(`${check.topic}: ${textOf(check)}`)}
+        <Badge tone={tones[check.result]} text={check.result} /> {plain(textOf(check))}
       </p>
     ))}
   </>

@@ -12,9 +12,17 @@ namespace Gateway.Api.Files;
 internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
 {
     /// <summary>Those in which files may be changed.</summary>
-    public SharedFolders Writable => new([.. All.Where(folder => !folder.ReadOnly)]);
+    public SharedFolders Writable => this with { All = [.. All.Where(folder => !folder.ReadOnly)] };
 
-    public static SharedFolders Of(ApiCall call, string volume) => new([.. SharesOf(call, volume).Select(share => FolderOf(share, call))]);
+    /// <summary>The private folders of a user of the domain. An earlier account of that name may own them.</summary>
+    private SharedFolders? MustBeOwned { get; init; }
+
+    public static SharedFolders Of(ApiCall call, string volume) => new([.. SharesOf(call, volume).Select(share => FolderOf(share, call))])
+    {
+        MustBeOwned = call.Identity.Ids is null
+            ? null
+            : new([.. SharesOf(call, volume).Where(share => share.PerUser).Select(share => FolderOf(share, call))]),
+    };
 
     /// <summary>Hidden shares do not count, nor those that hide unreadable files: the API would show these names.</summary>
     public static IEnumerable<ShareOptions> SharesOf(ApiCall call, string volume)
@@ -37,6 +45,8 @@ internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
         if (top.Status == FileStatus.NoEntry && depth < names.Length) return top with { Status = FileStatus.PathNotFound };
         if (top.Status != FileStatus.Ok) return top;
         if (top.Attributes.Type != InodeType.Directory) return top with { Status = FileStatus.NotDirectory };
+        if (token is not null && MustBeOwned?.DepthOf(names) == depth && top.Attributes.Uid != token.Caller.Uid)
+            return top with { Status = FileStatus.AccessDenied };
         if (depth == names.Length) return top;
 
         var below = await tree.Paths.WalkAsync(top.Attributes.Inode, names[depth..], NameMatch.Exact, token, cancellation);

@@ -8,6 +8,8 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
     /// <summary>The ids that one report asks a domain controller for. Further ones are shown as numbers until the next report.</summary>
     private const int LearnedMax = 1000;
 
+    private const string NoMember = "the cluster is no member of Active Directory";
+
     /// <summary>Null unless the cluster is a member of Active Directory now.</summary>
     public DomainRecord? Member => domain.Newest is { Ids: not null, Keytab: not null } known ? known.Record : null;
 
@@ -65,11 +67,13 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
     /// <exception cref="OperationException">There is no such account, or no domain controller answers.</exception>
     public async Task<DomainAccount> RequireAsync(string name, CancellationToken cancellation) =>
         await FindAsync(name, cancellation) ?? throw new OperationException(
-            ErrorCode.NotFound, $"'{UserName.ForLog(name)}' is no user or group of the domain", await AdviseAsync(name, cancellation));
+            ErrorCode.NotFound, $"'{UserName.ForLog(name)}' is no user or group of the domain",
+            Member is null ? NoMember : await AdviseAsync(name, cancellation));
 
     /// <exception cref="OperationException">No domain controller answers.</exception>
     public Task<IReadOnlyList<DomainAccount>> SearchAsync(string beginning, CancellationToken cancellation) =>
-        AskAsync(accounts => accounts.SearchAsync(WithoutDomain(beginning).Split('@')[0], cancellation), []);
+        Member is null ? throw OperationException.Conflict(NoMember)
+        : AskAsync(accounts => accounts.SearchAsync(WithoutDomain(beginning).Split('@')[0], cancellation), []);
 
     /// <summary>A user with the groups of their next ticket. Null if the domain has no such user.</summary>
     /// <exception cref="OperationException">No domain controller answers.</exception>
@@ -82,7 +86,7 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
     public async Task<string?> AdviseAsync(string name, CancellationToken cancellation)
     {
         var hasDomain = WithoutDomain(name) != name;
-        if (Member is not { ShortName: { } prefix } record) return hasDomain ? "the cluster is no member of Active Directory" : null;
+        if (Member is not { ShortName: { } prefix } record) return hasDomain ? NoMember : null;
         if (Qualify(name) is not null) return $"check its logon name in {record.Realm}";
         if (hasDomain) return $"only accounts of {prefix} can be named";
         if (await GuessAsync(name, cancellation) is { } same) return $"did you mean '{same.Name}'?";

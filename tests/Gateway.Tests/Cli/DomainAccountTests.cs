@@ -88,8 +88,29 @@ public sealed class DomainAccountTests : JoinedFixture
 
         await RunAsync("homes on --quota 2M");
         await UntilAsync(async () => (await RunAsync("quota show directory /homes/hal@corp.test --json")).Contains($"{2 << 20}"));
+        await RunAsync("permission set /homes/hal@corp.test --read everyone");
         Accounts.AddUser("hal");
         Assert.That(await ListHomesAsync("hal"), Is.Empty);
+    }
+
+    [Test]
+    public async Task Only_the_members_of_a_group_restore_what_was_deleted_in_its_share()
+    {
+        var team = Accounts.AddGroup("team");
+        Accounts.AddUser("stranger");
+        await RunAsync("share add plans --write team@corp.test");
+        await MakeAsync("plans", "old", new Caller(Accounts.AddUser("ria", team), team));
+        await RunAsync("snapshot add before");
+        await RunAsync("file remove /plans/old");
+
+        foreach (var (name, status) in new[] { ("stranger", 403), ("ria", 200) })
+        {
+            var token = await LogOnAsync($"{name}@corp.test");
+            Assert.That(await StatusAsync("GET volumes/files/deleted?path=/plans", null, token), Is.EqualTo(status));
+            Assert.That(await StatusAsync("POST volumes/files/restore", new { path = "/plans/old", at = "before" }, token), Is.EqualTo(status));
+        }
+
+        Assert.That(await RunAsync("permission show /plans/old"), Does.Contain(@"owner CORP\ria"));
     }
 
     private async Task<IEnumerable<string>> ListHomesAsync(string name) =>

@@ -51,7 +51,7 @@ public sealed class DomainAccountTests
         Assert.That(await nasgate.ShellAsync(@"nasgate share set pay --read 'CORP\payroll'; nasgate event list"), Does.Contain("belongs to another account"));
 
         // The output is asserted, also of a refusal.
-        Task<string> AsAsync(string cache, string command) => nasgate.ShellAsync($"{command} -s /dev/null -N --use-krb5-ccache={cache} 2>&1 || true");
+        Task<string> AsAsync(string cache, string command) => nasgate.ShellAsync($"KRB5CCNAME={cache} {command} -s /dev/null -N --use-krb5-ccache={cache} 2>&1 || true");
 
         Task<string> PutAsync(string cache, string share, string file = "small") => AsAsync(cache, $"smbclient {Server}/{share} -c 'put {file}'");
     }
