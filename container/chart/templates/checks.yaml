@@ -32,6 +32,14 @@
 {{- end }}
 {{- end }}
 
+{{- range (lookup "v1" "Service" $space "").items }}
+{{- $volume := dig "metadata" "labels" "nasgate.io/volume" "" . }}
+{{- if and $volume (eq .metadata.name (include "nasgate.service" (list $ $volume))) (not (hasKey $.Values.volumes $volume)) }}
+{{- $advice := printf "Keep it (--reset-then-reuse-values), or first delete the Service %s" .metadata.name }}
+{{- fail (printf "volumes.%s is missing, so its clients would lose it. %s" $volume $advice) }}
+{{- end }}
+{{- end }}
+
 {{- $slice := lookup "discovery.k8s.io/v1" "EndpointSlice" $space $name }}
 {{- $used := dig "metadata" "annotations" "nasgate.io/nodes" "" $slice | splitList "," | compact }}
 {{- $wanted := include "nasgate.nodes" . | splitList "," }}
@@ -39,10 +47,13 @@
 {{- range $used }}
 {{- if and (hasPrefix (print $name "-") .) (not (has . $wanted)) }}
 {{- $command := printf "kubectl -n %s exec deploy/%s-gateway -- nasgate node remove %s --wait --volume NAME" $space $name . }}
+{{- if hasSuffix "-witness-0" . }}
+{{- fail (printf "%s still votes. Keep witness.enabled and node.replicas (--reset-then-reuse-values), or see docs/start/kubernetes.md" .) }}
+{{- end }}
 {{- fail (printf "%s still has data. Keep node.replicas (--reset-then-reuse-values), or first run for each volume: %s" . $command) }}
 {{- end }}
 {{- end }}
-{{- if and (not $isSpread) (gt $count (len $used | default 3)) }}
+{{- if and (not $isSpread) (gt $count (len $used | max 3)) }}
 {{- fail "further nodes are used only by spread volumes: set volumes.files.protection, for example to 3. That cannot be undone" }}
 {{- end }}
 

@@ -109,6 +109,7 @@ public sealed class HelmTests
     public async Task Each_volume_moves_with_its_own_Service()
     {
         var (first, other) = (_release.Owner().Name(), _release.Standby().Name());
+        Assert.That(_release.TryHelm("upgrade", "image.tag=2").Output, Does.Contain("volumes.more is missing"));
         _release.Nasgate($"volume move more --to {first}");
         await SurviveAsync("move", () => _release.Nasgate($"volume move files --to {other}"));
         Assert.That((_release.Owner().Name(), _release.Owner("nasgate-more").Name()), Is.EqualTo((other, first)));
