@@ -77,7 +77,7 @@ internal sealed class NfsProbe : IDisposable
             var record = await ReadAsync(stream, either.Token);
             return RpcReplyHeader.TryParse(record.Span, out var header) && header.Succeeded && header.Xid == xid
                 ? record[header.HeaderBytes..]
-                : throw new IOException(header.AuthStatus == RpcAuthStatus.TooWeak
+                : throw new IOException(header.IsTooWeak
                     ? "the export needs Kerberos or TLS, and a drill has neither"
                     : "the peer is not an NFS server");
         }

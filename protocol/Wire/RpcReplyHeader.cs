@@ -26,6 +26,9 @@ public readonly record struct RpcReplyHeader
 
     public bool Succeeded => Status == RpcReplyStatus.Accepted && AcceptStatus == RpcAcceptStatus.Success;
 
+    /// <summary>The server demands another flavor, or TLS.</summary>
+    public bool IsTooWeak => AuthStatus == RpcAuthStatus.TooWeak;
+
     public static bool TryParse(ReadOnlySpan<byte> record, out RpcReplyHeader reply)
     {
         var reader = new XdrReader(record);

@@ -44,7 +44,7 @@ internal static class MembershipChange
         var members = volume.Nodes.Where(node => node.Role != "learner")
             .Select(node => node.Role == "witness" ? $"{node.Id} (witness)" : node.Id);
         var protection = volume.Layout is { } layout ? $", with {LayoutTables.Describe(layout)}" : "";
-        var place = StatusTables.MountPlace(volume) is { } mount ? $"; mounted at {mount}" : "";
+        var place = MountText.Place(volume) is { } mount ? $"; mounted at {mount}" : "";
         return $"{volume.Name} is on {string.Join(", ", members)}{protection}{place}";
     }
 

@@ -1,8 +1,6 @@
 using System.Globalization;
 using Gateway.Admin;
-using Gateway.Hosting;
 using Gateway.Settings;
-using Gateway.Sockets;
 using Spectre.Console;
 
 namespace Gateway.Cli.Printing;
@@ -10,8 +8,6 @@ namespace Gateway.Cli.Printing;
 /// <summary>Prints the status as text.</summary>
 internal static class StatusTables
 {
-    private const int NfsPort = 2049;
-
     public static void Write(IAnsiConsole console, StatusReport report)
     {
         console.MarkupLineInterpolated($"cluster {report.ClusterId}, up {TimeSpan.FromSeconds((long)report.UptimeSeconds):g}");
@@ -27,26 +23,6 @@ internal static class StatusTables
             $"         read {Size(report.Rates.ReadBytes)}/s, written {Size(report.Rates.WrittenBytes)}/s");
         if (report.EncryptionAtRest is { } disks) console.WriteLine(EncryptionText.Line(disks));
     }
-
-    /// <summary>
-    /// What clients mount, as mount(8) takes it: <c>10.0.0.50:/files</c>. Null if the address or the exports are unknown.
-    /// </summary>
-    public static string? MountPlace(VolumeReport volume)
-    {
-        if (!HostPort.TryParse(volume.Address ?? "", out var place) || volume.Exports.Count == 0) return null;
-
-        var host = place.Host.Contains(':', StringComparison.Ordinal) ? $"[{place.Host}]" : place.Host;
-        var port = place.Port == NfsPort
-            ? ""
-            : string.Create(CultureInfo.InvariantCulture, $" with port={place.Port},mountport={place.Port}");
-        return string.Join(", ", volume.Exports.Select(path => $"{host}:{path}")) + port;
-    }
-
-    /// <summary>Complete mount commands, one for each export. Empty while no gateway serves the volume.</summary>
-    public static IReadOnlyList<string> MountCommands(VolumeReport volume) =>
-        volume.Waits.Length == 0 && HostPort.TryParse(volume.Address ?? "", out var place)
-            ? [.. volume.Exports.Select(path => MountCommand.Nfs(place, path, volume.ProtectedExports))]
-            : [];
 
     // Prints only certificates that expire soon or have expired.
     private static void Write(IAnsiConsole console, CertificateReport certificate)
@@ -75,7 +51,9 @@ internal static class StatusTables
         if (!isHere && volume.Owner is { } owner)
             console.MarkupLineInterpolated($"  gateway {owner} serves it; this one is a standby, {volume.BehindEntries} entries behind");
         if (volume.Waits.Length > 0) console.MarkupLineInterpolated($"  [red]not served[/], waiting for {volume.Waits}");
-        var access = volume.IsStopped ? [$"closed to clients; to open it: nasgate volume start {volume.Name}"] : MountCommands(volume);
+        var access = volume.IsStopped
+            ? [$"closed to clients; to open it: nasgate volume start {volume.Name}"]
+            : MountText.Commands(volume);
         foreach (var line in access) console.MarkupLineInterpolated($"  {line}");
         if (volume.LastTakeover is { } takeover)
         {

@@ -21,7 +21,7 @@ internal static class VolumeTables
                 Markup.Escape(volume.IsStopped ? "stopped" : isHere || volume.Owner is null ? volume.State : "served"),
                 isHere ? StatusTables.Size(volume.AvailableBytes) : "",
                 isHere ? StatusTables.Size(volume.TotalBytes) : "",
-                Markup.Escape(StatusTables.MountPlace(volume) ?? ""));
+                Markup.Escape(MountText.Place(volume) ?? ""));
         }
 
         console.Write(table);
@@ -34,7 +34,7 @@ internal static class VolumeTables
     {
         if (volume is not null && IsServed(volume))
         {
-            if (StatusTables.MountCommands(volume) is { Count: > 0 } commands) return [.. commands.Select(command => $"  {command}")];
+            if (MountText.Commands(volume) is { Count: > 0 } commands) return [.. commands.Select(command => $"  {command}")];
             return volume.Owner is { Length: > 0 } owner && owner != volume.Gateway ? [$"It is on gateway {owner}."] : [];
         }
 

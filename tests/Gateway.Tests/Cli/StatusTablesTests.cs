@@ -72,7 +72,7 @@ public sealed class StatusTablesTests
         var output = new StringWriter();
         StatusTables.Write(Terminal.Open(isRedirected: true, output), Report() with { Volumes = [volume] });
 
-        Assert.That(StatusTables.MountPlace(volume), Is.EqualTo(expected));
+        Assert.That(MountText.Place(volume), Is.EqualTo(expected));
         Assert.That(
             output.ToString().Split('\n').Where(line => line.StartsWith("  mount ", StringComparison.Ordinal)),
             Is.EqualTo(expected?.Split(' ')[..2].Select(place => $"  mount -t nfs -o vers=3,proto={options},nolock {place.TrimEnd(',')} /mnt") ?? []));

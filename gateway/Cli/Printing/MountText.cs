@@ -1,0 +1,32 @@
+using System.Globalization;
+using Gateway.Admin;
+using Gateway.Hosting;
+using Gateway.Sockets;
+
+namespace Gateway.Cli.Printing;
+
+/// <summary>Says how a volume is mounted over NFS.</summary>
+internal static class MountText
+{
+    private const int NfsPort = 2049;
+
+    /// <summary>
+    /// What clients mount, as mount(8) takes it: <c>10.0.0.50:/files</c>. Null if the address or the exports are unknown.
+    /// </summary>
+    public static string? Place(VolumeReport volume)
+    {
+        if (!HostPort.TryParse(volume.Address ?? "", out var place) || volume.Exports.Count == 0) return null;
+
+        var host = place.Host.Contains(':', StringComparison.Ordinal) ? $"[{place.Host}]" : place.Host;
+        var port = place.Port == NfsPort
+            ? ""
+            : string.Create(CultureInfo.InvariantCulture, $" with port={place.Port},mountport={place.Port}");
+        return string.Join(", ", volume.Exports.Select(path => $"{host}:{path}")) + port;
+    }
+
+    /// <summary>Complete mount commands, one for each export. Empty while no gateway serves the volume.</summary>
+    public static IReadOnlyList<string> Commands(VolumeReport volume) =>
+        volume.Waits.Length == 0 && HostPort.TryParse(volume.Address ?? "", out var place)
+            ? [.. volume.Exports.Select(path => MountCommand.Nfs(place, path, volume.ProtectedExports))]
+            : [];
+}
