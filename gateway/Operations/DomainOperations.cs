@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Net;
 using Gateway.Realms;
 using Gateway.Users.Domains;
 
@@ -13,7 +14,8 @@ internal sealed record NewKeytab(
     string Keytab, IReadOnlyList<string>? Names = null, IReadOnlyList<string>? Servers = null, bool Plain = false);
 
 /// <summary>The cluster's membership in a domain.</summary>
-internal sealed class DomainOperations(KnownDomain known, DomainParts parts)
+/// <param name="listen">The address on which clients are served now.</param>
+internal sealed class DomainOperations(KnownDomain known, AccountLookup lookup, DomainParts parts, Func<IPAddress> listen)
 {
     /// <summary>Viewers can ask for tests. Beyond this many at once, they get the latest findings.</summary>
     private const int TestsMax = 4;
@@ -26,7 +28,10 @@ internal sealed class DomainOperations(KnownDomain known, DomainParts parts)
         try
         {
             if (tests && Interlocked.Increment(ref _tests) <= TestsMax) await parts.Health.TestAsync(cancellation);
-            return DomainReport.Of(known.Newest?.Record, parts.Health.Checks);
+            DomainCheck[] closed = known.AcceptsTickets && IPAddress.IsLoopback(listen())
+                ? [DomainCheck.Warning("network", "only this machine is served", "run: nasgate setting set network on")]
+                : [];
+            return DomainReport.Of(known.Newest?.Record, [.. parts.Health.Checks, .. closed]);
         }
         finally
         {
@@ -55,8 +60,17 @@ internal sealed class DomainOperations(KnownDomain known, DomainParts parts)
     public Task<DomainReport> ChangeAliasAsync(AliasChange asked, CancellationToken cancellation) => ReportAfterAsync(
         parts.Aliases.ChangeAsync(asked.Name, asked.Remove, asked.User, asked.Password, cancellation), tests: true, cancellation);
 
-    public Task<DomainReport> BlockAsync(string name, CancellationToken cancellation) =>
-        ReportAfterAsync(parts.Blocks.BlockAsync(name.Trim(), cancellation), tests: false, cancellation);
+    public async Task<DomainReport> BlockAsync(string name, CancellationToken cancellation)
+    {
+        try
+        {
+            return await ReportAfterAsync(parts.Blocks.BlockAsync(name.Trim(), cancellation), tests: false, cancellation);
+        }
+        catch (OperationException error) when (error.Code == ErrorCode.NotFound)
+        {
+            throw new OperationException(error.Code, error.Message, await lookup.AdviseAsync(name, cancellation));
+        }
+    }
 
     public Task<DomainReport> UnblockAsync(string name, CancellationToken cancellation) =>
         ReportAfterAsync(parts.Blocks.UnblockAsync(name.Trim(), cancellation), tests: false, cancellation);

@@ -28,7 +28,8 @@ internal sealed class DomainJoin(KnownDomain known, Controllers controllers, Key
         }
         catch (DomainUnavailableException error)
         {
-            checks.Add(DomainCheck.Problem(DomainCheck.ControllerTopic, error.Message, $"{DomainCheck.ReachAdvice}; --server names one"));
+            var advice = $"check the full DNS name of the domain; {DomainCheck.ReachAdvice}; --server names one";
+            checks.Add(DomainCheck.Problem(DomainCheck.ControllerTopic, error.Message, advice));
         }
 
         return checks;
@@ -60,7 +61,7 @@ internal sealed class DomainJoin(KnownDomain known, Controllers controllers, Key
     {
         var realm = DomainNames.ParseRealm(target.Domain);
         var same = before?.Record.Realm == realm ? before.Record : null;
-        var name = DomainNames.ParseName(string.IsNullOrWhiteSpace(target.Name) ? same?.Names[0] ?? UsualName : target.Name, realm);
+        var name = DomainNames.ParseName(target.Name ?? same?.Names[0] ?? UsualName, realm);
         var domain = new DomainRecord
         {
             Realm = realm,

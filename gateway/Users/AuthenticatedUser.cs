@@ -38,6 +38,8 @@ internal sealed record AuthenticatedUser
     /// <summary>When a logon by ticket ends; null for other logons.</summary>
     public DateTimeOffset? TicketEnd { get; init; }
 
+    public bool HasTicket => TicketEnd is not null;
+
     /// <summary>An account of Active Directory. Its name is like <c>CORP\ann</c>, and it has no <see cref="UserRecord"/>.</summary>
     public bool IsOfDomain => Name.Contains('\\', StringComparison.Ordinal);
 

@@ -7,7 +7,9 @@ dir=$(realpath -m "$1")
 mkdir -p "$dir"/apt/{lists,archives}/partial
 cd "$dir/apt"
 touch status
-echo 'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian trixie main' >sources.list
+# shellcheck disable=SC2016
+mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Label: Debian' | sed -n 1p)
+echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror:?apt has no source of Debian} trixie main" >sources.list
 options=(-qq -o "Dir::Etc::sourcelist=$PWD/sources.list" -o Dir::Etc::sourceparts=- -o "Dir::State::lists=$PWD/lists" -o "Dir::Cache=$PWD"
   -o "Dir::State::status=$PWD/status")
 apt-get "${options[@]}" update

@@ -45,7 +45,8 @@ internal sealed class DomainCommands(Verbs verbs)
     private async Task LeaveAsync(Invocation run)
     {
         var domain = await run.AskAsync<DomainReport>($"GET domain");
-        var question = $"All users of {domain.Realm} lose access at once. Their files stay. Leave?";
+        var question = $"All users of {domain.Realm} lose access at once, also the administrators among them. Their files stay.\n"
+            + "Nobody can use an export that demands Kerberos. Leave?";
         var isConfirmed = run.Get(_yes) || (domain.State == DomainState.Joined && Consent.Ask(question, Console.In, Console.Error));
         if (!isConfirmed && domain.State == DomainState.Joined)
             throw new SettingException("nothing was changed; --yes leaves without asking", ErrorCode.Conflict);

@@ -20,7 +20,7 @@ internal sealed class NtlmMechanism(Authenticator authenticator, IPAddress clien
         _attempt = LogonAttempt.TryMake(_negotiate, _challenge, token, _serverChallenge);
         if (_attempt is null) return authenticator.Refuse(client, LogonFailure.Malformed);
 
-        var result = await authenticator.LogOnAsync(_attempt, client, cancellation);
+        var result = await authenticator.Ntlm.LogOnAsync(_attempt, client, cancellation);
         return new LogonStep(result.Status, [], result.User, result.SessionKey);
     }
 

@@ -16,7 +16,7 @@ internal static class SessionCompletion
         {
             SetupKind.New => await EstablishAsync(request, asked, setup, step),
             SetupKind.Bind => SessionBinding.Complete(request, setup, step),
-            _ => Reauthenticate(request, session, user),
+            _ => Reauthentication.Complete(request, session, user),
         };
         if (status != NtStatus.Success) return status;
 
@@ -51,7 +51,7 @@ internal static class SessionCompletion
         if (!user.IsAnonymous)
         {
             // A ticket can be replayed at another gateway. Only signatures prove that the client has its key.
-            session.SigningRequired = server.Options.SigningRequired || user.TicketEnd is not null
+            session.SigningRequired = server.Options.SigningRequired || user.HasTicket
                 || ((asked.SecurityMode | negotiation.ClientSecurityMode) & Smb2SecurityMode.SigningRequired) != 0;
             session.EncryptData = negotiation.CanEncrypt && server.Options.Encryption != EncryptionPolicy.Off;
         }
@@ -79,19 +79,4 @@ internal static class SessionCompletion
             && other.Dialect != session.Dialect
             && other.IsOfUser(user)
             && other.Channels.Any(channel => !channel.Connection.IsLeft));
-
-    // The keys are kept (MS-SMB2 3.3.5.5.3), and the rights become those of the new logon. A session that turns anonymous keeps its opens,
-    // but cannot connect to other shares.
-    private static NtStatus Reauthenticate(SmbRequest request, SmbSession session, AuthenticatedUser user)
-    {
-        // The key of this ticket is never used, so the client may only have overheard it.
-        if (user.TicketEnd is not null && user.Uid != session.FirstUser!.Uid) return NtStatus.AccessDenied;
-
-        // The session keeps its opens, so a logon without a ticket must not extend its life.
-        user = user with { TicketEnd = user.TicketEnd ?? session.User.TicketEnd };
-        if (!session.TryReplaceUser(user, request.Server.TokenOf(user, session))) return NtStatus.UserSessionDeleted;
-
-        request.ResponseSigner ??= session.ChannelOf(request.Connection)?.Signer;
-        return NtStatus.Success;
-    }
 }

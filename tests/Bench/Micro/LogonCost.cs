@@ -35,7 +35,7 @@ public sealed class LogonCost : LogonFixture
     private async Task<double> TimeAsync(LogonAttempt attempt, IPAddress client)
     {
         var began = Stopwatch.GetTimestamp();
-        await Authenticator.LogOnAsync(attempt, client, default);
+        await Authenticator.Ntlm.LogOnAsync(attempt, client, default);
         return Stopwatch.GetElapsedTime(began).TotalMicroseconds;
     }
 }

@@ -65,7 +65,7 @@ public sealed class KerberosMechanismTests : LogonFixture
     {
         var advice = new List<string>();
         Users.Tickets.Advice.Given += advice.Add;
-        await Authenticator.LogOnAsync(Attempt(user, "wrong"), Address(1), default);
+        await Authenticator.Ntlm.LogOnAsync(Attempt(user, "wrong"), Address(1), default);
         Assert.That(advice, Has.Count.EqualTo(events).And.All.Contain(@"\\files.corp.test"));
     }
 

@@ -10,7 +10,7 @@ public sealed class LogonProofTests : LogonFixture
     public async Task Who_fails_is_told_the_same_after_the_same_steps(string user, string password)
     {
         var attempt = Attempt(user, password);
-        var result = await Authenticator.LogOnAsync(attempt, Address(1), default);
+        var result = await Authenticator.Ntlm.LogOnAsync(attempt, Address(1), default);
         Assert.That(result.Status, Is.EqualTo(NtStatus.LogonFailure));
         Assert.That(attempt.Proofs, Is.EqualTo(1));
         Assert.That(attempt.SessionKey, Is.All.Zero, "no key is exported before the proof");
@@ -20,7 +20,7 @@ public sealed class LogonProofTests : LogonFixture
     public async Task Who_knows_the_password_takes_one_step_more(string user, NtStatus expected)
     {
         var attempt = Attempt(user, Password);
-        Assert.That((await Authenticator.LogOnAsync(attempt, Address(1), default)).Status, Is.EqualTo(expected));
+        Assert.That((await Authenticator.Ntlm.LogOnAsync(attempt, Address(1), default)).Status, Is.EqualTo(expected));
         Assert.That(attempt.Proofs, Is.EqualTo(1));
         Assert.That(attempt.SessionKey, Is.Not.All.Zero);
     }

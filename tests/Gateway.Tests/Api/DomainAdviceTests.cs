@@ -1,0 +1,17 @@
+using Gateway.Operations;
+using Gateway.Realms;
+
+namespace Gateway.Tests.Api;
+
+public sealed class DomainAdviceTests : JoinedFixture
+{
+    private DomainOperations Domain => new(Parts.Users.Domain, Parts.Users.Lookup, Parts.Domain, () => Parts.Options.Listen);
+
+    [Test]
+    public async Task A_gateway_on_loopback_says_that_nobody_can_connect() => Assert.That(
+        (await Domain.ReportAsync(tests: false, default)).Checks.Select(check => check.Advice), Has.One.EqualTo("run: nasgate setting set network on"));
+
+    [Test]
+    public Task An_empty_name_is_not_the_default() => Assert.ThatAsync(
+        () => Domain.CheckAsync(new JoinTarget("corp.test", "", Replace: true), default), Throws.Exception.With.Message.Contains("not a DNS name"));
+}
