@@ -96,16 +96,16 @@ public sealed class ProtectedExportTests : ProtectionFixture
     public async Task No_mount_leads_past_a_private_directory_or_the_flavor([Values("", "/.snapshots/mon")] string time)
     {
         await Tree.History!.KeepAsync(TimeSpan.FromDays(1));
-        await Plain.DirectoryAsync((await Plain.MkDirAsync(Root, "home", 0x1C0)).Handle!.Value, "inner");
+        await Plain.DirectoryAsync((await Plain.MkDirAsync(Root, "ann", 0x1C0)).Handle!.Value, "inner");
         await Tree.History.Snapshots.TakeAsync("mon", SnapshotKind.Manual);
-        Assert.That((await Plain.MountAsync($"/files{time}/home/inner")).Status, Is.EqualTo(MountStatus.Ok));
+        Assert.That((await Plain.MountAsync($"/files{time}/ann/inner")).Status, Is.EqualTo(MountStatus.Ok));
 
         Table.Replace([Export("krb5")]);
-        foreach (var path in new[] { $"/files{time}/home/inner", $"/files{time}/home/absent", $"/files/home{time}/inner" })
+        foreach (var path in new[] { $"/files{time}/ann/inner", $"/files{time}/ann/absent", $"/files/ann{time}/inner" })
             Assert.That((await Plain.MountAsync(path)).Status, Is.EqualTo(MountStatus.Access), path);
-        var home = (await Plain.MountAsync($"/files{time}/home")).Handle;
-        Assert.That(await TryAsync(Plain, home), Is.EqualTo(RpcAuthStatus.TooWeak));
-        Assert.That((await (await LogOnAsync()).GetAttrAsync(home)).Status, Is.EqualTo(Nfs3Status.Ok));
+        var ann = (await Plain.MountAsync($"/files{time}/ann")).Handle;
+        Assert.That(await TryAsync(Plain, ann), Is.EqualTo(RpcAuthStatus.TooWeak));
+        Assert.That((await (await LogOnAsync()).GetAttrAsync(ann)).Status, Is.EqualTo(Nfs3Status.Ok));
     }
 
     [TestCase("", RpcAuthStatus.Ok)]
