@@ -26,16 +26,18 @@ internal sealed class DomainRoleOperations(GatewayParts gateway)
     }
 
     /// <param name="name">A name or SID of the list. So this needs no domain controller, and works for deleted accounts.</param>
-    public async Task RemoveAsync(string name, CancellationToken cancellation)
+    public async Task<List<DomainRoleReport>> FindAsync(string name, CancellationToken cancellation)
     {
         var full = gateway.Users.Lookup.Qualify(name) ?? name;
         var found = (await ListAsync(cancellation)).FindAll(one => one.Sid == name || UserName.Comparer.Equals(one.Name, full));
-        if (found.Count == 0)
-        {
-            throw new OperationException(
-                ErrorCode.NotFound, $"'{UserName.ForLog(name)}' has no role of its own", "see nasgate domain role list");
-        }
+        return found.Count > 0 ? found : throw new OperationException(
+            ErrorCode.NotFound, $"'{UserName.ForLog(name)}' has no role of its own", "see nasgate domain role list");
+    }
 
+    /// <inheritdoc cref="FindAsync"/>
+    public async Task RemoveAsync(string name, CancellationToken cancellation)
+    {
+        var found = await FindAsync(name, cancellation);
         await gateway.Administration.ChangeAsync(
             known => known with { DomainRoles = known.DomainRoles?.RemoveRange(found.Select(one => one.Sid)) }, cancellation);
     }

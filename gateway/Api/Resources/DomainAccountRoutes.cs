@@ -13,8 +13,10 @@ internal static class DomainAccountRoutes
             .Answers(call => call.Gateway.Users.Lookup.SearchAsync(call["find"], call.Aborted)),
         new Route("GET domain/account?name", Role.Viewer, "quota show", "Find a user or group of the domain by its name or id")
             .Answers(FindAsync),
-        new Route("GET domain/roles", Role.Viewer, "domain role list", "List the users and groups of the domain that have a role")
-            .Answers(call => RolesOf(call).ListAsync(call.Aborted)),
+        new Route("GET domain/roles?name", Role.Viewer, "domain role list", "List the users and groups of the domain that have a role")
+            .Answers(call => call["name"] is [_, ..] name
+                ? RolesOf(call).FindAsync(name, call.Aborted)
+                : RolesOf(call).ListAsync(call.Aborted)),
         new Route("PUT domain/roles?name", Role.Administrator, "domain role set", "Give a user or group of the domain a role")
             .Does<DomainRoleChange>(SetAsync),
         new Route("DELETE domain/roles?name", Role.Administrator, "domain role remove", "Take the role from a user or group of the domain")

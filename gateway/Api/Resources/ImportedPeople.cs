@@ -102,7 +102,8 @@ internal sealed class ImportedPeople(ApiCall call, Trustees trustees, IReadOnlyL
         var callers = call.Gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller())
             .Where(caller => trustee.Kind == TrusteeKind.User
                 ? caller.Uid == trustee.Id : trustee.Kind == TrusteeKind.Group && caller.IsMember(trustee.Id))
-            .DefaultIfEmpty(account?.ToCaller() ?? new Caller(uint.MaxValue, trustee.Kind == TrusteeKind.Group ? trustee.Id : uint.MaxValue));
+            .DefaultIfEmpty(account?.ToCaller()
+                ?? new Caller(uint.MaxValue, trustee.Kind == TrusteeKind.Group ? trustee.Id : uint.MaxValue));
         var rights = AccessRights.Read | AccessRights.Modify;
         foreach (var caller in callers)
         {

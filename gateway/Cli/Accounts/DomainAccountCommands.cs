@@ -25,6 +25,12 @@ internal static class DomainAccountCommands
         {
             verbs.Make("list", "List who has a role", [verbs.Json], run => run.ListAsync<DomainRoleReport>(
                 $"GET domain/roles", "name,kind,role", one => [one.Name, one.IsGroup ? "group" : "user", one.Role])),
+            verbs.Make("show", "Show the role that was given to a user or group", [name, verbs.Json], async run =>
+            {
+                var given = (await run.AskAsync<List<DomainRoleReport>>($"GET domain/roles?name={run.Get(name)}")).FirstOrDefault()
+                    ?? throw OperationException.NotFound("account", run.Get(name));
+                run.PrintFields(given, ("name", given.Name), ("SID", given.Sid), ("role", given.Role));
+            }),
             verbs.Change(
                 "set", "Give a user or group a role", [name, role],
                 run => run.SendAsync($"PUT domain/roles?name={run.Get(name)}", new DomainRoleChange(run.Get(role)!.Value)),

@@ -57,6 +57,8 @@ internal sealed class WkssvcInterface(IServerDirectory directory) : IRpcInterfac
         .. directory.ListSessions()
             .Select(session => session.UserName)
             .Distinct(StringComparer.OrdinalIgnoreCase)
-            .Select(name => name.Split('\\') is [var domain, var account] ? new(account, domain) : new WorkstationUser(name, directory.ServerName)),
+            .Select(name => name.Split('\\') is [var domain, var account]
+                ? new(account, domain)
+                : new WorkstationUser(name, directory.ServerName)),
     ];
 }

@@ -19,7 +19,8 @@ public sealed class DomainLogonTests : JoinedFixture
         Assert.That(await StatusAsync("GET users", null, await LogOnAsync(@"corp\ANN")), Is.EqualTo(403));
 
         await GiveAsync("ann", "viewer");
-        await GiveAsync("it", "operator");
+        await RunAsync("domain role set it@corp.test --role operator");
+        Assert.That(await RunAsync("domain role show IT@corp.test"), Does.Contain(@"CORP\it").And.Contain("operator"));
         var token = await LogOnAsync("ann@corp.test");
         Assert.That($"{(await AskAsync("GET session", null, token))["role"]}", Is.EqualTo("operator"));
 
