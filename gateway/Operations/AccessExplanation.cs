@@ -34,7 +34,15 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         var caller = account?.ToCaller() ?? new Caller(trustee.Id, Caller.Nobody);
         var admitted = account is not null && gateway.Users.IsCurrent(account) ? account.Name : null;
         var shares = SmbPresence.OfferedIn(gateway.Options.Smb, volume);
-        return await new AccessExplanation(tree, trustees, caller, admitted, cancellation).ExplainAsync(path, shares);
+        return await new AccessExplanation(tree, trustees, caller, admitted, cancellation).ExplainAsync(
+            path, shares, admitted is null && NeedsTicket(gateway, volume, path));
+    }
+
+    private static bool NeedsTicket(GatewayParts gateway, string volume, string path)
+    {
+        var around = gateway.Options.Exports
+            .Where(export => export.Volume == volume && PathNames.Of(path).AsSpan().StartsWith(PathNames.Of(export.Directory))).ToList();
+        return around.Count > 0 && around.TrueForAll(export => export.Protection().NeedsTicket);
     }
 
     private static string Verb(uint bits) => Grant.LevelOf(bits) switch
@@ -48,7 +56,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         ? (AccessLevel.None, $"{closed.Path} cannot be entered: {closed.Reason}")
         : (steps[^1].Access, steps[^1].Reason);
 
-    private async Task<AccessReport> ExplainAsync(string path, List<ShareOptions> shares)
+    private async Task<AccessReport> ExplainAsync(string path, List<ShareOptions> shares, bool lacksTicket)
     {
         var (names, steps) = (VolumePath.Split(path), new List<Step>());
         var texts = PathNames.Of(path);
@@ -62,6 +70,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         var (access, reason) = Judge(steps);
         var around = shares.Where(share => texts.AsSpan().StartsWith(PathNames.Of(share.Directory)));
         var (fromRoot, ways) = (new ShareAccess("over NFS", access, reason), around.Select(share => Judge(share, texts, steps)).ToList());
+        if (lacksTicket) fromRoot = fromRoot with { Access = AccessLevel.None, Reason = $"{Name} cannot log on, and NFS needs a ticket" };
         var best = ways.MaxBy(way => (way.Access, way.Reason == reason)) ?? fromRoot;
         return new AccessReport(Name, steps[^1].Path, best.Access, best.Reason, ways, fromRoot);
     }

@@ -14,17 +14,22 @@ internal sealed class UserCalls(Invocation run)
     public Task<List<UserReport>> ListAsync() =>
         AskAsync(() => run.AskAsync<List<UserReport>>($"GET users"), (users, _) => users.ListAsync(run.Stop));
 
-    public async Task<UserReport> GetAsync(string name) => (await ListAsync()).Find(user => UserName.Comparer.Equals(user.Name, name))
-        ?? throw UserDirectory.NoSuchUser(name);
+    public async Task<UserReport> GetAsync(string name)
+    {
+        if ((await ListAsync()).Find(user => UserName.Comparer.Equals(user.Name, name)) is { } found) return found;
+
+        await DomainSuggestion.RefuseAsync(run, name);
+        throw UserDirectory.NoSuchUser(name);
+    }
 
     public Task<UserReport> AddAsync(NewUser user) =>
         AskAsync(() => run.AskAsync<UserReport>($"POST users", user), (users, _) => users.AddAsync(user, run.Stop));
 
     public Task ChangeAsync(string name, UserChange change) =>
-        SendAsync(() => run.SendAsync($"PATCH users/{name}", change), (users, _) => users.ChangeAsync(name, change, run.Stop));
+        SendAsync(() => run.SendAsync($"PATCH users/{name}", change), (users, _) => users.ChangeAsync(name, change, run.Stop), name);
 
     public Task RemoveAsync(string name) =>
-        SendAsync(() => run.SendAsync($"DELETE users/{name}"), (users, _) => users.RemoveAsync(name, run.Stop));
+        SendAsync(() => run.SendAsync($"DELETE users/{name}"), (users, _) => users.RemoveAsync(name, run.Stop), name);
 
     public Task RemoveFactorAsync(string name) =>
         SendAsync(() => run.SendAsync($"DELETE users/{name}/second-factor"), (users, _) => users.RemoveFactorAsync(name, run.Stop));
@@ -42,11 +47,16 @@ internal sealed class UserCalls(Invocation run)
         return answer;
     }
 
-    private async Task SendAsync(Func<Task> online, Func<UserOperations, IControlPlane, Task> offline)
+    private async Task SendAsync(Func<Task> online, Func<UserOperations, IControlPlane, Task> offline, string? user = null)
     {
         try
         {
             await online();
+        }
+        catch (OperationException error) when (error.Code == ErrorCode.NotFound && user is not null)
+        {
+            await DomainSuggestion.RefuseAsync(run, user);
+            throw;
         }
         catch (StartException error) when (ApiClient.IsAbsence(error) && run.IsLocal)
         {

@@ -48,5 +48,10 @@ internal sealed class AuditCommand(Verbs verbs)
         if (run.Get(_csv)) Console.Out.Write(AuditCsv.Format(found.Items));
         else run.Print(found, "time,user,address,protocol,action,result,volume,details", found.Items.Select(Row));
         Invocation.WarnOfUnreachable(found.Silent);
+        if (found.Items.Count == 0 && user is [_, ..] && DomainSuggestion.IsBare(user)
+            && await DomainSuggestion.FindAsync(run, user) is { } meant)
+        {
+            Console.Error.WriteLine($"nasgate: {user} means the local user; for that of the domain, write --user {meant}");
+        }
     }
 }

@@ -3,6 +3,7 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.Tests.Api;
 using Gateway.Tests.Kerberos;
+using Gateway.Users.Domains;
 
 namespace Gateway.Tests.Cli;
 
@@ -37,6 +38,9 @@ public sealed class DomainAccountTests : JoinedFixture
     [TestCase("quota set user kim --hard 1G", @"did you mean 'CORP\kim'?")]
     [TestCase("quota set group kim@corp.test --hard 1G", @"CORP\kim is no group")]
     [TestCase(@"user set CORP\kim --role viewer", "nasgate domain role")]
+    [TestCase("user set kim@corp.test --role viewer", "nasgate domain role set")]
+    [TestCase("user disable kim", @"nasgate domain block 'CORP\kim'")]
+    [TestCase("user disable kim@corp.test", @"nasgate domain block 'CORP\kim'")]
     [TestCase("user add kim@corp.test --password-stdin", "is a name of the domain")]
     [TestCase("user add other --uid 400000 --password-stdin", "reserved for the accounts of a domain")]
     [TestCase("user set nas --groups 599999", "reserved")]
@@ -69,6 +73,8 @@ public sealed class DomainAccountTests : JoinedFixture
         var uid = Accounts.AddUser("quinn");
         await MakeAsync("", "q", new Caller(uid, TeamGroup.Gid) { Origin = new Origin("NFS", null, "") });
         Assert.That(await RunAsync("audit --user quinn@corp.test"), Does.Contain(@"CORP\quinn"));
+        await RunAsync("audit --user quinn");
+        Assert.That(Errors, Does.Contain(@"--user 'CORP\quinn'"));
 
         await RunAsync("quota set user quinn@corp.test --hard 1G");
         Accounts.Forget();
@@ -111,6 +117,17 @@ public sealed class DomainAccountTests : JoinedFixture
         }
 
         Assert.That(await RunAsync("permission show /plans/old"), Does.Contain(@"owner CORP\ria"));
+    }
+
+    [TestCase("krb5", "no access")]
+    [TestCase("sys,krb5", "read")]
+    public async Task A_blocked_user_is_left_only_exports_that_need_no_ticket(string security, string access)
+    {
+        var blocked = new DomainAccount("gone", Accounts.AddUser("gone"), IsGroup: false);
+        await Parts.Users.Domain.ChangeAsync(known => known!.Record with { Blocked = [blocked] }, default);
+        await RunAsync($"export set /files --security {security}");
+        await UntilAsync(() => Task.FromResult(Parts.Options.Exports.Any(export => export.Protection().FlavorText == security)));
+        Assert.That(await RunAsync("permission explain / gone@corp.test"), Does.Contain("share files: no access").And.Contain($"over NFS: {access}"));
     }
 
     private async Task<IEnumerable<string>> ListHomesAsync(string name) =>
