@@ -21,6 +21,7 @@ internal static class LockCommand
         if (sequence.IsReplay) return new(Answer(request, sequence));
 
         var isUnlock = asked[0].Flags == LockFlags.Unlock;
+        if (!isUnlock && request.Session.IsExpired) return new(NtStatus.NetworkSessionExpired);
         if (!isUnlock && !MayLock(asked)) return new(NtStatus.InvalidParameter);
 
         if (!isUnlock) return LockAsync(request, file, asked.ToArray(), sequence);

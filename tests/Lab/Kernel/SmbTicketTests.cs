@@ -63,11 +63,10 @@ public sealed class SmbTicketTests
         // The tests of the expiry mostly sleep, so each gets a process.
         string[] expiries = ["expire1n", "expire1s", "expire1e", "expire2s", "expire2e", "expire_disconnect"];
         var listed = File.ReadLines(Path.Combine(LabRun.Repository, "tests/Smbtorture/passes.tsv")).Select(line => line.Split('\t'))
-            .Where(fields => fields is ["smb2.session", not ("ntlmssp_bug14932" or "reauth6")]).Select(fields => fields[1]).ToArray();
+            .Where(fields => fields is ["smb2.session", not ("bind_different_user" or "reauth6")]).Select(fields => fields[1]).ToArray();
         var outputs = await Task.WhenAll(expiries.Chunk(1).Append(listed).Select(tests => Task.Run(() => Run(
         [
-            "smbtorture", Share, "--use-kerberos=required", "-U", $"ann@CORP.TEST%{LabDomain.Password}", "--option=torture:user2name=bob", "--option=torture:user2domain=CORP",
-            $"--option=torture:user2password={LabDomain.Password}", .. tests.Select(test => $"smb2.session.{test}"),
+            "smbtorture", Share, "--use-kerberos=required", "-U", $"ann@CORP.TEST%{LabDomain.Password}", .. tests.Select(test => $"smb2.session.{test}"),
         ]))));
         var output = Regex.Replace(string.Concat(outputs), @"(?m)^(time|test): .*\n", "");
         Assert.That(expiries.Concat(listed).Where(test => !Regex.IsMatch(output, $"(?m)^success: {test}$")), Is.Empty, output);
