@@ -39,6 +39,10 @@ internal static class NfsExposure
             yield return "no client can show a certificate until the gateways have --nfs-client-ca";
     }
 
+    /// <summary>The same for the first export that lacks something, as after <c>domain leave</c>. Null if none does.</summary>
+    public static string? DescribeMissing(GatewayParts gateway) => gateway.Options.Exports
+        .SelectMany(export => ListMissing(gateway, export), (export, text) => $"In the export {export.Path}, {text}").FirstOrDefault();
+
     /// <summary>True for a volume's default export, even if its clients have been changed.</summary>
     public static bool IsOfVolume(ExportOptions export) => export.Directory.Length == 0 && export.IsAt("/" + export.Volume);
 

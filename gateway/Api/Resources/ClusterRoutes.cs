@@ -41,7 +41,8 @@ internal static class ClusterRoutes
         var running = call.Gateway.Gateways.Others.Where(other => other.GoneSince is null).Select(other => other.Record.Console);
         List<string?> hosts = [.. running.Append(call.Api.SharedAddress).Select(console => console is null ? null : new Uri(console).Host)];
         var tolerance = call.Gateway.Machines.View.Machines.Count > 0 ? call.Operations.Machines.List(volumes).Summary : null;
-        var warning = NfsExposure.Describe(call.Gateway.Options, volumes.Select(volume => volume.Name));
+        var warning = NfsExposure.Describe(call.Gateway.Options, volumes.Select(volume => volume.Name))
+            ?? NfsExposure.DescribeMissing(call.Gateway);
         return new Overview(Health.Of(volumes, alerts, hosts, tolerance) with { Warning = warning }, volumes, alerts, gateways, silent);
     }
 

@@ -18,6 +18,7 @@ public sealed class ProtectionSettingTests : CommandFixture
         await RunAsync("export add /hr --directory hr --client 10.0.0.7 --security krb5p,krb5i --tls certificate");
         Assert.That(Errors, Does.Contain("/files reach files of /hr without a Kerberos ticket").And.Contain("domain join").And.Contain("--nfs-client-ca"));
         await UntilAsync(async () => $"{await AskAsync("GET volumes/files/mounts")}".Contains("sec=krb5i,xprtsec=mtls 127.0.0.1:/hr"));
+        Assert.That($"{await AskAsync("GET health")}", Does.Contain("no client can use Kerberos"));
         await AskAsync("PUT exports?path=/hr", new { directory = "hr", clients = new[] { new { match = "10.0.0.8" } } });
         await AskAsync("PATCH exports?path=/hr", new { security = (string?)null, tls = (string?)null });
         await RunAsync("export set /hr --client 10.0.0.9");
