@@ -83,10 +83,11 @@ public sealed class SmbTicketTests
     [Test]
     public async Task A_skewed_clock_causes_an_event()
     {
-        // The first logon gets the ticket while the clock is right.
-        string[] list = ["smbclient", Share, $"--use-krb5-ccache={_tickets}", "-c", "ls"];
+        // The first logon gets the ticket while the clock is right. The cache is bob's, because smbclient stores the server's time in it.
+        var cache = _domain.Kinit("bob");
+        string[] list = ["env", $"KRB5CCNAME={cache}", "smbclient", Share, $"--use-krb5-ccache={cache}", "-c", "ls"];
         Assert.That(Run(list), Does.Contain("blocks available"));
-        TestContext.Out.WriteLine(Run(["faketime", "-f", "+15m", .. list]));
+        Assert.That(Run(["faketime", "-f", "+15m", .. list]), Does.Contain("session setup failed"));
         Assert.That(await _machines.RunAsync(1, "event", "list", "--json"), Does.Contain("check NTP"));
     }
 

@@ -67,6 +67,17 @@ failover() {
   for flavor in $flavors; do as 10001 flock -w 40 "$share/$flavor.file" cmp /tmp/content "$share/$flavor.file"; done
 }
 
+# The rates of the flavors as shares of that of sys. Short turns alternate, so that a disturbance hits all of them.
+cost() {
+  for flavor in sys $flavors; do mount --mkdir -t nfs -o "vers=3,sec=$flavor,actimeo=0,nosharecache" files.corp.test:/files "/mnt/$flavor"; done
+  # shellcheck disable=SC2086
+  as 10001 python3 - $flavors < "$LAB_WORK/guest/nfs-cost.py"
+}
+
+if [ -n "${LAB_COST:-}" ]; then
+  check cost cost
+  exec grep ^measured "$LAB_WORK/cost.log"
+fi
 check refused refused
 for flavor in $flavors; do check "$flavor" use "$flavor" || exit; done
 [ -z "${LAB_FAILOVER:-}" ] || check failover failover
