@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Net;
+using Gateway.Hosting;
 using Gateway.Realms;
 using Gateway.Users.Domains;
 
@@ -14,12 +15,13 @@ internal sealed record NewKeytab(
     string Keytab, IReadOnlyList<string>? Names = null, IReadOnlyList<string>? Servers = null, bool Plain = false);
 
 /// <summary>The cluster's membership in a domain.</summary>
-/// <param name="listen">The address on which clients are served now.</param>
-internal sealed class DomainOperations(KnownDomain known, AccountLookup lookup, DomainParts parts, Func<IPAddress> listen)
+internal sealed class DomainOperations(GatewayParts gateway)
 {
     /// <summary>Viewers can ask for tests. Beyond this many at once, they get the latest findings.</summary>
     private const int TestsMax = 4;
 
+    private readonly KnownDomain _known = gateway.Users.Domain;
+    private readonly DomainParts _parts = gateway.Domain;
     private int _tests;
 
     /// <param name="tests">Asks a controller now.</param>
@@ -27,11 +29,11 @@ internal sealed class DomainOperations(KnownDomain known, AccountLookup lookup, 
     {
         try
         {
-            if (tests && Interlocked.Increment(ref _tests) <= TestsMax) await parts.Health.TestAsync(cancellation);
-            DomainCheck[] closed = known.AcceptsTickets && IPAddress.IsLoopback(listen())
+            if (tests && Interlocked.Increment(ref _tests) <= TestsMax) await _parts.Health.TestAsync(cancellation);
+            DomainCheck[] closed = _known.AcceptsTickets && IPAddress.IsLoopback(gateway.Options.Listen)
                 ? [DomainCheck.Warning("network", "only this machine is served", "run: nasgate setting set network on")]
                 : [];
-            return DomainReport.Of(known.Newest?.Record, [.. parts.Health.Checks, .. closed]);
+            return DomainReport.Of(_known.Newest?.Record, [.. _parts.Health.Checks, .. closed]);
         }
         finally
         {
@@ -40,45 +42,45 @@ internal sealed class DomainOperations(KnownDomain known, AccountLookup lookup, 
     }
 
     public Task<List<DomainCheck>> CheckAsync(JoinTarget target, CancellationToken cancellation) =>
-        parts.Join.CheckAsync(target, cancellation);
+        _parts.Join.CheckAsync(target, cancellation);
 
     public Task<DomainReport> JoinAsync(DomainJoinRequest asked, CancellationToken cancellation) =>
-        ReportAfterAsync(parts.Join.JoinAsync(asked.Target, asked.User, asked.Password, cancellation), tests: true, cancellation);
+        ReportAfterAsync(_parts.Join.JoinAsync(asked.Target, asked.User, asked.Password, cancellation), tests: true, cancellation);
 
     public Task<DomainReport> ImportAsync(NewKeytab asked, CancellationToken cancellation)
     {
         if (!Base64.IsValid(asked.Keytab)) throw OperationException.Invalid("the keytab must be in Base64");
 
         var file = KeytabFile.Parse(Convert.FromBase64String(asked.Keytab), asked.Names ?? []);
-        var import = parts.Import.ImportAsync(file, DomainNames.ParseServers(asked.Servers), asked.Plain, cancellation);
+        var import = _parts.Import.ImportAsync(file, DomainNames.ParseServers(asked.Servers), asked.Plain, cancellation);
         return ReportAfterAsync(import, tests: true, cancellation);
     }
 
     public Task<DomainReport> RotateAsync(CancellationToken cancellation) =>
-        ReportAfterAsync(parts.Rotation.RotateAsync(cancellation), tests: true, cancellation);
+        ReportAfterAsync(_parts.Rotation.RotateAsync(cancellation), tests: true, cancellation);
 
     public Task<DomainReport> ChangeAliasAsync(AliasChange asked, CancellationToken cancellation) => ReportAfterAsync(
-        parts.Aliases.ChangeAsync(asked.Name, asked.Remove, asked.User, asked.Password, cancellation), tests: true, cancellation);
+        _parts.Aliases.ChangeAsync(asked.Name, asked.Remove, asked.User, asked.Password, cancellation), tests: true, cancellation);
 
     public async Task<DomainReport> BlockAsync(string name, CancellationToken cancellation)
     {
         try
         {
-            return await ReportAfterAsync(parts.Blocks.BlockAsync(name.Trim(), cancellation), tests: false, cancellation);
+            return await ReportAfterAsync(_parts.Blocks.BlockAsync(name.Trim(), cancellation), tests: false, cancellation);
         }
         catch (OperationException error) when (error.Code == ErrorCode.NotFound)
         {
-            throw new OperationException(error.Code, error.Message, await lookup.AdviseAsync(name, cancellation));
+            throw new OperationException(error.Code, error.Message, await gateway.Users.Lookup.AdviseAsync(name, cancellation));
         }
     }
 
     public Task<DomainReport> UnblockAsync(string name, CancellationToken cancellation) =>
-        ReportAfterAsync(parts.Blocks.UnblockAsync(name.Trim(), cancellation), tests: false, cancellation);
+        ReportAfterAsync(_parts.Blocks.UnblockAsync(name.Trim(), cancellation), tests: false, cancellation);
 
     /// <summary>Needs no controller. The ids stay reserved.</summary>
     public async Task<DomainReport> LeaveAsync(bool isConfirmed, CancellationToken cancellation)
     {
-        await known.ChangeAsync(
+        await _known.ChangeAsync(
             now => now?.Record.Keytab is null ? throw OperationException.Conflict("the cluster is in no domain")
                 : isConfirmed ? now.Record.WithoutKeys() with { Servers = [] }
                 : throw OperationException.Conflict($"all users of {now.Record.Realm} would lose access", "confirm to leave anyway"),

@@ -57,7 +57,7 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public GroupOperations Groups { get; } = new(gateway.Users, gateway.Administration);
 
-    public DomainOperations Domain { get; } = new(gateway.Users.Domain, gateway.Users.Lookup, gateway.Domain, () => gateway.Options.Listen);
+    public DomainOperations Domain { get; } = new(gateway);
 
     public TokenOperations Tokens { get; } = new(gateway.Administration, gateway.Time);
 

@@ -5,7 +5,7 @@ namespace Gateway.Tests.Api;
 
 public sealed class DomainAdviceTests : JoinedFixture
 {
-    private DomainOperations Domain => new(Parts.Users.Domain, Parts.Users.Lookup, Parts.Domain, () => Parts.Options.Listen);
+    private DomainOperations Domain => new(Parts);
 
     [Test]
     public async Task A_gateway_on_loopback_says_that_nobody_can_connect() => Assert.That(
