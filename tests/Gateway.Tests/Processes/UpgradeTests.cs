@@ -58,6 +58,25 @@ public sealed class UpgradeTests : IAsyncDisposable
         Assert.That(Text("many/.snapshots/deleted/f99"), Is.EqualTo(new string('z', 30_000)));
     }
 
+    [TestCase("865b402", 3)]
+    [TestCase("f4b3897", 4)]
+    [TestCase("4e11559", 5)]
+    public async Task The_later_formats_open_too(string commit, int format)
+    {
+        Directory.Delete(_directory, recursive: true);
+        ReleasedDirectory.Extract(commit, _directory);
+        await StartAsync(Afterwards.AddDays(3));
+        await LogOnAsync();
+
+        Assert.That(Text("docs/plan") + Text("docs/.snapshots/before/plan") + Text("docs/.snapshots/deleted/removed"), Is.EqualTo("second\nfirst\ngone\n"));
+        Assert.That(Text("large"), Is.EqualTo(string.Join('\n', Enumerable.Range(1, 50_000)) + '\n'));
+        Assert.That((await AskAsync("POST volumes/files/verify"))["differences"]!.AsArray(), Is.Empty);
+        if (format < 5) return;
+
+        Assert.That(Text("claims/one/file"), Is.EqualTo("claimed\n"));
+        Assert.That((await AskAsync("GET shares")).ToJsonString(), Does.Contain("Team"));
+    }
+
     [Test]
     public async Task Everything_is_there([Values] bool hasLostRows)
     {
