@@ -39,6 +39,7 @@ internal sealed record StatusReport
     public IReadOnlyList<ProcessVersion>? Processes { get; init; }
 
     /// <summary>Null from a gateway before format 6.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<EncryptionReport>? EncryptionAtRest { get; init; }
 }
 

@@ -32,8 +32,9 @@ internal sealed record VolumeReport
     /// <summary>What clients mount at this address.</summary>
     public IReadOnlyList<string> Exports { get; init; } = [];
 
-    /// <summary>Those of them that need Kerberos or TLS.</summary>
-    public IReadOnlyList<ProtectedExport> ProtectedExports { get => field ?? []; init; }
+    /// <summary>Those of them that need Kerberos or TLS; absent if none does.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<ProtectedExport>? ProtectedExports { get; init => field = value is [] ? null : value; }
 
     /// <summary>Committed entries that a standby has not applied.</summary>
     public long BehindEntries { get; init; }

@@ -19,8 +19,8 @@ internal static class MountLines
         var isLocal = IPAddress.TryParse(place.Host, out var address) && IPAddress.IsLoopback(address);
         var nfs = (isLocal ? volume.Exports : server.NetworkPathsOf(volume.Name)).Select(path => new MountLine(
             "Linux", "NFS", path, protocols.IsInPortmap
-                ? MountCommand.NfsWithLocks(place, path, volume.ProtectedExports)
-                : MountCommand.Nfs(place, path, volume.ProtectedExports)));
+                ? MountCommand.NfsWithLocks(place, path, volume.ProtectedExports ?? [])
+                : MountCommand.Nfs(place, path, volume.ProtectedExports ?? [])));
         if (protocols.SmbAddress is not { Port: var port }) return [.. nfs];
 
         var (smb, user) = (place with { Port = port }, UserOf(call));
