@@ -3,15 +3,7 @@ namespace Gateway.Kerberos;
 // The protection of single messages, which must arrive in order.
 internal sealed unsafe partial class GssContext
 {
-    public byte[] Sign(ReadOnlySpan<byte> message)
-    {
-        using var scope = _gate.EnterScope();
-        fixed (byte* input = message)
-        {
-            GssException.ThrowIfFailed(GssApi.GetMic(out var minor, handle, 0, new(message.Length, input), out var mic), minor);
-            return mic.Take();
-        }
-    }
+    public byte[] Sign(ReadOnlySpan<byte> message) => Sign(message, stackalloc byte[MicBytesMax]).ToArray();
 
     public bool Verify(ReadOnlySpan<byte> message, ReadOnlySpan<byte> mic)
     {

@@ -90,7 +90,7 @@ internal sealed class UserDirectory
 
     /// <summary>Whether an earlier logon would still succeed, according to the known list.</summary>
     public bool IsCurrent(AuthenticatedUser user) =>
-        user.IsOfDomain ? Domain.Admits(user) : (user.TicketEnd is null || Domain.Admits(user)) && (user.IsAnonymous || IsListed(user));
+        user.IsOfDomain ? Domain.Admits(user) : (!user.HasTicket || Domain.Admits(user)) && (user.IsAnonymous || IsListed(user));
 
     /// <summary>Opens a user's secret. Returns false if it was sealed with another cluster's secret.</summary>
     public bool TryOpenSecret(UserRecord user, Span<byte> ntHash) => _secrets.TryOpen(user.Name, user.Secret, ntHash);

@@ -46,7 +46,7 @@ internal sealed class NfsCertificates
             choice => (given ?? NfsCertificate.Make(_secret, names.Split(' '), now)).ToIdentity(choice.Authorities));
     }
 
-    /// <summary>The cluster's own are not listed: they are made anew each month.</summary>
+    /// <summary>Omits the cluster's own certificates, which are renewed monthly.</summary>
     public IEnumerable<CertificateReport> ListGiven(string gateway) =>
         _given?.Current is { } given ? [CertificateReport.Of("nfs", gateway, given.From, given.Until, _time.GetUtcNow())] : [];
 

@@ -52,7 +52,7 @@ internal sealed class DomainCommands(Verbs verbs)
             throw new SettingException("nothing was changed; --yes leaves without asking", ErrorCode.Conflict);
 
         var left = await run.AskAsync<DomainReport>($"DELETE domain?confirmed={isConfirmed}");
-        run.Report(left, $"Left {left.Realm}. Delete the account of {left.Names[0]} there, so that clients get no more tickets for it.");
+        run.Report(left, $"Left {left.Realm}. Delete the account of {left.Names[0]} there, so that clients stop getting tickets for it.");
     }
 
     private async Task BlockAsync(Invocation run)

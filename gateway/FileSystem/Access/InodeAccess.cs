@@ -21,7 +21,7 @@ internal class InodeAccess(SidMap sids)
 
         if (caller.BypassesChecks || !HasDescriptor(inode)) return AllowsByMode(inode, caller, wanted);
 
-        // Permission bits grant no more than the descriptor, which then need not be read. But they may be older than the join of a domain.
+        // If the permission bits allow access, so does the descriptor. That may not hold for bits from before a domain was joined.
         return (AllowsByMode(inode, caller, wanted) && !sids.IsOfJoined(caller))
             || (ModeMapping.Bits(Granted(rows, number, inode, caller)) & wanted) == wanted;
     }
