@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Runtime.CompilerServices;
 using System.Threading.Tasks.Sources;
 using Gateway.Replication.Quorum;
 
@@ -12,9 +11,10 @@ namespace Gateway.Replication.Wire;
 /// <remarks>
 /// Threading: frames are posted from any thread, one reader takes them. A reader that waits runs on the thread that
 /// posts, so a request that waits for nothing is answered without a change of thread; after
-/// <see cref="FramesPerTurn"/> frames it moves on to a thread of its own.
+/// <see cref="FramesPerTurn"/> frames it moves on to the thread pool. A read that is not complete at once begins only when it is
+/// awaited. Otherwise another thread could complete it first, and the reader would stay on the poster's thread.
 /// </remarks>
-internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, IValueTaskSource
+internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, IValueTaskSource<bool>, IThreadPoolWorkItem
 {
     /// <summary>Frames that a poster's thread processes for others before it is released.</summary>
     private const int FramesPerTurn = 16;
@@ -24,7 +24,6 @@ internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, I
     // Guarded by _gate, up to the blank line.
     private readonly Lock _gate = new();
     private readonly Queue<Frame> _frames = new();
-    private ManualResetValueTaskSourceCore<bool> _arrival;
     private int _waitingBytes;
     private bool _readerWaits;
     private bool _closed;
@@ -33,6 +32,9 @@ internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, I
     // The reader's.
     private Frame _current;
     private int _framesThisTurn;
+    private ManualResetValueTaskSourceCore<bool> _arrival;
+    private CancellationToken _cancellation;
+    private CancellationTokenRegistration _registration;
 
     public bool CarriesPayloadChecksums => false;
 
@@ -124,42 +126,16 @@ internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, I
         foreach (var frame in rest) frame.Drop();
     }
 
-    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    public async ValueTask<bool> ReadHeadAsync(CancellationToken cancellation)
+    public ValueTask<bool> ReadHeadAsync(CancellationToken cancellation)
     {
         _current.Drop();
         _current = default;
-        if (++_framesThisTurn > FramesPerTurn)
-        {
-            _framesThisTurn = 0;
-            await Task.Yield();
-        }
+        cancellation.ThrowIfCancellationRequested();
+        if (++_framesThisTurn <= FramesPerTurn && TryTake()) return new(true);
 
-        while (true)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            ValueTask arrival;
-            lock (_gate)
-            {
-                if (_frames.TryDequeue(out _current))
-                {
-                    _waitingBytes -= FrameHeader.Bytes + _current.Header.HeadBytes;
-                    break;
-                }
-
-                if (_closed) return false;
-                _arrival.Reset();
-                _readerWaits = true;
-                arrival = new ValueTask(this, _arrival.Version);
-            }
-
-            using var registration = cancellation.UnsafeRegister(static pipe => ((FramePipe)pipe!).Wake(), this);
-            await arrival.ConfigureAwait(false);
-            _framesThisTurn = 0;
-        }
-
-        _current.Header.Check(HeadBytesMax);
-        return true;
+        (_framesThisTurn, _cancellation) = (0, cancellation);
+        _arrival.Reset();
+        return new(this, _arrival.Version);
     }
 
     public ValueTask<LentPayload> TakePayloadAsync(CancellationToken cancellation)
@@ -170,13 +146,31 @@ internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, I
         return new(payload);
     }
 
-    void IValueTaskSource.GetResult(short token) => _arrival.GetResult(token);
+    bool IValueTaskSource<bool>.GetResult(short token)
+    {
+        _arrival.GetResult(token);
+        _registration.Dispose();
+        _cancellation.ThrowIfCancellationRequested();
+        return TryTake();
+    }
 
-    ValueTaskSourceStatus IValueTaskSource.GetStatus(short token) => _arrival.GetStatus(token);
+    ValueTaskSourceStatus IValueTaskSource<bool>.GetStatus(short token) => _arrival.GetStatus(token);
 
-    void IValueTaskSource.OnCompleted(
-        Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags) =>
+    void IValueTaskSource<bool>.OnCompleted(
+        Action<object?> continuation, object? state, short token, ValueTaskSourceOnCompletedFlags flags)
+    {
         _arrival.OnCompleted(continuation, state, token, flags);
+        _registration = _cancellation.UnsafeRegister(static pipe => ((FramePipe)pipe!).Wake(), this);
+        lock (_gate)
+        {
+            _readerWaits = _frames.Count == 0 && !_closed && !_cancellation.IsCancellationRequested;
+            if (_readerWaits) return;
+        }
+
+        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    }
+
+    void IThreadPoolWorkItem.Execute() => _arrival.SetResult(true);
 
     private static Frame Encode<TMessage>(
         FrameKind kind, ulong requestId, in TMessage message, LentPayload payload, uint payloadCrc)
@@ -196,6 +190,18 @@ internal sealed class FramePipe(int headBytesMax) : IFrameOutput, IFrameInput, I
         writer.Written.CopyTo(head);
         return new Frame(
             new FrameHeader(writer.Bytes, 0, requestId, kind, payload.Length, payloadCrc), head, isKept, payload);
+    }
+
+    private bool TryTake()
+    {
+        lock (_gate)
+        {
+            if (!_frames.TryDequeue(out _current)) return false;
+            _waitingBytes -= FrameHeader.Bytes + _current.Header.HeadBytes;
+        }
+
+        _current.Header.Check(HeadBytesMax);
+        return true;
     }
 
     private void Wake()

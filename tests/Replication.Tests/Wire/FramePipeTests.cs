@@ -88,22 +88,37 @@ public sealed class FramePipeTests
     [Test]
     public async Task A_poster_is_let_go_after_some_frames()
     {
-        var pipe = Open();
-        var read = 0;
-        var blocked = new ManualResetEventSlim();
-        var reading = Task.Run(async () =>
+        for (var round = 0; round < 200; round++)
         {
+            var pipe = Open();
+            var (read, readByPoster) = (0, 0);
+            var poster = new Thread(() => pipe.TryPost(FrameKind.Condition, 1, new Text("first")));
+            var reading = ReadAsync();
+            poster.Start();
+            await reading;
+            Assert.That((read, readByPoster), Is.EqualTo((100, 17)), "the frame that woke the reader, and one turn");
+
             // Each frame brings the next one: without a bound the first poster would never return.
-            while (await pipe.ReadHeadAsync(default) && ++read < 1000)
+            async Task ReadAsync()
             {
-                pipe.TryPost(FrameKind.Condition, 1, new Text("more"));
-                if (read == 500) blocked.Wait();
+                while (await pipe.ReadHeadAsync(default).ConfigureAwait(false) && ++read < 100)
+                {
+                    if (Thread.CurrentThread == poster) readByPoster++;
+                    pipe.TryPost(FrameKind.Condition, 1, new Text("more"));
+                }
             }
-        });
-        pipe.TryPost(FrameKind.Condition, 1, new Text("first"));
-        blocked.Set();
-        await reading.WaitAsync(TimeSpan.FromSeconds(20));
-        Assert.That(read, Is.EqualTo(1000));
+        }
+    }
+
+    [Test]
+    public async Task A_read_that_had_to_wait_is_not_completed_before_it_is_awaited()
+    {
+        var pipe = Open();
+        var reading = pipe.ReadHeadAsync(default);
+        pipe.TryPost(FrameKind.Condition, 7, new Text("a"));
+        Assert.That(reading.IsCompleted, Is.False, "or the reader would go on in a thread that it may have borrowed");
+        Assert.That(await reading);
+        Assert.That(pipe.Header.RequestId, Is.EqualTo(7));
     }
 
     [Test]
