@@ -18,16 +18,24 @@ internal sealed class NodeConnection : IJournalReplies, IAsyncDisposable
     /// <summary>The most bytes of reply heads that wait for the peer. A peer that does not read its replies loses the link.</summary>
     public const int ReplyBytesMax = 64 << 20;
 
+    /// <summary>
+    /// How long the replies that were already posted may take when the node closes the link. A copy that retires closes its links right
+    /// after its reply, and a sender that misses the reply would create an empty copy with its next try.
+    /// </summary>
+    public static readonly TimeSpan LastRepliesWait = TimeSpan.FromSeconds(2);
+
     private readonly INodeRequests _node;
     private readonly IFrameInput _input;
     private readonly IFrameOutput _output;
     private readonly NodeDispatch _dispatch;
     private readonly SemaphoreSlim _requests = new(RequestsInFlightMax);
     private readonly CancellationTokenSource _closing = new();
+    private readonly CancellationTokenSource _writingEnds;
     private Exception? _failure;
 
-    public NodeConnection(INodeRequests node, IFrameTransport link)
+    public NodeConnection(INodeRequests node, IFrameTransport link, TimeProvider time)
     {
+        _writingEnds = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
         (_node, _input, _output) = (node, link.Input, link.Output);
         _dispatch = new NodeDispatch(node, _input, _output);
     }
@@ -55,6 +63,9 @@ internal sealed class NodeConnection : IJournalReplies, IAsyncDisposable
         }
         finally
         {
+            if (connectionClosed.IsCancellationRequested) _writingEnds.CancelAfter(LastRepliesWait);
+            else await _writingEnds.CancelAsync();
+
             // Running requests use buffers of the link, so they must end before these are released.
             await _closing.CancelAsync();
             for (var at = 0; at < RequestsInFlightMax; at++) await _requests.WaitAsync(CancellationToken.None);
@@ -69,6 +80,7 @@ internal sealed class NodeConnection : IJournalReplies, IAsyncDisposable
     public ValueTask DisposeAsync()
     {
         _closing.Dispose();
+        _writingEnds.Dispose();
         _requests.Dispose();
         return ValueTask.CompletedTask;
     }
@@ -115,7 +127,7 @@ internal sealed class NodeConnection : IJournalReplies, IAsyncDisposable
     {
         try
         {
-            await _output.RunAsync(_closing.Token);
+            await _output.RunAsync(_writingEnds.Token);
         }
         catch (Exception error) when (error is IOException or OperationCanceledException or InvalidOperationException)
         {

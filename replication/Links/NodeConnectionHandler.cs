@@ -40,7 +40,7 @@ public sealed class NodeConnectionHandler(INodeVolumes node, LinkTrust trust, Ti
     {
         using var entry = await LinkHandshake.AcceptAsync(link, trust, node, handshake);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(entry.Closing, closed);
-        await using var connection = new NodeConnection(entry.Requests, link);
+        await using var connection = new NodeConnection(entry.Requests, link, time);
         link.Establish();
         link.InPlace?.Serve(entry.Requests.TryReadCached);
         try

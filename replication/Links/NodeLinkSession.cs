@@ -44,7 +44,7 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
     public async Task RunAsync(Action<NodeReply> journalReplied, CancellationToken closing)
     {
         using var connection = CancellationTokenSource.CreateLinkedTokenSource(closing);
-        var writing = RunAndCancelAsync(_output.RunAsync(connection.Token), connection);
+        var writing = RunAndCancelAsync(WriteAsync(connection.Token), connection);
         var watching = RunAndCancelAsync(_pending.WatchAsync(connection.Token), connection);
         try
         {
@@ -75,6 +75,20 @@ internal sealed class NodeLinkSession(NodeLinkOptions options, IFrameTransport l
         if (_output.TryPost(kind, id, request, payload, payloadCrc)) return true;
         _pending.Remove(id);
         return false;
+    }
+
+    private async Task WriteAsync(CancellationToken cancellation)
+    {
+        try
+        {
+            await _output.RunAsync(cancellation);
+        }
+        catch (IOException)
+        {
+            // The node has closed the link. The reader still takes the last replies, and then finds the end itself.
+            await Task.Delay(NodeConnection.LastRepliesWait, time, cancellation);
+            throw;
+        }
     }
 
     private async Task ReadAsync(Action<NodeReply> journalReplied, CancellationToken cancellation)
