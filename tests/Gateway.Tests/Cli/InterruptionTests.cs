@@ -17,8 +17,10 @@ public sealed class InterruptionTests
         silent.Start();
         var port = ((IPEndPoint)silent.LocalEndpoint).Port;
         var program = Path.Combine(AppContext.BaseDirectory, "nasgate");
-        using var command = Process.Start(
-            new ProcessStartInfo(program, ["status", $"--http-port={port}"]) { RedirectStandardError = true })!;
+
+        // A background job of a script ignores SIGINT, and its children inherit that.
+        string[] arguments = [$"--default-signal={signal}", program, "status", $"--http-port={port}"];
+        using var command = Process.Start(new ProcessStartInfo("env", arguments) { RedirectStandardError = true })!;
         using var asked = await silent.AcceptTcpClientAsync().WaitAsync(StepMax);
         using (var kill = Process.Start("kill", [$"-{signal}", $"{command.Id}"])) await kill.WaitForExitAsync();
 

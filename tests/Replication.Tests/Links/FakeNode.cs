@@ -41,6 +41,9 @@ internal sealed class FakeNode(string name) : INodeRequests
 
     public int WritesUnderWay => Volatile.Read(ref _writesUnderWay);
 
+    /// <summary>For each write, how many were under way with it when it began.</summary>
+    public ConcurrentQueue<int> WritesAtOnce { get; } = new();
+
     public int ReadsBegun => Volatile.Read(ref _readsBegun);
 
     public List<NodeRequest> JournalRequests { get; } = [];
@@ -66,7 +69,7 @@ internal sealed class FakeNode(string name) : INodeRequests
     public async ValueTask<WriteSliceReply> WriteSliceAsync(
         WriteSliceRequest request, LentPayload data, CancellationToken cancellation)
     {
-        Interlocked.Increment(ref _writesUnderWay);
+        WritesAtOnce.Enqueue(Interlocked.Increment(ref _writesUnderWay));
         try
         {
             await Gate.WaitAsync(cancellation);

@@ -38,7 +38,7 @@ public sealed class NodeLinkTests(LinkKind kind)
         var lender = new Lender();
         var written = await link.WriteSliceAsync(new WriteSliceRequest(Volume, 1, slice, false), new LentPayload(data, lender), default);
         Assert.That(written, Is.EqualTo(new LinkAnswer<WriteSliceReply>(true, new(NodeOutcome.Ok, 1 << 30))));
-        Assert.That(lender.Released, Is.EqualTo(1));
+        await UntilAsync(() => lender.Released == 1);
         Assert.That(node.Slices[slice.Id].AsSpan().SequenceEqual(data));
 
         const int part = 100_000 - 100_000 % SliceLimits.BlockBytes;
@@ -206,12 +206,17 @@ public sealed class NodeLinkTests(LinkKind kind)
             new WriteSliceRequest(Volume, 1, new SliceRef(new SliceId(1, (ulong)at + 1), data.Length, crc), false),
             new LentPayload(data, lender), default).AsTask()).ToArray();
         await UntilAsync(() => node.WritesUnderWay == atOnce);
-        Assert.That(lenders[^1].Released, Is.Zero, "the last one has not been taken");
+
+        // How much a socket takes besides is up to the kernel.
+        if (kind == LinkKind.InProcess) Assert.That(lenders[^1].Released, Is.Zero, "the last one has not been taken");
 
         gate.SetResult();
         foreach (var answer in await Task.WhenAll(answers)) Assert.That(answer.Reply.Outcome, Is.EqualTo(NodeOutcome.Ok));
         Assert.That(node.Slices, Has.Count.EqualTo(writes));
-        Assert.That(lenders.Select(lender => lender.Released), Is.All.EqualTo(1));
+        Assert.That(node.WritesAtOnce.Max(), Is.EqualTo(atOnce));
+
+        // The reply may overtake the sender, which releases a payload when its write has returned.
+        await UntilAsync(() => lenders.All(lender => lender.Released == 1));
     }
 
     [Test]

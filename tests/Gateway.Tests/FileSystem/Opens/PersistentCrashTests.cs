@@ -3,6 +3,7 @@ using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
+using Gateway.Tests.Nfs.Rpc;
 
 namespace Gateway.Tests.FileSystem.Opens;
 
@@ -42,8 +43,7 @@ public sealed class PersistentCrashTests : PersistentFixture
         var restored = Tree.Opens.Absent;
         Assert.That(restored, Has.Count.EqualTo(CountRows(RowKeys.OpenPrefix)));
         Advance(61);
-        for (var i = 0; i < 1000 && Tree.Opens.Count > 0; i++) await Task.Delay(1);
-        Assert.That(Tree.Opens.Count, Is.Zero);
+        await Eventually.HoldsAsync(() => Tree.Opens.Count == 0);
         Assert.That(CountRows(RowKeys.OpenPrefix) + CountRows(RowKeys.OpenLockPrefix) + CountRows(RowKeys.LeasePrefix), Is.Zero);
         Assert.That(CountRows(RowKeys.UnnamedPrefix), Is.Zero);
         Assert.That(await LookupStatusAsync(Tree.Root, Doomed), Is.EqualTo(FileStatus.NoEntry), "deletion on close");

@@ -2,6 +2,7 @@ using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Cryptography;
 using Gateway.Smb;
 using Gateway.Sockets;
+using Gateway.Tests.Nfs.Rpc;
 using static Gateway.Tests.Smb.SmbTestClient;
 
 namespace Gateway.Tests.Smb.Connections;
@@ -189,9 +190,8 @@ public sealed class ConnectionTests
         await _client.EnterAsync();
         for (var i = 0; i < 10; i++) await _client.AskAsync(Smb2Command.Echo, Empty());
         _client.Dispose();
-        for (var i = 0; i < 100 && _host.OpenConnections > 0; i++) await Task.Delay(20);
+        await Eventually.HoldsAsync(() => _host.OpenConnections == 0);
 
-        Assert.That(_host.OpenConnections, Is.Zero);
         Assert.That(_host.Server.Memory.HeldBytes, Is.Zero);
         Assert.That(_host.Server.PendingBudget.Used, Is.Zero);
         Assert.That(_host.Server.Sessions.Count, Is.Zero);
@@ -211,12 +211,11 @@ public sealed class ConnectionTests
         Assert.That(Status(await client.AskAsync(Smb2Command.ChangeNotify, notify)), Is.EqualTo(NtStatus.Pending));
         Assert.That(Status(await client.AskAsync(Smb2Command.ChangeNotify, notify)), Is.EqualTo(NtStatus.Pending));
         Assert.That(Status(await client.AskAsync(Smb2Command.ChangeNotify, notify)), Is.EqualTo(NtStatus.InsufficientResources));
-        for (var i = 0; i < 100 && host.Server.Memory.HeldBytes > 0; i++) await Task.Delay(20);
-        Assert.That(host.Server.Memory.HeldBytes, Is.Zero);
+        await Eventually.HoldsAsync(() => host.Server.Memory.HeldBytes == 0);
         Assert.That(host.Server.PendingBudget.Used, Is.EqualTo(limits.PendingBytesMax));
 
         client.Dispose();
-        for (var i = 0; i < 100 && host.OpenConnections > 0; i++) await Task.Delay(20);
+        await Eventually.HoldsAsync(() => host.OpenConnections == 0);
         Assert.That(host.Server.PendingBudget.Used, Is.Zero);
     }
 
@@ -230,7 +229,7 @@ public sealed class ConnectionTests
 
         // Others hold all but what a small request needs.
         const int Left = 2 * SmbLimits.MessageOverheadBytes;
-        for (var i = 0; i < 100 && _host.Server.Memory.HeldBytes > 0; i++) await Task.Delay(20);
+        await Eventually.HoldsAsync(() => _host.Server.Memory.HeldBytes == 0);
         Assert.That(_host.Server.Memory.Replies.TryTake((int)TransferMemory.ReplyBytesMin - Left));
         Assert.That(Status(await _client.AskAsync(Smb2Command.Echo, Empty())), Is.EqualTo(NtStatus.Success));
         _host.Server.Memory.Replies.Return((int)TransferMemory.ReplyBytesMin - Left);
