@@ -1,1 +1,4 @@
+using Gateway.Assertions;
+
 [assembly: NonParallelizable]
+[assembly: HangLimit(HangLimitAttribute.Long)]

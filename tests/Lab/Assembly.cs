@@ -1,4 +1,6 @@
 using System.Runtime.Versioning;
+using Gateway.Assertions;
 
 [assembly: SupportedOSPlatform("linux")]
 [assembly: NonParallelizable]
+[assembly: HangLimit(HangLimitAttribute.Long)]

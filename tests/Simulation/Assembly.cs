@@ -1,0 +1,3 @@
+using Gateway.Assertions;
+
+[assembly: HangLimit(HangLimitAttribute.Long)]
