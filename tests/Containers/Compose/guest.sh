@@ -38,7 +38,7 @@ sees_a_changed_byte() {
   local at=$((10 << 20)) byte
   byte=$(dd if="$share/second/large" bs=1 skip=$at count=1 status=none | od -An -tu1)
   printf "\\x$(printf %x $((byte ^ 16)))" | dd of="$share/second/large" bs=1 seek=$at conv=notrunc,fsync status=none
-  ! same_content second
+  if same_content second; then return 1; fi
   cp /tmp/tree/large "$share/second/large"
   same_content second
 }

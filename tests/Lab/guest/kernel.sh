@@ -155,7 +155,7 @@ names_and_links() {
   long=$(printf 'n%.0s' $(seq 255))
   echo long > "$long"
   [ "$(cat "$long")" = long ]
-  ! : > "${long}n"
+  if touch "${long}n"; then return 1; fi
   ln -s "$long" symbolic
   [ "$(readlink symbolic)" = "$long" ]
   ln "$long" hard
@@ -179,7 +179,7 @@ remount_compare() {
   tree_sum > /tmp/before
   ls -lR --ignore=many --time-style=full-iso "$share" | sed 's/^total .*//' > /tmp/list-before
   umount "$share"
-  ! ls "$share/copy"
+  if ls "$share/copy"; then return 1; fi
   mount_ports
   tree_sum > /tmp/after
   ls -lR --ignore=many --time-style=full-iso "$share" | sed 's/^total .*//' > /tmp/list-after

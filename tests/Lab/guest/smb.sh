@@ -128,7 +128,7 @@ locks() {
   mkdir -p /mnt/other
   local options="credentials=$LAB_CREDENTIALS,port=${LAB_SMB_PORT:-445},vers=$1,nosharesock"
   mount -t cifs "//$LAB_HOST/${LAB_SMB_SHARE:-files}" /mnt/other -o "$options"
-  ! flock -n -x "/mnt/other/${work##*/}/locked" true
+  if flock -n -x "/mnt/other/${work##*/}/locked" true; then return 1; fi
   exec 9>&-
   flock -w 10 -x "/mnt/other/${work##*/}/locked" true
   umount /mnt/other
@@ -149,7 +149,7 @@ attributes() {
   [ "$(cat 'name with  blanks and ä')" = x ]
   mkdir -p deep/er/and/deeper
   rmdir deep/er/and/deeper
-  ! rmdir deep
+  if rmdir deep; then return 1; fi
   [ -e PLAIN ]
 }
 
