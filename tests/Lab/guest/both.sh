@@ -1,0 +1,57 @@
+#!/bin/bash
+# Writes one durable file after another over NFS and over SMB until the host says stop. Then compares all of them, and the earlier state that
+# the host has restored. Any error ends the check.
+. "$LAB_WORK/guest/common.sh"
+
+smb=/mnt/smb
+
+content() { head -c $((($1 % 4) * 300000 + 100)) /tmp/random; echo "$1"; }
+
+mount_both() {
+  mkdir -p $smb
+  mount_ports timeo=50
+  mount -t cifs "//$LAB_HOST/files" $smb -o "credentials=$LAB_CREDENTIALS,vers=3.1.1,hard,echo_interval=5"
+}
+
+begin() {
+  head -c 4000000 /dev/urandom > /tmp/random
+  mount_both
+  mkdir -m 777 "$share/nfs" "$share/smb" "$share/earlier"
+  cp /tmp/random "$share/earlier/file"
+  sync -f "$share"
+  mark begun
+  await delete
+  rm -r "$share/earlier"
+}
+
+# write PROTOCOL MOUNT
+write() {
+  local i
+  set +x
+  for ((i = 1; ; i++)); do
+    content $i | dd of="$2/$1/$i" bs=1M iflag=fullblock conv=fsync status=none
+    echo $i > "$LAB_WORK/$1.new"
+    mv "$LAB_WORK/$1.new" "$LAB_WORK/$1"
+    [ ! -e "$LAB_WORK/go.stop" ] || break
+    sleep 0.5
+  done
+}
+
+# Each protocol reads what the other has written.
+compare() {
+  local i
+  set +x
+  umount "$share" $smb
+  mount_both
+  for i in $(seq "$(cat "$LAB_WORK/nfs")"); do content "$i" | cmp - "$smb/nfs/$i"; done
+  for i in $(seq "$(cat "$LAB_WORK/smb")"); do content "$i" | cmp - "$share/smb/$i"; done
+  cmp /tmp/random "$share/earlier/file"
+  cmp /tmp/random "$share/.snapshots/before/earlier/file"
+  umount "$share" $smb
+}
+
+check begin begin
+check nfs write nfs "$share" &
+check smb write smb $smb
+wait
+check compare compare
