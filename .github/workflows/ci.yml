@@ -33,10 +33,9 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 10.0.x
-      - name: Build with the analyzers
-        run: ./test build
+      - uses: azure/setup-helm@v4
       - name: Test
-        run: ./test
+        run: .ci/run
       - name: Keep the logs
         if: failure()
         uses: actions/upload-artifact@v4

@@ -28,17 +28,20 @@ public sealed partial class PartsTests
     }
 
     [Test]
-    public void Every_part_has_a_time_paths_that_exist_and_a_command()
+    public void Every_part_has_a_time_and_a_command()
     {
         Assert.That(Parts.Select(part => part.Length), Is.All.EqualTo(5));
         Assert.That(Parts.Select(part => part[0]), Is.Unique);
         Assert.That(Parts.Select(part => int.Parse(part[1], System.Globalization.CultureInfo.InvariantCulture)), Is.All.Positive);
-        Assert.That(Parts.Select(part => part[2]), Is.All.AnyOf("yes", "slow", "-"));
-        Assert.That(
-            Parts.SelectMany(part => part[3].Split(' ')).Where(path => !Path.Exists(Path.Combine(SourceTree.Root, path))),
-            Is.Empty);
+        Assert.That(Parts.SelectMany(part => part[2..4]), Is.All.AnyOf("yes", "-"));
         Assert.That(Parts.Select(part => part[4]), Is.All.Not.Empty);
     }
+
+    /// <summary>Of the gate's 35 minutes, the packages and the build take five. Parts that are not alone run two at a time.</summary>
+    [Test]
+    public void The_gate_fits_into_its_time() => Assert.That(
+        Parts.Where(part => part[3] == "yes").Sum(part => int.Parse(part[1], System.Globalization.CultureInfo.InvariantCulture) / (part[2] == "yes" ? 1 : 2)),
+        Is.AtMost(30 * 60));
 
     [GeneratedRegex(@"\[TestFixture[^\n]*\]\n(\[[^\n]*\]\n)*public sealed class (?<name>\w+)")]
     private static partial Regex Fixture();

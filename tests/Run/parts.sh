@@ -1,73 +1,84 @@
-# The parts of the whole: which there are, in which order they run, and what fits into a time. Sourced by ./test.
+# The parts of the whole: which there are, how they run, and which have passed. Sourced by ./test.
 #
 # parts.tsv has a line for each: name, seconds it takes on two slow cores beside another part, whether it needs the machine alone (yes
-# or -), the folders and files whose change calls for it, and the command. "slow" in place of "yes" also keeps a part out of runs
-# with a time limit, where it would displace most others.
+# or -), whether it belongs to the gate (yes or -), and the command.
 
 parts=()
-declare -A part_seconds part_alone part_folders part_command
+declare -A part_seconds part_alone part_gate part_command
+
+# One file for each part that has passed: the checksum of the sources, the commit and the date. All clones of a user share them.
+passes=${XDG_STATE_HOME:-$HOME/.local/state}/nasgate-test
 
 read_parts() {
-  local name seconds alone folders command
-  while IFS=$'\t' read -r name seconds alone folders command; do
+  local name seconds alone gate command
+  while IFS=$'\t' read -r name seconds alone gate command; do
     [[ $name = '#'* || -z $name ]] && continue
     parts+=("$name")
-    part_seconds[$name]=$seconds part_alone[$name]=$alone part_folders[$name]=$folders part_command[$name]=$command
+    part_seconds[$name]=$seconds part_alone[$name]=$alone part_gate[$name]=$gate part_command[$name]=$command
   done <tests/Run/parts.tsv
 }
 
-# The paths that commits of the last 24 hours touch, counted back from the newest one.
-changed_paths() {
-  git log --since="@$(($(git log -1 --format=%ct) - 86400))" --name-only --format= 2>/dev/null | sort -u
+# The checksum of all files that git does not ignore, committed or not. Empty outside a clone, where every part is always due.
+sources_checksum() {
+  git rev-parse HEAD >/dev/null 2>&1 || return 0
+  git ls-files -z --cached --others --exclude-standard | sort -z | xargs -0 sha256sum 2>/dev/null | sha256sum | cut -d' ' -f1
 }
 
-# is_changed PART PATHS
-is_changed() {
-  local folder
-  for folder in "$1.cs" ${part_folders[$1]}; do
-    case $folder in
-    *.cs) grep -qF "/$folder" <<<"$2" && return 0 ;;
-    *) grep -q "^$folder" <<<"$2" && return 0 ;;
-    esac
-  done
-  return 1
+# note_sources: before the build, so that a pass counts for what was built.
+note_sources() {
+  sources=$(sources_checksum)
+  commit=$(git rev-parse --short HEAD 2>/dev/null)
 }
 
-# order_parts: first what has changed, then the others; each begins at a place that the newest commit decides, so that a few commits get
-# round to all of them.
-order_parts() {
-  local paths begin part changed=() others=()
-  paths=$(changed_paths)
-  begin=$((0x$(git rev-parse --short=7 HEAD 2>/dev/null || echo 0) % ${#parts[@]}))
-  for part in "${parts[@]:begin}" "${parts[@]:0:begin}"; do
-    if is_changed "$part" "$paths"; then changed+=("$part"); else others+=("$part"); fi
+# is_due PART [COMMIT]: it has not passed with these sources, nor at that commit or a later one.
+is_due() {
+  local checksum at
+  read -r checksum at _ 2>/dev/null <"$passes/$1" || return 0
+  [ "$checksum" != "$sources" ] || return 1
+  [ -z "${2:-}" ] || ! git merge-base --is-ancestor "$2" "$at" 2>/dev/null
+}
+
+# keep_parts COMMAND [ARGUMENT...]: keeps those for which the command succeeds. It gets the part as its first argument.
+keep_parts() {
+  local part kept=()
+  for part in "${parts[@]}"; do
+    if "$1" "$part" "${@:2}"; then kept+=("$part"); fi
   done
-  parts=("${changed[@]}" "${others[@]}")
-  say "changed in the last day: ${changed[*]:-nothing}"
+  parts=("${kept[@]}")
+}
+
+is_in_gate() { [ "${part_gate[$1]}" = yes ]; }
+
+list_due() {
+  local part at day seconds=0
+  for part in "${parts[@]}"; do
+    seconds=$((seconds + part_seconds[$part]))
+    if read -r _ at day 2>/dev/null <"$passes/$part"; then at="last passed at $at on $day"; else at="no pass is recorded"; fi
+    printf '%-28s %4s s  %s\n' "$part" "${part_seconds[$part]}" "$at"
+  done
+  say "${#parts[@]} parts are due, which take $(((seconds + 59) / 60)) minutes one after another"
 }
 
 run_part() {
-  # shellcheck disable=SC2086
-  ${part_command[$1]}
+  local failed_before=$failed words
+  read -ra words <<<"${part_command[$1]}"
+  rm -f "$passes/$1"
+  "${words[@]}" || [ "$failed" != "$failed_before" ] || fail "$1" "it ended with an error"
+  [ "$failed" = "$failed_before" ] && [ -n "$sources" ] || return 0
+  mkdir -p "$passes" && say "$sources $commit $(date +%F)" >"$passes/$1"
 }
 
-# run_parts [END]: first, one by one, those that need the machine alone, then the others, two at a time. With END, a value of SECONDS, only
-# what is expected to be over by then; the others are named.
+# run_parts: first, one by one, those that need the machine alone. Then the others, two at a time and the longest first, so that both
+# end together.
 run_parts() {
-  local end=${1:-} part alone=() together=() ran=() left_out=()
+  local part together=()
   for part in "${parts[@]}"; do
-    if [ "${part_alone[$part]}" != - ]; then alone+=("$part"); else together+=("$part"); fi
+    if [ "${part_alone[$part]}" = yes ]; then run_part "$part"; else together+=("${part_seconds[$part]} $part"); fi
   done
-  for part in "${alone[@]}" "${together[@]}"; do
+  [ ${#together[@]} -gt 0 ] || return 0
+  for part in $(printf '%s\n' "${together[@]}" | sort -srn | cut -d' ' -f2); do
     while [ ${#beside[@]} -ge 2 ]; do join_any; done
-    if [ -n "$end" ] && [[ ${part_alone[$part]} = slow || $((SECONDS + part_seconds[$part])) -gt $end ]]; then
-      left_out+=("$part")
-      continue
-    fi
-    ran+=("$part")
-    if [ "${part_alone[$part]}" != - ]; then run_part "$part"; else run_beside "$part" run_part "$part"; fi
+    run_beside "$part" run_part "$part"
   done
   join_all
-  say "ran: ${ran[*]}"
-  say "did not run: ${left_out[*]:-nothing was left out}"
 }

@@ -9,6 +9,7 @@ packages_domain=(samba samba-ad-provision samba-dsdb-modules samba-vfs-modules k
 packages_peers=(samba nfs-ganesha nfs-ganesha-vfs)
 packages_browser=(chromium fonts-dejavu-core)
 packages_smbtorture=(samba-testsuite smbclient iproute2 iptables procps)
+packages_scripts=(shellcheck)
 packages_model=(spin gcc libc6-dev)
 packages_containers=(etcd-server docker.io docker-compose debootstrap iptables user-mode-linux kmod iproute2 util-linux nfs-common rpcbind
   netbase)
@@ -78,7 +79,7 @@ need_lab() {
   local release
   is_root || { say "the lab makes network namespaces and a tap device: run it as root"; return 1; }
   need_packages "${packages_lab[@]}" "${packages_unit[@]}" || return
-  release=$(ls /usr/lib/uml/modules 2>/dev/null | tail -1)
+  release=$(find /usr/lib/uml/modules -mindepth 1 -maxdepth 1 -printf '%f\n' 2>/dev/null | sort | tail -1)
   [ -n "$release" ] || { say "lab: the package user-mode-linux brought no kernel modules"; return 1; }
   if [ ! -e "/lib/modules/$release/modules.dep" ]; then
     mkdir -p /lib/modules

@@ -113,7 +113,7 @@ step() {
 # suite PROJECT [FILTER [LABEL]]: counts the tests of its report.
 suite() {
   local project=$1 filter=${2:-} label=${3:-$1} report log started=$SECONDS code counters
-  local good bad total
+  local good bad total skipped
   log=$logs/$label.log
   report=$logs/$label.trx
   mkdir -p "$logs"
@@ -128,15 +128,21 @@ suite() {
   bad=$(sed -n 's/.* failed="\([0-9]*\)".*/\1/p' <<<"$counters")
   good=${good:-0}
   bad=${bad:-0}
+  skipped=$((${total:-0} - good - bad))
   if [ "$code" != 0 ] && [ "$bad" = 0 ]; then
     bad=1
     if [ "$code" = 124 ]; then say "$label: took longer than $suite_seconds_max s"; fi
-    tail -40 "$log"
+    grep -om1 'hung: .*' "$log" || tail -40 "$log"
   fi
   if [ "${total:-0}" = 0 ] && [ "$bad" = 0 ]; then
     if [ -n "$filter" ] && [ -n "${any_name:-}" ]; then return 0; fi
     bad=1
     say "$label: ran no test"
+  fi
+  if [ "$good" = 0 ] && [ "$bad" = 0 ]; then
+    bad=1
+    say "$label: every test was skipped"
+    grep -o '<Message>[^<]*' "$report" | cut -d'>' -f2- | sort -u | head -5 | tee -a "$log"
   fi
   passed=$((passed + good))
   failed=$((failed + bad))
@@ -144,9 +150,9 @@ suite() {
   grep -E '^ *(measured|note): ' "$log" | sed 's/^ */  /' | sort -u
   if [ "$bad" != 0 ]; then
     show_failures "$log"
-    { show_failures "$log" | grep . || tail -20 "$log"; } | note_failure "$label"
+    { { grep -om1 'hung: .*' "$log"; show_failures "$log"; } | grep . || tail -20 "$log"; } | note_failure "$label"
   fi
-  say "$label: $good passed, $bad failed, $((SECONDS - started)) s"
+  say "$label: $good passed, $bad failed, $skipped skipped, $((SECONDS - started)) s"
   [ "$bad" = 0 ]
 }
 
@@ -156,20 +162,19 @@ show_failures() {
 
 # script NAME SECONDS COMMAND...: a suite of its own, whose last line says how many passed and failed.
 script() {
-  local name=$1 seconds=$2 log=$logs/$1.log started=$SECONDS last code
+  local name=$1 seconds=$2 log=$logs/$1.log started=$SECONDS last code good=0 bad=0
   shift 2
   mkdir -p "$logs"
   bounded "$seconds" "$@" >"$log" 2>&1
   code=$?
   last=$(tail -1 "$log")
-  if [[ $last =~ ^([0-9]+)\ passed,\ ([0-9]+)\ failed$ ]]; then
-    passed=$((passed + BASH_REMATCH[1]))
-    failed=$((failed + BASH_REMATCH[2]))
-  else
-    failed=$((failed + 1))
-  fi
+  [[ $last =~ ^([0-9]+)\ passed,\ ([0-9]+)\ failed$ ]] && good=${BASH_REMATCH[1]} bad=${BASH_REMATCH[2]}
+  # A script that ends with an error, or has run nothing, has failed, whatever it says.
+  if [ "$bad" = 0 ] && [[ $code != 0 || $good = 0 ]]; then bad=1 code=1; fi
+  passed=$((passed + good))
+  failed=$((failed + bad))
   [ "$code" = 0 ] || show_failed_log "$name" "$log"
-  grep -E '^(measured|newly|[a-z]+: skipped)' "$log" | sed 's/^/  /'
+  grep -E '^(measured|newly|retried|[a-z]+: skipped)' "$log" | sed 's/^/  /'
   say "$name: $last, $((SECONDS - started)) s"
   return "$code"
 }

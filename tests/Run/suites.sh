@@ -21,6 +21,15 @@ layout() { step layout "${sdk[@]}" format whitespace . --folder --verify-no-chan
 
 format() { step format "${sdk[@]}" format Gateway.sln --verify-no-changes --no-restore; }
 
+# ShellCheck on every script, except the older ones in unchecked.txt. The files of tests/Run are checked as parts of ./test.
+scripts() {
+  local files
+  need_packages "${packages_scripts[@]}" || { fail scripts "ShellCheck is missing"; return; }
+  mapfile -t files < <({ git ls-files --cached --others --exclude-standard '*.sh'; git grep --untracked -lE '^#!.*[/ ](ba)?sh$' -- ':!*.*'; } |
+    sort -u | grep -vxFf tests/Run/unchecked.txt | grep -v '^tests/Run/')
+  step scripts shellcheck --check-sourced .ci/run "${files[@]}"
+}
+
 # unit [NAME]: the unit suites, or the tests whose names contain NAME.
 unit() {
   local name=${1:-} project
@@ -33,13 +42,40 @@ unit() {
   any_name=
 }
 
+# repeat TIMES: finds the tests that fail now and then. The first failure ends it, so its logs stay.
+repeat() {
+  local round core
+  for ((round = 1; round <= $1 && failed == 0; round++)); do
+    if ((round % 2 == 0)); then
+      say "round $round of $1, on busy cores"
+      touch "$logs/busy.$LAB_RUN"
+      for ((core = $(nproc); core > 0; core--)); do run_beside "busy$core" spin_while "$logs/busy.$LAB_RUN"; done
+    else
+      say "round $round of $1"
+    fi
+    unit
+    rm -f "$logs/busy.$LAB_RUN"
+    join_all
+  done
+}
+
+# spin_while FILE: keeps a core busy. In a session of its own like a suite, since the scheduler may share the cores by session.
+spin_while() {
+  # shellcheck disable=SC2016 # The inner shell expands it.
+  bounded "$((${#unit_suites[@]} * suite_seconds_max))" sh -c 'while [ -e "$0" ]; do :; done' "$1"
+}
+
 # simulation SEEDS [FILTER LABEL]: its tests, which survive that many seeds and find the wrong rules that show in as many.
 simulation() {
   NASGATE_SIM_SEEDS=$1 suite Simulation "${@:2}"
 }
 
-# simulate FIXTURE: one of those that take seeds, with all of them.
-simulate() { simulation "$sim_seeds" "FullyQualifiedName~.$1." "$1"; }
+# simulate FIXTURE: one of those that take seeds, with all of them. Outside the gate the seeds are new each time.
+simulate() {
+  local -x NASGATE_SIM_FIRST_SEED=${NASGATE_SIM_FIRST_SEED:-$([ "$command" = gate ] && echo 0 || echo $((RANDOM * 32768)))}
+  say "$1: NASGATE_SIM_FIRST_SEED=$NASGATE_SIM_FIRST_SEED"
+  simulation "$sim_seeds" "FullyQualifiedName~.$1." "$1"
+}
 
 # sim [OPTION...]: the tests of the simulator, or a run of its program.
 sim() {
@@ -100,7 +136,7 @@ console() {
 
 # smbtorture [--update] [SUITE...]: against gateways in network namespaces.
 smbtorture() {
-  need_lab && need_packages "${packages_smbtorture[@]}" || { fail smbtorture "it cannot run here"; return; }
+  { need_lab && need_packages "${packages_smbtorture[@]}"; } || { fail smbtorture "it cannot run here"; return; }
   script smbtorture "$suite_seconds_max" tests/Smbtorture/run.sh "$@"
 }
 
@@ -108,21 +144,21 @@ smbtorture() {
 containers() {
   local filter='FullyQualifiedName!~.Helm.'
   [ $# = 0 ] || filter="FullyQualifiedName~.$1."
-  need_lab && need_packages "${packages_containers[@]}" || { fail containers "what it needs cannot be installed here"; return; }
+  { need_lab && need_packages "${packages_containers[@]}"; } || { fail containers "what it needs cannot be installed here"; return; }
   suite Containers "$filter" "${1:-containers}"
 }
 
 # helm lint, and what the chart renders.
 chart() {
-  need_helm || { say "left out, as neither helm nor micromamba is here: the chart"; return; }
+  need_helm || { fail chart "neither helm nor micromamba is here"; return; }
   suite Containers "FullyQualifiedName~.ChartTests." chart
 }
 
 # The chart on a real Kubernetes. It says why if none can run here.
-kubernetes() { suite_seconds_max=3000 containers HelmTests; }
+kubernetes() { suite_seconds_max=3000 NASGATE_TEST_SECONDS_MAX=2900 containers HelmTests; }
 
 # What ./pack makes, installed in a clean Debian and in a folder.
 packages() {
-  is_root && need_packages "${packages_packages[@]}" || { fail packages "it needs root, and what it needs installed"; return; }
+  { is_root && need_packages "${packages_packages[@]}"; } || { fail packages "it needs root, and what it needs installed"; return; }
   script packages "$suite_seconds_max" tests/Packages/run.sh
 }

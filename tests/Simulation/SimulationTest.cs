@@ -16,7 +16,7 @@ public sealed class SimulationTest
     [Test]
     public void The_correct_rules_survive_every_seed()
     {
-        var range = SeedRange.Run(0, Seeds);
+        var range = SeedRange.Run(FirstSeed.Value, Seeds);
         TestContext.Out.WriteLine(range.Summary);
         Assert.That(
             range.Violations.Select(found => $"{found.Violation}\n  {range.ReplayOf(found.Seed)}"), Is.Empty);

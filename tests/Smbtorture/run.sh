@@ -240,6 +240,7 @@ if [ -n "$new" ]; then
     echo "newly passing: $(wc -l <<<"$new")"
   fi
 fi
+awk -F'\t' '$3 == "success" { print "retried: " $1 "." $2 " succeeded only when it was run again" }' "$work"/again.*
 due=$(wc -l <"$work/due")
 failed=$([ -n "$regressed" ] && wc -l <<<"$regressed" || echo 0)
 echo "measured: smbtorture $(awk -F'\t' 'NR > 1 { c[$3]++; n++ } END { printf "%d tests:", n; for (k in c) printf " %d %s", c[k], k }' "$out/results.tsv")"

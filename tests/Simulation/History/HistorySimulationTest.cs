@@ -19,7 +19,7 @@ public sealed class HistorySimulationTest
     [Test]
     public void The_correct_rules_survive_every_seed()
     {
-        var range = HistoryRange.Run(0, Math.Min(Seeds, SeedsMax));
+        var range = HistoryRange.Run(FirstSeed.Value, Math.Min(Seeds, SeedsMax));
         Check(range);
         Assert.That(range.Views, Is.GreaterThan(100 * range.Seeds), "The faults leave no time for views.");
         Assert.That(range.Kills, Is.GreaterThan(range.Seeds));
@@ -32,7 +32,7 @@ public sealed class HistorySimulationTest
         var directory = Directory.CreateTempSubdirectory("history-").FullName;
         try
         {
-            Check(HistoryRange.Run(0, Math.Clamp(Seeds / Share, 1, SeedsOnDiskMax), directory: directory));
+            Check(HistoryRange.Run(FirstSeed.Value, Math.Clamp(Seeds / Share, 1, SeedsOnDiskMax), directory: directory));
         }
         finally
         {

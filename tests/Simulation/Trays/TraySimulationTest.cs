@@ -23,7 +23,7 @@ public sealed class TraySimulationTest
     [Test]
     public void The_correct_rules_survive_every_seed()
     {
-        var runs = Enumerable.Range(0, Seeds).Select(seed => Run(seed, TrayRules.Correct, trustsOldRows: false)).ToList();
+        var runs = Enumerable.Range(FirstSeed.Value, Seeds).Select(seed => Run(seed, TrayRules.Correct, trustsOldRows: false)).ToList();
         Assert.That(runs.Select(run => run.Problem).OfType<string>(), Is.Empty);
         Assert.That(runs.Sum(run => run.Moves), Is.GreaterThan(Seeds), "The faults leave no time for moves.");
     }
