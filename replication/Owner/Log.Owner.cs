@@ -60,6 +60,10 @@ internal static partial class Log
     [LoggerMessage(3116, LogLevel.Information, "Volume {Volume}: rebuilding the rows from the nodes, because {Reason}.")]
     public static partial void RebuildingAtStart(ILogger logger, string volume, string reason);
 
+    [LoggerMessage(3130, LogLevel.Warning,
+        "Snapshots of an earlier version may have lost content ({Count}, from {Oldest} on). They keep what is left. Run nasgate verify.")]
+    public static partial void SnapshotsInDoubt(ILogger logger, int count, string oldest);
+
     [LoggerMessage(3120, LogLevel.Information, "Volume {Volume}: its members are changing to {Members}.")]
     public static partial void MembersChanging(ILogger logger, string volume, string members);
 

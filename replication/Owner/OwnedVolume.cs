@@ -49,7 +49,10 @@ public sealed class OwnedVolume : IAsyncDisposable
     {
         (_site, _recovered, _owner) = (site, recovered, recovered.Owner);
         var store = new PatientStore(
-            site.Options.ReadsByMajority ? new MajorityReads(recovered.Store) : recovered.Store, site.Time);
+            site.Options.ReadsByMajority ? new MajorityReads(recovered.Store) : recovered.Store, site.Time)
+        {
+            Named = () => recovered.Slices.Trays.Seal(_ => true),
+        };
         Store = store;
         _logger = site.Loggers.CreateLogger<OwnedVolume>();
         _work = new VolumeWork(recovered, site.Peers, recovered.Store, housekeeping, site.Options, site.Time, _logger);

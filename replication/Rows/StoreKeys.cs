@@ -21,6 +21,9 @@ internal static class StoreKeys
     /// <summary>Followed by moment (4) and slice (16): a slice that only the history needs.</summary>
     public static ReadOnlySpan<byte> DeadSlice => [Prefix, (byte)'d'];
 
+    /// <summary>The moment (4) up to which the marks of snapshots are known to be right.</summary>
+    public static ReadOnlySpan<byte> RightMarks => [Prefix, (byte)'e'];
+
     /// <summary>How much history is kept.</summary>
     public static ReadOnlySpan<byte> HistoryFloor => [Prefix, (byte)'f'];
 

@@ -1,11 +1,12 @@
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
+using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>Ends the history of what is too old, and frees what no view of the history needs.</summary>
-internal sealed class HistoryFloor(IVolumeStore store)
+internal sealed class HistoryFloor(IVolumeStore store, ILogger logger)
 {
     private const int FreedMax = 1000;
 
@@ -15,7 +16,7 @@ internal sealed class HistoryFloor(IVolumeStore store)
     /// <returns>The bytes of content that were freed.</returns>
     public async Task<long> MoveAsync(uint keptSeconds, uint leastFloor)
     {
-        await CloseMarksAsync();
+        if (!await RaiseMarksAsync()) return 0;
         var move = new MoveFloor(keptSeconds, leastFloor);
         while (await store.ExecuteAsync(move) == StoreOutcome.Ok && move.HasMore) { }
 
@@ -33,15 +34,14 @@ internal sealed class HistoryFloor(IVolumeStore store)
         return freed;
     }
 
-    /// <summary>Notes which slices are too young for moments that have got names.</summary>
-    public async Task CloseMarksAsync()
+    // False while a mark may be too low. Nothing may be freed then.
+    private async Task<bool> RaiseMarksAsync()
     {
-        List<Snapshot> open;
-        using (var present = store.OpenSnapshot()) open = Snapshot.ReadAll(present).FindAll(named => named.Mark == Snapshot.Open);
-        if (open.Count == 0) return;
+        List<Snapshot> doubtful;
+        using (var present = store.OpenSnapshot()) doubtful = SnapshotMarks.FindDoubtful(present);
+        if (doubtful.Count == 0) return true;
 
-        // This slice gets an id behind those of all slices that were written until then.
-        var written = await store.WriteSliceAsync(new byte[1], null, 0, CancellationToken.None);
-        if (written.Outcome == StoreOutcome.Ok) await store.ExecuteAsync(new CloseMarks(open, written.Slice));
+        Log.SnapshotsInDoubt(logger, doubtful.Count, doubtful[0].Name);
+        return await store.ExecuteAsync(new RaiseMarks()) == StoreOutcome.Ok;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
 
     private static readonly TimeSpan CountRestMax = TimeSpan.FromMinutes(1);
 
-    private readonly HistoryFloor _floor = new(store);
+    private readonly HistoryFloor _floor = new(store, logger);
     private readonly MissingRuns _missing = new(rows, slices, logger);
     private readonly RunThinning _thinning = new(rows, store, slices);
     private readonly FreedSpace _freed = new(time);
@@ -109,10 +109,6 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         {
             _moved = time.GetTimestamp();
             await MoveAsync(window, Math.Max(expired, shortened));
-        }
-        else
-        {
-            await _floor.CloseMarksAsync();
         }
     }
 

@@ -31,6 +31,9 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     private long _historyBytes;
     private long _wantedBytes;
 
+    /// <summary>Called when a snapshot has been taken, to close the open trays. Must not block.</summary>
+    public Action? Named { get; init; }
+
     public ulong Epoch => store.Epoch;
 
     public ulong WriteVerifier => store.WriteVerifier;
@@ -123,11 +126,11 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         return outcome;
     }
 
-    // Until its mark is closed, a snapshot also holds what is written after it, and never gives that up.
+    // A snapshot also holds the later slices of trays that were open when it was taken, and never gives them up.
     private async ValueTask<StoreOutcome> NameAsync(Mutation mutation, CancellationToken cancellation)
     {
         var outcome = await store.ExecuteAsync(mutation, cancellation);
-        if (outcome == StoreOutcome.Ok) await new HistoryFloor(store).CloseMarksAsync();
+        if (outcome == StoreOutcome.Ok) Named?.Invoke();
         return outcome;
     }
 

@@ -16,7 +16,7 @@ namespace Gateway.Replication.Rows.History;
 /// <param name="Clock">The record clock when the name was given.</param>
 /// <param name="Kind">The kind of its creator: 0 is a user. What other numbers mean is up to the caller.</param>
 /// <param name="Mark">
-/// Slices with this id and later ones were written after the moment, so it does not need them. <see cref="Open"/> until that is known.
+/// The snapshot needs no slice with this id or a higher one. Earlier versions wrote <see cref="Open"/> until they knew it.
 /// </param>
 public sealed record Snapshot(string Name, uint Number, uint Run, long Clock, byte Kind, SliceId Mark)
 {

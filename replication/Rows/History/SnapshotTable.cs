@@ -14,7 +14,7 @@ public sealed class SnapshotTable(IReadOnlyList<Snapshot> all)
     /// <summary>
     /// Which of them need a slice whose last reference went in a moment. The result is empty if <c>First</c> is not less than <c>End</c>.
     /// </summary>
-    /// <remarks>Those that are older than its end and younger than its beginning. Marks grow with the moments.</remarks>
+    /// <remarks>Those that are older than its end and younger than its beginning. It is below the marks of all these.</remarks>
     public (int First, int End) FindNeeding(SliceId slice, uint death)
     {
         var end = CountBefore(death);

@@ -15,7 +15,8 @@ public sealed class CreateSnapshot(string name, byte kind) : SystemMutation
         if (Outcome != NamingOutcome.Ok) return;
 
         var present = Moment.FindPresent(context);
-        var named = new Snapshot(name, present.Number, present.Run, context.ClockNanoseconds, kind, Snapshot.Open);
+        var mark = SnapshotMarks.Take(context, present.Number);
+        var named = new Snapshot(name, present.Number, present.Run, context.ClockNanoseconds, kind, mark);
         context.Put(Snapshot.KeyOf(name), named.ToValue());
 
         // What changes later in this second is not in it.
