@@ -35,7 +35,7 @@ internal sealed class Heal
         var rows = new OwedRows(peers, store, _owed);
         Served = () => (long)recovered.Owner.CommitIndex - rows.Recorded + slices.WrittenBytes + slices.ReadBytes;
         _pace = new HealPace(options.HealBytesPerSecond, Served, time);
-        _inventory = new Inventory(volume, peers, store, _owed, new ShardInventory(recovered, options, time));
+        _inventory = new Inventory(volume, peers, store, _owed, new ShardInventory(recovered, peers, options, time));
         _copying = new SliceCopying(volume, peers, store, slices.Fetch, slices.Written, _owed, _pace);
         _rows = rows;
         _owed.Added = Added;

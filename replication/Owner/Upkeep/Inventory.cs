@@ -26,24 +26,31 @@ internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeSt
     public long OrphansFreed => Interlocked.Read(ref _orphansFreed);
 
     /// <summary>False when the node stopped answering before the end.</summary>
-    public async Task<bool> CompareAsync(NodePeer peer, CancellationToken cancellation)
+    /// <param name="keepsStrays">Called if the node has parts that can be deleted only later.</param>
+    public async Task<bool> CompareAsync(NodePeer peer, Action keepsStrays, CancellationToken cancellation)
     {
         // It may be a copy from before a forced recovery, with the only slices of what was given up (quorum-protocol.md §8.7).
         if (RecoveryEra.StartOf(peers.Record.ConfigGeneration) > 0 && peers.HasOtherCopy(peer)) return false;
 
-        return peers.Record.Layout is null ? await CompareCopiesAsync(peer, cancellation) : await CompareShardsAsync(peer, cancellation);
+        return peers.Record.Layout is null
+            ? await CompareCopiesAsync(peer, cancellation)
+            : await CompareShardsAsync(peer, keepsStrays, cancellation);
     }
 
-    private async Task<bool> CompareShardsAsync(NodePeer peer, CancellationToken cancellation)
+    private async Task<bool> CompareShardsAsync(NodePeer peer, Action keepsStrays, CancellationToken cancellation)
     {
         if (await peer.ConditionAsync(volume.Volume, cancellation) is not { } condition) return false;
 
         // The same for a node that is no longer a member: it serves its trays, and keeps all else.
         var keepsAll = peer.IsLearner && RecoveryEra.IsBefore(condition.PromisedEpoch, peers.Record);
         var suspects = new List<SliceRef>();
-        return await shards.CompareAsync(peer, missing => Owe(peer, missing, suspects), cancellation) is { } orphans
-            && await NoteDamageAsync(peer, suspects, cancellation)
-            && (keepsAll || await FreeAsync(peer, await shards.WaitForReadersAsync(orphans, cancellation), 1, cancellation));
+        if (await shards.CompareAsync(peer, missing => Owe(peer, missing, suspects), cancellation) is not { } orphans) return false;
+        if (!await NoteDamageAsync(peer, suspects, cancellation)) return false;
+        if (keepsAll) return true;
+
+        var spare = await shards.FindSpareAsync(await shards.WaitForReadersAsync(orphans, cancellation), cancellation);
+        if (spare.Count < orphans.Count) keepsStrays();
+        return await FreeAsync(peer, spare, 1, cancellation);
     }
 
     private async Task<bool> CompareCopiesAsync(NodePeer peer, CancellationToken cancellation)
@@ -88,7 +95,9 @@ internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeSt
         for (ulong at = 0; at < run.Count; at++)
         {
             var id = new SliceId(run.First.Epoch, run.First.Sequence + at);
-            if (!live.TakeIf(id) && id.Epoch < volume.Epoch) orphans.Add(id);
+
+            // Shards are judged by the rows of their trays. The volume may have been spread since this comparison began.
+            if (!live.TakeIf(id) && id.Epoch < volume.Epoch && Shard.Split(id).Number == 0) orphans.Add(id);
         }
     }
 

@@ -24,9 +24,13 @@ internal sealed class NodeHeal(
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(5);
 
+    /// <summary>A node that keeps strays is compared again, ever more rarely. Each comparison lists all its slices.</summary>
+    private static readonly TimeSpan StrayPauseMax = TimeSpan.FromMinutes(10);
+
     private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
+    private TimeSpan _strayPause = PauseMin;
     private bool _compare;
     private int _passed;
     private long _copied;
@@ -50,10 +54,11 @@ internal sealed class NodeHeal(
     public async Task RunAsync(CancellationToken cancellation)
     {
         var pause = PauseMin;
+        await using var again = time.CreateTimer(_ => Compare(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         while (!cancellation.IsCancellationRequested)
         {
             var before = _copied;
-            var left = peer.IsUp && await ServeAsync(cancellation);
+            var left = peer.IsUp && await ServeAsync(again, cancellation);
             changed();
 
             // If something is left, try again, with longer pauses while there is no progress. Otherwise wait for a call of
@@ -67,15 +72,9 @@ internal sealed class NodeHeal(
     }
 
     // Returns true while the node still lacks something.
-    private async Task<bool> ServeAsync(CancellationToken cancellation)
+    private async Task<bool> ServeAsync(ITimer again, CancellationToken cancellation)
     {
-        if (Volatile.Read(ref _compare) || owed.TakeOverflow(peer))
-        {
-            Volatile.Write(ref _compare, false);
-            var number = Interlocked.Increment(ref _begun);
-            if (await inventory.CompareAsync(peer, cancellation)) Interlocked.Exchange(ref _ended, number);
-            else Volatile.Write(ref _compare, true);
-        }
+        if (Volatile.Read(ref _compare) || owed.TakeOverflow(peer)) await CompareAsync(again, cancellation);
 
         var batch = owed.Peek(peer, BatchMax, _passed);
         if (batch.Count == 0) return Volatile.Read(ref _compare);
@@ -94,5 +93,16 @@ internal sealed class NodeHeal(
         // Slices without any good copy stay in the ledger. The next batch starts after them.
         _passed = after >= before ? _passed + batch.Count : 0;
         return after >= before;
+    }
+
+    private async Task CompareAsync(ITimer again, CancellationToken cancellation)
+    {
+        Volatile.Write(ref _compare, false);
+        var (number, keepsStrays) = (Interlocked.Increment(ref _begun), false);
+        if (await inventory.CompareAsync(peer, () => keepsStrays = true, cancellation)) Interlocked.Exchange(ref _ended, number);
+        else Volatile.Write(ref _compare, true);
+
+        if (keepsStrays) again.Change(_strayPause, Timeout.InfiniteTimeSpan);
+        _strayPause = !keepsStrays ? PauseMin : _strayPause * 2 < StrayPauseMax ? _strayPause * 2 : StrayPauseMax;
     }
 }

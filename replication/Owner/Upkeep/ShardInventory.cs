@@ -1,5 +1,6 @@
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Recovery;
+using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -9,9 +10,9 @@ namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>Compares what a node stores with the rows of the trays (layout.md §6).</summary>
 /// <remarks>Any thread. Keeps the node's runs of ids in memory meanwhile.</remarks>
-internal sealed class ShardInventory(RecoveredVolume recovered, ReplicationOptions options, TimeProvider time)
+internal sealed class ShardInventory(RecoveredVolume recovered, VolumePeers peers, ReplicationOptions options, TimeProvider time)
 {
-    /// <summary>Returns the ids that the node may delete; null when it stopped answering.</summary>
+    /// <summary>Returns the ids that no row names for the node; null when it stopped answering.</summary>
     /// <param name="lacks">Called with each live slice of which the node may have to store a part, and does not.</param>
     public async Task<List<SliceId>?> CompareAsync(NodePeer peer, Action<SliceRef> lacks, CancellationToken cancellation)
     {
@@ -35,6 +36,39 @@ internal sealed class ShardInventory(RecoveredVolume recovered, ReplicationOptio
     {
         if (orphans.Count != 0) await Task.Delay(options.DiscardDelay, time, cancellation);
         return orphans;
+    }
+
+    /// <summary>
+    /// Leaves out the strays of trays that lack their full protection. A stray is a part of a needed slice. That no row names it proves
+    /// little: after a recovery, the node may have another name than the rows give it.
+    /// </summary>
+    public async Task<List<SliceId>> FindSpareAsync(List<SliceId> orphans, CancellationToken cancellation)
+    {
+        var spare = new List<SliceId>();
+        foreach (var parts in orphans.GroupBy(stored => TrayId.Of(Shard.Split(stored).Slice)))
+        {
+            var needed = NeededSlices.Of(recovered, parts.Key).Select(slice => slice.Id).ToHashSet();
+            var areStrays = parts.ToLookup(stored => needed.Contains(Shard.Split(stored).Slice));
+            spare.AddRange(areStrays[false]);
+            if (areStrays[true].Any() && await IsProtectedAsync(parts.Key, needed, cancellation)) spare.AddRange(areStrays[true]);
+        }
+
+        return spare;
+    }
+
+    // The tray has as many spare shards as it should, and their nodes list every slice.
+    private async Task<bool> IsProtectedAsync(TrayId id, HashSet<SliceId> needed, CancellationToken cancellation)
+    {
+        Tray? tray;
+        using (var rows = recovered.Store.OpenSnapshot()) tray = TrayRows.Find(rows, id);
+        if (tray is null || tray.Protection.Spares < peers.Record.Layout!.ClassOf(tray.Class).Protection.Spares) return false;
+
+        var nodes = tray.Shards.Select(shard => peers.Find(shard.Node)).ToList();
+        if (!nodes.TrueForAll(peer => peer is { IsUp: true })) return false;
+
+        var held = await Task.WhenAll(
+            tray.Shards.Select((shard, at) => ShardList.ReadAsync(nodes[at], recovered.Identity.Volume, id, shard, cancellation)));
+        return Array.TrueForAll(held, slices => slices?.IsSupersetOf(needed) == true);
     }
 
     private static List<SliceId> FindSuspects(IRowReader rows, string node, NodeRuns runs)
