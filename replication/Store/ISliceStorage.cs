@@ -13,6 +13,9 @@ public interface ISliceStorage
     /// <summary>Cached; what a majority of nodes last reported. AvailableBytes leaves the reserve out.</summary>
     StoreSpace Space { get; }
 
+    /// <summary>What decides whether the history gives way. Null until enough nodes have reported.</summary>
+    ContentSpace? ContentSpace => new ContentSpace(Space.TotalBytes, Space.AvailableBytes);
+
     /// <summary>
     /// False when what is written now would be spilled to the journal, because too few nodes answer for it to be durable on W of them.
     /// </summary>

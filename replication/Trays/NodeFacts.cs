@@ -8,6 +8,9 @@ public sealed record NodeFacts(StorageNode Node, Presence Presence)
     /// <summary>Its share of the free space of its file system.</summary>
     public long FreeBytes { get; init; }
 
+    /// <summary>How much more it is owed than fits on it.</summary>
+    public long LackingBytes { get; init; }
+
     public long UsedBytes { get; init; }
 
     /// <summary>Its file system; empty if unknown.</summary>

@@ -19,11 +19,11 @@ internal sealed record NodeDemand(string Node, NodeFreeSpace FreeSpace, int Copi
 
     /// <summary>
     /// How many bytes of clients still fit on this node. Other nodes on the same file system write their copies too, and use up
-    /// the same space.
+    /// the same space. Negative if they are owed more than fits.
     /// </summary>
     public long ShareOf(IEnumerable<NodeDemand> all)
     {
-        if (IsFull) return 0;
+        if (IsFull) return -OwedBytes;
         var (space, copies) = (FreeSpace.SharedBytes, 0);
         foreach (var demand in all.Where(IsBeside))
         {
@@ -31,7 +31,7 @@ internal sealed record NodeDemand(string Node, NodeFreeSpace FreeSpace, int Copi
             copies += demand.Copies;
         }
 
-        return Math.Max(0, space) / Math.Max(1, copies);
+        return space / Math.Max(1, copies);
     }
 
     private bool IsBeside(NodeDemand other) =>

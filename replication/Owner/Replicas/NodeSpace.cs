@@ -12,7 +12,7 @@ namespace Gateway.Replication.Owner.Replicas;
 internal static class NodeSpace
 {
     /// <summary>Null while too few nodes have reported. Also sets <see cref="NodePeer.AvailableBytes"/> of each node.</summary>
-    public static StoreSpace? Decide(VolumePeers peers, OwedSlices owed)
+    public static ContentSpace? Decide(VolumePeers peers, OwedSlices owed)
     {
         var data = peers.Layout.ForNewSlices;
         var demands = DemandsOf(peers, data, owed);
@@ -21,25 +21,30 @@ internal static class NodeSpace
         {
             if (peer.Condition is not { Outcome: Wire.NodeOutcome.Ok } || !demands.TryGetValue(peer, out var demand)) continue;
             var bytes = demand.ShareOf(demands.Values);
-            peer.AvailableBytes = bytes;
+            peer.AvailableBytes = Math.Max(0, bytes);
             known.Add(new Share(peer, bytes, demand.KeptBytes + demand.OwedBytes));
         }
 
         known.Sort((left, right) => right.AvailableBytes.CompareTo(left.AvailableBytes));
         var onData = known.FindAll(share => data.Contains(share.Peer));
         var slices = Best(onData, data.IsDurable);
+        var limitBytes = long.MaxValue;
         if (data.HasWitness)
         {
             // A spilled slice needs only one data node.
             slices ??= Best(onData, holds => data.Peers.Any(peer => holds(peer.Node)));
             var journal = Best(known.FindAll(share => !share.Peer.IsLearner), peers.Record.IsHeldByMajorities);
             if (slices is null || journal is null) return null;
-            slices = slices with { AvailableBytes = Math.Min(slices.AvailableBytes, journal.AvailableBytes) };
+            if (journal.Peer.IsWitness) limitBytes = journal.AvailableBytes;
+            else slices = slices with { AvailableBytes = Math.Min(slices.AvailableBytes, journal.AvailableBytes) };
         }
 
-        return slices is null
-            ? null
-            : new StoreSpace(slices.UsedBytes + slices.AvailableBytes, slices.AvailableBytes, slices.AvailableBytes);
+        if (slices is null) return null;
+        return new ContentSpace(slices.UsedBytes + Math.Max(0, slices.AvailableBytes), slices.AvailableBytes)
+        {
+            LimitBytes = limitBytes,
+            IsPartial = onData.Count < data.Peers.Length || peers.Layout.WouldSpill,
+        };
     }
 
     /// <summary>

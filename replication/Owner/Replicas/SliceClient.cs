@@ -77,6 +77,8 @@ internal sealed class SliceClient : ISliceStorage
 
     public StoreSpace Space => _space.Current;
 
+    public ContentSpace? ContentSpace => _space.Content;
+
     public IReadOnlyList<ContentClass> Classes => _peers.Record.Layout?.Classes ?? [];
 
     public bool HasEnoughNodes => !_peers.Layout.WouldSpill;

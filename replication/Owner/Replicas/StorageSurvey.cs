@@ -48,7 +48,7 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
         map.Nodes.Where(node => node.Presence == Presence.Down).DistinctBy(node => map.DomainOf(node.Name)).Count();
 
     /// <summary>Null while too few nodes have reported. Also sets <see cref="NodePeer.AvailableBytes"/> of each node.</summary>
-    public StoreSpace? FindSpace(VolumeLayout layout)
+    public ContentSpace? FindSpace(VolumeLayout layout)
     {
         var map = Read(layout);
         foreach (var peer in peers) peer.AvailableBytes = map[peer.Node].FreeBytes;
@@ -59,7 +59,13 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
 
         var used = (long)(map.Nodes.Sum(node => node.UsedBytes) / (DiskPerByte > 0 ? DiskPerByte : layout.Protection.AsCopies.Width));
         var fits = known.Fits(layout.Protection);
-        return new StoreSpace(used + fits, fits, fits);
+
+        // Space that is freed on a node goes to the slices that it is owed first.
+        var lacking = fits > 0 ? 0 : known.Nodes.Where(node => node is { Stays: true, FreeBytes: 0 }).Min(node => (long?)node.LackingBytes);
+        return new ContentSpace(used + fits, fits - (lacking ?? 0))
+        {
+            IsPartial = map.Nodes.Any(node => node.Node.State != StorageState.Lost && !node.Answers),
+        };
     }
 
     private bool IsLongAway(NodeFacts node) =>
@@ -86,9 +92,11 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
 
         // Checkpoints go to the members only, and the journal cannot be trimmed without them.
         var reserved = peer.IsLearner ? 0 : CheckpointBytes();
+        var share = demand.ShareOf(demands.Values);
         return new NodeFacts(node, presence)
         {
-            FreeBytes = Math.Max(0, demand.ShareOf(demands.Values) - reserved),
+            FreeBytes = Math.Max(0, share - reserved),
+            LackingBytes = Math.Max(0, -share),
             UsedBytes = peer.Condition?.SliceBytes ?? 0,
             HasOldJournal = peers.IsOfOldEra(peer),
             Disk = demand.FreeSpace.FileSystem,

@@ -10,7 +10,7 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, StorageSur
     /// <summary>Assumed free space until enough nodes have reported.</summary>
     private const long UnknownBytes = 1L << 30;
 
-    private Reported _reported = new(new StoreSpace(UnknownBytes, UnknownBytes, UnknownBytes), 0);
+    private Reported _reported = new(new StoreSpace(UnknownBytes, UnknownBytes, UnknownBytes), null, 0);
 
     /// <summary>
     /// Whether the nodes have only space for journal entries that free space. Then nothing is available, however much fits into slices.
@@ -33,12 +33,33 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, StorageSur
             var reported = Volatile.Read(ref _reported);
             if (JournalIsFull()) return reported.Space with { FreeBytes = 0, AvailableBytes = 0 };
 
-            var taken = writes.WrittenBytes - reported.WrittenBytes + ReservedBytes();
+            var taken = TakenSince(reported);
             return taken == 0 ? reported.Space : reported.Space with
             {
                 FreeBytes = Math.Max(0, reported.Space.FreeBytes - taken),
                 AvailableBytes = Math.Max(0, reported.Space.AvailableBytes - taken),
             };
+        }
+    }
+
+    /// <inheritdoc cref="ISliceStorage.ContentSpace"/>
+    public ContentSpace? Content
+    {
+        get
+        {
+            var reported = Volatile.Read(ref _reported);
+            if (reported.Content is not { } content) return null;
+
+            var (taken, least) = (TakenSince(reported), Math.Min(0, content.AvailableBytes));
+            content = content with
+            {
+                AvailableBytes = Math.Max(least, content.AvailableBytes - taken),
+                LimitBytes = Math.Max(0, content.LimitBytes - taken),
+            };
+            if (!JournalIsFull()) return content;
+
+            // A node refuses slices before it refuses entries. So if there is space for content, other nodes lack it for the journal.
+            return content.OnDataNodes.IsNearlyFull ? content with { AvailableBytes = least } : content with { LimitBytes = 0 };
         }
     }
 
@@ -49,8 +70,10 @@ internal sealed class VolumeSpace(VolumePeers peers, OwedSlices owed, StorageSur
         var writtenBytes = writes.WrittenBytes;
         await ask();
         var space = peers.Record.Layout is { } layout ? survey.FindSpace(layout) : NodeSpace.Decide(peers, owed);
-        if (space is not null) Volatile.Write(ref _reported, new Reported(space.Value, writtenBytes));
+        if (space is { } content) Volatile.Write(ref _reported, new Reported(content.ForClients, content, writtenBytes));
     }
 
-    private sealed record Reported(StoreSpace Space, long WrittenBytes);
+    private long TakenSince(Reported reported) => writes.WrittenBytes - reported.WrittenBytes + ReservedBytes();
+
+    private sealed record Reported(StoreSpace Space, ContentSpace? Content, long WrittenBytes);
 }

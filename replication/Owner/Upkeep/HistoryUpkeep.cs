@@ -92,7 +92,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         var isAsked = Writers?.Wanted.IsCompleted == true;
         var wantedBytes = isAsked ? Writers!.Begin() : 0;
         var isStep = isAsked || IsOver(_stepped, Period);
-        _freed.Follow(store.Space.AvailableBytes);
+        _freed.Follow(slices.ContentSpace?.AvailableBytes ?? 0);
 
         // The free space that is reported to clients includes the history, and they look at it right after they have deleted something.
         if (isAsked || _moved is null || (rows.Applied.Index != _counted.Index && IsOver(_counted.At, _counted.Pause))) Count();
@@ -104,7 +104,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private async Task StepAsync(bool isAsked, long wantedBytes)
     {
         _stepped = time.GetTimestamp();
-        var (window, expired, shortened) = FindFloors(new Shortage(store.Space, wantedBytes, _freed.ComingBytes));
+        var (window, expired, shortened) = FindFloors(FindShortage(wantedBytes));
         if (isAsked || shortened != 0 || IsOver(_moved, MovePeriod) || HasClockJumpedOverFloor())
         {
             _moved = time.GetTimestamp();
@@ -112,7 +112,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         }
     }
 
-    private (uint WindowSeconds, uint Expired, uint Shortened) FindFloors(Shortage shortage)
+    private (uint WindowSeconds, uint Expired, uint Shortened) FindFloors(Shortage? shortage)
     {
         using var present = rows.OpenSnapshot();
         if (HistoryRow.Find(present) is not { } history)
@@ -129,8 +129,8 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         var expired = MoveFloor.FindOldEnough(present, served, history.WindowSeconds);
 
         // The window is whole again when its age moves the floor, or holds it.
-        Volatile.Write(ref _isShortened, shortage.Exists || (_isShortened && expired == 0));
-        return (history.WindowSeconds, expired, shortage.FindFloor(present, history, _bytes.Window));
+        Volatile.Write(ref _isShortened, shortage?.Exists == true || (_isShortened && expired == 0));
+        return (history.WindowSeconds, expired, shortage?.FindFloor(present, history) ?? 0);
     }
 
     private bool HasClockJumpedOverFloor()
@@ -139,14 +139,18 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         return HistoryRow.Find(present) is { } history && MoveFloor.FindFloorSecond(present, history) != history.FloorSecond;
     }
 
+    // Null while the space is only assumed.
+    private Shortage? FindShortage(long wantedBytes) =>
+        slices.ContentSpace is { } space ? new Shortage(space, _bytes.Window, wantedBytes, _freed.ComingBytes) : null;
+
     private void Tell(long wantedBytes)
     {
-        var (historyBytes, mayCome) = (_bytes.Window, _freed.MayCome);
-        var isShort = new Shortage(store.Space, wantedBytes, 0).Exists;
+        var (shortage, mayCome) = (FindShortage(wantedBytes), _freed.MayCome);
         Writers?.Tell(
             isKept: mayCome || FindHistory() is not null,
-            canGive: !isShort || mayCome || historyBytes >= FreedSpace.UsefulBytes,
-            historyBytes + _freed.ComingBytes);
+            canGive: shortage?.CanGive(mayCome) ?? true,
+            historyBytes: shortage?.GainBytes ?? 0,
+            limitBytes: shortage?.Space.LimitBytes ?? long.MaxValue);
     }
 
     private void Count()

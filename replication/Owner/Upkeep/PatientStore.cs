@@ -29,6 +29,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     private long _toldLook;
     private long _neededLook;
     private long _historyBytes;
+    private long _limitBytes = long.MaxValue;
     private long _wantedBytes;
 
     /// <summary>Called when a snapshot has been taken, to close the open trays. Must not block.</summary>
@@ -70,9 +71,11 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     /// <summary>To be called after the history was scanned.</summary>
     /// <param name="isKept">False if the volume has no history.</param>
     /// <param name="canGive">False if nothing is left that the history could give up.</param>
-    /// <param name="historyBytes">What only the history needs.</param>
-    public void Tell(bool isKept, bool canGive, long historyBytes)
+    /// <param name="historyBytes">How much more could be written without the history.</param>
+    /// <param name="limitBytes">See <see cref="ContentSpace.LimitBytes"/>.</param>
+    public void Tell(bool isKept, bool canGive, long historyBytes, long limitBytes = long.MaxValue)
     {
+        Volatile.Write(ref _limitBytes, limitBytes);
         Volatile.Write(ref _historyBytes, historyBytes);
         (_isKept, _canGive) = (isKept, canGive);
         Volatile.Write(ref _toldLook, Volatile.Read(ref _begunLook));
@@ -81,7 +84,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     public ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default)
     {
         if (store.Space.AvailableBytes >= bytes) return ValueTask.FromResult(StoreOutcome.Ok);
-        return MayGive(NeededLook) ? FreeSpaceAsync(bytes, cancellation) : ValueTask.FromResult(StoreOutcome.NoSpace);
+        return MayGive(bytes, NeededLook) ? FreeSpaceAsync(bytes, cancellation) : ValueTask.FromResult(StoreOutcome.NoSpace);
     }
 
     public ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default)
@@ -115,7 +118,8 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
 
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private bool MayGive(long neededLook) => _isKept && (Volatile.Read(ref _toldLook) < neededLook || _canGive);
+    private bool MayGive(long bytes, long neededLook) =>
+        _isKept && (Volatile.Read(ref _toldLook) < neededLook || _canGive && bytes <= Volatile.Read(ref _limitBytes));
 
     // The disks may be full before the history is scanned the next time.
     private async ValueTask<StoreOutcome> ChangeHistoryAsync(Mutation mutation, CancellationToken cancellation)
@@ -141,9 +145,9 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         while (true)
         {
             // Without space to wait for, the mutation says itself what is refused. The nodes may also become full while it is queued.
-            var waits = store.Space.AvailableBytes <= 0 && MayGive(look);
+            var waits = store.Space.AvailableBytes <= 0 && MayGive(1, look);
             var outcome = waits ? StoreOutcome.NoSpace : await store.ExecuteAsync(mutation, cancellation);
-            if (!waits && (outcome != StoreOutcome.NoSpace || !MayGive(look))) return outcome;
+            if (!waits && (outcome != StoreOutcome.NoSpace || !MayGive(1, look))) return outcome;
             if (!await WaitAsync(1, began, cancellation)) return StoreOutcome.Unavailable;
         }
     }
@@ -153,7 +157,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         var (began, look) = (time.GetTimestamp(), NeededLook);
         while (store.Space.AvailableBytes < bytes)
         {
-            if (!MayGive(look)) return StoreOutcome.NoSpace;
+            if (!MayGive(bytes, look)) return StoreOutcome.NoSpace;
             if (!await WaitAsync(bytes, began, cancellation)) return StoreOutcome.Unavailable;
         }
 
@@ -168,10 +172,10 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         while (true)
         {
             // The nodes may also refuse what seems to fit: a fast writer fills them between two reports of their space.
-            var written = store.Space.AvailableBytes < data.Length && MayGive(look)
+            var written = store.Space.AvailableBytes < data.Length && MayGive(data.Length, look)
                 ? new SliceWriteResult(StoreOutcome.NoSpace, default)
                 : await store.WriteSliceAsync(data, source, contentClass, cancellation);
-            if (written.Outcome != StoreOutcome.NoSpace || !MayGive(look)) return written;
+            if (written.Outcome != StoreOutcome.NoSpace || !MayGive(data.Length, look)) return written;
             if (!await WaitAsync(data.Length, began, cancellation)) return new SliceWriteResult(StoreOutcome.Unavailable, default);
         }
     }

@@ -81,7 +81,7 @@ public sealed class NodeSpaceTests
 
     private static Told On(Guid disk, long shared, long own = 0) => new(disk, shared, own);
 
-    private StoreSpace Decide(params Told[] nodes) => NodeSpace.Decide(_last = PeersOf(nodes), _owed)!.Value;
+    private StoreSpace Decide(params Told[] nodes) => NodeSpace.Decide(_last = PeersOf(nodes), _owed)!.Value.ForClients;
 
     private static VolumePeers PeersOf(params Told[] nodes)
     {

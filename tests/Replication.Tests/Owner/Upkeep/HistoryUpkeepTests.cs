@@ -6,6 +6,7 @@ using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 using Gateway.Replication.Tests.Store;
 using Gateway.Replication.Tests.Store.History;
+using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Tests.Owner.Upkeep;
 
@@ -20,6 +21,7 @@ public sealed class HistoryUpkeepTests
     private readonly ManualTime _time = new();
     private readonly RecordedHistory _history = new();
     private Volume _volume = null!;
+    private Nodes _nodes = null!;
     private PatientStore _writers = null!;
     private HistoryUpkeep _upkeep = null!;
 
@@ -28,7 +30,7 @@ public sealed class HistoryUpkeepTests
     {
         _volume = await Volume.StartAsync(time: _time);
         _writers = new PatientStore(_volume.Store, _time);
-        _upkeep = new HistoryUpkeep(_volume.Rows, _volume.Store, _volume.Slices, _time, new TestLog()) { Writers = _writers };
+        _upkeep = new HistoryUpkeep(_volume.Rows, _volume.Store, _nodes = new Nodes(_volume.Slices), _time, new TestLog()) { Writers = _writers };
         SetAvailable(TotalBytes / 2);
         await KeepAsync(Week);
         await LookAsync();
@@ -216,6 +218,40 @@ public sealed class HistoryUpkeepTests
         Assert.That((Status.Bytes, Status.NamedBytes), Is.EqualTo(((long)SliceBytes, 0L)));
     }
 
+    // The assumed space is less than a large volume reserves for its next checkpoint.
+    [Test]
+    public async Task Nothing_goes_before_the_nodes_have_reported_their_space()
+    {
+        await _history.DeleteAsync(_volume, await PutAsync());
+        SetAvailable(0);
+        _nodes.Report = _ => null;
+        await LookAsync(TimeSpan.FromSeconds(10));
+        Assert.That(_volume.Slices.Stored, Is.Not.Empty);
+    }
+
+    [Test]
+    public async Task While_a_node_is_away_only_what_a_writer_needs_goes()
+    {
+        var slices = new List<SliceRef>();
+        for (var count = 0; count < 4; count++) slices.Add(await PutAsync());
+        foreach (var slice in slices)
+        {
+            _time.Advance(TimeSpan.FromHours(1));
+            await _history.DeleteAsync(_volume, slice);
+        }
+
+        SetAvailable(0);
+        _nodes.Report = space => space with { IsPartial = true };
+        await LookAsync(TimeSpan.FromSeconds(10));
+        Assert.That(_volume.Slices.Stored, Has.Count.EqualTo(4));
+
+        var space = _writers.FindSpaceAsync(1000).AsTask();
+        await LookAsync();
+        Assert.That(_volume.Slices.Stored, Is.EquivalentTo(slices[1..].Select(slice => slice.Id)));
+        SetAvailable(SliceBytes);
+        Assert.That(await EndAsync(space), Is.EqualTo(StoreOutcome.Ok));
+    }
+
     private HistoryStatus Status
     {
         get
@@ -253,5 +289,29 @@ public sealed class HistoryUpkeepTests
         }
 
         return await space;
+    }
+
+    private sealed class Nodes(ISliceStorage slices) : ISliceStorage
+    {
+        public Func<ContentSpace, ContentSpace?> Report { get; set; } = space => space;
+
+        public StoreSpace Space => slices.Space;
+
+        public ContentSpace? ContentSpace => Report(slices.ContentSpace!.Value);
+
+        public bool HasEnoughNodes => true;
+
+        public ValueTask<SliceWriteResult> WriteSliceAsync(ReadOnlyMemory<byte> data, IPayloadSource? source, byte contentClass, CancellationToken cancellation) =>
+            slices.WriteSliceAsync(data, source, contentClass, cancellation);
+
+        public ValueTask<SliceWriteResult> WriteCheckpointSliceAsync(ReadOnlyMemory<byte> data, CancellationToken cancellation) =>
+            slices.WriteCheckpointSliceAsync(data, cancellation);
+
+        public ValueTask<StoreOutcome> ReadSliceAsync(SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation) =>
+            slices.ReadSliceAsync(slice, offset, destination, cancellation);
+
+        public ValueTask<StoreOutcome> VerifySliceAsync(SliceRef slice, CancellationToken cancellation) => slices.VerifySliceAsync(slice, cancellation);
+
+        public void Discard(ReadOnlySpan<SliceId> ids) => slices.Discard(ids);
     }
 }

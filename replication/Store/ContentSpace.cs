@@ -1,0 +1,22 @@
+namespace Gateway.Replication.Store;
+
+/// <summary>The space on the nodes that store content, which is the space that deleting content frees. In bytes of clients.</summary>
+/// <param name="TotalBytes">What is used plus what still fits.</param>
+/// <param name="AvailableBytes">Negative if the node that decides is owed more than fits on it.</param>
+public readonly record struct ContentSpace(long TotalBytes, long AvailableBytes)
+{
+    /// <summary>No more can be written, however much content is deleted: the journal has no more space, as on a witness.</summary>
+    public long LimitBytes { get; init; } = long.MaxValue;
+
+    /// <summary>A node is away, so there may be more space when it is back.</summary>
+    public bool IsPartial { get; init; }
+
+    /// <summary>What can be written now.</summary>
+    public long UsableBytes => Math.Max(0, Math.Min(AvailableBytes, LimitBytes));
+
+    /// <summary>The space without the limit.</summary>
+    public StoreSpace OnDataNodes => new(TotalBytes, Math.Max(0, AvailableBytes), Math.Max(0, AvailableBytes));
+
+    /// <summary>The space as clients see it.</summary>
+    public StoreSpace ForClients => new(TotalBytes - Math.Max(0, AvailableBytes) + UsableBytes, UsableBytes, UsableBytes);
+}
