@@ -53,8 +53,9 @@ internal sealed class CsiServer : IAsyncDisposable
             options.ListenUnixSocket(socket, listen => listen.Protocols = HttpProtocols.Http2);
             options.Limits.MaxConcurrentConnections = ConnectionsMax;
 
-            // The sidecars of Kubernetes exit when their connection closes, however long it has been idle.
-            options.Limits.KeepAliveTimeout = Timeout.InfiniteTimeSpan;
+            // The sidecars of Kubernetes exit when their connection closes, however long it has been idle. Kestrel's infinite
+            // limit overflows, and ends a connection at once.
+            options.Limits.KeepAliveTimeout = TimeSpan.FromDays(3650);
         });
         var application = builder.Build();
         application.MapGrpcService<CsiIdentity>();
