@@ -9,6 +9,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule NodeAway = new(nameof(NodeAway), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule EtcdHasNoLeader = new(nameof(EtcdHasNoLeader), Severity.Warning, TimeSpan.FromMinutes(1), true);
     public static readonly AlertRule EtcdRefusesWrites = new(nameof(EtcdRefusesWrites), Severity.Warning, TimeSpan.Zero, true);
+    public static readonly AlertRule EtcdMemberFails = new(nameof(EtcdMemberFails), Severity.Warning, TimeSpan.FromMinutes(1), true);
     public static readonly AlertRule Unreachable = new(nameof(Unreachable), Severity.Warning, TimeSpan.FromMinutes(1), true);
     public static readonly AlertRule Damage = new(nameof(Damage), Severity.Warning, TimeSpan.Zero);
     public static readonly AlertRule LittleRoom = new(nameof(LittleRoom), Severity.Warning, TimeSpan.FromMinutes(5));
@@ -26,7 +27,8 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     /// <summary>Most severe first.</summary>
     public static readonly AlertRule[] All =
     [
-        NobodyServes, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, Unreachable, Damage, LittleRoom, DirectoryMissing, Owed,
+        NobodyServes, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, EtcdMemberFails,
+        Unreachable, Damage, LittleRoom, DirectoryMissing, Owed,
         AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, ClockWentBack, OverQuota,
     ];
 

@@ -24,6 +24,12 @@ internal static class MachineAlerts
 
         foreach (var machine in offline)
             yield return AlertRule.Unreachable.Raise(machine.Name, $"Machine {machine.Name} is offline", Advise(machine, "Start", survey));
+
+        foreach (var (machine, cause) in survey.Etcd.Faults.Where(fault => view.Online.Contains(fault.Key)))
+        {
+            yield return AlertRule.EtcdMemberFails.Raise(
+                machine, $"etcd does not work on machine {machine}", $"{machine} reports: {PlainText.Of(cause)}");
+        }
     }
 
     private static string Advise(MachineRecord machine, string verb, MachineSurvey survey)

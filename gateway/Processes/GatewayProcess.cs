@@ -97,7 +97,7 @@ internal sealed class GatewayProcess
         var cluster = _setup.Control ?? _host.Add("control plane", () => ClusterControl.Open(
             _options.Control, _options.Process.DataDirectory, _secret.Cluster, _time, _loggers));
         var answers = new AnswersFromStart(
-            () => cluster.Value.Problem is { } problem ? $"the control plane to answer: {problem}{_setup.ControlAdvice}" : null);
+            () => cluster.Value.Problem is { } problem ? $"the control plane to answer: {problem}{_setup.ControlAdvice()}" : null);
         var certificates = _host.Add("console certificates", () => new ConsoleCertificates(_options, _secret, _time, _logger));
         var admin = _host.Add("HTTP port", _ => AdminEndpoint.ListenAsync(
             _options.HttpPort, answers, _loggers, listen => TlsListening.IfAsked(listen, certificates.Value),

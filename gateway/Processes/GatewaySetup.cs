@@ -25,7 +25,7 @@ internal sealed record GatewaySetup(ClusterSecret Secret, Part<LinkTrust> Trust)
     public Part<ClusterControl>? Control { get; init; }
 
     /// <summary>Follows the message that the gateway waits for its control plane.</summary>
-    public string ControlAdvice { get; init; } = "";
+    public Func<string> ControlAdvice { get; init; } = () => "";
 
     /// <summary>Null unless the process is a member, whose <see cref="Control"/> this is.</summary>
     public Part<ManagedEtcd>? Etcd { get; init; }

@@ -65,10 +65,14 @@ internal static class MemberProcess
             Etcd = etcd,
             Inviter = new InvitingMember(identity.Own, files.ReadAuthority()),
             IsWarm = isWarm,
-            ControlAdvice = AdviseOnControl(identity),
+            ControlAdvice = () => etcd.Value.Problem is { } cause ? $". Its own etcd does not run: {cause}" : AdviseOnControl(identity),
             AddParts = gateway => host.Add("join port", _ => JoinEndpoint.ListenAsync(
                 identity.Own.EndPoint(identity.Ports.Join), parts.Directory,
-                new Admission(control.Value.Plane, identity, key, authority.Value, time), gateway.Value.Audit, loggers)),
+                new Admission(control.Value.Plane, identity, key, authority.Value, time)
+                {
+                    ReadEtcdVersionAsync = etcd.Value.ClusterVersionAsync,
+                },
+                gateway.Value.Audit, loggers)),
         };
         return GatewayProcess.RunAsync(host, AsMember(options, identity), setup, stop);
     }

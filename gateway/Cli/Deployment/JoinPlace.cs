@@ -30,7 +30,7 @@ internal sealed class JoinPlace(UpSettings up)
     public async Task<MachineIdentity> JoinAsync(
         ParseResult parse, SettingSources sources, string host, JoinToken token, JoinDirectory directory, CancellationToken stop)
     {
-        EtcdProgram.Find();
+        var etcd = EtcdProgram.Find();
         var server = await JoinAddresses.ResolveAsync(host, stop);
         var address = JoinAddresses.ChooseOwn(parse.GetValue(_address), server);
         var place = new MachinePlace(
@@ -41,6 +41,7 @@ internal sealed class JoinPlace(UpSettings up)
         var isWitness = parse.GetValue(_witness);
         var joiner = new Joiner(server, token, place, isWitness, TimeProvider.System)
         {
+            Etcd = etcd.Version,
             RequireUsable = shared =>
                 isWitness ? [] : ClientPorts.TryAll(up.Read(parse, sources.WithDefaults(SharedSettings.For(shared, address)))),
         };

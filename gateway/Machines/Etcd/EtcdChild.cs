@@ -7,8 +7,10 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Machines.Etcd;
 
 /// <summary>The member of etcd on this machine. It is restarted when it ends, as long as it has its data.</summary>
-/// <remarks>One caller at a time starts and stops it.</remarks>
-internal sealed class EtcdChild(EtcdProgram program, EtcdSite site, ILogger logger) : IAsyncDisposable
+/// <remarks>
+/// One caller at a time starts and stops it. The program is looked for before each start, because an upgrade may have replaced it.
+/// </remarks>
+internal sealed class EtcdChild(EtcdSite site, ILogger logger) : IAsyncDisposable
 {
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(10);
@@ -21,6 +23,9 @@ internal sealed class EtcdChild(EtcdProgram program, EtcdSite site, ILogger logg
     private Task _running = Task.CompletedTask;
     private volatile int _failures;
     private volatile string? _lastFailure;
+    private volatile string? _refusal;
+    private volatile Version? _clusterVersion;
+    private long _began;
 
     /// <summary>It runs, or will be restarted.</summary>
     public bool IsActive => !_running.IsCompleted;
@@ -30,6 +35,20 @@ internal sealed class EtcdChild(EtcdProgram program, EtcdSite site, ILogger logg
 
     /// <summary>Why the last run ended; null if none has.</summary>
     public string? LastFailure => _lastFailure;
+
+    /// <summary>Why the program that was last found must not run; null if it may.</summary>
+    public string? Refusal => _refusal;
+
+    /// <summary>Why the member does not run, or ends again and again; null if it seems well.</summary>
+    public string? Problem =>
+        _refusal ?? (_failures > 1 && site.Time.GetElapsedTime(Volatile.Read(ref _began)) < StableRun ? _lastFailure : null);
+
+    /// <summary>As other members have told it. Until then the version in the member's own database counts.</summary>
+    public Version? ClusterVersion
+    {
+        get => _clusterVersion;
+        set => _clusterVersion = value;
+    }
 
     /// <summary>The random token gives the cluster an id of its own, so the members of an earlier one cannot talk to it.</summary>
     public void Found() =>
@@ -43,6 +62,15 @@ internal sealed class EtcdChild(EtcdProgram program, EtcdSite site, ILogger logg
     }
 
     public void Resume() => Start(Existing);
+
+    /// <summary>Returns the program if it may run, and otherwise sets <see cref="Refusal"/>. The member must not be running.</summary>
+    public Task<EtcdProgram?> CheckProgramAsync() => Task.Run(() =>
+    {
+        var (program, refusal) = Inspect();
+        if (refusal is not null && refusal != _refusal) Log.NotStarted(logger, refusal);
+        _refusal = refusal;
+        return refusal is null ? program : null;
+    });
 
     public async ValueTask DisposeAsync()
     {
@@ -63,23 +91,44 @@ internal sealed class EtcdChild(EtcdProgram program, EtcdSite site, ILogger logg
     {
         if (IsActive) throw new InvalidOperationException("etcd is running.");
 
+        // Each new member gets the short pauses. OwnSeat limits how often there is one.
+        _failures = 0;
         _stopping?.Dispose();
         _stopping = new CancellationTokenSource();
         _running = RunAsync(first, _stopping.Token);
+    }
+
+    private (EtcdProgram? Program, string? Refusal) Inspect()
+    {
+        try
+        {
+            var program = site.FindProgram();
+            return (program, EtcdVersions.FindMismatch(program.Version, _clusterVersion ?? site.Files.ReadClusterVersion()));
+        }
+        catch (StartException error)
+        {
+            return (null, error.Message);
+        }
     }
 
     private async Task RunAsync(string[] initial, CancellationToken stop)
     {
         do
         {
-            var began = site.Time.GetTimestamp();
-            var process = new EtcdProcess(program, [.. Arguments(), .. initial], logger);
+            if (await CheckProgramAsync() is not { } program)
+            {
+                await Task.Delay(PauseMax, site.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                continue;
+            }
+
+            Volatile.Write(ref _began, site.Time.GetTimestamp());
+            var process = new EtcdProcess(program, [.. Arguments(program), .. initial], logger);
             await ((Task)process.Ended).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await process.StopAsync(site.Time);
             if (stop.IsCancellationRequested) break;
 
-            _lastFailure = await process.Ended;
-            _failures = site.Time.GetElapsedTime(began) < StableRun ? _failures + 1 : 1;
+            _lastFailure = EtcdVersions.Explain(await process.Ended);
+            _failures = site.Time.GetElapsedTime(_began) < StableRun ? _failures + 1 : 1;
             var pause = TimeSpan.FromTicks(Math.Min(PauseMax.Ticks, PauseMin.Ticks << Math.Min(_failures - 1, 8)));
             await Task.Delay(pause, site.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
@@ -92,7 +141,7 @@ internal sealed class EtcdChild(EtcdProgram program, EtcdSite site, ILogger logg
         if (stop.IsCancellationRequested) _failures = 0;
     }
 
-    private string[] Arguments()
+    private string[] Arguments(EtcdProgram program)
     {
         var directory = site.Directory;
         return

@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
 using Gateway.Cluster;
+using Gateway.Replication.Control;
+using Gateway.Replication.Control.Etcd;
 
 namespace Gateway.Machines.Etcd;
 
@@ -41,12 +43,28 @@ internal sealed class EtcdFiles(MachineDirectory directory)
     /// <exception cref="IOException">The disk is full or broken.</exception>
     public void Save(EtcdMemory memory) => directory.Replace(MemoryFile, ClusterJson.Write(memory, EtcdJson.Default.EtcdMemory) + "\n");
 
-    /// <summary>Leaves no data directory, in one durable step. One with a log is kept under another name. etcd must not run.</summary>
+    /// <summary>Null if the member's database has none or cannot be read. etcd must not run.</summary>
+    public Version? ReadClusterVersion()
+    {
+        try
+        {
+            return EtcdFile.ReadClusterVersion(DatabaseIn(Data));
+        }
+        catch (ControlPlaneException)
+        {
+            // etcd reports the damage when it starts.
+            return null;
+        }
+    }
+
+    /// <summary>Leaves no data directory, in one durable step. One that was in use is kept under another name. etcd must not run.</summary>
     /// <exception cref="IOException">The disk is broken.</exception>
     public void SetAside()
     {
         if (!Directory.Exists(Data)) return;
-        if (!HasData && !File.Exists(DatabaseIn(Data)))
+
+        // A member that failed to join leaves an empty database. A few of those must not displace the data of one that has worked.
+        if (!HasData && ReadClusterVersion() is null)
         {
             Directory.Delete(Data, recursive: true);
             return;

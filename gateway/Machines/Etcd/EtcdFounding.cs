@@ -51,7 +51,7 @@ internal static class EtcdFounding
         var began = site.Time.GetTimestamp();
         while (!site.Files.HasData || await surveyor.StatusAsync(site.ClientUrl, stop) is null)
         {
-            if (child.LastFailure is { } cause) throw new StartException($"etcd failed to start: {cause}");
+            if ((child.Refusal ?? child.LastFailure) is { } cause) throw new StartException($"etcd failed to start: {cause}");
             if (site.Time.GetElapsedTime(began) > StartTimeout)
             {
                 // Throws with the cause, unless etcd responds after all.

@@ -5,6 +5,7 @@ namespace Gateway.Machines.Etcd;
 
 [JsonSerializable(typeof(EtcdMemory))]
 [JsonSerializable(typeof(EtcdOrigin))]
+[JsonSerializable(typeof(EtcdFault))]
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
@@ -26,3 +27,6 @@ internal sealed record KnownMachine(string Name, string Url, EtcdRole Role);
 /// <param name="Generation">Higher than that of the replaced ones: the time in Unix seconds, or more.</param>
 /// <param name="Former">The client URLs of the machines that may still have a member of a replaced etcd.</param>
 internal sealed record EtcdOrigin(long Generation, IReadOnlyList<string> Former);
+
+/// <summary>Why the member of a machine does not work.</summary>
+internal sealed record EtcdFault(string Cause);

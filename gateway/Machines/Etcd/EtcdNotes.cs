@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using Gateway.Cluster;
 using Gateway.Replication.Control;
 
@@ -17,11 +18,20 @@ internal sealed record EtcdNotes(EtcdOrigin? Founding, EtcdMemory? Successor, IR
 
     private const string BellKey = "bell";
 
+    /// <summary>Followed by the name of a machine.</summary>
+    private const string FaultPrefix = "fault/";
+
+    /// <summary>By machine, why its member does not work. Each machine writes its own.</summary>
+    public IReadOnlyDictionary<string, string> Faults { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
     public long Generation => Founding?.Generation ?? 0;
 
     /// <summary>Changes a key that all machines watch. etcd has no watch for its members or its leader.</summary>
     public static async Task RingAsync(IControlPlane notes, CancellationToken cancellation) =>
         await notes.CompareAndSetAsync(BellKey, (await notes.ReadAsync(BellKey, cancellation))?.Version ?? 0, "{}", cancellation);
+
+    public static StoredRecord<EtcdFault> FaultOf(IControlPlane notes, string machine) =>
+        new(notes, FaultPrefix + machine, EtcdJson.Default.EtcdFault);
 
     public static async Task<EtcdNotes> ReadAsync(IControlPlane notes, CancellationToken cancellation) =>
         Of(await notes.ListAsync("", cancellation));
@@ -34,6 +44,11 @@ internal sealed record EtcdNotes(EtcdOrigin? Founding, EtcdMemory? Successor, IR
             values.TryGetValue(FoundingKey, out var founding) ? ClusterJson.Read(FoundingKey, founding, EtcdJson.Default.EtcdOrigin) : null,
             values.TryGetValue(SuccessorKey, out var next) ? ClusterJson.Read(SuccessorKey, next, EtcdJson.Default.EtcdMemory) : null,
             [.. values.Keys.Where(key => key.StartsWith(WaitingPrefix, StringComparison.Ordinal))
-                .Select(key => key[WaitingPrefix.Length..])]);
+                .Select(key => key[WaitingPrefix.Length..])])
+        {
+            Faults = values.Where(entry => entry.Key.StartsWith(FaultPrefix, StringComparison.Ordinal)).ToDictionary(
+                entry => entry.Key[FaultPrefix.Length..],
+                entry => ClusterJson.Read(entry.Key, entry.Value, EtcdJson.Default.EtcdFault).Cause),
+        };
     }
 }

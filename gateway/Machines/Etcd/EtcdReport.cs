@@ -1,3 +1,5 @@
+using System.Collections.ObjectModel;
+
 namespace Gateway.Machines.Etcd;
 
 /// <summary>The state of the managed etcd, as one machine sees it.</summary>
@@ -5,6 +7,9 @@ namespace Gateway.Machines.Etcd;
 /// <param name="Places">The voters and the learner. All other machines are clients.</param>
 internal sealed record EtcdReport(bool HasQuorum, IReadOnlyList<EtcdPlace> Places)
 {
+    /// <summary>By machine, why its member does not work. Empty without a quorum.</summary>
+    public IReadOnlyDictionary<string, string> Faults { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
     public string? Leader => Places.FirstOrDefault(place => place.IsLeader)?.Machine;
 
     public EtcdRole RoleOf(string machine) => Places.FirstOrDefault(place => place.Machine == machine)?.Role ?? EtcdRole.Client;

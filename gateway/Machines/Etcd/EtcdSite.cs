@@ -12,6 +12,9 @@ internal sealed record EtcdSite(MachineDirectory Directory, MachineIdentity Iden
 
     public long QuotaBytes { get; init; } = 2L << 30;
 
+    /// <inheritdoc cref="EtcdProgram.Find()"/>
+    public Func<EtcdProgram> FindProgram { get; init; } = EtcdProgram.Find;
+
     public string Name => Identity.Name;
 
     public string ClientUrl => ClientUrlOf(Identity.Own);

@@ -13,7 +13,7 @@ internal sealed record EtcdSurvey(string Source, IReadOnlyList<EtcdSeat> Seats, 
     public EtcdSeat? SeatAt(string peerUrl) => Seats.FirstOrDefault(seat => seat.Peer.Url == peerUrl);
 
     public EtcdReport ToReport() =>
-        new(true, [.. Seats.Select(seat => new EtcdPlace(seat.Name, seat.Role, seat.IsLeader, seat.IsHealthy))]);
+        new(true, [.. Seats.Select(seat => new EtcdPlace(seat.Name, seat.Role, seat.IsLeader, seat.IsHealthy))]) { Faults = Notes.Faults };
 
     /// <summary>Includes the members without a record: they may be needed for the quorum that removes them.</summary>
     public EtcdMemory ToMemory() => new(

@@ -43,4 +43,7 @@ internal static partial class Log
 
     [LoggerMessage(3532, LogLevel.Warning, "The etcd from before the recovery was running at {Url}, and has been told to stop.")]
     public static partial void Deposed(ILogger logger, string url);
+
+    [LoggerMessage(3533, LogLevel.Error, "etcd is not started: {Cause}")]
+    public static partial void NotStarted(ILogger logger, string cause);
 }

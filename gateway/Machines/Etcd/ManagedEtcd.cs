@@ -35,6 +35,9 @@ internal sealed class ManagedEtcd : IAsyncDisposable
     /// <summary>As of a few seconds ago.</summary>
     public EtcdReport Report => _membership.Report;
 
+    /// <inheritdoc cref="EtcdChild.Problem"/>
+    public string? Problem => _child.Problem;
+
     /// <summary>Completes if the process must end, above all because the cluster was recovered on another machine.</summary>
     public Task<Exception> Failure => _membership.Failure;
 
@@ -51,7 +54,8 @@ internal sealed class ManagedEtcd : IAsyncDisposable
         if (memory.IsFounding) throw new StartException("the recovery of this machine was interrupted: run nasgate recover again");
 
         var logger = loggers.CreateLogger<ManagedEtcd>();
-        var child = new EtcdChild(EtcdProgram.Find(), site, logger);
+        site.FindProgram();
+        var child = new EtcdChild(site, logger);
         var client = Open(site, memory, loggers.CreateLogger<EtcdControlPlane>());
         if (site.Files.HasData) child.Resume();
         var etcd = new ManagedEtcd(site, memory, child, client, logger);
@@ -79,7 +83,8 @@ internal sealed class ManagedEtcd : IAsyncDisposable
         EtcdSite site, Func<IControlPlane, CancellationToken, Task> fill, ILoggerFactory loggers, CancellationToken stop)
     {
         var logger = loggers.CreateLogger<ManagedEtcd>();
-        var child = new EtcdChild(EtcdProgram.Find(), site, logger);
+        site.FindProgram();
+        var child = new EtcdChild(site, logger);
         try
         {
             var memory = await EtcdFounding.RunAsync(site, child, fill, stop);
@@ -106,6 +111,15 @@ internal sealed class ManagedEtcd : IAsyncDisposable
     /// <exception cref="StartException">The record of a machine cannot be read.</exception>
     public async Task<EtcdReport> ReportAsync(CancellationToken cancellation) =>
         (await _surveyor.TakeAsync(_membership.Memory, cancellation)).Report;
+
+    /// <inheritdoc cref="EtcdAdministration.ClusterVersionAsync"/>
+    /// <exception cref="ControlPlaneException">etcd has no quorum.</exception>
+    public async Task<Version?> ClusterVersionAsync(CancellationToken cancellation)
+    {
+        var (survey, _) = await _surveyor.TakeAsync(_membership.Memory, cancellation);
+        var source = survey?.Source ?? throw new ControlPlaneException("etcd has no majority");
+        return await _surveyor.At(source).ClusterVersionAsync(cancellation);
+    }
 
     /// <summary>Moves the leader away, then stops the member. It keeps its place.</summary>
     public async ValueTask DisposeAsync()

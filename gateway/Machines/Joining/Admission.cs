@@ -2,6 +2,7 @@ using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Gateway.Machines.Certificates;
+using Gateway.Machines.Etcd;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Links.Tls;
@@ -18,6 +19,9 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
     private readonly Invitations _invitations = new(control, ClusterSecret.FromKey(secretKey), time);
     private readonly MachineRecords _machines = new(control);
     private readonly CertificateRecords _certificates = new(control);
+
+    /// <summary>Reads the version of the cluster's etcd.</summary>
+    public required Func<CancellationToken, Task<Version?>> ReadEtcdVersionAsync { private get; init; }
 
     public TimeProvider Time => time;
 
@@ -77,6 +81,8 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
         var now = time.GetUtcNow();
         await _invitations.RequireAsync(request.Secret, key, cancellation);
         JoinRules.RequireCompatible(request, own.Name, now);
+        if (request.Etcd is { } etcd && EtcdVersions.FindMismatch(etcd, await ReadEtcdVersionAsync(cancellation)) is { } mismatch)
+            throw OperationException.Conflict(mismatch);
         if (await IsRevokedAsync(key, cancellation))
             throw OperationException.Conflict("this machine was removed from the cluster: delete its data directory, then join again");
 

@@ -26,6 +26,9 @@ internal sealed record JoinRequest
     /// <summary>The newest format that its program knows.</summary>
     public required int Format { get; init; }
 
+    /// <summary>The version of its etcd. Earlier programs do not send it.</summary>
+    public Version? Etcd { get; init; }
+
     /// <summary>Its clock when it sent the request.</summary>
     public required DateTimeOffset Time { get; init; }
 

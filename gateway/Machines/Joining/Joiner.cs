@@ -14,6 +14,9 @@ internal sealed class Joiner(IPEndPoint server, JoinToken token, MachinePlace pl
     /// <remarks>Returns the ports that other machines must reach beside the <see cref="MachinePorts"/>.</remarks>
     public Func<IReadOnlyDictionary<string, string>, IReadOnlyList<int>> RequireUsable { get; init; } = _ => [];
 
+    /// <summary>The version of this machine's etcd.</summary>
+    public Version? Etcd { get; init; }
+
     /// <summary>Makes the directory that of a member. If it is interrupted, it can be run again.</summary>
     /// <exception cref="OperationException">A check has failed.</exception>
     /// <exception cref="StartException">A port of this machine is in use.</exception>
@@ -77,6 +80,7 @@ internal sealed class Joiner(IPEndPoint server, JoinToken token, MachinePlace pl
         Location = place.Location,
         Version = ProcessVersions.OwnVersion,
         Format = FormatNeed.Newest,
+        Etcd = Etcd,
         Time = time.GetUtcNow(),
         SigningRequest = SigningRequests.Create(key),
         Ports = ports,

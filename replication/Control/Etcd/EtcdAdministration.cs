@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
 using Gateway.Replication.Control.Etcd.Api;
 using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -10,7 +11,10 @@ namespace Gateway.Replication.Control.Etcd;
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and replies of its calls.")]
 public sealed class EtcdAdministration : IDisposable
 {
+    private const int VersionBytesMax = 4096;
+
     private readonly EtcdClient _client;
+    private readonly EtcdOptions _options;
     private readonly TimeProvider _time;
 
     /// <param name="options">Its endpoints are not used.</param>
@@ -18,8 +22,8 @@ public sealed class EtcdAdministration : IDisposable
     public EtcdAdministration(Uri endpoint, EtcdOptions options, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(options);
-        var once = options with { Endpoints = [endpoint], CallTimeout = TimeSpan.MinValue, HedgeDelay = null };
-        (_client, _time) = (new EtcdClient(once, time, NullLogger.Instance), time);
+        _options = options with { Endpoints = [endpoint], CallTimeout = TimeSpan.MinValue, HedgeDelay = null };
+        (_client, _time) = (new EtcdClient(_options, time, NullLogger.Instance), time);
     }
 
     /// <summary>The values of a cluster, as this member returns them. It is valid until this object is disposed.</summary>
@@ -40,6 +44,26 @@ public sealed class EtcdAdministration : IDisposable
             UsedBytes = status.DbSizeInUse,
             IsFull = status.Errors.Any(error => error.Contains("NOSPACE", StringComparison.Ordinal)),
         };
+    }
+
+    /// <summary>The lowest minor version that all members have had; null in the first moments of a cluster.</summary>
+    /// <remarks>etcd gives it only by this request, not over gRPC.</remarks>
+    public async Task<Version?> ClusterVersionAsync(CancellationToken cancellation)
+    {
+        var handler = EtcdTransport.Connect(EtcdTransport.ReadCertificates(_options), _options.ConnectTimeout);
+        using var http = new HttpClient(handler) { Timeout = _options.AttemptTimeout, MaxResponseContentBufferSize = VersionBytesMax };
+        var url = new Uri(_options.Endpoints[0], "version");
+        try
+        {
+            using var json = JsonDocument.Parse(await http.GetStringAsync(url, cancellation));
+            return Version.TryParse(json.RootElement.GetProperty("etcdcluster").GetString(), out var version) ? version : null;
+        }
+        catch (Exception error) when (error
+            is HttpRequestException or OperationCanceledException or JsonException or KeyNotFoundException or InvalidOperationException)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            throw new ControlPlaneException($"{url} gives no version: {error.Message}", error);
+        }
     }
 
     /// <summary>The members that this one knows. The list is at least as new as the last value that was read from it.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Text;
 using Gateway.Replication.Control.Etcd.Api;
 using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
@@ -35,12 +36,22 @@ public sealed class EtcdFile
 
     /// <summary>The latest values of a cluster.</summary>
     /// <exception cref="ControlPlaneException">The file cannot be read, or is damaged.</exception>
-    public static ControlView Read(string path, Guid cluster)
+    public static ControlView Read(string path, Guid cluster) => Read(path, file => file.ReadValues(EtcdControlPlane.RootOf(cluster)));
+
+    /// <summary>The version of the cluster, as the member last stored it; null if it never has.</summary>
+    /// <exception cref="ControlPlaneException">The file cannot be read, or is damaged.</exception>
+    public static Version? ReadClusterVersion(string path) => Read(path, file =>
+    {
+        var stored = file.WalkBucket("cluster")?.FirstOrDefault(entry => entry.Key.Span.SequenceEqual("clusterVersion"u8)).Value ?? default;
+        return Version.TryParse(stored.Span, out var version) ? version : null;
+    });
+
+    private static T Read<T>(string path, Func<EtcdFile, T> read)
     {
         try
         {
             using var file = File.OpenHandle(path);
-            return new EtcdFile(file).ReadValues(EtcdControlPlane.RootOf(cluster));
+            return read(new EtcdFile(file));
         }
         catch (Exception error) when (error
             is InvalidDataException or ArgumentException or OverflowException or InvalidProtocolBufferException)
@@ -68,12 +79,8 @@ public sealed class EtcdFile
 
     private ControlView ReadValues(string root)
     {
-        var bucket = Walk(ReadPage(FindRootPage()), 0).FirstOrDefault(entry => entry.Key.Span.SequenceEqual("key"u8)).Value;
-        if (bucket.IsEmpty) throw new InvalidDataException("it has no keys");
-
-        // A bucket is its root page and a sequence number. A small one has no page, and follows in place.
         var values = new SortedDictionary<string, ControlValue>(StringComparer.Ordinal);
-        foreach (var (revision, bytes) in Walk(Int64At(bucket, 0) is not 0 and var page ? ReadPage(page) : bucket[16..], 0))
+        foreach (var (revision, bytes) in WalkBucket("key") ?? throw new InvalidDataException("it has no keys"))
         {
             var value = KeyValue.Parser.ParseFrom(bytes.Span);
             var key = value.Key.ToStringUtf8();
@@ -84,6 +91,13 @@ public sealed class EtcdFile
         }
 
         return new ControlView(values);
+    }
+
+    // A bucket is its root page and a sequence number. A small one has no page, and follows in place.
+    private IEnumerable<(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> Value)>? WalkBucket(string name)
+    {
+        var bucket = Walk(ReadPage(FindRootPage()), 0).FirstOrDefault(entry => Ascii.Equals(entry.Key.Span, name)).Value;
+        return bucket.IsEmpty ? null : Walk(Int64At(bucket, 0) is not 0 and var page ? ReadPage(page) : bucket[16..], 0);
     }
 
     // The first two pages are written in turn. The valid one with the later transaction counts.

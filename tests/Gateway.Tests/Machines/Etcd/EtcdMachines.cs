@@ -43,6 +43,41 @@ internal sealed class EtcdMachines : IAsyncDisposable, ILoggerFactory
 
     public ManagedEtcd this[string name] => _running[name];
 
+    public static async Task<EtcdMachines> ThreeAsync()
+    {
+        var machines = new EtcdMachines();
+        await machines.FoundAsync("a");
+        await machines.JoinAsync("b");
+        await machines.JoinAsync("c");
+        foreach (var name in new[] { "a", "b", "c" }) await machines.UntilPlacesAsync(name, "ABC");
+        return machines;
+    }
+
+    /// <summary>Gives a machine an etcd that reports this version.</summary>
+    /// <param name="run">Lines of a shell script that take the place of the installed etcd.</param>
+    public void ReplaceProgram(string name, Version version, string? run = null)
+    {
+        var (text, next) = (StandInOf(name) + ".txt", StandInOf(name) + ".new");
+        File.WriteAllText(text, $"""
+            #!/bin/sh
+            [ "$1" != --version ] || exec echo 'etcd Version: {version}'
+            {run ?? $"exec '{EtcdProgram.Find().File}' \"$@\""}
+            """);
+
+        // Another process writes it. A child that this one forks meanwhile would keep it open, and then it could not be run.
+        using (var install = Process.Start("install", [text, next])) install.WaitForExit();
+        File.Move(next, StandInOf(name), overwrite: true);
+    }
+
+    /// <summary>Reads the database of a running member. It has locked the file, which cp ignores. A torn copy throws.</summary>
+    public async Task<T> ReadCopyAsync<T>(string name, Func<string, T> read)
+    {
+        var copy = Path.Combine(Site(name).Directory.Root, "copy");
+        using var process = Process.Start("cp", [EtcdFiles.DatabaseIn(Site(name).Files.Data), copy]);
+        await process.WaitForExitAsync();
+        return read(copy);
+    }
+
     /// <summary>Creates the machine's directory at the first call.</summary>
     public EtcdSite Site(string name)
     {
@@ -58,7 +93,12 @@ internal sealed class EtcdMachines : IAsyncDisposable, ILoggerFactory
             Key = name,
         };
         var identity = new MachineIdentity { Cluster = Cluster, Own = own, Peers = [.. _sites.Values.Select(site => site.Identity.Own)] };
-        var site = _sites[name] = new EtcdSite(new MachineDirectory(Path.Combine(_root, name)), identity, Time) { QuotaBytes = QuotaBytes };
+        var site = _sites[name] = new EtcdSite(new MachineDirectory(Path.Combine(_root, name)), identity, Time)
+        {
+            QuotaBytes = QuotaBytes,
+            FindProgram = () => EtcdProgram.Find(variable =>
+                variable == EtcdProgram.Variable && File.Exists(StandInOf(name)) ? StandInOf(name) : Environment.GetEnvironmentVariable(variable)),
+        };
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         site.Directory.Replace(site.Directory.KeyFile, key.ExportPkcs8PrivateKeyPem());
         site.Directory.Replace(site.Directory.AuthorityFile, _authority.ExportCertificatePem());
@@ -184,6 +224,8 @@ internal sealed class EtcdMachines : IAsyncDisposable, ILoggerFactory
     void ILoggerFactory.AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
 
     void IDisposable.Dispose() => throw new NotSupportedException();
+
+    private string StandInOf(string name) => Path.Combine(_root, $"{name}-etcd");
 
     /// <summary>Real timers, and a date that can be moved.</summary>
     internal sealed class Calendar : TimeProvider

@@ -1,8 +1,6 @@
-using System.Diagnostics;
 using Gateway.Cluster;
 using Gateway.Machines;
 using Gateway.Machines.Etcd;
-using Gateway.Replication.Control;
 using Gateway.Replication.Control.Etcd;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -41,7 +39,7 @@ public sealed class ManagedEtcdTests
     [Test]
     public async Task Three_machines_return_in_any_order_and_one_without_its_directory()
     {
-        await using var machines = await ThreeAsync();
+        await using var machines = await EtcdMachines.ThreeAsync();
         await machines.PutAsync("a", "value", "1");
         await machines.StopAsync("a", "b", "c");
         Directory.Delete(machines.Site("b").Directory.EtcdDirectory, recursive: true);
@@ -81,7 +79,7 @@ public sealed class ManagedEtcdTests
         await machines.UntilPlacesAsync("b", "Ab");
         await machines.PutAsync("a", "large/3", "3");
         var expected = ClusterDocument.Of(machines.Cluster, await machines["a"].Plane.ListAsync("", default)).Format();
-        await machines.UntilAsync(async () => (await CopyOfDatabaseAsync(machines.Site("b"))).Values.Values.Any(value => value.Json == "3"));
+        await machines.UntilAsync(async () => (await machines.ReadCopyAsync("b", copy => EtcdFile.Read(copy, machines.Cluster))).Values.Values.Any(value => value.Json == "3"));
         Assert.That(Stored, Throws.TypeOf<StartException>(), "the member runs");
         await machines.StopAsync("a", "b");
         Assert.That(Stored(), Is.EqualTo(expected));
@@ -129,7 +127,7 @@ public sealed class ManagedEtcdTests
     {
         await using var machines = new EtcdMachines();
         var site = machines.Site("a");
-        var child = new EtcdChild(EtcdProgram.Find(), site, NullLogger.Instance);
+        var child = new EtcdChild(site, NullLogger.Instance);
         await using var running = child;
         var memory = await EtcdFounding.RunAsync(
             site, child, (control, stop) => new MachineRecords(control).TryAddAsync(site.Identity.Own, stop), default);
@@ -179,7 +177,7 @@ public sealed class ManagedEtcdTests
     [Test]
     public async Task A_member_with_a_damaged_log_is_replaced()
     {
-        await using var machines = await ThreeAsync();
+        await using var machines = await EtcdMachines.ThreeAsync();
         await machines.StopAsync("c");
         var log = Directory.GetFiles(machines.Site("c").Files.Data, "*.wal", SearchOption.AllDirectories).Single();
         using (var file = File.OpenHandle(log, access: FileAccess.Write)) RandomAccess.Write(file, "damaged in the middle"u8, 100);
@@ -187,24 +185,5 @@ public sealed class ManagedEtcdTests
         await machines.StartAsync("c");
         await machines.UntilPlacesAsync("c", "ABC");
         Assert.That(machines.Site("c").Files.ListAside(), Has.Count.EqualTo(1));
-    }
-
-    // The member has locked the file, which cp ignores. A torn copy throws, and is made again.
-    private static async Task<ControlView> CopyOfDatabaseAsync(EtcdSite site)
-    {
-        var copy = Path.Combine(site.Directory.Root, "copy");
-        using var process = Process.Start("cp", [EtcdFiles.DatabaseIn(site.Files.Data), copy]);
-        await process.WaitForExitAsync();
-        return EtcdFile.Read(copy, site.Identity.Cluster);
-    }
-
-    private static async Task<EtcdMachines> ThreeAsync()
-    {
-        var machines = new EtcdMachines();
-        await machines.FoundAsync("a");
-        await machines.JoinAsync("b");
-        await machines.JoinAsync("c");
-        foreach (var name in new[] { "a", "b", "c" }) await machines.UntilPlacesAsync(name, "ABC");
-        return machines;
     }
 }

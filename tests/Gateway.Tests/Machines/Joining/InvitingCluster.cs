@@ -57,7 +57,10 @@ internal sealed class InvitingCluster : IAsyncDisposable
 
     public Invitations Invitations => new(Control, Secret, Time);
 
-    public Admission Admission => new(Control, new MachineIdentity { Cluster = Secret.Cluster, Own = _own, Peers = [] }, Key, Authority, Time);
+    public Admission Admission => new(Control, new MachineIdentity { Cluster = Secret.Cluster, Own = _own, Peers = [] }, Key, Authority, Time)
+    {
+        ReadEtcdVersionAsync = _ => Task.FromResult<Version?>(new Version(3, 5, 0)),
+    };
 
     public async Task StartAsync()
     {
@@ -88,8 +91,8 @@ internal sealed class InvitingCluster : IAsyncDisposable
 
     /// <param name="name">The name that it asks for, if not that of its directory.</param>
     public Task<MachineIdentity> JoinAsync(
-        string machine, JoinToken token, bool isWitness = false, string? name = null, TimeProvider? time = null, IPEndPoint? server = null) =>
-        new Joiner(server ?? Server, token, PlaceOf(machine) with { Name = name ?? machine }, isWitness, time ?? Time)
+        string machine, JoinToken token, bool isWitness = false, string? name = null, TimeProvider? time = null, IPEndPoint? server = null, string etcd = "3.5.16") =>
+        new Joiner(server ?? Server, token, PlaceOf(machine) with { Name = name ?? machine }, isWitness, time ?? Time) { Etcd = Version.Parse(etcd) }
             .RunAsync(new JoinDirectory(DirectoryOf(machine), SecretOf(machine)), default);
 
     /// <summary>All values of the control plane, with their versions.</summary>

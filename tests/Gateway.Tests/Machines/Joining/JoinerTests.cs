@@ -92,6 +92,11 @@ public sealed class JoinerTests
     public Task A_wrong_clock_is_refused(int seconds, string message) =>
         AssertRefusedAsync(() => _cluster.JoinAsync("x", _token, time: new ShiftedClock { Ahead = TimeSpan.FromSeconds(seconds) }), message);
 
+    [TestCase("3.4.23")]
+    [TestCase("3.7.0")]
+    public Task An_etcd_that_does_not_fit_is_refused(string version) =>
+        AssertRefusedAsync(() => _cluster.JoinAsync("x", _token, etcd: version), $"has etcd {version}, but the cluster runs etcd 3.5: install 3.5 or 3.6");
+
     [TestCase("A", "already has a machine named 'A'")]
     [TestCase("../b", "is not a valid machine name")]
     [TestCase("", "is not a valid machine name")]
