@@ -67,6 +67,18 @@ internal sealed class CommonSettings
     /// <summary>The options at the end of the list of every command that starts a server.</summary>
     public IEnumerable<Option> ProcessOptions => [MetricsPort.Option, LogLevel.Option, LogOutput.Option, Config];
 
+    /// <summary>The settings of the service that commands mean unless they name another gateway; null if there is none.</summary>
+    public string? ServiceFile { get; init; } = DebianPackage.IsAdministered ? DebianPackage.ConfigurationFile : null;
+
+    /// <summary>The sources of a command. If they select no gateway, those of <see cref="ServiceFile"/> that do are added.</summary>
+    /// <inheritdoc cref="SettingSources.Open" path="/exception"/>
+    public SettingSources OpenSources(ParseResult parse, Func<string, string?> environment)
+    {
+        var sources = SettingSources.Open(parse.GetValue(Config), environment);
+        var namesGateway = sources.File is not null || Data.IsSet(parse, sources) || SecretFile.IsSet(parse, sources);
+        return namesGateway || !File.Exists(ServiceFile) ? sources : sources.WithPlaceOf(ServiceFile);
+    }
+
     public ProcessOptions ReadProcess(ParseResult parse, SettingSources sources) => new()
     {
         DataDirectory = Path.GetFullPath(Data.Read(parse, sources)),
@@ -86,7 +98,7 @@ internal sealed class CommonSettings
     /// <summary>The secret file of <c>up</c>, which stores everything in one directory.</summary>
     public static string OwnSecretFile(string data) => Path.Combine(data, "secret");
 
-    public static string DefaultDataDirectory() => Environment.IsPrivilegedProcess
+    public static string DefaultDataDirectory() => Environment.IsPrivilegedProcess || DebianPackage.IsAdministered
         ? "/var/lib/nasgate"
         : FindInHome(Environment.SpecialFolder.LocalApplicationData, "nasgate", "gateway/control", "volumes");
 

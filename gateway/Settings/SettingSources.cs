@@ -20,6 +20,9 @@ internal sealed class SettingSources
         "kubernetes-services", "hosts-by-name", "lock-relay-port",
     ];
 
+    /// <summary>The settings by which a command finds a gateway.</summary>
+    private static readonly string[] PlaceNames = ["data", "secret-file", "http-port"];
+
     private readonly Func<string, string?> _environment;
 
     private IReadOnlyDictionary<string, string>? _defaults;
@@ -43,6 +46,15 @@ internal sealed class SettingSources
         var file = ConfigurationFile.Read(path);
         RefuseUnknown(file, path);
         return new SettingSources(environment, file);
+    }
+
+    /// <summary>The same environment, and the part of a service's configuration file that says where that service is.</summary>
+    /// <inheritdoc cref="Open" path="/exception"/>
+    public SettingSources WithPlaceOf(string path)
+    {
+        var file = ConfigurationFile.Read(path);
+        var place = PlaceNames.Select(CamelCase).Select(key => KeyValuePair.Create(key, file[key]));
+        return new SettingSources(_environment, new ConfigurationBuilder().AddInMemoryCollection(place).Build());
     }
 
     /// <summary>The same sources, followed by the values that a machine has from its cluster.</summary>

@@ -116,6 +116,34 @@ invites() {
   kill -KILL "$(<"$debian/run/units/nasgate.service.pid")" && within 10 has_no_etcd
 }
 
+# is_refused TEXT COMMAND...
+is_refused() {
+  local said
+  if said=$(inside "${@:2}" 2>&1); then return 1; fi
+  echo "$said"
+  grep -F -- "$1" <<<"$said"
+}
+
+mistakes_are_explained() {
+  mkdir -p "$debian/media/private/usb" && chmod 700 "$debian/media/private" &&
+    is_refused 'may not enter a directory above' nasgate disk add /media/private/usb &&
+    is_refused 'mount the disk first' nasgate disk add /media/missing
+}
+
+# Commands of root and of the service's user find a data directory that only the settings name.
+data_is_found_elsewhere() {
+  local code
+  inside systemctl stop nasgate && cp "$debian$settings" "$work/settings" || return
+  sed -i 's|"/var/lib/nasgate"|"/var/lib/nasgate/elsewhere"|' "$debian$settings"
+  is_refused 'install -d -m 700 -o nasgate /var/lib/nasgate/elsewhere' nasgate recover &&
+    inside install -d -m 700 -o nasgate /var/lib/nasgate/elsewhere && inside systemctl start nasgate &&
+    within 60 inside nasgate group add elsewhere && inside systemctl stop nasgate &&
+    inside runuser -u nasgate -- nasgate recover --dry-run | grep -x 'Data directory: /var/lib/nasgate/elsewhere'
+  code=$?
+  inside systemctl stop nasgate
+  cp "$work/settings" "$debian$settings" && rm -r "$debian/var/lib/nasgate/elsewhere" && return $code
+}
+
 # The first machine runs from another directory, while the service joins it with an empty one.
 joins() {
   local first code token
@@ -123,7 +151,8 @@ joins() {
   mount --bind "$work/deb-data" "$debian/srv" && mount -t tmpfs -o size=1g,mode=700 tmpfs "$debian/var/lib/nasgate" || return
   nsenter --net="/proc/$network/ns/net" chroot "$debian" nasgate up --data /srv >"$work/first.log" 2>&1 &
   first=$!
-  within 60 has_served "$work/first.log" 1 && inside nasgate join 127.0.0.1 "$token" --witness --name second --address 127.0.0.2 &&
+  within 60 has_served "$work/first.log" 1 && is_refused "write them into $settings" nasgate join 127.0.0.1 "$token" --data /opt/big &&
+    inside nasgate join 127.0.0.1 "$token" --witness --name second --address 127.0.0.2 &&
     within 60 test -d "$debian/var/lib/nasgate/machine/etcd/data/member/wal"
   code=$?
   inside systemctl stop nasgate
@@ -189,6 +218,8 @@ test_deb() { # test_deb OLD_OR_NEW: what is installed first
   check 'deb: lets the network be chosen' network_can_be_chosen
   check 'deb: has a manual page of all commands' manual_is_true
   check 'deb: completes' completes
+  check 'deb: explains mistakes with disks' mistakes_are_explained
+  check 'deb: finds its data elsewhere' data_is_found_elsewhere
   check 'deb: runs a node and a gateway' start_roles
   check 'deb: notifies systemd' all_have_notified
   check 'deb: invites' invites && check 'deb: joins' joins

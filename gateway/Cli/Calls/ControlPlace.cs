@@ -22,7 +22,7 @@ internal sealed class ControlPlace(CommonSettings common, Func<string, string?> 
     /// <exception cref="StartException">The control plane is in use, does not exist, or is unreachable.</exception>
     public async Task<int> UseAsync(ParseResult parse, bool mustExist, Func<IControlPlane, Guid, Task> run)
     {
-        var sources = SettingSources.Open(parse.GetValue(common.Config), environment);
+        var sources = common.OpenSources(parse, environment);
         var data = Path.GetFullPath(common.Data.Read(parse, sources));
         var options = _control.Read(parse, sources);
         try

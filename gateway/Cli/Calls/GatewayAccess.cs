@@ -15,7 +15,7 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
     /// <summary>Null without a login, or if a setting selects a local gateway.</summary>
     public SavedLogin? FindLogin(ParseResult parse)
     {
-        var sources = Sources(parse);
+        var sources = SettingSources.Open(parse.GetValue(common.Config), environment);
         var isLocal = sources.File is not null
             || common.HttpPort.IsSet(parse, sources) || common.Data.IsSet(parse, sources) || common.SecretFile.IsSet(parse, sources);
         return isLocal ? null : SavedLogin.Read(SavedLogin.FileOf(environment));
@@ -62,5 +62,5 @@ internal sealed class GatewayAccess(CommonSettings common, Func<string, string?>
         return new ApiClient(ClusterKey.Connect(secret), $"https://{gateway}", () => seal.SealBriefly(identity), place, distrust);
     }
 
-    private SettingSources Sources(ParseResult parse) => SettingSources.Open(parse.GetValue(common.Config), environment);
+    private SettingSources Sources(ParseResult parse) => common.OpenSources(parse, environment);
 }

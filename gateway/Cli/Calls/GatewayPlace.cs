@@ -14,7 +14,7 @@ internal sealed record GatewayPlace(string Data, int HttpPort, ClusterSecret Sec
     /// <exception cref="OperationException">The secret is missing or unreadable.</exception>
     public static GatewayPlace Find(CommonSettings common, ParseResult parse, Func<string, string?> environment)
     {
-        var sources = SettingSources.Open(parse.GetValue(common.Config), environment);
+        var sources = common.OpenSources(parse, environment);
         var data = Path.GetFullPath(common.Data.Read(parse, sources));
         var port = common.HttpPort.Read(parse, sources);
         return new GatewayPlace(data, port, FindSecret(common, parse, sources, data));

@@ -21,7 +21,7 @@ internal sealed class CsiCredentialsCommands(CommonSettings common, Func<string,
         };
         command.SetAction(parse =>
         {
-            var secret = common.SecretFile.Read(parse, SettingSources.Open(parse.GetValue(common.Config), environment));
+            var secret = common.SecretFile.Read(parse, common.OpenSources(parse, environment));
             if (!File.Exists(secret)) throw new StartException($"the secret file {secret} does not exist; specify it with --secret-file");
 
             var file = parse.GetRequiredValue(_file);

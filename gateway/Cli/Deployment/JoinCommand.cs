@@ -30,7 +30,14 @@ internal sealed class JoinCommand(CommonSettings common, UpSettings up, Func<str
     {
         var token = ReadToken(parse);
         var isService = SystemdUnit.IsAvailable && !up.HasSettings(parse);
-        var sources = SettingSources.Open(isService ? SystemdUnit.ConfigurationFile : parse.GetValue(common.Config), environment);
+        if (SystemdUnit.IsAvailable && !isService && !parse.GetValue(_noStart))
+        {
+            throw new SettingException(
+                $"the service nasgate would not have these settings: write them into {DebianPackage.ConfigurationFile}, and run join "
+                + "without them. To run the machine yourself, add --no-start, and then run nasgate up");
+        }
+
+        var sources = SettingSources.Open(isService ? DebianPackage.ConfigurationFile : parse.GetValue(common.Config), environment);
         var options = up.Read(parse, sources);
         var directory = new JoinDirectory(new MachineDirectory(options.Process.DataDirectory), options.Process.SecretFile);
         var member = directory.FindMember(token);

@@ -26,9 +26,10 @@ internal sealed class RecoverCommand(CommonSettings common, Func<string, string?
 
     private async Task<int> RunAsync(ParseResult parse, CancellationToken stop)
     {
-        var sources = SettingSources.Open(parse.GetValue(common.Config), environment);
+        var sources = common.OpenSources(parse, environment);
         var (request, data) = (_options.Read(parse, sources), _place.Files.FindData(parse, sources));
         var dialog = new RecoveryDialog(parse.GetValue(common.Json), parse.GetValue(_options.DryRun), parse.GetValue(_options.Yes));
+        dialog.Begin(data);
         using var disks = new FoundDisks(data);
         disks.Link(parse.GetValue(_options.Disks)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? []);
         var secretFile = _place.Files.FindSecretFile(parse, sources, data);

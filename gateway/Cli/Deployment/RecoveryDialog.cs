@@ -11,6 +11,12 @@ internal sealed class RecoveryDialog(bool isJson, bool isDryRun, bool isConfirme
 
     private TextWriter Questions => isJson ? Console.Error : Console.Out;
 
+    /// <summary>A recovery into the wrong directory looks like a success, and the service then starts without it.</summary>
+    public void Begin(string data)
+    {
+        if (!isJson) Console.Out.WriteLine(PlainText.Of($"Data directory: {data}"));
+    }
+
     /// <summary>True if the plan is to be carried out.</summary>
     /// <exception cref="SettingException">An answer is wrong.</exception>
     public bool Confirm(RecoveryReport plan)

@@ -18,6 +18,13 @@ internal sealed class RecoveryFiles(CommonSettings common)
         if (new MachineDirectory(data).ReadIdentity() is { Own.Witness: true })
             throw new StartException("this machine is a witness, which has no file content: run this on a machine that has");
 
+        // Its user cannot create it, and one that root creates would get files that the service cannot read.
+        if (common.ServiceFile is not null && !common.Data.IsGiven(parse, sources) && !Directory.Exists(data))
+        {
+            throw new StartException(
+                $"{data} does not exist: create it with sudo install -d -m 700 -o {DebianPackage.User} {ShellWord.Quote(data)}");
+        }
+
         var used = LostSecret.FindUpData(data) ?? data;
         return DirectoryOwner.FindOtherThanRoot(used) is { } owner
             ? throw new StartException($"{used} belongs to the user with uid {owner}: run this as that user, with sudo -u '#{owner}'")

@@ -40,7 +40,7 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
             command.Options.Add(option);
         command.SetAction((parse, stop) =>
         {
-            var sources = Sources(parse);
+            var sources = SettingSources.Open(parse.GetValue(common.Config), environment);
             var given = _gateway.Read(parse, sources, _nodes.ReadElsewhere(parse, sources));
             var options = _kubernetes.Read(_member.Read(given, parse, sources), parse, sources) with
             {
@@ -68,5 +68,5 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
         return command;
     }
 
-    private SettingSources Sources(ParseResult parse) => SettingSources.Open(parse.GetValue(common.Config), environment);
+    private SettingSources Sources(ParseResult parse) => common.OpenSources(parse, environment);
 }

@@ -1,22 +1,21 @@
 using System.Diagnostics;
+using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;
 
 /// <summary>The unit <c>nasgate</c> of the Debian package.</summary>
 internal static class SystemdUnit
 {
-    public const string ConfigurationFile = "/etc/nasgate/nasgate.json";
-
-    private const string Program = "/usr/lib/nasgate/nasgate";
     private const string Name = "nasgate";
 
     /// <summary>Whether root runs the program of the package on a machine with systemd (sd_booted(3)).</summary>
     public static bool IsAvailable =>
-        Environment.IsPrivilegedProcess && Environment.ProcessPath == Program && Directory.Exists("/run/systemd/system");
+        Environment.IsPrivilegedProcess && DebianPackage.IsAdministered && Directory.Exists("/run/systemd/system");
 
     /// <summary>Gives a directory to the user of the service.</summary>
     /// <exception cref="StartException">That has failed.</exception>
-    public static Task AdoptAsync(string directory, CancellationToken stop) => RunAsync("chown", ["-R", $"{Name}:", "--", directory], stop);
+    public static Task AdoptAsync(string directory, CancellationToken stop) =>
+        RunAsync("chown", ["-R", $"{DebianPackage.User}:", "--", directory], stop);
 
     /// <summary>Starts the service, now and at every boot.</summary>
     /// <inheritdoc cref="AdoptAsync" path="/exception"/>

@@ -25,7 +25,7 @@ internal sealed class VolumeAddCommand(Verbs verbs, CommonSettings common, Func<
     private async Task AddAsync(Invocation run)
     {
         var volume = run.Get(_volume);
-        var owner = common.ReadOwner(run.Parse, SettingSources.Open(run.Get(common.Config), environment), environment);
+        var owner = common.ReadOwner(run.Parse, common.OpenSources(run.Parse, environment), environment);
         await run.SendAsync($"POST volumes", new NewVolume(volume, owner, run.Get(_force)));
         if (!run.IsJson) Console.Out.WriteLine($"Created volume {volume}. {ReadyNote.WritersOf(owner, TeamGroup.Gid)} may write there.");
         var report = await NewVolumeWatch.FollowNewAsync(run, volume);

@@ -52,8 +52,7 @@ internal sealed class DiskChoice(string data)
 
     private void RequireOwnFileSystem(string disk, IReadOnlyList<MachineNode> nodes)
     {
-        if (!Directory.Exists(disk)) throw OperationException.Invalid($"{disk} is not a directory on this machine: mount the disk first");
-
+        RequireDirectory(disk);
         var (id, space) = Inspect(disk) ?? throw Unwritable(disk);
         var others = nodes.Select(node => node.Disk ?? Path.Combine(data, MachineNode.NameOf(node.Slot))).Prepend(data);
         if (id != Guid.Empty && others.FirstOrDefault(other => Inspect(other)?.Id == id) is { } same)
@@ -72,6 +71,26 @@ internal sealed class DiskChoice(string data)
         {
             throw Unwritable(disk);
         }
+    }
+
+    private static void RequireDirectory(string disk)
+    {
+        try
+        {
+            if (File.GetAttributes(disk).HasFlag(FileAttributes.Directory)) return;
+        }
+        catch (UnauthorizedAccessException)
+        {
+            throw OperationException.Conflict(
+                $"the gateway, which runs as {Environment.UserName}, may not enter a directory above {disk}",
+                "mount the disk below /mnt or /srv; the service of the package cannot see /home");
+        }
+        catch (IOException)
+        {
+            // It is missing.
+        }
+
+        throw OperationException.Invalid($"{disk} is not a directory on this machine: mount the disk first");
     }
 
     private static OperationException Unwritable(string disk) => OperationException.Conflict(
