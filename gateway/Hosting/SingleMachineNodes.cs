@@ -8,12 +8,13 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Hosting;
 
 /// <summary>The nodes of <c>up</c> before its first <c>invite</c>. Only the gateway of this process reaches them.</summary>
-/// <param name="count">The number of nodes in the data directory.</param>
+/// <param name="count">The number of nodes in the data directory, unless it has <see cref="KeptNodes"/>.</param>
 internal sealed class SingleMachineNodes(MachineDirectory directory, int count, LinkTrust trust, TimeProvider time, ILoggerFactory loggers)
     : IMachineDisks, IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, (MachineNode Node, NodeHost Host)> _running = new();
     private readonly DiskLinks _links = new(directory.DataDirectory);
+    private readonly IReadOnlyList<MachineNode>? _kept = KeptNodes.Read(directory.DataDirectory);
 
     /// <summary>True once the nodes have been described to the cluster that is being founded.</summary>
     public required Func<bool> IsFounding { get; init; }
@@ -28,12 +29,13 @@ internal sealed class SingleMachineNodes(MachineDirectory directory, int count, 
 
     /// <exception cref="StartException">The directory of a node that is not on an added disk cannot be used.</exception>
     public Task OpenAsync() => Parallel.ForEachAsync(
-        _links.List().UnionBy(MachineNode.Slots.Take(count), node => node.Slot), NodeHost.Openings,
-        (node, _) => new ValueTask(StartAsync(node)));
+        _links.List().Select(Named).UnionBy(_kept?.Where(node => node.Disk is null) ?? MachineNode.Slots.Take(count), node => node.Slot),
+        NodeHost.Openings, (node, _) => new ValueTask(StartAsync(node)));
 
     public async Task<MachineNode> AddAsync(MachineNode node, CancellationToken cancellation)
     {
         RequireSettled();
+        node = Named(node);
         await StartAsync(node);
         return node;
     }
@@ -49,6 +51,8 @@ internal sealed class SingleMachineNodes(MachineDirectory directory, int count, 
     {
         foreach (var running in _running.Values) await running.Host.DisposeAsync();
     }
+
+    private MachineNode Named(MachineNode node) => KeptNodes.Named(node, _kept ?? []);
 
     private void RequireSettled()
     {

@@ -1,6 +1,7 @@
 using Gateway.Cluster;
 using Gateway.Machines.Members;
 using Gateway.Replication.Control;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Machines;
 
@@ -13,6 +14,18 @@ internal static class VolumeNodes
     [
         .. from volume in MachineView.ReadVolumes(await control.ListAsync(VolumeRecords.Prefix, stop))
         from node in MachineView.NodesOf(volume.Value)
+        select (volume.Key, node),
+    ];
+
+    /// <summary>As <see cref="ListAsync"/>, without the lost nodes that do not vote. Trays name those until they are rebuilt.</summary>
+    /// <inheritdoc cref="ListAsync" path="/exception"/>
+    public static async Task<IReadOnlyList<(string Volume, string Node)>> ListExpectedAsync(
+        IControlPlane control, CancellationToken stop) =>
+    [
+        .. from volume in MachineView.ReadVolumes(await control.ListAsync(VolumeRecords.Prefix, stop))
+        from node in MachineView.NodesOf(volume.Value)
+        where volume.Value.Layout?.Find(node) is not { State: StorageState.Lost }
+            || volume.Value.AllMembers().Any(member => member.NodeId == node)
         select (volume.Key, node),
     ];
 

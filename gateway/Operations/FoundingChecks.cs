@@ -30,7 +30,8 @@ internal sealed class FoundingChecks(GatewayParts gateway)
 
         // Nodes elsewhere know the secret, but have no certificate.
         var own = first.Nodes.Select(node => node.Name).ToHashSet();
-        if ((await VolumeNodes.ListAsync(gateway.Control, cancellation)).FirstOrDefault(use => !own.Contains(use.Node)) is ({ } v, { } n))
+        var expected = await VolumeNodes.ListExpectedAsync(gateway.Control, cancellation);
+        if (expected.FirstOrDefault(use => !own.Contains(use.Node)) is ({ } v, { } n))
             throw OperationException.Conflict($"the volume {v} uses the node {n}, which this process does not run", "replace it first");
 
         await OwnSharing.PublishAsync(gateway.Control, options, cancellation);

@@ -7,14 +7,14 @@ namespace Gateway.Recovery;
 /// <summary>Checks that a machine is really the last one of its cluster, before it continues alone.</summary>
 internal static class LastMachine
 {
-    /// <summary>The request, with the name of the machine or of one of its nodes replaced by the directories of all its nodes.</summary>
+    /// <summary>The request may name the machine, or any of its nodes.</summary>
     /// <param name="directories">The names of the directories of its nodes.</param>
     /// <exception cref="OperationException">Another machine of the cluster is running, or the request names another machine.</exception>
-    public static async Task<RecoveryRequest> ResolveAsync(
+    public static async Task RequireAsync(
         MachineIdentity identity, IReadOnlyList<string> directories, RecoveryRequest request, TimeProvider time,
         CancellationToken cancellation)
     {
-        if (request.From.Count == 0) return request;
+        if (request.From.Count == 0) return;
 
         var own = directories.Concat(identity.Own.Nodes.Select(node => node.Name)).Append(identity.Name);
         if (request.From.Except(own).FirstOrDefault() is { } other)
@@ -22,11 +22,12 @@ internal static class LastMachine
 
         var running = await Task.WhenAll(
             identity.Peers.Select(async peer => await RespondsAsync(peer, time, cancellation) ? peer.Name : null));
-        return running.OfType<string>().FirstOrDefault() is { } name
-            ? throw OperationException.Conflict(
+        if (running.OfType<string>().FirstOrDefault() is { } name)
+        {
+            throw OperationException.Conflict(
                 $"machine {name} is running, and the cluster could go on without this one. If most machines are left, start them all "
-                + $"instead. Otherwise stop nasgate on {name} for good, and try again")
-            : request with { From = directories };
+                + $"instead. Otherwise stop nasgate on {name} for good, and try again");
+        }
     }
 
     private static async Task<bool> RespondsAsync(MachineRecord peer, TimeProvider time, CancellationToken cancellation)

@@ -1,3 +1,5 @@
+using Gateway.Machines;
+
 namespace Gateway.Recovery;
 
 /// <summary>What the administrator asks of <c>nasgate recover</c>.</summary>
@@ -26,6 +28,9 @@ internal sealed record RecoveryRequest
 
     /// <summary>Null unless the data directory has the identity of a machine.</summary>
     public string? MachineName { get; init; }
+
+    /// <summary>The nodes of the data directory, if they keep their names; null if they have, or get, those of their slots.</summary>
+    public IReadOnlyList<MachineNode>? KeptNodes { get; init; }
 
     public static bool IsIdOf(Guid volume, string beginning) =>
         beginning.Length > 0 && volume.ToString("D").StartsWith(beginning, StringComparison.OrdinalIgnoreCase);

@@ -27,7 +27,7 @@ internal sealed class RecoveryRun(string data, RecoveryControl control, RemoteNo
             MachineName = identity?.Name,
         };
         if (identity is not null)
-            request = await LastMachine.ResolveAsync(identity, [.. _nodes.Own.Select(node => node.Name)], request, time, cancellation);
+            await LastMachine.RequireAsync(identity, [.. _nodes.Own.Select(node => node.Name)], request, time, cancellation);
 
         var present = await control.ReadAsync(secret.Cluster, request.IsMachine, cancellation);
         _formerCluster = FindOther(secret.Cluster, [.. _nodes.Own.SelectMany(node => node.Clusters), present.Cluster]);
@@ -38,6 +38,7 @@ internal sealed class RecoveryRun(string data, RecoveryControl control, RemoteNo
         }
 
         var found = await _nodes.ReadAsync(Others(present), new RecordsSeal(secret), request.NewSecret, cancellation);
+        request = new NodeNames(data, _nodes.Own).Restore(request, identity, present, found);
         _plan = await RecoveryPlan.MakeAsync(present, found, request, cancellation);
         _formerCluster ??= FindOther(secret.Cluster, [_plan.Restored?.Values.Cluster]);
         return RecoveryReport.Of(_plan, secret.Cluster, _formerCluster, _nodes);

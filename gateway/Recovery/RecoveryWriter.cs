@@ -19,11 +19,12 @@ internal sealed class RecoveryWriter(string data, RecoveryControl control, Remot
             foreach (var node in nodes.Own.Where(node => Survives(node, volume))) node.KeepLastFlush(volume.Found.Id);
         }
 
+        KeptNodes.Write(data, plan.Request.KeptNodes);
         var values = new RecoveredValues(plan, cluster, formerCluster);
         var settings = remote.Registrations(plan.Present).With(values.Settings());
         ControlValues[] steps = [settings.Where(key => key == SidAuthority.Key), settings, values.Volumes()];
         await control.WriteAsync(cluster, plan, steps, aside, cancellation);
-        foreach (var node in nodes.Own) node.Assign(cluster, plan.Request.IsMachine || plan.Forced.Any(volume => Survives(node, volume)));
+        foreach (var node in nodes.Own) node.Assign(cluster, Renames(plan, node));
         foreach (var volume in plan.Forced)
         {
             foreach (var copy in volume.Survivors) await copy.FenceAsync(volume.Record!, cancellation);
@@ -34,6 +35,9 @@ internal sealed class RecoveryWriter(string data, RecoveryControl control, Remot
         if (plan.Request.IsMachine) aside.Move(machine.Root);
         return aside.Place;
     }
+
+    private static bool Renames(RecoveryPlan plan, StoppedNode node) =>
+        plan.Request.KeptNodes is null && (plan.Request.IsMachine || plan.Forced.Any(volume => Survives(node, volume)));
 
     private static bool Survives(StoppedNode node, PlannedVolume volume) => volume.Survivors.Any(copy => copy.Head.Node == node.Name);
 }

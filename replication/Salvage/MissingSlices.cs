@@ -11,27 +11,40 @@ namespace Gateway.Replication.Salvage;
 /// </summary>
 public sealed class MissingSlices
 {
-    private readonly List<Predicate<SliceId>> _inventories = [];
+    private readonly SliceHolders _holders;
     private readonly Dictionary<SliceId, int> _missing = [];
     private readonly HashSet<SliceId> _spilled = [];
 
-    /// <summary>Returns the missing bytes; null if the rows cannot be rebuilt from these copies at all.</summary>
+    /// <summary>A tray may move after its slices were written, so the trays are read in a pass of their own.</summary>
+    private bool _readsTrays;
+
+    private MissingSlices(SliceHolders holders) => _holders = holders;
+
+    /// <summary>The file content that cannot be read from the copies.</summary>
+    public long Bytes => _missing.Where(slice => !_spilled.Contains(slice.Key)).Sum(slice => (long)slice.Value);
+
+    /// <summary>The rows are those of a spread volume.</summary>
+    public bool HasTrays => _holders.HasTrays;
+
+    /// <summary>Returns null if the rows cannot be rebuilt from these copies at all.</summary>
     /// <param name="scan">Of the best log among the copies.</param>
-    public static async Task<long?> CountBytesAsync(JournalScan scan, IReadOnlyList<ISurveyedCopy> copies, CancellationToken cancellation)
+    /// <param name="storage">The copies of further nodes of a spread volume.</param>
+    public static async Task<MissingSlices?> FindAsync(
+        JournalScan scan, IReadOnlyList<ISurveyedCopy> copies, IEnumerable<ISurveyedCopy> storage, CancellationToken cancellation)
     {
         if (scan.IsDamaged) return null;
 
-        var found = new MissingSlices();
-        foreach (var copy in copies)
+        var found = new MissingSlices(await SliceHolders.ListAsync(copies, storage, cancellation));
+        foreach (var readsTrays in (bool[])[true, false])
         {
-            if (await copy.ListSlicesAsync(cancellation) is { } has) found._inventories.Add(has);
+            found._readsTrays = readsTrays;
+            var start = scan.Copy.Head.BaseIndex == 0 ? 0 : await found.LoadCheckpointAsync(scan, copies, cancellation);
+            if (start is null) return null;
+
+            await JournalScan.ReadAsync(scan.Copy, start.Value, found.Note, cancellation);
         }
 
-        var start = scan.Copy.Head.BaseIndex == 0 ? 0 : await found.LoadCheckpointAsync(scan, copies, cancellation);
-        if (start is null) return null;
-
-        await JournalScan.ReadAsync(scan.Copy, start.Value, found.Note, cancellation);
-        return found._missing.Where(slice => !found._spilled.Contains(slice.Key)).Sum(slice => (long)slice.Value);
+        return found;
     }
 
     // Returns its position.
@@ -41,6 +54,7 @@ public sealed class MissingSlices
         {
             _missing.Clear();
             _spilled.Clear();
+            if (_readsTrays) _holders.ForgetTrays();
             if (await TryLoadAsync(checkpoint, copies, cancellation)) return checkpoint.Position.Index;
         }
 
@@ -74,6 +88,12 @@ public sealed class MissingSlices
 
     private void Note(RowBatchReader rows)
     {
+        if (_readsTrays) _holders.Note(rows);
+        else NoteSlices(rows);
+    }
+
+    private void NoteSlices(RowBatchReader rows)
+    {
         while (rows.MoveNext())
         {
             if (rows.Change == RowChange.OldValue) continue;
@@ -88,7 +108,7 @@ public sealed class MissingSlices
     // A longer value means that only the history needs the slice, and an empty one that the row is deleted.
     private void NoteLive(SliceId id, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        var isMissing = value.Length == SystemRows.LiveSliceBytes && !_inventories.Exists(has => has(id));
+        var isMissing = value.Length == SystemRows.LiveSliceBytes && !_holders.Have(id);
         if (isMissing && SystemRows.TryReadLiveSlice(key, value, out var slice)) _missing[id] = slice.Length;
         else _missing.Remove(id);
     }

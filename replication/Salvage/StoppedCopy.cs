@@ -12,12 +12,13 @@ internal sealed class StoppedCopy : ISurveyedCopy
     private readonly string _directory;
     private readonly ReadOnlyDisk _disk;
     private readonly OfflineJournal _journal;
+    private readonly ulong _nameHash;
     private OfflineSlices? _slices;
 
     public StoppedCopy(string node, string directory, Superblock superblock)
     {
         var state = superblock.State!;
-        (_directory, _disk) = (directory, new ReadOnlyDisk(directory));
+        (_directory, _disk, _nameHash) = (directory, new ReadOnlyDisk(directory), superblock.Identity.NameHash);
         var isInLimbo = state.Limbo != LimboReason.None || SuspectMark.IsSet(_disk);
         _journal = new OfflineJournal(_disk, new JournalLogOptions { ReadsAll = isInLimbo, MustExist = true });
         Head = new CopyHead
@@ -30,11 +31,13 @@ internal sealed class StoppedCopy : ISurveyedCopy
             IsIncomplete = isInLimbo || _journal.IsDamaged || _journal.LastIndex < state.Base.Index,
             BaseIndex = _journal.BaseIndex,
             Last = new EntryId(_journal.LastIndex, _journal.LastEpoch),
-            HasOtherName = superblock.Identity.NameHash != NodeDirectory.HashOf(node),
+            HasOtherName = _nameHash != NodeDirectory.HashOf(node),
         };
     }
 
-    public CopyHead Head { get; }
+    public CopyHead Head { get; private set; }
+
+    public void Rename(string node) => Head = Head with { Node = node, HasOtherName = _nameHash != NodeDirectory.HashOf(node) };
 
     public Task<ReadOnlyMemory<JournalEntry>> ReadEntriesAsync(ulong from, CancellationToken cancellation) =>
         Task.FromResult<ReadOnlyMemory<JournalEntry>>(_journal.Read(from) is { } entry ? new[] { entry } : []);

@@ -9,6 +9,7 @@ public sealed class StoppedNode : IDisposable
 {
     private readonly OfflineNode _locks;
     private readonly List<(string Directory, Superblock Superblock)> _copies = [];
+    private readonly List<StoppedCopy> _opened = [];
 
     private StoppedNode(OfflineNode locks, string directory)
     {
@@ -21,8 +22,8 @@ public sealed class StoppedNode : IDisposable
         }
     }
 
-    /// <summary>The name of the directory.</summary>
-    public string Name { get; }
+    /// <summary>The name of the directory, until <see cref="TakeWrittenName"/> finds another.</summary>
+    public string Name { get; private set; }
 
     /// <summary>The clusters that its copies belong to.</summary>
     public IEnumerable<Guid> Clusters => _copies.Select(copy => copy.Superblock.Identity.Cluster).Distinct();
@@ -46,11 +47,29 @@ public sealed class StoppedNode : IDisposable
 
     /// <summary>Opens the copies that an owner has used, and that were not retired. The caller disposes them.</summary>
     /// <exception cref="DiskException">A journal cannot be read.</exception>
-    public IEnumerable<ISurveyedCopy> OpenCopies() => _copies
-        .Where(copy => copy.Superblock.State is { PromisedEpoch: > 0, Retired: false })
-        .Select(copy => new StoppedCopy(Name, copy.Directory, copy.Superblock));
+    public IEnumerable<ISurveyedCopy> OpenCopies()
+    {
+        foreach (var (directory, superblock) in _copies.Where(copy => copy.Superblock.State is { PromisedEpoch: > 0, Retired: false }))
+        {
+            _opened.Add(new StoppedCopy(Name, directory, superblock));
+            yield return _opened[^1];
+        }
+    }
 
-    /// <summary>Assigns all copies to a cluster, and to a node of the directory's name if asked. Changes nothing else.</summary>
+    /// <summary>Takes the name under which all copies were written, also for those that are open. Writes nothing.</summary>
+    /// <param name="names">The candidates: a superblock has only the hash of the name.</param>
+    /// <returns>False if it is none of them.</returns>
+    public bool TakeWrittenName(IEnumerable<string> names)
+    {
+        var hashes = _copies.Select(copy => copy.Superblock.Identity.NameHash).Distinct().ToList();
+        if (hashes is not [var hash] || names.FirstOrDefault(name => NodeDirectory.HashOf(name) == hash) is not { } written) return false;
+
+        Name = written;
+        _opened.ForEach(copy => copy.Rename(written));
+        return true;
+    }
+
+    /// <summary>Assigns all copies to a cluster, and to the node <see cref="Name"/> if asked. Changes nothing else.</summary>
     /// <exception cref="DiskException">The disk failed. The call can be repeated.</exception>
     public void Assign(Guid cluster, bool renames)
     {

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Gateway.Lab.Faults;
 
 /// <summary>Two of three machines are lost for good, and <c>nasgate recover</c> continues on the third.</summary>
@@ -38,6 +40,50 @@ public sealed class LastMachineTests
             Shell(machines, 4, $"\"$@\" file get /{file} --data {machines.DataOf(4)} | cmp - <({Content})");
         Assert.That(await machines.RunAsync(2, "machine", "list"), Does.Contain("m4").And.Not.Contain("m3"));
     }
+
+    [Test]
+    public async Task The_last_machine_of_a_spread_volume_serves_its_copy_and_grows_again()
+    {
+        using var machines = new LabMachines();
+        await machines.UpAsync(1, "--listen", "0.0.0.0");
+        await machines.GrowAsync();
+        await machines.ShellAsync(1, $"{Content} | nasgate file put /before");
+
+        // Copies that are made from pieces have a number of their own on each node, as after a move or a rebuild.
+        await machines.RunAsync(1, "volume", "set", "files", "--protect", "2+1", "--cold-after", "1s", "--yes");
+        await AwaitLayoutAsync(machines, 1, layout => layout.GetProperty("codedBytes").GetInt64() > 0);
+        await machines.RunAsync(1, "volume", "set", "files", "--protect", "3");
+        await AwaitLayoutAsync(machines, 1, layout => layout.GetProperty("codedBytes").GetInt64() == 0 && Survives(layout) == 2);
+        await machines.ShellAsync(1, $"{Content} | nasgate file put /spread");
+        await machines.AwaitAsync(1, ["verify"], verified => verified.GetProperty("clean").GetBoolean());
+        foreach (var machine in (int[])[1, 2, 3]) machines.PowerOff(machine);
+
+        Assert.That(await machines.RunAsync(3, "recover", "--from", "m3", "--yes"), Does.Contain("All file content"));
+        await machines.UpAsync(3);
+        await machines.ShellAsync(3, $"{Content} | nasgate file put /alone");
+        await CompareAsync(3);
+
+        // One of the new machines has the name of a lost one.
+        Directory.Delete(machines.DataOf(2), recursive: true);
+        var token = await machines.InviteAsync(3, "--name", "m3");
+        await machines.JoinAsync(2, token, inviter: 3);
+        await machines.JoinAsync(4, token, inviter: 3);
+        await AwaitLayoutAsync(machines, 3, layout => Survives(layout) == 2 && layout.GetProperty("nodes").GetArrayLength() == 3);
+        await machines.SettleAsync(3, 2, 4);
+        await machines.AwaitAsync(3, ["verify"], verified => verified.GetProperty("clean").GetBoolean());
+        machines.PowerOff(3);
+        await machines.AwaitAsync(4, ["file", "list", "/"], _ => true);
+        await CompareAsync(4);
+
+        Task CompareAsync(int machine) =>
+            machines.ShellAsync(machine, $"for file in before spread alone; do nasgate file get /$file | cmp - <({Content}); done");
+
+        static int Survives(JsonElement layout) => layout.GetProperty("survives").GetInt32();
+    }
+
+    private static Task AwaitLayoutAsync(LabMachines machines, int machine, Func<JsonElement, bool> holds) => machines.AwaitAsync(
+        machine, ["volume", "show", "files"], volume => volume.TryGetProperty("layout", out var layout)
+            && layout.GetProperty("isCurrent").GetBoolean() && layout.GetProperty("work").ValueKind == JsonValueKind.Null && holds(layout));
 
     private static async Task AssertMistakesAreExplainedAsync(LabMachines machines, int machine)
     {
