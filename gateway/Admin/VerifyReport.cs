@@ -5,7 +5,7 @@ namespace Gateway.Admin;
 /// <summary>What <c>nasgate verify --json</c> prints.</summary>
 internal sealed record VerifyReport
 {
-    /// <summary>True if every replica that should exist does, and equals the others.</summary>
+    /// <summary>True if every replica that should exist does, and equals the others, and all content can be read.</summary>
     public required bool Clean { get; init; }
 
     public required long SlicesChecked { get; init; }
@@ -37,7 +37,7 @@ internal sealed record VerifyReport
     };
 }
 
-/// <summary>One replica that is missing, damaged or different.</summary>
+/// <summary>One replica that is missing, damaged or different. Without a node: a file that cannot be read, or a quota.</summary>
 internal sealed record DifferenceReport(string Node, string What, string Problem);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, WriteIndented = true)]

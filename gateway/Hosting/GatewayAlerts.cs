@@ -36,7 +36,7 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         if (_slowAt == 0 || gateway.Time.GetElapsedTime(_slowAt) >= SlowPeriod)
         {
             _slowAt = gateway.Time.GetTimestamp();
-            _slow = [.. StatusAlerts.Find(certificates()), .. FindOverQuota().Take(QuotasMax)];
+            _slow = [.. StatusAlerts.Find(certificates()), .. FindOverQuota().Take(QuotasMax), .. FindLossesOfSnapshots()];
             if (_probe.IsCompleted && gateway.Options.UsesEtcd) _probe = ProbeAsync();
             if (_search.IsCompleted) _search = MissingDirectories.FindAsync(gateway.Server);
         }
@@ -58,6 +58,18 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
             $"{gateway.Options.Name}/{address.Ip}",
             $"{(gateway.Options.Id is { } id ? $"Gateway {id}" : "The gateway")} cannot hold the address {address.Ip}",
             $"Clients cannot reach it there: {site.Problem}{(site.Advice is null ? "" : $"; {site.Advice}")}.");
+
+    private IEnumerable<Alert> FindLossesOfSnapshots()
+    {
+        foreach (var (volume, tree) in gateway.Trees)
+        {
+            if (tree.History?.Losses.List() is not [var first, .. var others]) continue;
+            var snapshots = others.Count == 0 ? $"Snapshot {first}" : $"Snapshot {first} and {others.Count} more";
+            yield return AlertRule.Damage.Raise(
+                $"{volume}/.snapshots", $"{snapshots} of volume {volume} lost content under an earlier version",
+                "Run nasgate verify to list the files. The other files can be restored. The alert ends when those snapshots are removed.");
+        }
+    }
 
     private IEnumerable<Alert> FindOverQuota()
     {

@@ -15,7 +15,11 @@ internal static class VerifyTables
             $"{report.SlicesChecked} slices and {report.EntriesChecked} journal entries on every node, {read} read");
         if (report.SlicesSpilled > 0) console.MarkupLineInterpolated($"{report.SlicesSpilled} of the slices are also in the journal");
         foreach (var difference in report.Differences.Take(DifferencesShownMax))
-            console.MarkupLineInterpolated($"[red]{difference.Node}[/] {difference.What}: {difference.Problem}");
+        {
+            if (difference.Node.Length == 0) console.MarkupLineInterpolated($"[red]{difference.What}[/]: {difference.Problem}");
+            else console.MarkupLineInterpolated($"[red]{difference.Node}[/] {difference.What}: {difference.Problem}");
+        }
+
         if (report.Differences.Count > DifferencesShownMax)
             console.MarkupLineInterpolated($"… and {report.Differences.Count - DifferencesShownMax} more");
         if (report.File is { } file) Write(console, file);

@@ -36,6 +36,9 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
     public ScheduledSnapshots? Snapshots { private get; init; }
 
     /// <summary>Null in a historical tree.</summary>
+    public SnapshotLosses? Losses { private get; init; }
+
+    /// <summary>Null in a historical tree.</summary>
     public TombstoneSweep? Tombstones { private get; init; }
 
     /// <summary>Null in a historical tree.</summary>
@@ -96,6 +99,7 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
     {
         if (Uploads is not null) await Uploads.RunAsync(_stopping.Token);
         if (Tombstones is not null) await Tombstones.RunAsync(_stopping.Token);
+        if (Losses is not null) await Losses.RunAsync(_stopping.Token);
     }
 
     private Task<bool> CountAsync() => _quotas.CountAsync(_stopping.Token);

@@ -43,6 +43,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         _background = new BackgroundWork(Content, Quotas, options.BackgroundPeriod, clock, logger)
         {
             Snapshots = History is null ? null : new ScheduledSnapshots(History.Snapshots, clock),
+            Losses = History?.Losses,
             Restore = History?.Restore,
             Grants = History is null ? null : Grants,
             Copies = History is null ? null : Claims.Copies,

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows.History;
+using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 
@@ -29,6 +30,20 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
     public TreeSnapshots Snapshots { get; } = new(trees.Present, store);
 
     public TreeRestore Restore { get; } = new(trees, clock);
+
+    public SnapshotLosses Losses { get; } = new(store, clock);
+
+    /// <summary>Finds the files and earlier versions that cannot be read. Reads every extent.</summary>
+    /// <param name="unreadable">Slices of which too few copies could be read.</param>
+    /// <param name="inodes">Searches only the present content of these; null for everything.</param>
+    public IReadOnlyList<UnreadableFile> FindUnreadable(
+        IReadOnlySet<SliceId> unreadable, IEnumerable<ulong>? inodes, CancellationToken cancellation)
+    {
+        var search = new UnreadableSearch(store, unreadable, cancellation);
+        if (inodes is null) search.SearchAll();
+        else search.SearchInodes(inodes);
+        return search.Found;
+    }
 
     /// <summary>Enables history, or changes its window; null disables it. NotEmpty if there are snapshots.</summary>
     public async ValueTask<FileStatus> KeepAsync(TimeSpan? window)

@@ -14,6 +14,8 @@ internal sealed class SliceVerify(
 
     private long _bytes;
 
+    public UnreadableSlices Unreadable { get; } = new(peers, store);
+
     public long Checked { get; private set; }
 
     public long Spilled { get; private set; }
@@ -59,7 +61,12 @@ internal sealed class SliceVerify(
             foreach (var slice in slices.Where(slice => IsLive(slice.Id))) differences.Note("rows", $"slice {slice.Id}", "has no tray");
         }
 
+        var intact = new int[slices.Length];
         await Task.WhenAll(nodes.Peers.Select(AskAsync));
+        for (var at = 0; at < slices.Length; at++)
+        {
+            if (intact[at] < nodes.DataColumns) Unreadable.Note(nodes, slices[at]);
+        }
 
         async Task AskAsync(NodePeer peer)
         {
@@ -71,7 +78,12 @@ internal sealed class SliceVerify(
                 return;
             }
 
-            for (var at = 0; at < slices.Length; at++) Compare(peer, slices[at], stored[at], copies[at]);
+            for (var at = 0; at < slices.Length; at++)
+            {
+                var good = new SliceCopy(NodeOutcome.Ok, stored[at].Length, stored[at].Crc32C);
+                if (copies[at] == good) Interlocked.Increment(ref intact[at]);
+                Compare(peer, slices[at], stored[at], copies[at]);
+            }
         }
     }
 

@@ -31,6 +31,9 @@ public sealed record VerifyResult
     /// <summary>At most <see cref="VerifyDifference.CountMax"/>.</summary>
     public required IReadOnlyList<VerifyDifference> Differences { get; init; }
 
+    /// <summary>Slices of which too few intact copies or pieces were found to read them.</summary>
+    public IReadOnlySet<SliceId> Unreadable { get; init; } = new HashSet<SliceId>();
+
     public bool Clean => Differences.Count == 0;
 }
 
@@ -78,6 +81,7 @@ internal sealed class Verify(
             EntriesChecked = entries,
             BytesRead = slices.BytesRead,
             Differences = differences.Found,
+            Unreadable = slices.Unreadable.Found,
         };
     }
 

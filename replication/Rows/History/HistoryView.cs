@@ -83,6 +83,27 @@ internal sealed class HistoryView(IRowSnapshot present, IReadOnlyList<IRunReader
         }
     }
 
+    public void VisitOldValues(ReadOnlySpan<byte> prefix, OldValueVisitor visit)
+    {
+        Span<byte> buffer = stackalloc byte[RowLimits.KeyBytesMax];
+        var (length, from) = (0, 0u);
+        using var oldValues = new MergedRuns([.. runs], prefix, disposesRuns: false);
+        while (oldValues.MoveNext() && oldValues.Key.StartsWith(prefix))
+        {
+            var row = OldValueKey.RowOf(oldValues.Key);
+            if (!row.SequenceEqual(buffer[..length]))
+            {
+                row.CopyTo(buffer);
+                (length, from) = (row.Length, 0);
+            }
+
+            // Runs may overlap, and then have an old value twice.
+            var before = OldValueKey.MomentOf(oldValues.Key);
+            if (from < before && !oldValues.Value.IsEmpty) visit(row, oldValues.Value, from, before);
+            from = before;
+        }
+    }
+
     public void Dispose()
     {
         foreach (var cursor in _cursors) cursor?.Dispose();

@@ -13,7 +13,17 @@ public interface IHistoryView : IRowView
 
     /// <summary>Number of the moment in which a row changed first since then. Null if it has not, or if its kind has no history.</summary>
     uint? FindChange(ReadOnlySpan<byte> key);
+
+    /// <summary>Visits the earlier values of rows whose keys begin with the prefix, at least those since the moment.</summary>
+    void VisitOldValues(ReadOnlySpan<byte> prefix, OldValueVisitor visit);
 }
+
+/// <summary>Gets a value that a row had at the end of some moments.</summary>
+/// <param name="key">Of the row.</param>
+/// <param name="value">Not empty.</param>
+/// <param name="from">Number of the first of these moments; 0 if that is not known.</param>
+/// <param name="before">Number of the moment in which the row changed.</param>
+public delegate void OldValueVisitor(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, uint from, uint before);
 
 /// <summary>A row that no longer exists.</summary>
 /// <param name="Key">Its key.</param>

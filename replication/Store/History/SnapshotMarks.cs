@@ -13,10 +13,14 @@ namespace Gateway.Replication.Store.History;
 /// 00 'e'   moment (4)     the marks of the snapshots up to this one are right
 /// </code>
 /// </summary>
-internal static class SnapshotMarks
+public static class SnapshotMarks
 {
+    /// <summary>The snapshots that may have lost content, because their marks are doubtful or had to be raised.</summary>
+    public static List<Snapshot> FindSuspects(IRowReader rows) =>
+        [.. Snapshot.ReadAll(rows).Where(named => named.Mark is { Epoch: > 0, Sequence: 0 }), .. FindDoubtful(rows)];
+
     /// <summary>Returns the mark for a snapshot of the present moment.</summary>
-    public static SliceId Take(MutationContext context, uint moment)
+    internal static SliceId Take(MutationContext context, uint moment)
     {
         // The row is about to cover them.
         Raise(context);
@@ -30,14 +34,14 @@ internal static class SnapshotMarks
     }
 
     /// <summary>The snapshots that an earlier version has left without a mark, or with one that may be too low.</summary>
-    public static List<Snapshot> FindDoubtful(IRowReader rows)
+    internal static List<Snapshot> FindDoubtful(IRowReader rows)
     {
         var right = rows.TryGet(StoreKeys.RightMarks, out var value) ? BinaryPrimitives.ReadUInt32LittleEndian(value) : -1L;
         return Snapshot.ReadAll(rows).FindAll(named => named.Mark == Snapshot.Open || named.Number > right && IsInTray(named.Mark));
     }
 
     /// <summary>Lets the doubtful snapshots hold every slice of the epoch of their mark; without a mark, of the present epoch.</summary>
-    public static void Raise(MutationContext context)
+    internal static void Raise(MutationContext context)
     {
         foreach (var named in FindDoubtful(context))
         {
@@ -49,7 +53,7 @@ internal static class SnapshotMarks
     private static bool IsInTray(SliceId mark) => !TrayId.Of(mark).BeganOnMembers;
 
     // The lowest id above those of all slices that have a row. A cursor cannot go back, so half of the rest is left out at a time.
-    private static SliceId FindAboveAll(IRowReader rows)
+    private static SliceId FindAboveAll(MutationContext rows)
     {
         Span<byte> key = stackalloc byte[SystemRows.LiveSliceKeyBytes];
         using var cursor = rows.OpenCursor();

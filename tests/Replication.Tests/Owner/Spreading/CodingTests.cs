@@ -10,6 +10,21 @@ namespace Gateway.Replication.Tests.Owner.Spreading;
 public sealed class CodingTests
 {
     [Test]
+    public async Task Verify_lists_a_slice_as_unreadable_once_too_few_pieces_are_left()
+    {
+        await using var volume = await SpreadVolume.StartAsync(5);
+        await volume.GrowAsync(5);
+        await volume.ProtectAsync("4+1");
+        await volume.WriteAsync(1);
+        await volume.SettleAsync("4+1");
+
+        await volume.NodeOf("n3").StopAsync();
+        Assert.That((await volume.Host.VerifyAsync(null, default)).Unreadable, Is.Empty);
+        await volume.NodeOf("n4").StopAsync();
+        Assert.That((await volume.Host.VerifyAsync(null, default)).Unreadable, Is.EqualTo(new[] { volume.Written[0].Slice.Id }));
+    }
+
+    [Test]
     public async Task Content_from_before_the_layout_is_coded_and_takes_half_the_space()
     {
         await using var volume = await SpreadVolume.StartAsync(6);
