@@ -77,6 +77,10 @@ internal static partial class Log
         "Node {Node} has left but could not be notified: you can delete its directory, or add the node again.")]
     public static partial void MemberNotNotified(ILogger logger, string node);
 
+    [LoggerMessage(3131, LogLevel.Warning,
+        "Node {Node} has left, but keeps its copy: it may have content that lacks full protection. Delete it when verify is clean.")]
+    public static partial void MemberKeepsStrays(ILogger logger, string node);
+
     [LoggerMessage(3124, LogLevel.Information, "Volume {Volume}: its layout now has protection {Protection} on {Nodes} nodes.")]
     public static partial void LayoutChanged(ILogger logger, string volume, Protection protection, int nodes);
 

@@ -288,7 +288,7 @@ internal sealed class MembershipChange
 
         var left = before.AllMembers().FirstOrDefault(member => member.NodeId == node, new VolumeMember(node, peer.Incarnation));
         await _work.ForgetAsync(peer);
-        await _retirement.NotifyAsync(after, left, peer, cancellation);
+        await _retirement.NotifyAsync(after, left, peer, _work.Heal.Shards, cancellation);
         await Peers.RemoveAsync(peer);
     }
 

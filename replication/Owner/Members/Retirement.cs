@@ -1,4 +1,5 @@
 using Gateway.Replication.Owner.Peers;
+using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Quorum;
 using Microsoft.Extensions.Logging;
 
@@ -12,14 +13,22 @@ internal sealed class Retirement(TimeProvider time, ILogger logger)
 {
     private const int AttemptsMax = 3;
     private static readonly TimeSpan AskTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CompareTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(300);
 
     /// <param name="record">The control record without the node.</param>
     /// <param name="left">The copy that has left.</param>
     /// <param name="peer">The node of this copy.</param>
+    /// <param name="shards">In a spread volume, the node keeps its copy if it has strays that must stay (layout.md §6).</param>
     public async Task NotifyAsync(
-        VolumeRecord record, VolumeMember left, NodePeer peer, CancellationToken cancellation)
+        VolumeRecord record, VolumeMember left, NodePeer peer, ShardInventory shards, CancellationToken cancellation)
     {
+        if (record.Layout is not null && peer.JournalUp && !await HasOnlySpareAsync(peer, shards, cancellation))
+        {
+            Log.MemberKeepsStrays(logger, left.NodeId);
+            return;
+        }
+
         for (var attempt = 0; attempt < AttemptsMax && peer.JournalUp; attempt++)
         {
             var request = new RetireRequest
@@ -38,6 +47,20 @@ internal sealed class Retirement(TimeProvider time, ILogger logger)
         }
 
         Log.MemberNotNotified(logger, left.NodeId);
+    }
+
+    private async Task<bool> HasOnlySpareAsync(NodePeer peer, ShardInventory shards, CancellationToken cancellation)
+    {
+        using var timeout = new CancellationTokenSource(CompareTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
+        try
+        {
+            return await shards.HasOnlySpareAsync(peer, either.Token);
+        }
+        catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
+        {
+            return false;
+        }
     }
 
     private async Task<NodeReply?> AskAsync(NodePeer peer, RetireRequest request, CancellationToken cancellation)

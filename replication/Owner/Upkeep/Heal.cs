@@ -35,7 +35,8 @@ internal sealed class Heal
         var rows = new OwedRows(peers, store, _owed);
         Served = () => (long)recovered.Owner.CommitIndex - rows.Recorded + slices.WrittenBytes + slices.ReadBytes;
         _pace = new HealPace(options.HealBytesPerSecond, Served, time);
-        _inventory = new Inventory(volume, peers, store, _owed, new ShardInventory(recovered, peers, options, time));
+        Shards = new ShardInventory(recovered, new Strays(recovered, peers), options, time);
+        _inventory = new Inventory(volume, peers, store, _owed, Shards);
         _copying = new SliceCopying(volume, peers, store, slices.Fetch, slices.Written, _owed, _pace);
         _rows = rows;
         _owed.Added = Added;
@@ -43,6 +44,8 @@ internal sealed class Heal
 
     /// <summary>A number that changes when clients change or read something. Heal's own commits do not count.</summary>
     public Func<long> Served { get; }
+
+    public ShardInventory Shards { get; }
 
     public HealPace Pace => _pace;
 

@@ -3,7 +3,6 @@ using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
-using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Upkeep;
@@ -48,7 +47,7 @@ internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeSt
         if (!await NoteDamageAsync(peer, suspects, cancellation)) return false;
         if (keepsAll) return true;
 
-        var spare = await shards.FindSpareAsync(await shards.WaitForReadersAsync(orphans, cancellation), cancellation);
+        var spare = await shards.FindSpareAsync(peer, orphans, cancellation);
         if (spare.Count < orphans.Count) keepsStrays();
         return await FreeAsync(peer, spare, 1, cancellation);
     }
@@ -58,7 +57,7 @@ internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeSt
         using var snapshot = store.OpenSnapshot();
 
         // A forced recovery has not found the layout. Until it is set again, all shards would seem to be orphans.
-        if (TrayRows.ReadAll(snapshot).Any()) return true;
+        if (ShardInventory.HasTrays(snapshot)) return true;
 
         var live = new LiveSlices(snapshot);
         var orphans = new List<SliceId>();
@@ -97,7 +96,7 @@ internal sealed class Inventory(VolumeEpoch volume, VolumePeers peers, IVolumeSt
             var id = new SliceId(run.First.Epoch, run.First.Sequence + at);
 
             // Shards are judged by the rows of their trays. The volume may have been spread since this comparison began.
-            if (!live.TakeIf(id) && id.Epoch < volume.Epoch && Shard.Split(id).Number == 0) orphans.Add(id);
+            if (!live.TakeIf(id) && id.Epoch < volume.Epoch && !ShardInventory.IsOfLaterShard(id)) orphans.Add(id);
         }
     }
 

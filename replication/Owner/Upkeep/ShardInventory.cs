@@ -1,6 +1,5 @@
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Recovery;
-using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -10,8 +9,13 @@ namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>Compares what a node stores with the rows of the trays (layout.md §6).</summary>
 /// <remarks>Any thread. Keeps the node's runs of ids in memory meanwhile.</remarks>
-internal sealed class ShardInventory(RecoveredVolume recovered, VolumePeers peers, ReplicationOptions options, TimeProvider time)
+internal sealed class ShardInventory(RecoveredVolume recovered, Strays strays, ReplicationOptions options, TimeProvider time)
 {
+    public static bool HasTrays(IRowReader rows) => TrayRows.ReadAll(rows).Any();
+
+    /// <summary>False for the id of a first copy, which is that of its slice.</summary>
+    public static bool IsOfLaterShard(SliceId stored) => Shard.Split(stored).Number != 0;
+
     /// <summary>Returns the ids that no row names for the node; null when it stopped answering.</summary>
     /// <param name="lacks">Called with each live slice of which the node may have to store a part, and does not.</param>
     public async Task<List<SliceId>?> CompareAsync(NodePeer peer, Action<SliceRef> lacks, CancellationToken cancellation)
@@ -31,45 +35,18 @@ internal sealed class ShardInventory(RecoveredVolume recovered, VolumePeers peer
         return suspects.Count == 0 ? suspects : Confirm(suspects, peer.Node);
     }
 
-    /// <summary>A reader of an older snapshot may still want a slice that was discarded a moment ago.</summary>
-    public async Task<List<SliceId>> WaitForReadersAsync(List<SliceId> orphans, CancellationToken cancellation)
+    /// <inheritdoc cref="Strays.FindSpareAsync"/>
+    public async Task<List<SliceId>> FindSpareAsync(NodePeer peer, List<SliceId> orphans, CancellationToken cancellation)
     {
+        // A reader of an older snapshot may still want a slice that was discarded a moment ago.
         if (orphans.Count != 0) await Task.Delay(options.DiscardDelay, time, cancellation);
-        return orphans;
+        return await strays.FindSpareAsync(peer, orphans, cancellation);
     }
 
-    /// <summary>
-    /// Leaves out the strays of trays that lack their full protection. A stray is a part of a needed slice. That no row names it proves
-    /// little: after a recovery, the node may have another name than the rows give it.
-    /// </summary>
-    public async Task<List<SliceId>> FindSpareAsync(List<SliceId> orphans, CancellationToken cancellation)
-    {
-        var spare = new List<SliceId>();
-        foreach (var parts in orphans.GroupBy(stored => TrayId.Of(Shard.Split(stored).Slice)))
-        {
-            var needed = NeededSlices.Of(recovered, parts.Key).Select(slice => slice.Id).ToHashSet();
-            var areStrays = parts.ToLookup(stored => needed.Contains(Shard.Split(stored).Slice));
-            spare.AddRange(areStrays[false]);
-            if (areStrays[true].Any() && await IsProtectedAsync(parts.Key, needed, cancellation)) spare.AddRange(areStrays[true]);
-        }
-
-        return spare;
-    }
-
-    // The tray has as many spare shards as it should, and their nodes list every slice.
-    private async Task<bool> IsProtectedAsync(TrayId id, HashSet<SliceId> needed, CancellationToken cancellation)
-    {
-        Tray? tray;
-        using (var rows = recovered.Store.OpenSnapshot()) tray = TrayRows.Find(rows, id);
-        if (tray is null || tray.Protection.Spares < peers.Record.Layout!.ClassOf(tray.Class).Protection.Spares) return false;
-
-        var nodes = tray.Shards.Select(shard => peers.Find(shard.Node)).ToList();
-        if (!nodes.TrueForAll(peer => peer is { IsUp: true })) return false;
-
-        var held = await Task.WhenAll(
-            tray.Shards.Select((shard, at) => ShardList.ReadAsync(nodes[at], recovered.Identity.Volume, id, shard, cancellation)));
-        return Array.TrueForAll(held, slices => slices?.IsSupersetOf(needed) == true);
-    }
+    /// <summary>False if the node does not answer, or has strays that must stay.</summary>
+    public async Task<bool> HasOnlySpareAsync(NodePeer peer, CancellationToken cancellation) =>
+        await CompareAsync(peer, _ => { }, cancellation) is { } orphans
+        && (await strays.FindSpareAsync(peer, orphans, cancellation)).Count == orphans.Count;
 
     private static List<SliceId> FindSuspects(IRowReader rows, string node, NodeRuns runs)
     {

@@ -48,9 +48,25 @@ public sealed class StrayTests
         await volume.CheckAsync();
     }
 
-    private static async Task<SpreadVolume> StartAsync()
+    [Test]
+    public async Task A_node_that_leaves_keeps_its_copy_if_it_has_the_last_part_of_a_slice()
     {
-        var volume = await SpreadVolume.StartAsync(3);
+        await using var volume = await StartAsync(nodes: 4);
+        var (tray, (slice, bytes)) = (TrayOf(volume), volume.Written.Single());
+        await volume.GrowAsync(4);
+        await PutAsync(volume, tray with { Shards = [.. tray.Shards.Select(shard => shard with { Number = 1 })], NextNumber = 2 });
+        await volume.ReopenAsync();
+        var stray = new WriteSliceRequest(volume.Host.Owned.Record.VolumeId, volume.Host.Owned.Epoch, slice, Replace: false);
+        Assert.That((await volume["n3"].WriteSliceAsync(stray, new LentPayload(bytes, null), default)).Outcome, Is.EqualTo(NodeOutcome.Ok));
+
+        await volume.LeaveAsync("n3", StorageState.Leaving);
+        await volume.UntilAsync(() => volume.Host.Status.Nodes.All(node => node.Node != "n3"), "it has left");
+        Assert.That(volume.ConditionOf("n3"), Has.Property("Outcome").EqualTo(NodeOutcome.Ok).And.Property("SliceCount").EqualTo(1));
+    }
+
+    private static async Task<SpreadVolume> StartAsync(int nodes = 3)
+    {
+        var volume = await SpreadVolume.StartAsync(nodes);
         await volume.GrowAsync(3);
         await volume.WriteAsync(1, 1000);
         await volume.VerifyAsync();
