@@ -66,6 +66,36 @@ public sealed class JoinedClusterTests
         await CompareAsync(1);
     }
 
+    [Test]
+    public async Task Maintenance_with_a_small_witness_keeps_the_history()
+    {
+        var witness = _machines.Directory.MountSmall(LabMachines.NameOf(3), 600);
+        await _machines.CreateAsync(withWitness: true);
+        var (small, large) = (_machines.Directory["small"], _machines.Directory["large"]);
+        await _machines.ShellAsync(1, $"""
+            head -c 5M /dev/urandom > {small}
+            head -c 150M /dev/urandom > {large}
+            nasgate file put /deleted < {small}
+            nasgate file put /large < {large}
+            """);
+        var before = $"{TimeProvider.System.GetUtcNow():yyyy-MM-ddTHH:mm:ssZ}";
+        await _machines.RunAsync(1, "file", "remove", "/deleted");
+
+        // Less than a ninth of the files.
+        var nodes = (await _machines.AskAsync(1, "history"))[0].GetProperty("nodes").EnumerateArray();
+        var available = nodes.Single(node => node.GetProperty("role").GetString() == "witness").GetProperty("availableBytes").GetInt64();
+        HostCommand.Run("fallocate", "-l", $"{available - (8 << 20)}", Path.Combine(witness, "filler"));
+        await _machines.RunAsync(1, "machine", "maintenance", "m2", "on");
+        _machines.PowerOff(2);
+        await _machines.AwaitAsync(1, ["history"], volumes => volumes[0].GetProperty("availableBytes").GetInt64() <= 8 << 20);
+
+        // The history is asked for space before a change is refused.
+        var (code, output) = await _machines.TryAsync(1, "file", "put", "/more", "--from", large);
+        Assert.That(code, Is.Not.Zero, output);
+        Assert.That(output, Does.Match("space|full"));
+        await _machines.ShellAsync(1, $"nasgate file get /deleted --at {before} | cmp - {small}");
+    }
+
     private async Task GrowUnderLoadAsync(bool withWitness)
     {
         await _machines.UpAsync(1, "--listen", "0.0.0.0");

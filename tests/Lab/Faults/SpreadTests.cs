@@ -53,6 +53,41 @@ public sealed class SpreadTests
     }
 
     [Test]
+    public async Task ASnapshotKeepsTheDeletedFilesOfADirectoryWithItsOwnProtection()
+    {
+        using var machines = new LabMachines();
+        await machines.UpAsync(1);
+        await machines.ShellAsync(1, $"""
+            cd {machines.Directory.Root}
+            head -c 300000 /dev/urandom > content
+            nasgate file mkdir /old
+            nasgate volume set files --directory old --protect 2+1 --yes
+            nasgate file put /a < content
+            nasgate file put /old/b < content
+            nasgate snapshot add s
+            nasgate file put /later < content
+            for file in /a /old/b /later; do nasgate file remove $file; done
+            """);
+
+        // The last file is in no snapshot. When it has gone, so has all else that may. Setting the window moves the floor.
+        await machines.AwaitAsync(1, ["history"], volumes => HistoryBytesOf(volumes) > 0);
+        var isFreed = await Poll.UntilAsync(
+            async () =>
+            {
+                await machines.RunAsync(1, "history", "on", "--keep", "1s");
+                return HistoryBytesOf(await machines.AskAsync(1, "history")) == 0;
+            },
+            StepMax);
+        Assert.That(isFreed, () => machines.Tails);
+        machines.PowerOff(1);
+        await machines.UpAsync(1);
+        await machines.ShellAsync(1, $"for file in /a /old/b; do nasgate file get $file --at s | cmp - {machines.Directory["content"]}; done");
+        await machines.RunAsync(1, "verify");
+
+        static long HistoryBytesOf(JsonElement volumes) => volumes[0].GetProperty("history").GetProperty("bytes").GetInt64();
+    }
+
+    [Test]
     public async Task AFourthMachineBringsItsSpaceAndAnotherLeavesUnderAKernelClient()
     {
         using var machines = new LabMachines();
