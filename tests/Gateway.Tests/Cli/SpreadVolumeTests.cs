@@ -72,7 +72,7 @@ public sealed class SpreadVolumeTests : DisasterFixture
         await CodeAsync();
         Lose("node3");
         foreach (var journal in Directory.GetFiles(Path.Combine(Data, "node2"), "journal-*", SearchOption.AllDirectories)) File.Delete(journal);
-        Assert.That(await RunAsync(ExitCode.Success, "recover --from node1", "files\n"), Does.Contain("It is spread"));
+        Assert.That(await RunAsync(ExitCode.Success, "recover --from node1", "files\n"), Does.Contain("All file content up to that change is there"));
 
         await using var again = Up();
         await CompareFilesAsync();
