@@ -19,7 +19,7 @@ internal sealed class AddressLocator(IHostNetwork network, ILogger logger)
                 address => address.Ip,
                 address => plan.Given.Any(given => given.Address.Equals(address.Ip))
                     ? AddressSite.Refused($"{address.Ip} is also set by --address", "remove it there, and restart the gateway")
-                    : facts.Locate(address));
+                    : CheckLink(facts.Locate(address)));
         }
         catch (IOException error)
         {
@@ -36,4 +36,9 @@ internal sealed class AddressLocator(IHostNetwork network, ILogger logger)
             if (site.Problem is { } problem) Log.CannotHold(logger, address, problem);
         }
     }
+
+    // The site keeps its device. If no other gateway takes the volume, clients find the address as soon as the link is back.
+    private AddressSite CheckLink(AddressSite site) => site.Device is { } device && !network.HasLink(device)
+        ? site with { Problem = $"{device} has no link", Advice = "check its cable and its switch" }
+        : site;
 }

@@ -36,10 +36,10 @@ internal sealed record AddressPlan(
     /// <summary>Whether this gateway can hold all recorded addresses of the volume.</summary>
     public bool CanHold(string volume) => AddressesOf(volume).All(address => Sites[address.Ip].Problem is null);
 
-    /// <summary>The recorded addresses that this gateway can hold, each with the volume that it follows.</summary>
+    /// <summary>The recorded addresses that this gateway has a device for, each with the volume that it follows.</summary>
     public IEnumerable<ServiceAddress> Located() =>
         from address in Record.Addresses
         let site = Sites[address.Ip]
-        where site.Problem is null
+        where site.Device is not null
         select new ServiceAddress([Record.CarrierOf(address)], address.Ip, site.Network!.Value.PrefixLength, site.Device!);
 }

@@ -83,7 +83,7 @@ internal sealed record HostFacts(IPAddress Listen, IReadOnlyList<HostAddress> Ad
 /// <summary>Where this gateway puts an address, or why it cannot.</summary>
 /// <param name="Network">Null if it cannot.</param>
 /// <param name="Device">Null if it cannot.</param>
-/// <param name="Problem">Null if it can.</param>
+/// <param name="Problem">Null if it can, and clients can reach it there.</param>
 /// <param name="Advice">What to do about the problem; may be null.</param>
 internal sealed record AddressSite(IPNetwork? Network, string? Device, string? Problem = null, string? Advice = null)
 {

@@ -12,6 +12,10 @@ internal interface IHostNetwork
     /// <exception cref="IOException">The host does not list them.</exception>
     IReadOnlyList<HostAddress> ListAddresses();
 
+    /// <summary>Whether the device is up and has a carrier.</summary>
+    /// <exception cref="IOException">There is no such device.</exception>
+    bool HasLink(string device);
+
     /// <inheritdoc cref="CloudSigns.Find"/>
     /// <exception cref="IOException">There is no such device.</exception>
     string? FindCloud(string device);

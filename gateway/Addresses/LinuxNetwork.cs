@@ -13,6 +13,8 @@ internal sealed class LinuxNetwork : IHostNetwork
 
     public IReadOnlyList<HostAddress> ListAddresses() => HostAddresses.List();
 
+    public bool HasLink(string device) => !RouteLink.Find(device).LacksLink;
+
     public string? FindCloud(string device) => CloudSigns.Find("/sys", device, RouteLink.Find(device).HardwareAddress);
 
     // On a thread of its own, because the probe blocks.

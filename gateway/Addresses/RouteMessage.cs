@@ -38,6 +38,9 @@ internal static class RouteMessage
     private const ushort HardwareAddressAttribute = 1;
     private const ushort NameAttribute = 3;
 
+    // IFF_LOWER_UP of netdevice(7).
+    private const uint CarrierFlag = 0x10000;
+
     // Disables duplicate address detection. An owner that hangs would still answer it, and the address would stay unusable.
     private const byte NoDuplicateDetection = 0x02;
 
@@ -103,7 +106,7 @@ internal static class RouteMessage
         if (!TryReadHead(message, sequence, out var type, out var body) || type != NewLink || body.Length < LinkBytes) return false;
 
         var (hardware, index) = (MemoryMarshal.Read<ushort>(body[2..]), MemoryMarshal.Read<int>(body[4..]));
-        device = new NetworkDevice(index, hardware, []);
+        device = new NetworkDevice(index, hardware, []) { LacksLink = (MemoryMarshal.Read<uint>(body[8..]) & CarrierFlag) == 0 };
         for (var rest = body[LinkBytes..]; rest.Length >= AttributeHeadBytes;)
         {
             int length = MemoryMarshal.Read<ushort>(rest);
@@ -169,6 +172,9 @@ internal static class RouteMessage
 /// <param name="HardwareAddress">Empty when it has none.</param>
 internal readonly record struct NetworkDevice(int Index, ushort HardwareType, byte[] HardwareAddress)
 {
+    /// <summary>It is down, or has no carrier.</summary>
+    public bool LacksLink { get; init; }
+
     /// <summary>Whether neighbours find this host on the device by ARP or neighbour discovery.</summary>
     public bool HasNeighbours => HardwareType == 1 && HardwareAddress.Length == 6;
 }

@@ -20,6 +20,8 @@ internal sealed class MemoryNetwork(TimeProvider time) : IHostNetwork
     /// <summary>False for a kernel that can neither discard closed connections nor filter packets.</summary>
     public bool CanDiscard { get; set; } = true;
 
+    public bool IsUnplugged { get; set; }
+
     public string? Lack { get; set; }
 
     public IReadOnlyList<HostAddress> Own { get; set; } = [];
@@ -42,6 +44,8 @@ internal sealed class MemoryNetwork(TimeProvider time) : IHostNetwork
     }
 
     public IReadOnlyList<HostAddress> ListAddresses() => Own;
+
+    public bool HasLink(string device) => !IsUnplugged;
 
     public string? FindCloud(string device) => null;
 

@@ -68,6 +68,18 @@ public sealed class RecordedAddressesTests : TreeFixture
     }
 
     [Test]
+    public async Task A_gateway_without_a_link_cannot_hold_an_address_but_keeps_it_while_it_serves()
+    {
+        _network.IsUnplugged = true;
+        await FollowAsync(Record);
+        Assert.That((_addresses.SiteOf(Address)!.Problem, _addresses.Plan.CanHold("files"), _addresses.Held.Count), Is.EqualTo(("lan0 has no link", false, 1)));
+
+        _network.IsUnplugged = false;
+        await FollowAsync(Record);
+        Assert.That((_addresses.Plan.CanHold("files"), _network.Puts), Is.EqualTo((true, 1)));
+    }
+
+    [Test]
     public async Task The_own_address_of_a_machine_is_never_given_a_lifetime()
     {
         _network.Own = [new(Address, 24, "lan0")];

@@ -60,6 +60,28 @@ public sealed class ClusterAddressTests : IDisposable
         Assert.That(_segment.Has(1, IPv4));
     }
 
+    [Test]
+    public async Task An_owner_whose_link_to_the_clients_is_dead_hands_over()
+    {
+        const string address = "10.79.0.50";
+        foreach (var host in (int[])[1, 2])
+            Assert.That(Shell(host, $"ip link add front type veth peer name port && ip addr add 10.79.0.{host}/24 dev front && ip link set front up && ip link set port up").Code, Is.Zero);
+        await StartAsync();
+        Succeed(1, $"address add {address}");
+        Assert.That(await Poll.UntilAsync(() => Holds(1), StepMax), Tails);
+
+        Shell(1, "ip link set port down");
+        Assert.That(await Poll.UntilAsync(() => Holds(2) && !Holds(1), StepMax), Tails);
+        Assert.That(await Poll.UntilAsync(() => Succeed(1, "alert list --json").Contains("front has no link", StringComparison.Ordinal), StepMax), Tails);
+
+        // With nowhere to go, the owner keeps the address.
+        Shell(2, "ip link set port down");
+        Assert.That(await Poll.UntilAsync(() => Succeed(2, "alert list --json").Contains("gw2 cannot hold", StringComparison.Ordinal), StepMax), Tails);
+        Assert.That(Holds(2), Tails);
+
+        bool Holds(int host) => Shell(host, "ip address show front").Output.Contains($" {address}/", StringComparison.Ordinal);
+    }
+
     private void RefusesAddressesInUse()
     {
         _segment.Add(Store, "10.78.0.77/24");
