@@ -41,6 +41,10 @@ internal sealed record StatusReport
     /// <summary>Null from a gateway before format 6.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<EncryptionReport>? EncryptionAtRest { get; init; }
+
+    /// <summary>The background loops of this gateway's process. Null from an earlier version.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<LoopReport>? Loops { get; init; }
 }
 
 /// <summary>Whether the directory of a gateway or node is on LUKS; null if that is unknown.</summary>

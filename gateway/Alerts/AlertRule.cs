@@ -21,6 +21,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule TicketsRefused = new(nameof(TicketsRefused), Severity.Warning, TimeSpan.FromMinutes(1));
     public static readonly AlertRule DomainUnreachable = new(nameof(DomainUnreachable), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule KeysNotRotated = new(nameof(KeysNotRotated), Severity.Warning, TimeSpan.FromHours(1), true);
+    public static readonly AlertRule BackgroundWorkFails = new(nameof(BackgroundWorkFails), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule ClockWentBack = new(nameof(ClockWentBack), Severity.Notice, TimeSpan.Zero);
     public static readonly AlertRule OverQuota = new(nameof(OverQuota), Severity.Notice, TimeSpan.Zero);
 
@@ -29,7 +30,8 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     [
         NobodyServes, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, EtcdMemberFails,
         Unreachable, Damage, LittleRoom, DirectoryMissing, Owed,
-        AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, ClockWentBack, OverQuota,
+        AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, BackgroundWorkFails,
+        ClockWentBack, OverQuota,
     ];
 
     /// <summary>The index of an alert's rule in <see cref="All"/>.</summary>

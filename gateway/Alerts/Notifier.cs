@@ -19,11 +19,11 @@ internal sealed class Notifier : IAsyncDisposable
     private readonly EventLog _events;
     private readonly TimeProvider _time;
     private readonly Way[] _ways;
-    private readonly Task _sending;
+    private readonly BackgroundLoop[] _loops;
 
-    public Notifier(Func<AdministrationRecord> settings, AdminSeal seal, EventLog events, TimeProvider time)
+    public Notifier(Func<AdministrationRecord> settings, AdminSeal seal, EventLog events, BackgroundLoops loops)
     {
-        (_events, _time) = (events, time);
+        (_events, _time) = (events, loops.Time);
         _ways =
         [
             new("mail", (message, cancellation) => settings().Mail is { } mail
@@ -33,7 +33,8 @@ internal sealed class Notifier : IAsyncDisposable
                 ? message.PostAsync(new Uri(seal.OpenSetting(url)), known.WebhookFormat, cancellation)
                 : Task.CompletedTask),
         ];
-        _sending = Task.WhenAll(_ways.Select(SendQueuedAsync));
+        _loops = [.. _ways.Select(way => new BackgroundLoop($"send alerts by {way.Name}", loops, loops.Logger))];
+        foreach (var (way, loop) in _ways.Zip(_loops)) loop.Start(_ => SendNextAsync(way));
     }
 
     public void Post(AlertMessage message)
@@ -51,30 +52,29 @@ internal sealed class Notifier : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        await _sending;
+        foreach (var loop in _loops) await loop.DisposeAsync();
         _stopping.Dispose();
     }
 
-    private async Task SendQueuedAsync(Way way)
+    private async Task<TimeSpan> SendNextAsync(Way way)
     {
         try
         {
-            await foreach (var message in way.Queue.Reader.ReadAllAsync(_stopping.Token))
+            var message = await way.Queue.Reader.ReadAsync(_stopping.Token);
+            var problem = await TrySendAsync(way, message);
+            for (var attempt = 1; problem is not null && attempt < AttemptsMax; attempt++)
             {
-                var problem = await TrySendAsync(way, message);
-                for (var attempt = 1; problem is not null && attempt < AttemptsMax; attempt++)
-                {
-                    if (!await PauseAsync(way, message, FirstPause * attempt * attempt)) break;
-
-                    problem = await TrySendAsync(way, message);
-                }
-
-                if (problem is not null) _events.Add(Severity.Warning, $"Failed to send an alert by {problem}");
+                if (!await PauseAsync(way, message, FirstPause * attempt * attempt)) break;
+                problem = await TrySendAsync(way, message);
             }
+
+            if (problem is not null) _events.Add(Severity.Warning, $"Failed to send an alert by {problem}");
+            return TimeSpan.Zero;
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
             // The gateway is stopping. An alert that is still active is sent after its next start.
+            return BackgroundLoop.Finished;
         }
     }
 

@@ -60,8 +60,7 @@ internal sealed class SyslogShipper : IAsyncDisposable
             {
                 await ShipAsync();
             }
-            catch (Exception error) when (error is IOException or SocketException or AuthenticationException or OperationCanceledException
-                or UnauthorizedAccessException or CryptographicException or FormatException)
+            catch (Exception error)
             {
                 if (_stopping.IsCancellationRequested) return;
 

@@ -14,12 +14,12 @@ internal sealed class Administration : IAsyncDisposable
     private volatile AdministrationRecord _known = new();
     private long _version = -1;
 
-    public Administration(IControlPlane control, TimeProvider time, ILogger logger)
+    public Administration(IControlPlane control, BackgroundLoops loops, ILogger logger)
     {
-        (_control, _time) = (control, time);
+        (_control, _time) = (control, loops.Time);
         _watch = new ControlWatch(
             control, AdministrationRecord.Key, (view, _) => Task.FromResult(Learn(view.Values.GetValueOrDefault(AdministrationRecord.Key))),
-            time, logger);
+            loops, logger);
     }
 
     /// <summary>Refuses changes that older gateways could not read.</summary>

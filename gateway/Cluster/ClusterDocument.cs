@@ -18,9 +18,6 @@ internal sealed record ClusterDocument(Guid Cluster, IReadOnlyDictionary<string,
 
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
 
-    /// <summary>Prefixes of the keys that show that a process runs.</summary>
-    public static IReadOnlyList<string> Presences { get; } = [GatewayRecord.Prefix, "alive/"];
-
     public static ClusterDocument Of(Guid cluster, ControlView view)
     {
         var values = new SortedDictionary<string, JsonNode>(StringComparer.Ordinal);
@@ -32,7 +29,7 @@ internal sealed record ClusterDocument(Guid Cluster, IReadOnlyDictionary<string,
         return new ClusterDocument(cluster, values);
     }
 
-    public static bool IsPresence(string key) => Presences.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+    public static bool IsPresence(string key) => ControlKeys.Of(key).Life == KeyLife.Presence;
 
     /// <exception cref="StartException">The text is not an exported cluster.</exception>
     public static ClusterDocument Parse(string text)

@@ -1,6 +1,6 @@
-using System.Threading.Channels;
 using Gateway.Replication.Control;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Cluster;
 
@@ -19,38 +19,33 @@ internal sealed class ClusterFormats : IAsyncDisposable
 
     /// <summary>Changes of membership and the end of <see cref="Memory"/> are noticed within this time.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
     private static readonly FormatNeed[] Raisable =
     [
         .. Enumerable.Range(ClusterRecord.FormatRaisedMin, FormatNeed.Newest - ClusterRecord.FormatRaisedMin + 1).Reverse()
             .Select(format => new FormatNeed("this version", format)),
     ];
 
-    private readonly Channel<bool> _changed =
-        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-
-    private readonly CancellationTokenSource _stopping = new();
     private readonly IControlPlane? _control;
     private readonly string _own;
     private readonly TimeSpan _memory;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly ControlWatch[] _watches = [];
-    private readonly ITimer? _timer;
-    private readonly Task _following = Task.CompletedTask;
+    private readonly BackgroundLoop? _loop;
     private volatile ProcessVersions _known;
 
-    private ClusterFormats(IControlPlane? control, string own, ProcessVersions known, TimeProvider time, ILogger logger, bool arePods)
+    private ClusterFormats(IControlPlane? control, string own, ProcessVersions known, BackgroundLoops loops, ILogger logger, bool arePods)
     {
         _memory = arePods ? PodMemory : Memory;
-        (_control, _own, _known, _time, _logger) = (control, own, known.WithOwn(own), time, logger);
+        (_control, _own, _known, _time, _logger) = (control, own, known.WithOwn(own), loops.Time, logger);
         if (control is null) return;
 
+        // The watches report an unreachable control plane.
+        var loop = _loop = new BackgroundLoop("update the versions of the processes", loops, NullLogger.Instance);
+        loop.Start(Period, stop => FollowAsync(control, stop), Timeout.InfiniteTimeSpan);
         _watches = [Watch(GatewayRecord.Prefix), Watch(VersionRecord.Prefix)];
-        _timer = time.CreateTimer(_ => _changed.Writer.TryWrite(true), null, Period, Period);
-        _following = FollowAsync(control);
 
-        ControlWatch Watch(string prefix) => new(control, prefix, (_, _) => Task.FromResult(_changed.Writer.TryWrite(true)), time, logger);
+        ControlWatch Watch(string prefix) => new(control, prefix, loop, loops, logger);
     }
 
     /// <summary>As last read. They stay in use while the control plane is unreachable.</summary>
@@ -61,10 +56,10 @@ internal sealed class ClusterFormats : IAsyncDisposable
     /// <param name="arePods">The gateways are pods of a Deployment.</param>
     /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public static async Task<ClusterFormats> StartAsync(
-        IControlPlane? control, string own, TimeProvider time, ILogger logger, bool arePods, CancellationToken cancellation)
+        IControlPlane? control, string own, BackgroundLoops loops, ILogger logger, bool arePods, CancellationToken cancellation)
     {
         var known = control is null ? new ProcessVersions([]) : await ProcessVersions.ReadAsync(control, cancellation);
-        return new(control, own, known, time, logger, arePods);
+        return new(control, own, known, loops, logger, arePods);
     }
 
     /// <summary>Answers from memory, for work that no administrator has asked for.</summary>
@@ -122,38 +117,16 @@ internal sealed class ClusterFormats : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _timer?.Dispose();
         foreach (var watch in _watches) await watch.DisposeAsync();
-        await _stopping.CancelAsync();
-        await _following;
-        _stopping.Dispose();
+        if (_loop is not null) await _loop.DisposeAsync();
     }
 
-    private async Task FollowAsync(IControlPlane control)
+    private async Task FollowAsync(IControlPlane control, CancellationToken cancellation)
     {
-        try
-        {
-            while (await _changed.Reader.ReadAsync(_stopping.Token))
-            {
-                try
-                {
-                    // Reading comes first, because a control plane that is full still answers.
-                    var known = _known = (await ProcessVersions.ReadAsync(control, _stopping.Token)).WithOwn(_own);
-                    await RememberGatewaysAsync(control, _stopping.Token);
-                    if (Raisable.FirstOrDefault(known.Allows) is { } common) await RaiseAsync(control, common, _stopping.Token);
-                }
-                catch (Exception error) when (error is ControlPlaneException or StartException)
-                {
-                    Log.VersionsNotKept(_logger, error.Message);
-                    await Task.Delay(RetryDelay, _time, _stopping.Token);
-                    _changed.Writer.TryWrite(true);
-                }
-            }
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The gateway ends.
-        }
+        // Reading comes first, because a control plane that is full still answers.
+        var known = _known = (await ProcessVersions.ReadAsync(control, cancellation)).WithOwn(_own);
+        await RememberGatewaysAsync(control, cancellation);
+        if (Raisable.FirstOrDefault(known.Allows) is { } common) await RaiseAsync(control, common, cancellation);
     }
 
     // The records are read before the presences. So a write that succeeds is based on presences that are newer than the record it replaces.

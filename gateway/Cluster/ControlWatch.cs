@@ -9,63 +9,43 @@ namespace Gateway.Cluster;
 /// <remarks>Has its own loop, which alone calls <c>learn</c>.</remarks>
 internal sealed class ControlWatch : IAsyncDisposable
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryMax = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly IControlPlane _control;
-    private readonly string _prefix;
-    private readonly Func<ControlView, CancellationToken, Task> _learn;
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly Task _following;
+    private readonly BackgroundLoop _loop;
 
     /// <param name="learn">
-    /// Gets all values at the start and after every change. Called again if it throws a <see cref="ControlPlaneException"/>; must
-    /// not throw anything else. Cancelled when the watch ends.
+    /// Gets all values at the start and after every change. Called again if it throws. Cancelled when the watch ends.
     /// </param>
     /// <param name="logger">Gets one warning when the control plane stops responding.</param>
     public ControlWatch(
-        IControlPlane control, string prefix, Func<ControlView, CancellationToken, Task> learn, TimeProvider time, ILogger logger)
+        IControlPlane control, string prefix, Func<ControlView, CancellationToken, Task> learn, BackgroundLoops loops, ILogger logger)
     {
-        (_control, _prefix, _learn, _time, _logger) = (control, prefix, learn, time, logger);
-        _following = FollowAsync();
+        var name = prefix.Length == 0 ? "watch all records of the cluster" : $"watch the cluster's records of {prefix.TrimEnd('/')}";
+        _loop = new BackgroundLoop(name, loops, logger) { RetryMax = RetryMax };
+        _loop.Start(async stop =>
+        {
+            await foreach (var view in control.WatchAsync(prefix, stop))
+            {
+                await learn(view, stop);
+                _loop.NoteSuccess();
+            }
+
+            return RetryMax;
+        });
+    }
+
+    /// <summary>Wakes another loop at the start and after every change.</summary>
+    public ControlWatch(IControlPlane control, string prefix, BackgroundLoop woken, BackgroundLoops loops, ILogger logger)
+        : this(control, prefix, (_, _) => WakeAsync(woken), loops, logger)
+    {
     }
 
     /// <summary>Cancels a running <c>learn</c> and ends the watch. Calling it twice does no harm.</summary>
-    public async ValueTask DisposeAsync()
-    {
-        if (!_following.IsCompleted) await _stopping.CancelAsync();
-        await _following;
-        _stopping.Dispose();
-    }
+    public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
-    private async Task FollowAsync()
+    private static Task WakeAsync(BackgroundLoop loop)
     {
-        var told = "";
-        try
-        {
-            while (true)
-            {
-                try
-                {
-                    await foreach (var view in _control.WatchAsync(_prefix, _stopping.Token))
-                    {
-                        await _learn(view, _stopping.Token);
-                        told = "";
-                    }
-                }
-                catch (ControlPlaneException error)
-                {
-                    if (told != error.Message) Log.NotHeardOf(_logger, _prefix, error.Message);
-                    told = error.Message;
-                }
-
-                await Task.Delay(RetryDelay, _time, _stopping.Token);
-            }
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The gateway ends.
-        }
+        loop.Wake();
+        return Task.CompletedTask;
     }
 }

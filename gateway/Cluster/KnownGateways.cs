@@ -15,10 +15,10 @@ internal sealed class KnownGateways : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ControlWatch _watch;
 
-    public KnownGateways(IControlPlane control, string own, TimeProvider time, ILogger logger)
+    public KnownGateways(IControlPlane control, string own, BackgroundLoops loops, ILogger logger)
     {
-        (_own, _time) = (own, time);
-        _watch = new ControlWatch(control, GatewayRecord.Prefix, LearnAsync, time, logger);
+        (_own, _time) = (own, loops.Time);
+        _watch = new ControlWatch(control, GatewayRecord.Prefix, LearnAsync, loops, logger);
     }
 
     /// <summary>Returns true for a gateway that is known not to come back. It is forgotten as soon as it has stopped.</summary>

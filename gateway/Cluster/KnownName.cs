@@ -13,11 +13,11 @@ internal sealed class KnownName : IAsyncDisposable
     private volatile DiscoveryRecord _record = new() { On = false };
     private long _version = -1;
 
-    public KnownName(IControlPlane control, TimeProvider time, ILogger logger)
+    public KnownName(IControlPlane control, BackgroundLoops loops, ILogger logger)
     {
         (_control, _logger) = (control, logger);
         _watch = new ControlWatch(
-            control, DiscoveryRecord.Key, (view, _) => Task.FromResult(Learn(view.Values.GetValueOrDefault(DiscoveryRecord.Key))), time,
+            control, DiscoveryRecord.Key, (view, _) => Task.FromResult(Learn(view.Values.GetValueOrDefault(DiscoveryRecord.Key))), loops,
             logger);
     }
 

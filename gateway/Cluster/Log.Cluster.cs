@@ -29,9 +29,6 @@ internal static partial class Log
     [LoggerMessage(107, LogLevel.Information, "Using the {Kinds} from the control plane.")]
     public static partial void ServesWhatControlPlaneSays(ILogger logger, string kinds);
 
-    [LoggerMessage(108, LogLevel.Warning, "Cannot watch {Prefix} in the control plane, will retry: {Cause}")]
-    public static partial void NotHeardOf(ILogger logger, string prefix, string cause);
-
     [LoggerMessage(109, LogLevel.Information, "Node {Node} has moved to {Address}; links to {Before} will reconnect there.")]
     public static partial void NodeIsElsewhere(ILogger logger, string node, string address, string before);
 
@@ -52,8 +49,4 @@ internal static partial class Log
 
     [LoggerMessage(118, LogLevel.Information, "All gateways know format {Format}. Older versions can no longer start in this cluster.")]
     public static partial void FormatRaised(ILogger logger, int format);
-
-    // The watches and the alerts report a control plane that is unreachable or full.
-    [LoggerMessage(119, LogLevel.Debug, "Cannot update the versions of the processes, will retry: {Cause}")]
-    public static partial void VersionsNotKept(ILogger logger, string cause);
 }

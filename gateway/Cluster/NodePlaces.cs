@@ -15,10 +15,10 @@ internal sealed class NodePlaces : IAsyncDisposable
     private readonly ControlWatch _watch;
     private volatile IReadOnlyDictionary<string, Known> _known = new Dictionary<string, Known>();
 
-    public NodePlaces(IControlPlane control, TimeProvider time, ILogger logger)
+    public NodePlaces(IControlPlane control, BackgroundLoops loops, ILogger logger)
     {
         _logger = logger;
-        _watch = new ControlWatch(control, NodeRecord.Prefix, LearnAsync, time, logger);
+        _watch = new ControlWatch(control, NodeRecord.Prefix, LearnAsync, loops, logger);
     }
 
     /// <summary>Returns null if the node's address is unknown.</summary>

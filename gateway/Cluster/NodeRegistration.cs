@@ -1,4 +1,3 @@
-using Gateway.Replication.Control;
 using Gateway.Replication.Disks;
 using Microsoft.Extensions.Logging;
 
@@ -7,53 +6,22 @@ namespace Gateway.Cluster;
 /// <summary>Registers a running node and its version as soon as the control plane responds. The node already serves meanwhile.</summary>
 internal sealed class NodeRegistration : IAsyncDisposable
 {
-    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+    private readonly BackgroundLoop _loop;
 
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly TimeProvider _time;
-    private readonly ILogger _logger;
-    private readonly Task _registering;
-
-    public NodeRegistration(ClusterControl control, string node, NodeRecord record, string directory, TimeProvider time, ILogger logger)
+    public NodeRegistration(ClusterControl control, string node, NodeRecord record, string directory, BackgroundLoops loops, ILogger logger)
     {
-        (_time, _logger) = (time, logger);
-        _registering = RegisterAsync(control.Plane, node, record, VersionRecord.Own with { Encrypted = DiskEncryption.Covers(directory) });
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await _stopping.CancelAsync();
-        await _registering;
-        _stopping.Dispose();
-    }
-
-    private async Task RegisterAsync(IControlPlane control, string node, NodeRecord record, VersionRecord version)
-    {
-        var (registry, waits, isRegistered) = (new NodeRegistry(control, _logger), false, false);
-        try
+        var (registry, isRegistered) = (new NodeRegistry(control.Plane, logger), false);
+        var version = VersionRecord.Own with { Encrypted = DiskEncryption.Covers(directory) };
+        _loop = new BackgroundLoop($"register node {node} in the control plane", loops, logger) { RetryMax = TimeSpan.FromSeconds(1) };
+        _loop.Start(async stop =>
         {
-            while (true)
-            {
-                try
-                {
-                    // The address comes first: a control plane that is full must not keep an upgraded node from being found.
-                    if (!isRegistered) await registry.RegisterAsync(node, known => record with { Zone = known.Zone }, _stopping.Token);
-                    isRegistered = true;
-                    await version.PublishAsync(control, VersionRecord.NodePrefix + node, _stopping.Token);
-                    return;
-                }
-                catch (Exception error) when (error is ControlPlaneException or StartException)
-                {
-                    if (!waits) Log.WaitsForControlPlane(_logger, error.Message);
-                    waits = true;
-                }
-
-                await Task.Delay(RetryDelay, _time, _stopping.Token);
-            }
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The node ended before it was registered.
-        }
+            // The address comes first: a control plane that is full must not keep an upgraded node from being found.
+            if (!isRegistered) await registry.RegisterAsync(node, known => record with { Zone = known.Zone }, stop);
+            isRegistered = true;
+            await version.PublishAsync(control.Plane, VersionRecord.NodePrefix + node, stop);
+            return BackgroundLoop.Finished;
+        });
     }
+
+    public ValueTask DisposeAsync() => _loop.DisposeAsync();
 }

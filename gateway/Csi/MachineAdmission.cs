@@ -16,15 +16,18 @@ internal sealed class MachineAdmission : IAsyncDisposable
 
     private readonly MachinesClient _gateway;
     private readonly ILogger _logger;
-    private readonly Reconciler _loop;
+    private readonly BackgroundLoop _loop;
     private readonly ObjectWatch<V1Node> _nodes;
     private readonly ObjectWatch<V1Lease> _leases;
 
     /// <param name="space">The namespace of the node plugins.</param>
-    public MachineAdmission(IKubernetes api, string space, MachinesClient gateway, TimeProvider time, ILogger logger)
+    public MachineAdmission(IKubernetes api, string space, MachinesClient gateway, BackgroundLoops loops, ILogger logger)
     {
-        (_gateway, _logger, _nodes, _leases) = (gateway, logger, new(time, logger), new(time, logger));
-        _loop = new Reconciler("update the machines that may mount claims", time, logger);
+        (_gateway, _logger, _nodes, _leases) = (gateway, logger, new(loops, logger), new(loops, logger));
+        _loop = new BackgroundLoop("update the machines that may mount claims", loops, logger)
+        {
+            IsExpected = KubernetesApi.IsFailure,
+        };
         _nodes.Start(api, _loop.Wake);
         _leases.Start(api, space, MachineLease.Label, _loop.Wake);
         _loop.Start(UpdateAsync);
@@ -76,7 +79,7 @@ internal sealed class MachineAdmission : IAsyncDisposable
         catch (OperationException error) when (error.Code != ErrorCode.Unavailable)
         {
             // One that is refused must not hold up the others.
-            Kubernetes.Log.Failed(_logger, $"admit machine {machine.Name}", error.Message, null);
+            LoopState.LogRetry(_logger, $"admit machine {machine.Name}", error.Message);
         }
     }
 }

@@ -3,6 +3,9 @@ namespace Gateway.FileSystem;
 /// <summary>Limits and intervals of one volume's file system.</summary>
 public sealed record FileTreeOptions
 {
+    /// <summary>Lists a kind of background work, such as "count files for quotas". Null only logs its errors.</summary>
+    internal Func<string, LoopState>? AddLoop { get; init; }
+
     /// <summary>The uid that owns the root directory of a new volume.</summary>
     public uint RootOwner { get; init; }
 

@@ -17,35 +17,33 @@ internal sealed class AddressWatch : IAsyncDisposable
     private readonly SemaphoreSlim _gate = new(1);
     private readonly ServiceAddresses _addresses;
     private readonly Func<IPAddress> _listen;
-    private readonly PeriodicTimer _ticks;
+    private readonly BackgroundLoop _loop;
     private readonly ILogger _logger;
     private ControlWatch? _watch;
-    private Task _looking = Task.CompletedTask;
     private AddressRecord _record = new();
 
-    private AddressWatch(ServiceAddresses addresses, Func<IPAddress> listen, TimeProvider time, ILogger logger) =>
-        (_addresses, _listen, _ticks, _logger) = (addresses, listen, new PeriodicTimer(Timeout.InfiniteTimeSpan, time), logger);
+    private AddressWatch(ServiceAddresses addresses, Func<IPAddress> listen, BackgroundLoops loops, ILogger logger) =>
+        (_addresses, _listen, _logger, _loop) = (addresses, listen, logger, new("check the service addresses", loops, logger));
 
     /// <summary>Completes when the addresses are known, so that no volume is served without them.</summary>
     /// <param name="listen">Returns the address that the gateway listens on now.</param>
     /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public static async Task<AddressWatch> StartAsync(
-        IControlPlane control, ServiceAddresses addresses, Func<IPAddress> listen, TimeProvider time, ILogger logger,
+        IControlPlane control, ServiceAddresses addresses, Func<IPAddress> listen, BackgroundLoops loops, ILogger logger,
         CancellationToken stop)
     {
         var first = await control.ListAsync(AddressRecord.Key, stop);
-        var watch = new AddressWatch(addresses, listen, time, logger);
+        var watch = new AddressWatch(addresses, listen, loops, logger);
         await watch.LearnAsync(first, stop);
-        watch._watch = new ControlWatch(control, AddressRecord.Key, watch.LearnAsync, time, logger);
-        watch._looking = watch.LookAsync();
+        watch._watch = new ControlWatch(control, AddressRecord.Key, watch.LearnAsync, loops, logger);
+        watch._loop.Start(watch.LookAsync, Timeout.InfiniteTimeSpan);
         return watch;
     }
 
     public async ValueTask DisposeAsync()
     {
         if (_watch is not null) await _watch.DisposeAsync();
-        _ticks.Dispose();
-        await _looking;
+        await _loop.DisposeAsync();
         _gate.Dispose();
     }
 
@@ -61,13 +59,14 @@ internal sealed class AddressWatch : IAsyncDisposable
             return;
         }
 
-        _ticks.Period = _record.Addresses.IsEmpty ? Timeout.InfiniteTimeSpan : LookAgain;
         await FollowAsync();
+        _loop.Wake();
     }
 
-    private async Task LookAsync()
+    private async Task<TimeSpan> LookAsync(CancellationToken stop)
     {
-        while (await _ticks.WaitForNextTickAsync()) await FollowAsync();
+        await FollowAsync();
+        return Volatile.Read(ref _record).Addresses.IsEmpty ? Timeout.InfiniteTimeSpan : LookAgain;
     }
 
     // The record is read inside the gate, so that a tick cannot bring an older one back.

@@ -56,7 +56,7 @@ internal sealed class AwaitedVolumes(NodeVolumesOptions options, TimeProvider ti
         {
             if (Directory.Exists(target)) _opened = await NodeVolumes.OpenAsync(options, time, loggers);
         }
-        catch (Exception error) when (error is NodeStartException or DiskException or IOException or UnauthorizedAccessException)
+        catch (Exception error)
         {
             problem = error.Message.TrimEnd('.');
         }

@@ -22,11 +22,11 @@ internal sealed class ClaimAccess : IAsyncDisposable
     /// <summary>Completes when the machines are known. A gateway that served before that would refuse their mounted claims.</summary>
     /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public static async Task<ClaimAccess> StartAsync(
-        IControlPlane control, FileServer server, TimeProvider time, ILogger logger, CancellationToken stop)
+        IControlPlane control, FileServer server, BackgroundLoops loops, ILogger logger, CancellationToken stop)
     {
         var access = new ClaimAccess(control, server);
         await access.ReadAsync(stop);
-        access._watch = new ControlWatch(control, ClaimAccessRecord.Key, LearnAsync, time, logger);
+        access._watch = new ControlWatch(control, ClaimAccessRecord.Key, LearnAsync, loops, logger);
         return access;
 
         async Task LearnAsync(ControlView view, CancellationToken cancellation)

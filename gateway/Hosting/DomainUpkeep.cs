@@ -23,8 +23,8 @@ internal sealed class DomainUpkeep : IAsyncDisposable
     public DomainUpkeep(GatewayParts gateway, ILogger logger)
     {
         (_gateway, _logger) = (gateway, logger);
-        _watch = new ControlWatch(gateway.Control, DomainRecord.Key, LearnAsync, gateway.Time, logger);
-        _steps = new Reconciler("maintain the domain's keys", gateway.Control, DomainRecord.Key, Period, StepAsync, gateway.Time, logger);
+        _watch = new ControlWatch(gateway.Control, DomainRecord.Key, LearnAsync, gateway.Loops, logger);
+        _steps = new Reconciler("maintain the domain's keys", gateway.Control, DomainRecord.Key, Period, StepAsync, gateway.Loops, logger);
     }
 
     private DomainParts Domain => _gateway.Domain;
@@ -70,7 +70,7 @@ internal sealed class DomainUpkeep : IAsyncDisposable
         }
         catch (Exception error) when ((DomainFailures.Explain(error) ?? error as OperationException) is { } failure)
         {
-            Machines.Log.WillRetry(_logger, what, failure.Message);
+            LoopState.LogRetry(_logger, what, failure.Message);
             return failure.Message;
         }
     }

@@ -49,6 +49,9 @@ internal sealed class FileServer(
     /// <inheritdoc cref="ProtocolServer.GroupNames"/>
     public Func<IReadOnlyDictionary<string, uint>>? GroupNames { private get; init; }
 
+    /// <summary>Lists the background work of the volumes.</summary>
+    public BackgroundLoops Loops { private get; init; } = new(time, loggers.CreateLogger<FileTree>());
+
     /// <inheritdoc cref="FileTreeOptions.Allows"/>
     public Func<FormatNeed, bool> Allows { private get; init; } = _ => true;
 
@@ -247,6 +250,7 @@ internal sealed class FileServer(
             var treeOptions = new FileTreeOptions
             {
                 Allows = Allows,
+                AddLoop = work => Loops.Add($"{work} in volume {volume}", _logger),
                 RootOwner = Roots is not null && FileTree.IsNew(store) ? await Roots.FindOwnerAsync(volume, cancellation) : 0,
             };
             tree = await FileTree.OpenAsync(

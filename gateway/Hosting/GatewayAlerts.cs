@@ -26,7 +26,9 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         var survey = gateway.Machines.Survey([.. volumes.Where(volume => volume.Role == "owner")]);
         var own = gateway.Disks?.Nodes ?? [];
         var domain = gateway.Domain.Health.FindAlerts(gateway.Options.Name);
-        return [.. MachineAlerts.Restate(FindByRules(volumes), survey).Select(alert => DiskAlerts.Restate(alert, own)), .. domain];
+        var loops = LoopAlerts.Find(gateway.Loops.Reports, gateway.Options.Name, _control.Length > 0, gateway.Time.GetUtcNow());
+        var restated = MachineAlerts.Restate(FindByRules(volumes), survey).Select(alert => DiskAlerts.Restate(alert, own));
+        return [.. restated, .. domain, .. loops];
     }
 
     private List<Alert> FindByRules(IEnumerable<VolumeReport> volumes)

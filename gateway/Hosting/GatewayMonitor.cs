@@ -11,13 +11,14 @@ namespace Gateway.Hosting;
 /// <summary>Runs once a second: samples its load, keeps alerts and events, and follows the syslog setting.</summary>
 internal sealed class GatewayMonitor : IAsyncDisposable
 {
-    private readonly CancellationTokenSource _stopping = new();
     private readonly GatewayParts _gateway;
     private readonly GatewayAlerts _finder;
     private readonly ILogger _logger;
-    private readonly Task _running;
+    private readonly BackgroundLoop _loop;
     private HashSet<string> _facts = [];
     private HashSet<string> _owned = [];
+    private long _sampled;
+    private bool _isLookDue;
     private SyslogTarget? _syslog;
     private SyslogShipper? _shipper;
 
@@ -25,11 +26,12 @@ internal sealed class GatewayMonitor : IAsyncDisposable
     {
         (_gateway, _logger, _finder) = (gateway, logger, new GatewayAlerts(gateway, certificates));
         Events = new EventLog(FileOf("events.json"), gateway.Options.Name, gateway.Time, logger);
-        Notifier = new Notifier(() => gateway.Administration.Known, new AdminSeal(gateway.Secret), Events, gateway.Time);
+        Notifier = new Notifier(() => gateway.Administration.Known, new AdminSeal(gateway.Secret), Events, gateway.Loops);
         Alerts = new AlertBook(Events.Add, Notify);
         Events.Add(Severity.Notice, $"{Title} has started");
         gateway.Users.Tickets.Advice.Given += NoteAdvice;
-        _running = RunAsync();
+        _loop = new BackgroundLoop("check for alerts", gateway.Loops, logger) { RetryMax = TimeSpan.FromSeconds(1) };
+        _loop.Start(StepAsync, UntilNextSecond());
     }
 
     public LoadHistory Load { get; } = new();
@@ -45,39 +47,30 @@ internal sealed class GatewayMonitor : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _gateway.Users.Tickets.Advice.Given -= NoteAdvice;
-        await _stopping.CancelAsync();
-        await _running;
+        await _loop.DisposeAsync();
         await Notifier.DisposeAsync();
         if (_shipper is not null) await _shipper.DisposeAsync();
         Events.Add(Severity.Notice, $"{Title} has stopped");
         Events.Save();
-        _stopping.Dispose();
     }
 
     private string FileOf(string name) => Path.Combine(_gateway.Options.AuditDirectory, name);
 
-    private async Task RunAsync()
+    // Just after a whole second, so that the samples of all gateways have the same times.
+    private TimeSpan UntilNextSecond() => TimeSpan.FromMilliseconds(1020 - _gateway.Time.GetUtcNow().Millisecond);
+
+    private async Task<TimeSpan> StepAsync(CancellationToken stop)
     {
-        while (!_stopping.IsCancellationRequested)
-        {
-            try
-            {
-                // Just after a whole second, so that the samples of all gateways have the same times.
-                await Task.Delay(TimeSpan.FromMilliseconds(1020 - _gateway.Time.GetUtcNow().Millisecond), _gateway.Time, _stopping.Token);
-                var now = _gateway.Time.GetUtcNow();
-                Load.Sample(now.ToUnixTimeSeconds(), _gateway.Server.Protocols?.Metrics);
-                await ApplySettingsAsync();
-                if (now.Second % 2 == 0) Look(now);
-            }
-            catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
-            {
-                // The gateway is stopping, or has just closed a volume.
-            }
-            catch (Exception error)
-            {
-                Log.MonitorFailed(_logger, error);
-            }
-        }
+        var now = _gateway.Time.GetUtcNow();
+        var second = now.ToUnixTimeSeconds();
+        if (second != _sampled) Load.Sample(_sampled = second, _gateway.Server.Protocols?.Metrics);
+        await ApplySettingsAsync();
+
+        // A look that has failed stays due, or the success of an odd second would hide its error.
+        _isLookDue |= now.Second % 2 == 0;
+        if (_isLookDue) Look(now);
+        _isLookDue = false;
+        return UntilNextSecond();
     }
 
     private async ValueTask ApplySettingsAsync()

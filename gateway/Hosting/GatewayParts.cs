@@ -18,6 +18,10 @@ internal sealed record GatewayParts(
     ClusterSecret Secret, IControlPlane Control, UserDirectory Users, FileServer Server, GatewayVolumes Volumes,
     Administration Administration, KnownGateways Gateways, AuditTrail Audit, TimeProvider Time)
 {
+    public required BackgroundLoops Loops { get; init; }
+
+    public required ReadsWatch Reads { get; init; }
+
     public required ClusterFormats Formats { get; init; }
 
     public required ServiceAddresses Addresses { get; init; }

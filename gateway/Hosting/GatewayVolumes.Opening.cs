@@ -29,15 +29,15 @@ internal sealed partial class GatewayVolumes
                 // The record of the first volume does not exist yet. Other volumes may be created before it.
                 if (!opening.IsDone && (opening.IsFirst || names.Contains(name))) continue;
 
-                await opening.DisposeAsync();
+                await EndAsync(opening);
                 _openings.Remove(name);
             }
 
             foreach (var name in names.Where(name => !_lifecycles.ContainsKey(name) && !_openings.ContainsKey(name)))
             {
-                var opening = new Opening(isFirst);
-                _openings[name] = opening;
-                opening.Start(OpenAsync(name, opening));
+                var loop = new BackgroundLoop($"open volume {name}", _loops, _logger) { RetryMax = OpeningRetryDelay };
+                var opening = _openings[name] = new Opening(isFirst, loop);
+                loop.Start(stop => OpenAsync(name, opening, stop));
             }
         }
         finally
@@ -46,76 +46,44 @@ internal sealed partial class GatewayVolumes
         }
     }
 
-    private async Task OpenAsync(string volume, Opening opening)
+    private async Task<TimeSpan> OpenAsync(string volume, Opening opening, CancellationToken stop)
     {
-        var told = "";
+        var nodes = await FindNodesAsync(volume, opening, stop);
+        await _changing.WaitAsync(stop);
         try
         {
-            while (!opening.IsDone)
-            {
-                try
-                {
-                    await TryOpenAsync(volume, opening);
-                }
-                catch (ControlPlaneException error)
-                {
-                    if (told != error.Message) Log.NotOpened(_logger, volume, error.Message);
-                    told = error.Message;
-                    await Task.Delay(OpeningRetryDelay, _time, opening.Stopping);
-                }
-            }
-        }
-        catch (OperationCanceledException) when (opening.Stopping.IsCancellationRequested)
-        {
-            // The volume was deleted, or the gateway is stopping.
-        }
-        finally
-        {
-            _awaited.TryRemove(opening, out _);
-        }
-    }
-
-    private async Task TryOpenAsync(string volume, Opening opening)
-    {
-        var nodes = await FindNodesAsync(volume, opening, opening.Stopping);
-        await _changing.WaitAsync(opening.Stopping);
-        try
-        {
-            await LifecycleAsync(volume, nodes, opening.IsFirst, opening.Stopping);
+            await LifecycleAsync(volume, nodes, opening.IsFirst, stop);
             opening.IsDone = true;
         }
         finally
         {
             _changing.Release();
         }
+
+        _awaited.TryRemove(opening, out _);
+        return BackgroundLoop.Finished;
+    }
+
+    private async Task EndAsync(Opening opening)
+    {
+        await opening.Loop.DisposeAsync();
+        _awaited.TryRemove(opening, out _);
     }
 
     private async Task StopOpeningAsync()
     {
-        foreach (var opening in _openings.Values) await opening.DisposeAsync();
+        foreach (var opening in _openings.Values) await EndAsync(opening);
         _openings.Clear();
     }
 
     /// <param name="isFirst">Whether the volume is created if it does not exist.</param>
-    private sealed class Opening(bool isFirst) : IAsyncDisposable
+    private sealed class Opening(bool isFirst, BackgroundLoop loop)
     {
-        private readonly CancellationTokenSource _stopping = new();
-        private Task _running = Task.CompletedTask;
-
         public bool IsFirst => isFirst;
 
-        public CancellationToken Stopping => _stopping.Token;
+        public BackgroundLoop Loop => loop;
 
         /// <summary>The volume has a lifecycle, or had no record. Changes while <see cref="_changing"/> is held.</summary>
         public bool IsDone { get; set; }
-
-        public void Start(Task running) => _running = running;
-
-        public async ValueTask DisposeAsync()
-        {
-            await _stopping.CancelAsync();
-            await _running;
-            _stopping.Dispose();
-        }
     }
 }

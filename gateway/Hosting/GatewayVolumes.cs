@@ -30,6 +30,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     private readonly FileServer _server;
     private readonly IServiceAddress _address;
     private readonly LinkTrust _trust;
+    private readonly BackgroundLoops _loops;
     private readonly TimeProvider _time;
     private readonly ILoggerFactory _loggers;
     private readonly ILogger _logger;
@@ -52,7 +53,7 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
     /// <param name="server">Serves the volumes that this gateway owns.</param>
     /// <param name="address">Directs clients to the volumes that this gateway owns.</param>
     /// <param name="trust">Checks the identity of the nodes.</param>
-    /// <param name="time">The boot-time clock.</param>
+    /// <param name="loops">Their clock is the boot-time clock.</param>
     public GatewayVolumes(
         GatewayOptions options,
         IReadOnlyList<NodeAddress> nodes,
@@ -60,14 +61,14 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
         FileServer server,
         IServiceAddress address,
         LinkTrust trust,
-        TimeProvider time,
+        BackgroundLoops loops,
         ILoggerFactory loggers)
     {
         (_options, _nodes, _control, _server, _address) = (options, nodes, control, server, address);
-        (_trust, _time, _loggers) = (trust, time, loggers);
+        (_trust, _loops, _time, _loggers) = (trust, loops, loops.Time, loggers);
         _logger = loggers.CreateLogger<GatewayVolumes>();
         _registry = new NodeRegistry(control, _logger);
-        _places = new NodePlaces(control, time, _logger);
+        _places = new NodePlaces(control, loops, _logger);
         _resolver = new KnownNodes(nodes, _registry, _places);
         _rows = new RowDirectories(Path.Combine(options.Process.DataDirectory, "gateway", "rows"), _logger);
         _deleted = new DeletedVolumes(control);
@@ -84,6 +85,9 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
 
     /// <summary>Completes after the first attempt to serve a volume here: with null if it succeeded, or else with the reason.</summary>
     public Task<Exception?> FirstStart => _first.Task;
+
+    /// <summary>Whether the cluster's setting asks for majority reads. It is called for each read.</summary>
+    public Func<bool> ClusterReadsByMajority { get; init; } = () => false;
 
     /// <summary>Returns true while this gateway should own a volume only if no other one can. Must not block.</summary>
     public Func<bool> IsReluctant { get; init; } = () => false;
@@ -128,9 +132,9 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
 
     public void Start()
     {
-        _removal = new VolumeRemoval(_control, new CopyRemoval(_trust, _time), _resolver, IsOpen, _logger);
-        _deletions = new ControlWatch(_control, DeletedVolumes.Prefix, ExpireAsync, _time, _logger);
-        _watch = new ControlWatch(_control, VolumeRecords.Prefix, FollowAsync, _time, _logger);
+        _removal = new VolumeRemoval(_control, new CopyRemoval(_trust, _time), _resolver, IsOpen, _loops, _logger);
+        _deletions = new ControlWatch(_control, DeletedVolumes.Prefix, ExpireAsync, _loops, _logger);
+        _watch = new ControlWatch(_control, VolumeRecords.Prefix, FollowAsync, _loops, _logger);
     }
 
     /// <summary>Creates a volume. The gateways find it by its record.</summary>
@@ -270,10 +274,10 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
                 Resolver = _resolver,
                 Trust = _trust,
                 OwnerAddress = address,
-                ReadsByMajority = _options.ReadsByMajority,
+                ReadsByMajority = () => _options.ReadsByMajority || ClusterReadsByMajority(),
 
-                // Only a gateway with a name has standbys. One whose machine may be paused should outlast the pause.
-                ShortLease = _options.Id is null || _options.ReadsByMajority ? null : new(),
+                // Only a gateway with a name has standbys.
+                ShortLease = _options.Id is null ? null : new(),
                 Activity = _activity,
                 SpillAfter = _options.SpillAfter,
                 RowsDirectory = _rows.Of(id),

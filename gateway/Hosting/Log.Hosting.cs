@@ -37,9 +37,6 @@ internal static partial class Log
     [LoggerMessage(70, LogLevel.Information, "Asked gateway {Gateway} to take over volume {Volume}, to spread the load: {Outcome}.")]
     public static partial void Balanced(ILogger logger, string volume, string gateway, MoveOutcome outcome);
 
-    [LoggerMessage(71, LogLevel.Warning, "Cannot compare the load of the gateways: {Cause}")]
-    public static partial void NotBalanced(ILogger logger, string cause);
-
     [LoggerMessage(14, LogLevel.Information, "Volume {Volume} was deleted: it is no longer served, and its rows are removed.")]
     public static partial void VolumeDeleted(ILogger logger, string volume);
 
@@ -48,12 +45,6 @@ internal static partial class Log
 
     [LoggerMessage(16, LogLevel.Information, "Node {Node} has removed its copy of the deleted volume {Volume}.")]
     public static partial void CopyGone(ILogger logger, string node, string volume);
-
-    [LoggerMessage(17, LogLevel.Warning, "Cleanup of deleted volumes is waiting for the control plane: {Cause}")]
-    public static partial void DeletedNotRead(ILogger logger, string cause);
-
-    [LoggerMessage(18, LogLevel.Warning, "Cannot open volume {Volume}, retrying: {Cause}")]
-    public static partial void NotOpened(ILogger logger, string volume, string cause);
 
     [LoggerMessage(20, LogLevel.Warning, "Volume {Volume} keeps no history until it is next started: {Status}")]
     public static partial void NoHistory(ILogger logger, string volume, FileStatus status);
@@ -78,9 +69,6 @@ internal static partial class Log
 
     [LoggerMessage(5013, LogLevel.Warning, "The directory {Directory} of a removed disk is missing or could not be deleted.")]
     public static partial void DiskLeft(ILogger logger, string directory);
-
-    [LoggerMessage(21, LogLevel.Error, "Failed to check for alerts.")]
-    public static partial void MonitorFailed(ILogger logger, Exception error);
 
     [LoggerMessage(7600, LogLevel.Information, "Changed the keys of the computer account in {Realm}.")]
     public static partial void KeysRotated(ILogger logger, string realm);

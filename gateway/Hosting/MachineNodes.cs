@@ -14,7 +14,7 @@ namespace Gateway.Hosting;
 
 /// <summary>The nodes of a member. Other machines reach them over TLS, and the gateway of this process in memory.</summary>
 /// <remarks>Any thread may find nodes. Changes come one at a time.</remarks>
-internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity identity, TimeProvider time, ILoggerFactory loggers)
+internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity identity, BackgroundLoops loops, ILoggerFactory loggers)
     : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, RunningNode> _running = new();
@@ -42,11 +42,11 @@ internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity i
         if (_running.ContainsKey(node.Name)) return;
 
         var files = new CertificateFiles(directory).LinkFilesOf(CertificateFiles.NameOf(node));
-        var tls = LinkCredentials.Open(files, LinkRole.Node, node.Name, identity.Cluster, time, loggers);
+        var tls = LinkCredentials.Open(files, LinkRole.Node, node.Name, identity.Cluster, loops.Time, loggers);
         tls.Revoke(_revoked);
 
         // A failed disk must not stop the gateway and etcd, which the other machines may need.
-        var host = new NodeHost(node.Name, directory.DirectoryOf(node), new LinkTrust(tls), isPrivate: false, time, loggers)
+        var host = new NodeHost(node.Name, directory.DirectoryOf(node), new LinkTrust(tls), isPrivate: false, loops.Time, loggers)
         {
             Reopens = true,
             AwaitsDisk = node.Disk is not null,
@@ -84,7 +84,7 @@ internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity i
         {
             var record = new NodeRecord { Address = $"{new HostPort(EndPointOf(running.Node))}", Witness = identity.Own.Witness };
             running.Registration ??=
-                new NodeRegistration(control, running.Node.Name, record, directory.DirectoryOf(running.Node), time, _logger);
+                new NodeRegistration(control, running.Node.Name, record, directory.DirectoryOf(running.Node), loops, _logger);
         }
     }
 

@@ -13,12 +13,11 @@ internal sealed class NetworkPresence : IAsyncDisposable
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ConfirmationMax = TimeSpan.FromSeconds(5);
 
-    private readonly CancellationTokenSource _stopping = new();
     private readonly GatewayParts _gateway;
     private readonly Guid _id;
     private readonly Announcer _announcer;
     private readonly ILogger _logger;
-    private readonly Task _following;
+    private readonly BackgroundLoop _loop;
     private Task<bool>? _confirmation;
     private string? _reportedName;
 
@@ -26,9 +25,10 @@ internal sealed class NetworkPresence : IAsyncDisposable
     {
         (_gateway, _logger) = (gateway, loggers.CreateLogger<Announcer>());
         _id = WsdDevice.UuidOf(gateway.Secret.DeriveKey("nasgate discovery"));
-        Name = new KnownName(gateway.Control, gateway.Time, _logger);
+        Name = new KnownName(gateway.Control, gateway.Loops, _logger);
         _announcer = new Announcer(gateway.Time, loggers);
-        _following = FollowAsync();
+        _loop = new BackgroundLoop("announce the server in the network", gateway.Loops, _logger);
+        _loop.Start(LookEvery, FollowAsync, Timeout.InfiniteTimeSpan);
     }
 
     public KnownName Name { get; }
@@ -60,38 +60,25 @@ internal sealed class NetworkPresence : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync();
+        await _loop.DisposeAsync();
         await _announcer.DisposeAsync();
         await Name.DisposeAsync();
-        await _following;
-        _stopping.Dispose();
     }
 
     private bool IsOn(DiscoveryRecord record) => record.On && _gateway.Options is { MayAnnounce: true } options
         && !IPAddress.IsLoopback(options.Listen);
 
-    private async Task FollowAsync()
+    private async Task FollowAsync(CancellationToken stop)
     {
-        using var ticks = new PeriodicTimer(LookEvery, _gateway.Time);
-        try
-        {
-            while (await ticks.WaitForNextTickAsync(_stopping.Token))
-            {
-                var record = Name.Record;
-                var leader = IsOn(record) ? NetworkOffer.FindLeadingVolume(_gateway) : null;
-                var leads = leader is not null && await OwnsAsync(leader);
-                _announcer.Follow(leads ? NetworkOffer.Of(_gateway, _id, record.NameInUse(), leader!) : null);
-                if (leads && _announcer.LostName == record.NameInUse()) await RenameAsync(record);
-            }
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The gateway ends.
-        }
+        var record = Name.Record;
+        var leader = IsOn(record) ? NetworkOffer.FindLeadingVolume(_gateway) : null;
+        var leads = leader is not null && await OwnsAsync(leader, stop);
+        _announcer.Follow(leads ? NetworkOffer.Of(_gateway, _id, record.NameInUse(), leader!) : null);
+        if (leads && _announcer.LostName == record.NameInUse()) await RenameAsync(record, stop);
     }
 
     // A gateway that is cut off from the nodes does not learn of its successor, and would keep the name from it.
-    private async Task<bool> OwnsAsync(string volume)
+    private async Task<bool> OwnsAsync(string volume, CancellationToken stop)
     {
         if (_gateway.Server.Find(volume) is null) return false;
         if (_gateway.Options.Id is null) return true;
@@ -99,10 +86,10 @@ internal sealed class NetworkPresence : IAsyncDisposable
         // One at a time, because they would pile up while the volume hangs. A late result is not used.
         if (_confirmation is { IsCompleted: false }) return false;
 
-        _confirmation = _gateway.Server.ServesAsync(volume, _stopping.Token);
+        _confirmation = _gateway.Server.ServesAsync(volume, stop);
         try
         {
-            return await _confirmation.WaitAsync(ConfirmationMax, _gateway.Time, _stopping.Token);
+            return await _confirmation.WaitAsync(ConfirmationMax, _gateway.Time, stop);
         }
         catch (TimeoutException)
         {
@@ -110,13 +97,13 @@ internal sealed class NetworkPresence : IAsyncDisposable
         }
     }
 
-    private async Task RenameAsync(DiscoveryRecord lost)
+    private async Task RenameAsync(DiscoveryRecord lost, CancellationToken stop)
     {
         try
         {
             if (lost.Number < DiscoveryRecord.NumberMax)
             {
-                var next = await Name.ChangeAsync(now => now == lost ? now with { Number = now.Number + 1 } : now, _stopping.Token);
+                var next = await Name.ChangeAsync(now => now == lost ? now with { Number = now.Number + 1 } : now, stop);
                 Discovery.Log.Renamed(_logger, lost.NameInUse(), next.NameInUse());
                 return;
             }

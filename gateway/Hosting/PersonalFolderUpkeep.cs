@@ -1,4 +1,3 @@
-using System.Threading.Channels;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Trees;
 using Gateway.Settings;
@@ -17,79 +16,54 @@ internal sealed class PersonalFolderUpkeep : IAsyncDisposable
     /// <summary>Also makes the directories of those who have been given access since.</summary>
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(30);
 
-    private readonly Channel<bool> _changed =
-        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
-
-    private readonly CancellationTokenSource _stopping = new();
     private readonly FileServer _server;
     private readonly UserDirectory _users;
     private readonly ILogger _logger;
-    private readonly ITimer _timer;
-    private readonly Task _running;
+    private readonly BackgroundLoop _loop;
     private Dictionary<(string Volume, string Directory), long> _quotas = [];
     private HashSet<(string Share, string User)> _failed = [];
 
-    public PersonalFolderUpkeep(FileServer server, UserDirectory users, TimeProvider time, ILogger logger)
+    public PersonalFolderUpkeep(FileServer server, UserDirectory users, BackgroundLoops loops, ILogger logger)
     {
         (_server, _users, _logger) = (server, users, logger);
-        server.SharesChanged += Wake;
-        users.Changed += Wake;
-        _timer = time.CreateTimer(_ => Wake(), null, TimeSpan.Zero, Period);
-        _running = RunAsync();
+        _loop = new BackgroundLoop("create the personal folders of users", loops, logger);
+        server.SharesChanged += _loop.Wake;
+        users.Changed += _loop.Wake;
+        _loop.Start(Period, RunRoundAsync);
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
-        _server.SharesChanged -= Wake;
-        _users.Changed -= Wake;
-        await _timer.DisposeAsync();
-        await _stopping.CancelAsync();
-        await _running;
-        _stopping.Dispose();
+        _server.SharesChanged -= _loop.Wake;
+        _users.Changed -= _loop.Wake;
+        return _loop.DisposeAsync();
     }
 
-    private void Wake() => _changed.Writer.TryWrite(true);
-
-    private async Task RunAsync()
-    {
-        while (!_stopping.IsCancellationRequested)
-        {
-            try
-            {
-                await _changed.Reader.ReadAsync(_stopping.Token);
-                await RunRoundAsync();
-            }
-            catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
-            {
-                // The gateway ends, or has closed the volume.
-            }
-        }
-    }
-
-    private async Task RunRoundAsync()
+    private async Task RunRoundAsync(CancellationToken stop)
     {
         var (quotas, failed) = (new Dictionary<(string, string), long>(), new HashSet<(string, string)>());
         foreach (var share in _server.Options.Smb.Shares.Where(share => share.PerUser).DistinctBy(share => (share.Volume, share.Directory)))
         {
             var former = _quotas.GetValueOrDefault((share.Volume, share.Directory), share.UserQuota);
-            var isComplete = _server.Find(share.Volume) is not { } tree || await EnsureAsync(share, tree, former, failed);
+            var isComplete = _server.Find(share.Volume) is not { } tree || await EnsureAsync(share, tree, former, failed, stop);
             quotas[(share.Volume, share.Directory)] = isComplete ? share.UserQuota : former;
         }
 
         (_quotas, _failed) = (quotas, failed);
     }
 
-    private async Task<bool> EnsureAsync(ShareOptions share, FileTree tree, long formerQuota, HashSet<(string, string)> failed)
+    private async Task<bool> EnsureAsync(
+        ShareOptions share, FileTree tree, long formerQuota, HashSet<(string, string)> failed, CancellationToken stop)
     {
-        var root = await RootWalk.FindAsync(tree, PathNames.Split(share.Directory), _stopping.Token);
+        var root = await RootWalk.FindAsync(tree, PathNames.Split(share.Directory), stop);
         if (root.Status != FileStatus.Ok || root.Tree.IsHistorical) return false;
 
         foreach (var user in _users.Known.Newest.Users.Values.Where(user => !user.Disabled))
         {
-            if (!await Share.IsReadableAsync(root, user.ToCaller(), _stopping.Token)) continue;
+            if (!await Share.IsReadableAsync(root, user.ToCaller(), stop)) continue;
 
             var folder = new PersonalFolder(user.Name, user.Uid, user.Gid, share.UserQuota) { FormerQuotaBytes = formerQuota };
-            var status = (await folder.EnsureAsync(root, _stopping.Token)).Status;
+            var status = (await folder.EnsureAsync(root, stop)).Status;
             if (status == FileStatus.Unavailable) return false;
             if (status == FileStatus.Ok || !failed.Add((share.Name, user.Name)) || _failed.Contains((share.Name, user.Name))) continue;
 

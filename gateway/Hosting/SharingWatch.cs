@@ -17,14 +17,14 @@ internal sealed class SharingWatch : IAsyncDisposable
 
     /// <param name="configured">The options with the exports and shares of the configuration.</param>
     /// <param name="server">Started with the exports and shares that the control plane had then.</param>
-    public SharingWatch(IControlPlane control, GatewayOptions configured, FileServer server, TimeProvider time, ILogger logger)
+    public SharingWatch(IControlPlane control, GatewayOptions configured, FileServer server, BackgroundLoops loops, ILogger logger)
     {
         _exports = Follow(
             ExportsRecord.Key, configured.Exports, SharingRecords.ReadExports, server.ExportAsync, export => export.Path);
         _shares = Follow(
             SharesRecord.Key, configured.Smb.Shares, SharingRecords.ReadShares, server.ShareAsync, share => share.Name);
         _stopped = new ControlWatch(
-            control, StoppedVolumes.Prefix, (view, _) => server.SetStoppedAsync(StoppedVolumes.Read(view)), time, logger);
+            control, StoppedVolumes.Prefix, (view, _) => server.SetStoppedAsync(StoppedVolumes.Read(view)), loops, logger);
 
         ControlWatch Follow<T>(
             string key, IReadOnlyList<T> otherwise, Func<ControlValue, IReadOnlyList<T>> read, Func<IReadOnlyList<T>, Task> apply,
@@ -32,7 +32,7 @@ internal sealed class SharingWatch : IAsyncDisposable
         {
             // 0 stands for no record. In this case the server was started with the configuration.
             var known = 0L;
-            return new ControlWatch(control, key, LearnAsync, time, logger);
+            return new ControlWatch(control, key, LearnAsync, loops, logger);
 
             async Task LearnAsync(ControlView view, CancellationToken cancellation)
             {

@@ -12,10 +12,10 @@ internal sealed class UserWatch : IAsyncDisposable
 {
     private readonly ControlWatch _watch;
 
-    public UserWatch(IControlPlane control, UserDirectory users, TimeProvider time, ILogger logger)
+    public UserWatch(IControlPlane control, UserDirectory users, BackgroundLoops loops, ILogger logger)
     {
         var told = 0L;
-        _watch = new ControlWatch(control, UserDirectory.Key, LearnAsync, time, logger);
+        _watch = new ControlWatch(control, UserDirectory.Key, LearnAsync, loops, logger);
 
         Task LearnAsync(ControlView view, CancellationToken cancellation)
         {

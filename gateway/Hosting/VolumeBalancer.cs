@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Gateway.Addresses;
 using Gateway.Cluster;
 using Gateway.Replication.Control;
@@ -17,10 +16,9 @@ internal sealed class VolumeBalancer(string gateway, IControlPlane control, Time
 {
     public static readonly TimeSpan Period = TimeSpan.FromMinutes(5);
 
-    private readonly CancellationTokenSource _stopping = new();
     private readonly PublishedLoads _loads = new(control);
     private Dictionary<string, LoadMeter> _meters = [];
-    private Task _running = Task.CompletedTask;
+    private BackgroundLoop? _loop;
 
     /// <summary>Returns the status of all volumes at this gateway.</summary>
     public required Func<IEnumerable<VolumeStatus>> Volumes { private get; init; }
@@ -42,16 +40,17 @@ internal sealed class VolumeBalancer(string gateway, IControlPlane control, Time
             Move = (move, cancellation) =>
                 parts.Volumes.Find(move.Volume)?.MoveOnceAsync(move.To, cancellation) ?? Task.FromResult(MoveOutcome.NotThere),
         };
-        balancer._running = balancer.RunAsync();
+
+        // A step ends a period of measurement, so one that has failed is not repeated early.
+        balancer._loop = new BackgroundLoop("compare the load of the gateways", parts.Loops, logger) { Retries = false };
+        balancer._loop.Start(Period, balancer.StepAsync, Timeout.InfiniteTimeSpan);
         return balancer;
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync();
-        await _running;
+        if (_loop is not null) await _loop.DisposeAsync();
         await _loads.DisposeAsync();
-        _stopping.Dispose();
     }
 
     /// <summary>Ends one period.</summary>
@@ -85,26 +84,6 @@ internal sealed class VolumeBalancer(string gateway, IControlPlane control, Time
 
     private static bool IsMovable(AddressPlan plan, VolumeStatus volume) => volume.Wanted is null && plan.MovesAlone(volume.Volume)
         && !plan.IsAtClusterAddress(volume.Volume) && !plan.Given.Any(address => address.Volumes.Contains(volume.Volume));
-
-    private async Task RunAsync()
-    {
-        while (!_stopping.IsCancellationRequested)
-        {
-            try
-            {
-                await Task.Delay(Period, time, _stopping.Token);
-                await StepAsync(_stopping.Token);
-            }
-            catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-            {
-                // The gateway stops.
-            }
-            catch (Exception error) when (error is ControlPlaneException or StartException or JsonException or ObjectDisposedException)
-            {
-                Log.NotBalanced(logger, error.Message);
-            }
-        }
-    }
 
     private GatewayLoad Measure(AddressPlan plan, List<VolumeStatus> volumes)
     {

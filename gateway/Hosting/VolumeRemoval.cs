@@ -19,61 +19,31 @@ internal sealed class VolumeRemoval : IAsyncDisposable
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan TurnTimeToLive = TimeSpan.FromSeconds(10);
 
-    private readonly CancellationTokenSource _stopping = new();
-    private readonly SemaphoreSlim _wake = new(0);
     private readonly IControlPlane _control;
     private readonly DeletedVolumes _deleted;
     private readonly CopyRemoval _copies;
     private readonly INodeResolver _nodes;
     private readonly Func<Guid, bool> _isOpen;
     private readonly ILogger _logger;
-    private readonly Task _running;
+    private readonly BackgroundLoop _loop;
 
     /// <param name="control">Knows the deleted volumes and the remaining work.</param>
     /// <param name="copies">Tells the nodes to delete their copies.</param>
     /// <param name="isOpen">Whether this gateway still has links to the volume's copies.</param>
-    public VolumeRemoval(IControlPlane control, CopyRemoval copies, INodeResolver nodes, Func<Guid, bool> isOpen, ILogger logger)
+    public VolumeRemoval(
+        IControlPlane control, CopyRemoval copies, INodeResolver nodes, Func<Guid, bool> isOpen, BackgroundLoops loops, ILogger logger)
     {
         (_control, _deleted, _copies) = (control, new DeletedVolumes(control), copies);
         (_nodes, _isOpen, _logger) = (nodes, isOpen, logger);
-        _running = RunAsync();
+        _loop = new BackgroundLoop("finish the removal of volumes", loops, logger);
+        _loop.Start(Pause, FinishAsync);
     }
 
     /// <summary>Called when there is more to do.</summary>
-    public void Wake() => _wake.Release();
+    public void Wake() => _loop.Wake();
 
-    public async ValueTask DisposeAsync()
-    {
-        if (!_running.IsCompleted) await _stopping.CancelAsync();
-        await _running;
-        _wake.Dispose();
-        _stopping.Dispose();
-    }
-
-    private async Task RunAsync()
-    {
-        await Task.Yield();
-        try
-        {
-            while (true)
-            {
-                try
-                {
-                    await FinishAsync(_stopping.Token);
-                }
-                catch (ControlPlaneException error)
-                {
-                    Log.DeletedNotRead(_logger, error.Message);
-                }
-
-                await _wake.WaitAsync(Pause, _stopping.Token);
-            }
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The gateway stops. Another gateway continues, or this one after its next start.
-        }
-    }
+    /// <summary>Another gateway continues, or this one after its next start.</summary>
+    public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
     private async Task FinishAsync(CancellationToken cancellation)
     {

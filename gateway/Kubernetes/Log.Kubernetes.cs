@@ -6,9 +6,6 @@ namespace Gateway.Kubernetes;
 // Log messages about Kubernetes, with the event ids 7000 to 7099.
 internal static partial class Log
 {
-    [LoggerMessage(7000, LogLevel.Warning, "Cannot {What}, and will try again: {Cause}")]
-    public static partial void Failed(ILogger logger, string what, string cause, Exception? error);
-
     [LoggerMessage(7001, LogLevel.Information, "Service {Service} leads to this pod, which owns volume {Volume} in epoch {Epoch}.")]
     public static partial void ServiceLeadsHere(ILogger logger, string service, string volume, ulong epoch);
 

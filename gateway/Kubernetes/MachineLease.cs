@@ -27,14 +27,14 @@ internal sealed class MachineLease : IAsyncDisposable
     private readonly IKubernetes _api;
     private readonly string _space;
     private readonly string _machine;
-    private readonly Reconciler _loop;
+    private readonly BackgroundLoop _loop;
     private string? _published;
     private long _publishedAt;
 
-    public MachineLease(IKubernetes api, string space, string machine, TimeProvider time, ILogger logger)
+    public MachineLease(IKubernetes api, string space, string machine, BackgroundLoops loops, ILogger logger)
     {
-        (_api, _space, _machine, _time) = (api, space, machine, time);
-        _loop = new Reconciler("publish the addresses of this machine", time, logger);
+        (_api, _space, _machine, _time) = (api, space, machine, loops.Time);
+        _loop = new BackgroundLoop("publish the addresses of this machine", loops, logger) { IsExpected = KubernetesApi.IsFailure };
         _loop.Start(PublishAsync);
     }
 

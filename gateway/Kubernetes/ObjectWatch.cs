@@ -8,10 +8,11 @@ namespace Gateway.Kubernetes;
 
 /// <summary>Follows the objects of one kind. The last known ones stay in use while the API server is unreachable.</summary>
 /// <remarks>Has its own loop, which alone calls <c>changed</c>.</remarks>
-internal sealed class ObjectWatch<T>(TimeProvider time, ILogger logger) : IAsyncDisposable
+internal sealed class ObjectWatch<T>(BackgroundLoops loops, ILogger logger) : IAsyncDisposable
     where T : IKubernetesObject<V1ObjectMeta>
 {
-    private readonly Reconciler _loop = new($"watch the objects of type {typeof(T).Name}", time, logger);
+    private readonly BackgroundLoop _loop =
+        new($"watch the objects of type {typeof(T).Name}", loops, logger) { IsExpected = KubernetesApi.IsFailure };
     private volatile ImmutableDictionary<string, T>? _known;
 
     /// <summary>The changes after a resource version.</summary>
@@ -26,13 +27,14 @@ internal sealed class ObjectWatch<T>(TimeProvider time, ILogger logger) : IAsync
         var listed = await list(stop);
         var known = _known = listed.Items.ToImmutableDictionary(item => item.Name());
         changed();
+        _loop.NoteSuccess();
         await foreach (var (type, item) in watch(listed.Metadata.ResourceVersion, ExceptionDispatchInfo.Throw, stop))
         {
             known = _known = type == WatchEventType.Deleted ? known.Remove(item.Name()) : known.SetItem(item.Name(), item);
             changed();
         }
 
-        // The server ends every watch after some time.
+        // The server ends every watch after some loops.Time.
         return TimeSpan.FromSeconds(1);
     });
 

@@ -17,7 +17,7 @@ internal sealed class ServiceEndpoints : IAsyncDisposable
     private readonly IKubernetes _api = KubernetesApi.Connect();
     private readonly GatewayParts _gateway;
     private readonly ILogger _logger;
-    private readonly (OwnerSlice Slice, Reconciler Loop)[] _services;
+    private readonly (OwnerSlice Slice, BackgroundLoop Loop)[] _services;
     private readonly VolumeOwnership _ownership;
 
     private ServiceEndpoints(GatewayParts gateway, ILogger logger)
@@ -44,10 +44,13 @@ internal sealed class ServiceEndpoints : IAsyncDisposable
         if (_services.Any(service => service.Slice.LeadsHere)) await Task.Delay(Linger, _gateway.Time);
     }
 
-    private (OwnerSlice, Reconciler) Follow(ServiceName service)
+    private (OwnerSlice, BackgroundLoop) Follow(ServiceName service)
     {
         var slice = new OwnerSlice(_api, service, _gateway.Options.Listen, Environment.GetEnvironmentVariable("NODE_NAME"));
-        var loop = new Reconciler($"update the EndpointSlice {service.Name}", _gateway.Time, _logger);
+        var loop = new BackgroundLoop($"update the EndpointSlice {service.Name}", _gateway.Loops, _logger)
+        {
+            IsExpected = KubernetesApi.IsFailure,
+        };
         loop.Start(async stop =>
         {
             if (await slice.UpdateAsync(() => _ownership.ConfirmAsync(service.Volume, stop), stop) is { } owner)

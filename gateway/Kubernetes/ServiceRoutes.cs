@@ -13,9 +13,9 @@ internal sealed class ServiceRoutes : IAsyncDisposable
     private readonly ObjectWatch<V1Service> _services;
     private readonly ObjectWatch<V1EndpointSlice> _slices;
 
-    public ServiceRoutes(IKubernetes api, string space, TimeProvider time, ILogger logger)
+    public ServiceRoutes(IKubernetes api, string space, BackgroundLoops loops, ILogger logger)
     {
-        (_services, _slices) = (new(time, logger), new(time, logger));
+        (_services, _slices) = (new(loops, logger), new(loops, logger));
         _services.Start(api, space, Label, () => Changed?.Invoke());
         _slices.Start(api, space, Label, () => Changed?.Invoke());
     }

@@ -19,14 +19,14 @@ internal sealed class StaleConnections : IAsyncDisposable
     private readonly ServiceRoutes _routes;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly Reconciler _loop;
+    private readonly BackgroundLoop _loop;
     private Dictionary<IPEndPoint, IPAddress> _owners = [];
     private long _quietSince;
 
-    public StaleConnections(ServiceRoutes routes, TimeProvider time, ILogger logger)
+    public StaleConnections(ServiceRoutes routes, BackgroundLoops loops, ILogger logger)
     {
-        (_routes, _time, _logger) = (routes, time, logger);
-        _loop = new Reconciler("end the connections to former owners", time, logger);
+        (_routes, _time, _logger) = (routes, loops.Time, logger);
+        _loop = new BackgroundLoop("end the connections to former owners", loops, logger) { IsExpected = KubernetesApi.IsFailure };
         routes.Changed += _loop.Wake;
         _loop.Start(SweepAsync);
     }

@@ -16,7 +16,7 @@ internal sealed class VolumeOwnership : IAsyncDisposable
     public VolumeOwnership(GatewayParts gateway, ILogger logger)
     {
         _gateway = gateway;
-        _records = new ControlWatch(gateway.Control, VolumeRecords.Prefix, LearnAsync, gateway.Time, logger);
+        _records = new ControlWatch(gateway.Control, VolumeRecords.Prefix, LearnAsync, gateway.Loops, logger);
         gateway.Server.SharesChanged += Notify;
     }
 

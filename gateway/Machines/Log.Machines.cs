@@ -17,9 +17,6 @@ internal static partial class Log
     [LoggerMessage(5003, LogLevel.Information, "Revoked the certificates of the removed machine {Machine}.")]
     public static partial void Revoked(ILogger logger, string machine);
 
-    [LoggerMessage(5004, LogLevel.Warning, "Cannot {What}, and will try again: {Cause}")]
-    public static partial void WillRetry(ILogger logger, string what, string cause);
-
     [LoggerMessage(5005, LogLevel.Warning, "The certificates of this machine had expired. It uses temporary ones until they are renewed.")]
     public static partial void RenewedLocally(ILogger logger);
 

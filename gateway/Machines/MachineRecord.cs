@@ -6,7 +6,7 @@ namespace Gateway.Machines;
 /// <summary>Keys <c>machines/NAME</c>: a machine of a cluster that was built with <c>invite</c> and <c>join</c>.</summary>
 internal sealed record MachineRecord
 {
-    public const string Prefix = "machines/";
+    public const string Prefix = Cluster.ControlKeys.Machines;
 
     /// <summary>Also the name of its gateway.</summary>
     public required string Name { get; init; }

@@ -30,6 +30,7 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
         Certificates = ListCertificates(),
         Processes = gateway.Formats.Processes,
         EncryptionAtRest = _encryption.List(),
+        Loops = gateway.Loops.Reports,
     };
 
     public IReadOnlyList<CertificateReport> ListCertificates() => CertificateReport.Of(trust, gateway.Time.GetUtcNow());

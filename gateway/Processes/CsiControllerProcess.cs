@@ -19,7 +19,7 @@ internal static class CsiControllerProcess
         {
             var kubernetes = host.Add("Kubernetes API", KubernetesApi.Connect);
             host.Add("machines", () => new MachineAdmission(
-                kubernetes.Value, nodeNamespace, new MachinesClient(api.Value), TimeProvider.System, host.Logger));
+                kubernetes.Value, nodeNamespace, new MachinesClient(api.Value), host.Loops, host.Logger));
         }
 
         host.Add("socket", _ => CsiServer.ListenAsync(options.Socket, options.DriverName, new CsiController(api.Value), log.Factory));

@@ -21,9 +21,9 @@ internal static class CsiNodeProcess
         if (options.ServiceNamespace is { } space)
         {
             var api = host.Add("Kubernetes API", KubernetesApi.Connect);
-            var routes = host.Add("services", () => new ServiceRoutes(api.Value, space, time, host.Logger));
-            host.Add("stale connections", () => new StaleConnections(routes.Value, time, host.Logger));
-            host.Add("lease", () => new MachineLease(api.Value, KubernetesApi.OwnNamespace, options.Machine, time, host.Logger));
+            var routes = host.Add("services", () => new ServiceRoutes(api.Value, space, host.Loops, host.Logger));
+            host.Add("stale connections", () => new StaleConnections(routes.Value, host.Loops, host.Logger));
+            host.Add("lease", () => new MachineLease(api.Value, KubernetesApi.OwnNamespace, options.Machine, host.Loops, host.Logger));
             if (options.LockRelayPort is { } port) host.Add("lock relay", () => new GrantRelayPort(routes.Value, port, time, loggers));
         }
 

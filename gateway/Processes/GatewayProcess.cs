@@ -39,6 +39,7 @@ internal sealed class GatewayProcess
     private readonly ClusterSecret _secret;
     private readonly Part<LinkTrust> _trust;
     private readonly TimeProvider _time;
+    private readonly BackgroundLoops _loops;
     private readonly ILoggerFactory _loggers;
     private readonly ILogger _logger;
     private volatile RequestDelegate? _answerApi;
@@ -46,7 +47,7 @@ internal sealed class GatewayProcess
     private GatewayProcess(ProcessHost host, GatewayOptions options, GatewaySetup setup)
     {
         (_host, _options, _setup, _secret, _trust) = (host, options, setup, setup.Secret, setup.Trust);
-        (_time, _loggers, _logger) = (options.Process.Time, host.Loggers, host.Logger);
+        (_time, _loops, _loggers, _logger) = (options.Process.Time, host.Loops, host.Loggers, host.Logger);
     }
 
     public static async Task<int> RunAsync(GatewayOptions options, CancellationToken stop)
@@ -110,17 +111,17 @@ internal sealed class GatewayProcess
     {
         var options = _host.Add("exports and shares", stop => SharingRecords.ApplyAsync(Control(), Advertised(_options), _logger, stop));
         var users = _host.Add("users", () => new UserDirectory(Control(), new UserSecrets(_secret), _time));
-        _host.Add("user watch", () => new UserWatch(Control(), users.Value, _time, _logger));
+        _host.Add("user watch", () => new UserWatch(Control(), users.Value, _loops, _logger));
         var formats = _host.Add("formats", stop => ClusterFormats.StartAsync(
-            _options.UsesEtcd ? Control() : null, _options.Name, _time, _logger, _options.IsPod, stop));
+            _options.UsesEtcd ? Control() : null, _options.Name, _loops, _logger, _options.IsPod, stop));
         var domain = _host.Add("domain", () => new DomainParts(Control(), users.Value, formats.Value, _time));
         _host.AddStep("read domain", async stop => await users.Value.Domain.ReadAsync(stop));
-        var settings = _host.Add("cluster settings", () => new Administration(Control(), _time, _logger) { Formats = formats.Value });
-        var machines = _host.Add("known machines", () => new KnownMachines(Control(), _time, _logger)
+        var settings = _host.Add("cluster settings", () => new Administration(Control(), _loops, _logger) { Formats = formats.Value });
+        var machines = _host.Add("known machines", () => new KnownMachines(Control(), _loops, _logger)
         {
             Etcd = _setup.Etcd is { } etcd ? new EtcdSource(() => etcd.Value.Report, etcd.Value.ReportAsync) : EtcdSource.None,
         });
-        var gateways = _host.Add("known gateways", () => new KnownGateways(Control(), _options.Name, _time, _logger)
+        var gateways = _host.Add("known gateways", () => new KnownGateways(Control(), _options.Name, _loops, _logger)
         {
             IsRemoved = name => _options.IsPod || machines.Value.IsRemoved(name),
         });
@@ -132,29 +133,34 @@ internal sealed class GatewayProcess
         {
             Roots = new VolumeRoots(Control(), _options.RootOwner),
             Audit = audit.Value,
+            Loops = _loops,
             Allows = formats.Value.Allows,
             GroupNames = () => settings.Value.Known.Groups,
         });
         if (early.Readiness is { } readiness) _host.AddStep("readiness answers", () => readiness.Value.AnswerBy(server.Value.ServesAsync));
-        _host.Add("sharing watch", () => new SharingWatch(Control(), _options, server.Value, _time, _logger));
-        var claims = _host.Add("claim access", stop => ClaimAccess.StartAsync(Control(), server.Value, _time, _logger, stop));
-        _host.Add("personal folders", () => new PersonalFolderUpkeep(server.Value, users.Value, _time, _logger));
+        _host.Add("sharing watch", () => new SharingWatch(Control(), _options, server.Value, _loops, _logger));
+        var claims = _host.Add("claim access", stop => ClaimAccess.StartAsync(Control(), server.Value, _loops, _logger, stop));
+        _host.Add("personal folders", () => new PersonalFolderUpkeep(server.Value, users.Value, _loops, _logger));
         var addresses = _host.Add("service addresses", () => new ServiceAddresses(
             _options.Addresses, _options.Name, _options.Listen, new LinuxNetwork { Ports = server.Value.Ports }, server.Value.Find, _time,
             _loggers.CreateLogger("Gateway.Addresses.ServiceAddresses")));
         _host.Add("address watch", stop => AddressWatch.StartAsync(
-            Control(), addresses.Value, () => server.Value.Options.Listen, _time, _logger, stop));
-        var records = _host.Add("copy of the records", () => new RecordsKeeper(Control(), _secret, _options, _time, _logger));
+            Control(), addresses.Value, () => server.Value.Options.Listen, _loops, _logger, stop));
+        var records = _host.Add("copy of the records", () => new RecordsKeeper(Control(), _secret, _options, _loops, _logger));
+        var reads = _host.Add("majority reads", stop => ReadsWatch.StartAsync(Control(), _loops, _logger, stop));
         var volumes = _host.Add("volumes", () => new GatewayVolumes(
-            options.Value, _setup.Nodes(), Control(), server.Value, addresses.Value, _trust.Value, _time, _loggers)
+            options.Value, _setup.Nodes(), Control(), server.Value, addresses.Value, _trust.Value, _loops, _loggers)
         {
             FindOwnNode = _setup.FindOwnNode,
             IsReluctant = () => machines.Value.IsReluctant(_options.Name),
+            ClusterReadsByMajority = () => reads.Value.IsByMajority,
             Records = records.Value,
         });
         return _host.Add("gateway", () => new GatewayParts(
             _secret, Control(), users.Value, server.Value, volumes.Value, settings.Value, gateways.Value, audit.Value, _time)
         {
+            Loops = _loops,
+            Reads = reads.Value,
             Machines = machines.Value,
             Domain = domain.Value,
             ClaimAccess = claims.Value,
@@ -208,7 +214,7 @@ internal sealed class GatewayProcess
         }
 
         _host.Add("machine upkeep", () => new MachineUpkeep(
-            _options.Name, gateway.Value.Control, gateway.Value.Machines, () => gateway.Value.Volumes.Lifecycles, _time, _logger));
+            _options.Name, gateway.Value.Control, gateway.Value.Machines, () => gateway.Value.Volumes.Lifecycles, _loops, _logger));
         if (_options.IsPod) _host.Add("service endpoints", () => ServiceEndpoints.Start(gateway.Value, _loggers));
 
         // Keep this last: volumes are handed over first, while all other parts still run.

@@ -41,7 +41,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
         host.AddStep("check machine", stop => CheckAsync(revoke, stop));
 
         // The nodes come before etcd. They need no control plane, and their locks keep a second process out of the directory.
-        var nodes = host.Add("nodes", () => new MachineNodes(directory, Identity, time, host.Loggers));
+        var nodes = host.Add("nodes", () => new MachineNodes(directory, Identity, host.Loops, host.Loggers));
         host.AddStep("open nodes", _ => nodes.Value.OpenAsync(_files.ReadRevoked().Keys));
         host.Add("node metrics", () => new NodeMetrics(nodes.Value.Copies, time));
         var etcd = host.Add("etcd", StartEtcdAsync).FailsBy(etcd => etcd.Failure, Log.EtcdFailed);
@@ -54,11 +54,11 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
             }, Leave));
         host.Add("machine watch", () => new Reconciler(
             "follow the record of this machine", control.Value.Plane, MachineRecord.Prefix, UpdateInterval,
-            updates.Value.FollowRecordAsync, time, logger));
+            updates.Value.FollowRecordAsync, host.Loops, logger));
         host.Add("certificate watch", () => new Reconciler(
             "install certificates", control.Value.Plane, CertificateRecords.Prefix, UpdateInterval,
-            updates.Value.FollowCertificatesAsync, time, logger));
-        host.Add("removal inquiry", () => new RemovalInquiry(() => updates.Value.Identity, _files.ReadAuthority(), Leave, time));
+            updates.Value.FollowCertificatesAsync, host.Loops, logger));
+        host.Add("removal inquiry", () => new RemovalInquiry(() => updates.Value.Identity, _files.ReadAuthority(), Leave, host.Loops));
         host.Add("machine presence", () => new MachinePresence(control.Value.Plane, Identity.Name, time));
         return (nodes, etcd, control, updates);
     }
@@ -80,7 +80,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
     }
 
     private async Task<ManagedEtcd> StartEtcdAsync(CancellationToken stop) =>
-        Interlocked.Exchange(ref _founded, null) ?? await ManagedEtcd.StartAsync(directory, Identity, options.Time, host.Loggers, stop);
+        Interlocked.Exchange(ref _founded, null) ?? await ManagedEtcd.StartAsync(directory, Identity, host.Loops, host.Loggers, stop);
 
     // The files stay. They may be the only copy of something, if the wrong machine was removed.
     private void Leave()

@@ -56,7 +56,7 @@ internal static class MemberProcess
         var (nodes, etcd, control, updates) = parts.Add(revoked => tls.Value.Revoke(revoked));
         host.Add("certificate upkeep", () => new Reconciler(
             "renew or revoke certificates", control.Value.Plane, MachineRecord.Prefix, CertificateUpkeep.Interval,
-            new CertificateUpkeep(control.Value.Plane, authority.Value, time, host.Logger).RunAsync, time, host.Logger));
+            new CertificateUpkeep(control.Value.Plane, authority.Value, time, host.Logger).RunAsync, host.Loops, host.Logger));
         var setup = new GatewaySetup(secret, host.Add("link trust", () => new LinkTrust(tls.Value)))
         {
             FindOwnNode = node => nodes.Value.Find(node),

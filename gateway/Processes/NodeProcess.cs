@@ -37,7 +37,7 @@ internal static class NodeProcess
         {
             var control = host.Add("control plane", () => ClusterControl.Open(options.Control, data, trust.Value.Cluster, time, loggers));
             host.Add("registration", () => new NodeRegistration(
-                control.Value, id, RecordOf(options, address.Value), data, time, host.Logger));
+                control.Value, id, RecordOf(options, address.Value), data, host.Loops, host.Logger));
         }
 
         return await host.RunAsync(_ => Console.Out.WriteLineAsync($"nasgate: ready, node {id} on {address.Value}"), stop);

@@ -20,19 +20,21 @@ internal sealed class ProcessHost : IDisposable
 
     /// <param name="category">The log category of the process.</param>
     public ProcessHost(string category, ILoggerFactory loggers, TimeProvider time)
-        : this(loggers.CreateLogger(category), loggers, time, null)
+        : this(loggers.CreateLogger(category), loggers, new BackgroundLoops(time, loggers.CreateLogger(category)), null)
     {
     }
 
-    private ProcessHost(ILogger logger, ILoggerFactory loggers, TimeProvider time, ProcessLifetime? before)
+    private ProcessHost(ILogger logger, ILoggerFactory loggers, BackgroundLoops loops, ProcessLifetime? before)
     {
-        (Loggers, Logger, _time) = (loggers, logger, time);
-        Lifetime = new ProcessLifetime(time, Logger, before);
+        (Loggers, Logger, Loops, _time) = (loggers, logger, loops, loops.Time);
+        Lifetime = new ProcessLifetime(_time, Logger, before);
     }
 
     public ILoggerFactory Loggers { get; }
 
     public ILogger Logger { get; }
+
+    public BackgroundLoops Loops { get; }
 
     public ProcessLifetime Lifetime { get; }
 
@@ -40,7 +42,7 @@ internal sealed class ProcessHost : IDisposable
     public bool WaitsForControlPlane { private get; set; }
 
     /// <summary>An empty host that runs after this one has stopped for a <see cref="ProcessLifetime.Restart"/>.</summary>
-    public ProcessHost CreateSuccessor() => new(Logger, Loggers, _time, Lifetime);
+    public ProcessHost CreateSuccessor() => new(Logger, Loggers, Loops, Lifetime);
 
     /// <summary>Adds a part. Its value is disposed when the process stops.</summary>
     public Part<T> Add<T>(string name, Func<T> start)

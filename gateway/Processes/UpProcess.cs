@@ -35,7 +35,7 @@ internal static class UpProcess
         var trust = first.Add("link trust", () => new LinkTrust(secret));
         Part<SingleMachineNodes> nodes = null!;
         await using var founding = new Founding(
-            directory, secret, () => nodes.Value.Nodes, first.Lifetime.Restart, options.Process.Time, log.Factory);
+            directory, secret, () => nodes.Value.Nodes, first.Lifetime.Restart, first.Loops, log.Factory);
         nodes = first.Add("nodes", () => new SingleMachineNodes(directory, nodeCount, trust.Value, options.Process.Time, log.Factory)
         {
             IsFounding = () => founding.HasBegun,

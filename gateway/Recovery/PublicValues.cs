@@ -1,7 +1,5 @@
 using System.Text.Json;
-using Gateway.Addresses;
 using Gateway.Cluster;
-using Gateway.Replication.Control;
 using Gateway.Users;
 using Gateway.Users.Domains;
 
@@ -10,16 +8,10 @@ namespace Gateway.Recovery;
 /// <summary>Decides which values of a control plane are of use without the cluster's secret. Keys that it does not know are not.</summary>
 internal static class PublicValues
 {
-    private static readonly string[] Keys =
-        [ClusterRecord.Key, ExportsRecord.Key, SharesRecord.Key, RetiredIds.Key, SidAuthority.Key, DiscoveryRecord.Key];
-
-    private static readonly string[] Prefixes =
-        [VolumeRecords.Prefix, DeletedVolumes.Prefix, StoppedVolumes.Prefix, RootRecord.Prefix, NodeRecord.Prefix];
-
     /// <summary>What anyone with a node's disk may read. Users have no password, second factor or role in it.</summary>
     public static ControlValues Of(ControlValues values)
     {
-        var open = values.Where(IsPublic);
+        var open = values.Where(key => ControlKeys.Of(key).IsPublic);
         if (values.Find(UserDirectory.Key) is { } users)
         {
             var list = new UserList(
@@ -51,12 +43,4 @@ internal static class PublicValues
         var json = ClusterJson.Write(kept, ClusterJson.TypeWithDefaults<AdministrationRecord>());
         return ControlValues.None.With(AdministrationRecord.Key, json);
     }
-
-    /// <summary>False for the keys that belong to the machines of a cluster: their nodes, authority and invitations.</summary>
-    public static bool OutlivesMachines(string key) =>
-        key is UserDirectory.Key or AdministrationRecord.Key or AddressRecord.Key or DomainRecord.Key
-        || IsPublic(key) && !key.StartsWith(NodeRecord.Prefix, StringComparison.Ordinal);
-
-    private static bool IsPublic(string key) =>
-        Keys.Contains(key) || Prefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
 }

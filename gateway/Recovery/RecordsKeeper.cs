@@ -14,35 +14,32 @@ namespace Gateway.Recovery;
 /// <remarks>Any thread. One watch serves all volumes. Each volume has its own loop, because one may wait for its nodes.</remarks>
 internal sealed class RecordsKeeper : IAsyncDisposable
 {
-    private readonly ConcurrentDictionary<string, RecordsLoop> _loops = new();
+    private readonly ConcurrentDictionary<string, RecordsLoop> _volumes = new();
     private readonly IControlPlane _control;
     private readonly RecordsSeal _seal;
     private readonly GatewayOptions _configuration;
-    private readonly TimeProvider _time;
+    private readonly BackgroundLoops _loops;
     private readonly ILogger _logger;
     private readonly ControlWatch _watch;
     private List<(string Key, long Version)> _seen = [];
 
     /// <param name="configuration">With the exports and shares of the configuration, not those of the control plane.</param>
-    public RecordsKeeper(IControlPlane control, ClusterSecret secret, GatewayOptions configuration, TimeProvider time, ILogger logger)
+    public RecordsKeeper(IControlPlane control, ClusterSecret secret, GatewayOptions configuration, BackgroundLoops loops, ILogger logger)
     {
-        (_control, _seal, _configuration, _time, _logger) = (control, new RecordsSeal(secret), configuration, time, logger);
+        (_control, _seal, _configuration, _loops, _logger) = (control, new RecordsSeal(secret), configuration, loops, logger);
 
         // Other watches report an unreachable control plane.
-        _watch = new ControlWatch(control, "", LearnAsync, time, NullLogger.Instance);
+        _watch = new ControlWatch(control, "", LearnAsync, loops, NullLogger.Instance);
     }
 
     /// <summary>Returns at once. <see cref="EndAsync"/> must be called before the store is closed.</summary>
-    public void Begin(string volume, IVolumeStore store)
-    {
-        var loop = _loops[volume] = new RecordsLoop(stop => SaveAsync(volume, store, stop), _time);
-        loop.Wake();
-    }
+    public void Begin(string volume, IVolumeStore store) =>
+        _volumes[volume] = new RecordsLoop(volume, stop => SaveAsync(volume, store, stop), _loops);
 
     /// <param name="finishes">Saves the last change first, if that is possible within a second.</param>
     public async Task EndAsync(string volume, bool finishes)
     {
-        if (!_loops.TryRemove(volume, out var loop)) return;
+        if (!_volumes.TryRemove(volume, out var loop)) return;
 
         if (finishes) await loop.FinishAsync();
         await loop.DisposeAsync();
@@ -56,7 +53,7 @@ internal sealed class RecordsKeeper : IAsyncDisposable
         if (now.SequenceEqual(_seen)) return Task.CompletedTask;
 
         _seen = now;
-        foreach (var loop in _loops.Values) loop.Wake();
+        foreach (var loop in _volumes.Values) loop.Wake();
         return Task.CompletedTask;
     }
 
@@ -74,7 +71,7 @@ internal sealed class RecordsKeeper : IAsyncDisposable
     {
         try
         {
-            var (before, now) = (_seal.Open(row), SavedRecords.Of(view, _configuration, _time.GetUtcNow()));
+            var (before, now) = (_seal.Open(row), SavedRecords.Of(view, _configuration, _loops.Time.GetUtcNow()));
             if (before is { IsPartial: false } && before.HasSameContentAs(now)) return null;
             if (before is { IsPartial: false } && before.Values.IsAheadOf(now.Values))
             {

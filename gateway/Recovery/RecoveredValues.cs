@@ -80,7 +80,7 @@ internal sealed class RecoveredValues(RecoveryPlan plan, Guid cluster, Guid? for
         if (plan.Restored is { IsPartial: true }) return PublicValues.Of(values);
 
         var hadMachines = _saved.All.Keys.Any(key => key.StartsWith(MachineRecord.Prefix, StringComparison.Ordinal));
-        return hadMachines ? values.Where(PublicValues.OutlivesMachines) : values;
+        return hadMachines ? values.Where(key => ControlKeys.Of(key).Life != KeyLife.OfMachines) : values;
     }
 
     private ControlValues WithNewSecret(ControlValues values, Guid former)

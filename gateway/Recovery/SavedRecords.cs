@@ -9,14 +9,10 @@ namespace Gateway.Recovery;
 /// <param name="Configured">The exports and shares that the owner had from its configuration, unless they are the defaults.</param>
 internal sealed record SavedRecords(DateTimeOffset SavedAt, ControlValues Values, ControlValues Configured)
 {
-    /// <summary>Keys that change often, and that running processes write again by themselves.</summary>
-    private static readonly string[] Transient = ["probe", "placement/", "versions/"];
-
     /// <summary>It was read without its secret: <see cref="Values"/> has only the <see cref="PublicValues"/>, unauthenticated.</summary>
     public bool IsPartial { get; init; }
 
-    public static bool IsKept(string key) =>
-        !ClusterDocument.IsPresence(key) && !Transient.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+    public static bool IsKept(string key) => ControlKeys.Of(key).Life is KeyLife.Lasting or KeyLife.OfMachines;
 
     /// <exception cref="StartException">A value is not JSON.</exception>
     public static SavedRecords Of(ControlView view, GatewayOptions configuration, DateTimeOffset now)

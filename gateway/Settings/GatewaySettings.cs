@@ -15,11 +15,14 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
         MemoryPlan.TryParse, "an eighth of the machine's or container's memory");
 
     /// <summary>The options, in the order of the help.</summary>
+    private readonly Setting<bool> _majorityReads = new(
+        "majority-reads", "confirm each read with a majority of nodes, not by the clock", "true or false", false, SettingParsers.Flag);
+
     public IEnumerable<Option> Options =>
     [
         common.Data.Option, common.Listen.Option, common.NfsPort.Option, common.HttpPort.Option, common.Portmap.Option, common.Owner.Option,
         .. _https.Options, .. _nfsTls.Options, .. _smb.Options, .. _addresses.Options, _memory.Option, common.SecretFile.Option,
-        .. common.ProcessOptions,
+        _majorityReads.Option, .. common.ProcessOptions,
     ];
 
     public GatewayOptions Read(ParseResult parse, SettingSources sources, IReadOnlyList<NodeEndPoint> nodes) => new()
@@ -28,6 +31,7 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
         Listen = common.Listen.Read(parse, sources),
         NfsPort = common.NfsPort.Read(parse, sources),
         HttpPort = common.HttpPort.Read(parse, sources),
+        ReadsByMajority = _majorityReads.Read(parse, sources),
         Portmap = common.Portmap.Read(parse, sources),
         Memory = _memory.Read(parse, sources),
         Nodes = nodes,

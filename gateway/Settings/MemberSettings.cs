@@ -19,17 +19,13 @@ internal sealed class MemberSettings
         "an address or name, with an optional :port", null, SettingParsers.HostAndMaybePort,
         "--listen, or an address of this machine if that is 0.0.0.0 or ::");
 
-    private readonly Setting<bool> _majorityReads = new(
-        "majority-reads", "confirm each read with a majority of nodes, not by the clock", "true or false", false, SettingParsers.Flag);
-
-    public IEnumerable<Option> Options => [_id.Option, _replicas.Option, _advertise.Option, _majorityReads.Option];
+    public IEnumerable<Option> Options => [_id.Option, _replicas.Option, _advertise.Option];
 
     /// <summary>Returns the options with the values of these settings.</summary>
     public GatewayOptions Read(GatewayOptions options, ParseResult parse, SettingSources sources) => options with
     {
         Id = _id.Read(parse, sources),
         Replicas = _replicas.Read(parse, sources),
-        ReadsByMajority = _majorityReads.Read(parse, sources),
         Advertise = _advertise.Read(parse, sources) is { } text && HostPort.TryParse(text, options.NfsPort, out var place) ? place : null,
     };
 }

@@ -82,6 +82,11 @@ internal sealed class SettingSources
         return _environment(variable) is { Length: > 0 } set ? (set, variable) : (null, name);
     }
 
+    /// <summary>The keys of the configuration file that belong to other commands than the one with these options.</summary>
+    /// <param name="names">The command-line names of its settings.</param>
+    public IEnumerable<string> FindUnused(IEnumerable<string> names) =>
+        File?.GetChildren().Select(section => section.Key).Except(names.Select(CamelCase), StringComparer.OrdinalIgnoreCase) ?? [];
+
     // Otherwise a mistyped name would silently leave the default in place.
     private static void RefuseUnknown(IConfiguration file, string path)
     {

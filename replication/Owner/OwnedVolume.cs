@@ -48,8 +48,7 @@ public sealed class OwnedVolume : IAsyncDisposable
     private OwnedVolume(VolumeSite site, RecoveredVolume recovered, Housekeeping housekeeping)
     {
         (_site, _recovered, _owner) = (site, recovered, recovered.Owner);
-        var store = new PatientStore(
-            site.Options.ReadsByMajority ? new MajorityReads(recovered.Store) : recovered.Store, site.Time)
+        var store = new PatientStore(new MajorityReads(recovered.Store, site.Options.ReadsByMajority), site.Time)
         {
             Named = () => recovered.Slices.Trays.Seal(_ => true),
         };

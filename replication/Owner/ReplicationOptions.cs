@@ -77,7 +77,10 @@ public sealed record ReplicationOptions
     public GatewayActivity Activity { get; init; } = new();
 
     /// <summary>A majority of the nodes confirms reads, instead of the owner lease. See <see cref="MajorityReads"/>.</summary>
-    public bool ReadsByMajority { get; init; }
+    /// <remarks>
+    /// Asked for each read. A gateway for which it is true at a takeover keeps the full lease, to outlast a pause of its machine.
+    /// </remarks>
+    public Func<bool> ReadsByMajority { get; init; } = () => false;
 
     /// <summary>
     /// Limit for the bytes of slices that are on their way to one node. Slices beyond it become owed slices of this node.

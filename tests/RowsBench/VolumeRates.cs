@@ -32,7 +32,7 @@ internal static class VolumeRates
             foreach (var depth in Depths)
             {
                 await ConfirmAsync("lease", store, 20_000, depth);
-                await ConfirmAsync("majority", new MajorityReads(store), 1000 * Math.Min(depth, 32), depth);
+                await ConfirmAsync("majority", new MajorityReads(store, () => true), 1000 * Math.Min(depth, 32), depth);
             }
         }
     }

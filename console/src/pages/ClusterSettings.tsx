@@ -177,6 +177,21 @@ const disable = (name: string) =>
     run: () => ask(`DELETE settings/${name}`),
   });
 
+const setMajorityReads = (settings: Settings) =>
+  action({
+    title: "Majority reads",
+    verb: "Save",
+    fields: {
+      on: {
+        label: "Confirm each read with a majority of nodes. Slower, but safe for virtual machines that may be paused",
+        type: "checkbox",
+        value: settings.majorityReads,
+      },
+    },
+    command: ({ on }) => command("setting set majority-reads", [on || "off"]),
+    run: ({ on }) => ask("PUT settings/majority-reads", { on: !!on }),
+  });
+
 const test = action({ title: "Send a test alert", verb: "Send", command: () => command("alert test"), run: () => ask("POST alerts/test") });
 
 const rowsOf = (all: Settings): { change: Action; value?: string | null; name?: string }[] => [
@@ -190,6 +205,7 @@ const rowsOf = (all: Settings): { change: Action; value?: string | null; name?: 
   { change: setSyslog(all), value: all.syslog?.server, name: "syslog" },
   { change: setReads(all), value: all.auditsReads ? "enabled" : null },
   { change: setBalance(all), value: all.balances ? "enabled" : null },
+  { change: setMajorityReads(all), value: all.majorityReads ? "enabled" : null },
 ];
 
 export function ClusterSettings() {

@@ -34,6 +34,8 @@ internal static class SettingRoutes
             .Answers<NfsChoice, NfsReport>(NfsSetting.SetAsync),
         new Route("PUT settings/balance", Role.Administrator, "setting set balance", "Enable or disable moves of volumes by load")
             .Does<Switch>((call, balance) => call.Operations.Balance.SetAsync(balance.On, call.Aborted)),
+        new Route("PUT settings/majority-reads", Role.Administrator, "setting set majority-reads", "Enable or disable majority reads")
+            .Does<Switch>((call, reads) => call.Gateway.Reads.SetAsync(reads.On, call.Aborted)),
         new Route("DELETE settings/{name}", Role.Administrator, "setting remove", "Turn mail, webhook or syslog off")
             .Does(call => call.ChangeAsync(known => call["name"] switch
             {
@@ -59,6 +61,7 @@ internal static class SettingRoutes
             await call.Operations.Balance.IsOnAsync(call.Aborted), known.SecondFactor)
         {
             Nfs = await NfsSetting.ShowAsync(call),
+            MajorityReads = await call.Gateway.Reads.ReadAsync(call.Aborted),
         };
         return await DiscoveryRoutes.AddToAsync(report, call);
     }
@@ -93,6 +96,8 @@ internal sealed record SettingsReport(
 {
     /// <summary>Gateways of earlier versions do not send it.</summary>
     public NfsReport? Nfs { get; init; }
+
+    public bool MajorityReads { get; init; }
 }
 
 /// <param name="Format">Null lets the host of the URL decide.</param>

@@ -68,6 +68,7 @@ internal sealed class NodeCommand(CommonSettings common, Func<string, string?> e
             if (options.Control.Etcd is not null && options.Advertise is null && options.ListensOnAllAddresses)
                 throw new SettingException("--advertise is required when the node listens on all addresses: address:port or name:port");
 
+            command.WarnOfUnusedKeys(sources);
             return NodeProcess.RunAsync(options, stop);
         });
         return command;

@@ -27,6 +27,7 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
             var sources = Sources(parse);
             var options = UpSettings.Read(parse, sources);
             var (count, witness) = _nodes.ReadOwn(parse, sources);
+            command.WarnOfUnusedKeys(sources, "exports", "shares");
             return UpProcess.RunAsync(options, count, witness, stop);
         });
         return command;
@@ -52,6 +53,7 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
             if (options.Control.Etcd is null && options.Nodes.Count == 0)
                 throw new SettingException("--nodes is required: id=address:port,…");
 
+            command.WarnOfUnusedKeys(sources, "exports", "shares");
             return GatewayProcess.RunAsync(UpSettings.WithPlace(options), stop);
         });
         return command;

@@ -13,7 +13,8 @@ internal sealed class SettingCommands(Verbs verbs)
 {
     public Command Setting()
     {
-        var any = Verbs.Argument("NAME", "mail, webhook, syslog, audit-reads, second-factor, network, nfs, name, discovery or balance");
+        var any = Verbs.Argument(
+            "NAME", "mail, webhook, syslog, audit-reads, second-factor, network, nfs, name, discovery, balance or majority-reads");
         var name = Verbs.Argument("NAME", "mail, webhook or syslog");
         return new Command("setting", "Manage the settings that change at run time")
         {
@@ -31,6 +32,7 @@ internal sealed class SettingCommands(Verbs verbs)
                 Name(),
                 Switch("discovery", "Announce the server to Finder, Explorer and Linux desktops"),
                 Switch("balance", "Move volumes that have their own address between gateways, by load"),
+                Switch("majority-reads", "Confirm each read with a majority of nodes, for virtual machines that may be paused"),
             },
             verbs.Change(
                 "remove", "Turn mail, the webhook or syslog off", [name], run => run.SendAsync($"DELETE settings/{run.Get(name)}"),
@@ -54,6 +56,7 @@ internal sealed class SettingCommands(Verbs verbs)
                 ["discovery", all.Discovery ? "on" : "off"],
                 ["balance", all.Balances ? "on" : "off"],
                 ["second-factor", ApiJson.NameOf(all.SecondFactor)],
+                ["majority-reads", all.MajorityReads ? "on" : "off"],
             ]);
     }
 
@@ -78,6 +81,7 @@ internal sealed class SettingCommands(Verbs verbs)
             "nfs" => (Summarize(all.Nfs) != "off", all.Nfs, all.Nfs is null ? [] : Describe(all.Nfs)),
             "discovery" => Plain(all.Discovery),
             "balance" => Plain(all.Balances),
+            "majority-reads" => Plain(all.MajorityReads),
             "second-factor" => all.SecondFactor == FactorRule.Off
                 ? Plain(false)
                 : (true, new FactorSetting(all.SecondFactor), [$"required for {ApiJson.NameOf(all.SecondFactor)}"]),

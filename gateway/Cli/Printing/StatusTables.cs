@@ -22,6 +22,11 @@ internal static class StatusTables
         console.MarkupLineInterpolated(
             $"         read {Size(report.Rates.ReadBytes)}/s, written {Size(report.Rates.WrittenBytes)}/s");
         if (report.EncryptionAtRest is { } disks) console.WriteLine(EncryptionText.Line(disks));
+        foreach (var loop in report.Loops?.Where(loop => loop.FailingSince is not null) ?? [])
+        {
+            console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
+                $"[yellow]cannot {loop.Name} since {loop.FailingSince:u}:[/] {PlainText.Of(loop.LastError ?? "")}");
+        }
     }
 
     // Prints only certificates that expire soon or have expired.

@@ -10,26 +10,33 @@ namespace Gateway.FileSystem.Trees;
 /// of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old tombstones and abandoned uploads,
 /// and finishes an interrupted restore, copy of a claim or change of permissions.
 /// </summary>
-internal sealed partial class BackgroundWork : IAsyncDisposable
+internal sealed class BackgroundWork : IAsyncDisposable
 {
     private readonly FileContent _content;
     private readonly QuotaTable _quotas;
     private readonly TimeProvider _clock;
-    private readonly ILogger _logger;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Task _rounds;
+    private readonly Task _rounds = Task.CompletedTask;
 
-    /// <param name="period">Time between two rounds; zero for none except those of <see cref="RunRoundAsync"/>.</param>
-    public BackgroundWork(FileContent content, QuotaTable quotas, TimeSpan period, TimeProvider clock, ILogger logger)
+    /// <param name="options">With a period of zero there are no rounds except those of <see cref="RunRoundAsync"/>.</param>
+    public BackgroundWork(FileContent content, QuotaTable quotas, FileTreeOptions options, TimeProvider clock, ILogger logger)
     {
-        _content = content;
-        _quotas = quotas;
-        _clock = clock;
-        _logger = logger;
-        _rounds = period == TimeSpan.Zero
-            ? Task.CompletedTask
-            : RepeatAsync(
-                period, [WriteOutAsync, ReclaimAsync, SettleAsync, SnapshotAsync, CountAsync, SweepAsync, ResumeAsync, GrantAsync]);
+        (_content, _quotas, _clock) = (content, quotas, clock);
+        if (options.BackgroundPeriod == TimeSpan.Zero) return;
+
+        var add = options.AddLoop ?? (work => new BackgroundLoops(clock, logger).Add(work, logger));
+        _rounds = RepeatAsync(
+            options.BackgroundPeriod,
+            [
+                (add("write buffered data"), WriteOutAsync),
+                (add("free removed files"), ReclaimAsync),
+                (add("move small writes into slices"), SettleAsync),
+                (add("take scheduled snapshots"), SnapshotAsync),
+                (add("count files for quotas"), CountAsync),
+                (add("delete old tombstones and uploads"), SweepAsync),
+                (add("resume a restore or copy"), ResumeAsync),
+                (add("resume a change of permissions"), GrantAsync),
+            ]);
     }
 
     /// <summary>Null in a historical tree.</summary>
@@ -107,7 +114,7 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
     private Task SettleAsync() => _content.Settler.RunRoundAsync(_stopping.Token);
 
     /// <summary>One timer serves all tasks, because every tick wakes threads of an idle gateway. No task waits for another.</summary>
-    private async Task RepeatAsync(TimeSpan period, Func<Task>[] works)
+    private async Task RepeatAsync(TimeSpan period, (LoopState State, Func<Task> Run)[] works)
     {
         var running = Array.ConvertAll(works, _ => Task.CompletedTask);
         using var timer = new PeriodicTimer(period, _clock);
@@ -117,7 +124,7 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
             {
                 for (var at = 0; at < works.Length; at++)
                 {
-                    if (running[at].IsCompleted) running[at] = RunAsync(works[at]);
+                    if (running[at].IsCompleted) running[at] = RunAsync(works[at].State, works[at].Run);
                 }
             }
         }
@@ -127,25 +134,24 @@ internal sealed partial class BackgroundWork : IAsyncDisposable
         }
 
         await Task.WhenAll(running);
+        foreach (var (state, _) in works) state.Dispose();
     }
 
-    private async Task RunAsync(Func<Task> work)
+    private async Task RunAsync(LoopState state, Func<Task> work)
     {
         try
         {
             await work();
+            state.NoteSuccess();
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
             // The file system is being closed.
         }
-        catch (Exception e)
+        catch (Exception error)
         {
             // A volume whose rows are in doubt stops by itself. Anything else is tried again in the next round.
-            LogFailed(_logger, e);
+            state.NoteFailure(error);
         }
     }
-
-    [LoggerMessage(EventId = 3002, Level = LogLevel.Error, Message = "Background work of the file system failed")]
-    private static partial void LogFailed(ILogger logger, Exception exception);
 }

@@ -40,7 +40,7 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         if (origin is null) History = new TreeHistory(store, new HistoryTrees(this, store, volume.Identity, clock, OpenHistory), clock);
         Grants = new TreePermissions(this, clock);
         Claims = new TreeClaims(this);
-        _background = new BackgroundWork(Content, Quotas, options.BackgroundPeriod, clock, logger)
+        _background = new BackgroundWork(Content, Quotas, options, clock, logger)
         {
             Snapshots = History is null ? null : new ScheduledSnapshots(History.Snapshots, clock),
             Losses = History?.Losses,

@@ -8,7 +8,7 @@ namespace Gateway.Machines.Certificates;
 /// <summary>The keys <c>certificates/…</c> of the control plane.</summary>
 internal sealed class CertificateRecords(IControlPlane control)
 {
-    public const string Prefix = "certificates/";
+    public const string Prefix = ControlKeys.Certificates;
 
     private const string IssuedPrefix = Prefix + "keys/";
 

@@ -40,7 +40,7 @@ internal sealed class CertificateUpkeep(IControlPlane control, MachineAuthority 
         catch (CertificateException error)
         {
             // The certificates of the other machines must still be renewed.
-            Log.WillRetry(logger, $"renew the certificates of {PlainText.Of(machine)}", error.Message);
+            LoopState.LogRetry(logger, $"renew the certificates of {PlainText.Of(machine)}", error.Message);
         }
     }
 

@@ -11,11 +11,11 @@ internal sealed class EtcdChanges : IAsyncDisposable
     private readonly SemaphoreSlim _wake = new(0);
     private volatile ControlView? _lastNotes;
 
-    public EtcdChanges(IControlPlane values, IControlPlane notes, TimeProvider time)
+    public EtcdChanges(IControlPlane values, IControlPlane notes, BackgroundLoops loops)
     {
         _watches = [Watch(values, MachineRecord.Prefix), Watch(values, LeaderDuties.OwnersPrefix), Watch(notes, "")];
 
-        ControlWatch Watch(IControlPlane control, string prefix) => new(control, prefix, WakeAsync, time, NullLogger.Instance);
+        ControlWatch Watch(IControlPlane control, string prefix) => new(control, prefix, WakeAsync, loops, NullLogger.Instance);
     }
 
     /// <summary>The last successor that the notes have named; null for none.</summary>

@@ -32,7 +32,7 @@ internal sealed class EtcdMembership : IAsyncDisposable
         var own = new OwnSeat(site, child, surveyor, notes, logger);
         _round = new EtcdRound(site, memory, client, surveyor, own, Fail, logger);
         _lastSuccess = site.Time.GetTimestamp();
-        _changes = new EtcdChanges(client, notes, site.Time);
+        _changes = new EtcdChanges(client, notes, site.Loops);
         _running = RunAsync(_stopping.Token);
     }
 

@@ -3,10 +3,12 @@ using Gateway.Replication.Control.Etcd;
 namespace Gateway.Machines.Etcd;
 
 /// <summary>What the parts of the managed etcd know about the machine on which they run.</summary>
-internal sealed record EtcdSite(MachineDirectory Directory, MachineIdentity Identity, TimeProvider Time)
+internal sealed record EtcdSite(MachineDirectory Directory, MachineIdentity Identity, BackgroundLoops Loops)
 {
     /// <summary>Takes the place of a cluster's id for <see cref="EtcdNotes"/>, so that they are never exported or imported.</summary>
     public static Guid NotesId => Guid.Empty;
+
+    public TimeProvider Time => Loops.Time;
 
     public EtcdFiles Files { get; } = new(Directory);
 

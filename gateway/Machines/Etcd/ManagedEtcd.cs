@@ -44,10 +44,10 @@ internal sealed class ManagedEtcd : IAsyncDisposable
     /// <summary>Starts the member, if this machine has one. Returns without a quorum too.</summary>
     /// <exception cref="StartException">etcd is not installed, or a file cannot be read.</exception>
     public static Task<ManagedEtcd> StartAsync(
-        MachineDirectory directory, MachineIdentity identity, TimeProvider time, ILoggerFactory loggers, CancellationToken stop) =>
-        StartAsync(new EtcdSite(directory, identity, time), loggers, stop);
+        MachineDirectory directory, MachineIdentity identity, BackgroundLoops loops, ILoggerFactory loggers, CancellationToken stop) =>
+        StartAsync(new EtcdSite(directory, identity, loops), loggers, stop);
 
-    /// <inheritdoc cref="StartAsync(MachineDirectory, MachineIdentity, TimeProvider, ILoggerFactory, CancellationToken)"/>
+    /// <inheritdoc cref="StartAsync(MachineDirectory, MachineIdentity, BackgroundLoops, ILoggerFactory, CancellationToken)"/>
     public static async Task<ManagedEtcd> StartAsync(EtcdSite site, ILoggerFactory loggers, CancellationToken stop)
     {
         var memory = site.Recall();
@@ -74,9 +74,9 @@ internal sealed class ManagedEtcd : IAsyncDisposable
         MachineDirectory directory,
         MachineIdentity identity,
         Func<IControlPlane, CancellationToken, Task> fill,
-        TimeProvider time,
+        BackgroundLoops loops,
         ILoggerFactory loggers,
-        CancellationToken stop) => FoundAsync(new EtcdSite(directory, identity, time), fill, loggers, stop);
+        CancellationToken stop) => FoundAsync(new EtcdSite(directory, identity, loops), fill, loggers, stop);
 
     /// <summary>As the other overload.</summary>
     public static async Task<ManagedEtcd> FoundAsync(
@@ -103,7 +103,7 @@ internal sealed class ManagedEtcd : IAsyncDisposable
     /// <exception cref="StartException">A file cannot be read.</exception>
     public static EtcdControlPlane Connect(MachineDirectory directory, MachineIdentity identity, TimeProvider time)
     {
-        var site = new EtcdSite(directory, identity, time);
+        var site = new EtcdSite(directory, identity, new BackgroundLoops(time));
         return Open(site, site.Recall(), NullLogger.Instance);
     }
 

@@ -1,5 +1,4 @@
 using Gateway.Cluster;
-using Gateway.Machines.Certificates;
 using Gateway.Replication.Control;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Offline;
@@ -10,16 +9,14 @@ namespace Gateway.Machines.Joining;
 /// <remarks>Calls throw <see cref="ControlPlaneException"/>.</remarks>
 internal static class ControlMove
 {
-    /// <summary>A file that was restored from the export of a cluster describes machines that do not belong to the new one.</summary>
-    private static readonly string[] LeftBehind = [MachineRecord.Prefix, CertificateRecords.Prefix, NodeRecord.Prefix];
-
     /// <summary>Copies the values that the target does not have yet. The file does not change.</summary>
     public static async Task CopyAsync(string data, IControlPlane target, CancellationToken cancellation)
     {
         using var file = EmbeddedControlPlane.Open(ClusterControl.DirectoryIn(data));
         foreach (var (key, value) in (await file.ListAsync("", cancellation)).Values)
         {
-            if (!ClusterDocument.IsPresence(key) && !LeftBehind.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)))
+            // A file that was restored from the export of a cluster describes machines that do not belong to the new one.
+            if (ControlKeys.Of(key).Life is KeyLife.Lasting or KeyLife.Transient)
                 await target.CompareAndSetAsync(key, 0, value.Json, cancellation);
         }
     }

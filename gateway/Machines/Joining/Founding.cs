@@ -13,7 +13,7 @@ namespace Gateway.Machines.Joining;
 /// <param name="nodes">The nodes of the process.</param>
 /// <param name="restart">Stops the gateway, after which the process calls <see cref="SwitchAsync"/>.</param>
 internal sealed class Founding(
-    MachineDirectory directory, ClusterSecret secret, Func<IReadOnlyList<MachineNode>> nodes, Action restart, TimeProvider time,
+    MachineDirectory directory, ClusterSecret secret, Func<IReadOnlyList<MachineNode>> nodes, Action restart, BackgroundLoops loops,
     ILoggerFactory loggers) : IInvitingMachine, IAsyncDisposable
 {
     private readonly SemaphoreSlim _preparing = new(1);
@@ -76,8 +76,8 @@ internal sealed class Founding(
         first.Place.RequireFree(Nodes[^1].Slot + 1);
         if (Directory.Exists(directory.Root) && !directory.IsMember) Directory.Delete(directory.Root, recursive: true);
 
-        var founder = Founder.Create(directory, secret, first, Nodes, time.GetUtcNow());
-        var etcd = await ManagedEtcd.FoundAsync(directory, founder.Identity, founder.StoreAsync, time, loggers, cancellation);
+        var founder = Founder.Create(directory, secret, first, Nodes, loops.Time.GetUtcNow());
+        var etcd = await ManagedEtcd.FoundAsync(directory, founder.Identity, founder.StoreAsync, loops, loggers, cancellation);
         return new Prepared(founder.Identity, etcd);
     }
 

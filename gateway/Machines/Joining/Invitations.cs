@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Gateway.Cluster;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 
@@ -17,7 +18,7 @@ internal sealed class Invitations(IControlPlane control, ClusterSecret secret, T
     /// <summary>Old invitations are kept for a while, so that a refusal can say why.</summary>
     private const int KeptMax = 4 * OpenMax;
 
-    private readonly StoredRecord<InvitationsRecord> _stored = new(control, "invitations", JoinJson.Default.InvitationsRecord);
+    private readonly StoredRecord<InvitationsRecord> _stored = new(control, ControlKeys.Invitations, JoinJson.Default.InvitationsRecord);
 
     public async Task<IReadOnlyList<InvitationRecord>> ListOpenAsync(CancellationToken cancellation) =>
         [.. All(await _stored.FindAsync(cancellation)).Where(IsOpen)];

@@ -13,48 +13,39 @@ internal sealed class RemovalInquiry : IAsyncDisposable
     /// <summary>One answer is enough, and not all of three are usually down.</summary>
     private const int AskedMax = 3;
 
-    private readonly CancellationTokenSource _stopping = new();
     private readonly X509Certificate2 _authority;
-    private readonly Task _asking;
+    private readonly BackgroundLoop _loop;
 
     /// <param name="identity">Returns the identity as it is now.</param>
     /// <param name="authority">Its certificate in PEM.</param>
     /// <param name="removed">Called once if a machine says so.</param>
-    public RemovalInquiry(Func<MachineIdentity> identity, string authority, Action removed, TimeProvider time)
+    public RemovalInquiry(Func<MachineIdentity> identity, string authority, Action removed, BackgroundLoops loops)
     {
         _authority = X509Certificate2.CreateFromPem(authority);
-        _asking = AskAsync(identity, removed, time);
+        _loop = new BackgroundLoop("ask whether this machine was removed", loops, loops.Logger);
+        _loop.Start(async stop =>
+        {
+            if (!await IsRemovedAsync(identity(), stop)) return Interval;
+
+            removed();
+            return BackgroundLoop.Finished;
+        });
     }
 
     public async ValueTask DisposeAsync()
     {
-        await _stopping.CancelAsync();
-        await _asking;
-        _stopping.Dispose();
+        await _loop.DisposeAsync();
         _authority.Dispose();
     }
 
-    private async Task AskAsync(Func<MachineIdentity> identity, Action removed, TimeProvider time)
-    {
-        try
-        {
-            while (!await IsRemovedAsync(identity())) await Task.Delay(Interval, time, _stopping.Token);
-            removed();
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The process stops.
-        }
-    }
-
-    private async Task<bool> IsRemovedAsync(MachineIdentity identity)
+    private async Task<bool> IsRemovedAsync(MachineIdentity identity, CancellationToken stop)
     {
         foreach (var peer in identity.Peers.Where(peer => !peer.Witness).Take(AskedMax))
         {
             using var client = new JoinClient(peer.EndPoint(peer.Ports.Join), identity.Address, _authority);
             try
             {
-                return await client.IsRevokedAsync(identity.Own.Key, _stopping.Token);
+                return await client.IsRevokedAsync(identity.Own.Key, stop);
             }
             catch (OperationException)
             {

@@ -14,7 +14,7 @@ internal sealed class KnownMachines : IAsyncDisposable
     private volatile MachineView _view = MachineView.Empty;
 
     /// <param name="logger">Gets one warning when the machines cannot be followed. Others report the same about the volumes.</param>
-    public KnownMachines(IControlPlane control, TimeProvider time, ILogger logger)
+    public KnownMachines(IControlPlane control, BackgroundLoops loops, ILogger logger)
     {
         _watches =
         [
@@ -24,7 +24,7 @@ internal sealed class KnownMachines : IAsyncDisposable
         ];
 
         ControlWatch Watch(string prefix, Func<MachineView, ControlView, MachineView> learn, ILogger warnings) =>
-            new(control, prefix, (view, _) => LearnAsync(view, learn), time, warnings);
+            new(control, prefix, (view, _) => LearnAsync(view, learn), loops, warnings);
     }
 
     /// <summary>Raised after each change of a cluster that has machines. Handlers must not block.</summary>

@@ -17,9 +17,6 @@ internal static partial class Log
     [LoggerMessage(1503, LogLevel.Information, "Node {Node} is no longer needed: other machines have its copies.")]
     public static partial void NodeDropped(ILogger logger, string node);
 
-    [LoggerMessage(1504, LogLevel.Warning, "Failed to follow the machines of the cluster; retrying: {Cause}")]
-    public static partial void UpkeepFailed(ILogger logger, string cause, Exception? error);
-
     [LoggerMessage(1505, LogLevel.Information, "Machine {Machine} has been removed from the cluster.")]
     public static partial void MachineRemoved(ILogger logger, string machine);
 }

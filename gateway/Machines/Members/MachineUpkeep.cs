@@ -16,21 +16,19 @@ internal sealed class MachineUpkeep : IAsyncDisposable
     private readonly Func<IEnumerable<(string Volume, VolumeLifecycle Lifecycle)>> _volumes;
     private readonly VolumePlacement _placement;
     private readonly MachineRemoval _removal;
-    private readonly ILogger _logger;
-    private readonly StepLoop _loop;
-    private string _logged = "";
+    private readonly BackgroundLoop _loop;
 
     /// <param name="gateway">The name of this gateway, and so of its machine.</param>
     public MachineUpkeep(
         string gateway, IControlPlane control, KnownMachines machines, Func<IEnumerable<(string, VolumeLifecycle)>> volumes,
-        TimeProvider time, ILogger logger)
+        BackgroundLoops loops, ILogger logger)
     {
-        (_gateway, _machines, _volumes, _logger) = (gateway, machines, volumes, logger);
+        (_gateway, _machines, _volumes) = (gateway, machines, volumes);
         _placement = new VolumePlacement(control, logger);
-        _removal = new MachineRemoval(control, machines.Etcd, time, logger);
-        _loop = new StepLoop(time);
+        _removal = new MachineRemoval(control, machines.Etcd, loops.Time, logger);
+        _loop = new BackgroundLoop("follow the machines of the cluster", loops, logger) { RetryMax = Period };
         machines.Changed += _loop.Wake;
-        _loop.Start(TryStepAsync);
+        _loop.Start(Period, StepAsync);
     }
 
     public ValueTask DisposeAsync()
@@ -39,28 +37,10 @@ internal sealed class MachineUpkeep : IAsyncDisposable
         return _loop.DisposeAsync();
     }
 
-    private async Task<TimeSpan> TryStepAsync(CancellationToken stop)
-    {
-        try
-        {
-            if (_machines.View.Machines.Count > 0) await StepAsync(stop);
-            _logged = "";
-        }
-        catch (Exception error) when (error is OperationCanceledException or ObjectDisposedException)
-        {
-            // The gateway is stopping, or has just closed a volume.
-        }
-        catch (Exception error)
-        {
-            if (_logged != error.Message) Log.UpkeepFailed(_logger, error.Message, error is ControlPlaneException ? null : error);
-            _logged = error.Message;
-        }
-
-        return Period;
-    }
-
     private async Task StepAsync(CancellationToken cancellation)
     {
+        if (_machines.View.Machines.Count == 0) return;
+
         foreach (var (volume, lifecycle) in _volumes())
         {
             if (lifecycle.Owned is { } owned) await _placement.PlaceAsync(volume, owned, _machines.View, cancellation);

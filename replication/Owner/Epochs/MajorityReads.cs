@@ -13,7 +13,8 @@ namespace Gateway.Replication.Owner.Epochs;
 /// clock of this machine says.
 /// </summary>
 /// <remarks>Confirmations that wait at the same time share one entry, which the sequencer writes.</remarks>
-internal sealed class MajorityReads(IVolumeStore store) : IVolumeStore
+/// <param name="isOn">While it returns false, calls are passed on as they are.</param>
+internal sealed class MajorityReads(IVolumeStore store, Func<bool> isOn) : IVolumeStore
 {
     public ulong Epoch => store.Epoch;
 
@@ -23,23 +24,17 @@ internal sealed class MajorityReads(IVolumeStore store) : IVolumeStore
 
     public IReadOnlyList<ContentClass> Classes => store.Classes;
 
-    public async ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default)
-    {
-        // Mutations of the replication layer always change something. They are passed on as they are, because the store
-        // recognises them by their type.
-        if (mutation is SystemMutation) return await store.ExecuteAsync(mutation, cancellation);
-
-        var watched = new WatchedMutation(mutation);
-        var outcome = await store.ExecuteAsync(watched, cancellation);
-        return outcome == StoreOutcome.Ok && !watched.HasChanged ? await ConfirmReadAsync(cancellation) : outcome;
-    }
+    // Mutations of the replication layer always change something. They are passed on as they are, because the store recognises them by
+    // their type.
+    public ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default) =>
+        mutation is SystemMutation || !isOn() ? store.ExecuteAsync(mutation, cancellation) : ExecuteWatchedAsync(mutation, cancellation);
 
     public IRowView OpenSnapshot() => store.OpenSnapshot();
 
     public StoreOutcome OpenHistory(in Moment moment, out IRowView? rows) => store.OpenHistory(moment, out rows);
 
     public ValueTask<StoreOutcome> ConfirmReadAsync(CancellationToken cancellation = default) =>
-        store.ExecuteAsync(new ReadMark(), cancellation);
+        isOn() ? store.ExecuteAsync(new ReadMark(), cancellation) : store.ConfirmReadAsync(cancellation);
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
         ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
@@ -48,6 +43,13 @@ internal sealed class MajorityReads(IVolumeStore store) : IVolumeStore
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
         store.ReadSliceAsync(slice, offset, destination, cancellation);
+
+    private async ValueTask<StoreOutcome> ExecuteWatchedAsync(Mutation mutation, CancellationToken cancellation)
+    {
+        var watched = new WatchedMutation(mutation);
+        var outcome = await store.ExecuteAsync(watched, cancellation);
+        return outcome == StoreOutcome.Ok && !watched.HasChanged ? await ConfirmReadAsync(cancellation) : outcome;
+    }
 
     /// <summary>Writes a row that is never read, so that there is something to commit.</summary>
     private sealed class ReadMark : SystemMutation
@@ -62,6 +64,8 @@ internal sealed class MajorityReads(IVolumeStore store) : IVolumeStore
         public bool HasChanged { get; private set; }
 
         public override bool FreesSpace => mutation.FreesSpace;
+
+        public override bool NeedsSpace => mutation.NeedsSpace;
 
         public override void Execute(MutationContext context)
         {

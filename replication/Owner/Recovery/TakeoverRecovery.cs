@@ -100,7 +100,7 @@ internal sealed class TakeoverRecovery(
             Record = record.Record,
             Applied = new LogBase(rows.Applied.Index, rows.Applied.Epoch, rows.Applied.Chain),
             MembersShareDisk = options.NodesShareDisk,
-            ShortLease = options.ShortLease,
+            ShortLease = options.ReadsByMajority() ? null : options.ShortLease,
         });
         return new OwnerHost(core, peers, record, options.Activity, time, _logger);
     }

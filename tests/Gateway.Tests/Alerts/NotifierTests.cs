@@ -39,7 +39,7 @@ public sealed class NotifierTests : ApiFixture
         var seal = new AdminSeal(Secret);
         var mail = new MailSettings($"{smtp.LocalEndpoint}", "nas@example.org", "gone@example.org, ops@example.org", "", seal.SealSetting(""), false);
         var events = new EventLog(Path.Combine(Options.Process.DataDirectory, "other.json"), "gw", TimeProvider.System, NullLogger.Instance);
-        await using var notifier = new Notifier(() => new AdministrationRecord { Mail = mail }, seal, events, new StoppedTime());
+        await using var notifier = new Notifier(() => new AdministrationRecord { Mail = mail }, seal, events, new BackgroundLoops(new StoppedTime()));
 
         foreach (var summary in new[] { "first", "second" })
         {

@@ -67,6 +67,7 @@ public sealed class CommandLineTests
         ("serve", "id", ["a/b"]),
         ("serve", "advertise", ["10.0.1", "host:0", "host:", "a/b", "[10.0.0.1]"]),
         ("serve", "replicas", ["0", "2", "9"]),
+        ("up", "majority-reads", ["perhaps"]),
         ("serve", "majority-reads", ["perhaps"]),
         ("serve", "kubernetes-services", ["files", "files=nasgate", "files=a.b,more=a.b", "files=a.b,files=c.b"]),
         ("serve", "hosts-by-name", ["perhaps"]),

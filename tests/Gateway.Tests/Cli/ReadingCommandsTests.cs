@@ -18,6 +18,7 @@ public sealed class ReadingCommandsTests : CommandFixture
     [TestCase("quota set user 0 --hard 1G", "quota show user 0", "name", "root")]
     [TestCase("quota set directory / --hard 1T", "quota show directory /", "kind", "directory")]
     [TestCase("snapshot add first", "snapshot show first", "name", "first")]
+    [TestCase("setting set majority-reads on", "setting show majority-reads", "on", "true")]
     [TestCase("setting set balance on", "setting show balance", "on", "true")]
     [TestCase("setting set audit-reads on", "setting show audit-reads", "on", "true")]
     public async Task Show_finds_one_object(string change, string show, string field, string value)

@@ -124,7 +124,7 @@ public sealed class ClusterFormatsTests
     {
         await using var other = await AnnounceAsync("a", Format2);
         await using var formats = await StartAsync();
-        await using var settings = new Administration(Control, _time, NullLogger.Instance) { Formats = formats };
+        await using var settings = new Administration(Control, new BackgroundLoops(_time), NullLogger.Instance) { Formats = formats };
         await settings.ChangeAsync(known => known with { Webhook = "sealed", Syslog = new("host") }, default);
 
         await Assert.ThrowsAsync<OperationException>(() => settings.ChangeAsync(known => known with { WebhookFormat = WebhookFormat.Teams }, default));
@@ -143,7 +143,7 @@ public sealed class ClusterFormatsTests
         Assert.That(await ClusterImport.RunAsync(Control, Guid.Empty, export, overwrites: true, default), Is.Zero);
     }
 
-    private Task<ClusterFormats> StartAsync() => ClusterFormats.StartAsync(Control, "b", _time, NullLogger.Instance, arePods: false, default);
+    private Task<ClusterFormats> StartAsync() => ClusterFormats.StartAsync(Control, "b", new BackgroundLoops(_time), NullLogger.Instance, arePods: false, default);
 
     // A gateway of format 2 runs at the start, and then stops.
     private async Task<ClusterFormats> StartAsync(string stopped)

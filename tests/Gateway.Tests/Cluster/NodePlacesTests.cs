@@ -29,7 +29,7 @@ public sealed class NodePlacesTests
         _log = new WarningLog();
         _directory = new ControlDirectory();
         _registry = new NodeRegistry(Control, NullLogger.Instance);
-        _places = new NodePlaces(Control, TimeProvider.System, _log);
+        _places = new NodePlaces(Control, new BackgroundLoops(TimeProvider.System), _log);
     }
 
     [TearDown]

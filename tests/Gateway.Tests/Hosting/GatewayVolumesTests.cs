@@ -35,7 +35,7 @@ public sealed class GatewayVolumesTests
             options, ControlDirectory.Secret(), _control.Users(), TimeProvider.System, NullLoggerFactory.Instance);
         _volumes = new GatewayVolumes(
             options, Nodes, _control.Control, _server, new NoAddress(), new LinkTrust(ControlDirectory.Secret()),
-            BootTimeProvider.Instance, _loggers);
+            new BackgroundLoops(BootTimeProvider.Instance), _loggers);
     }
 
     [TearDown]

@@ -37,7 +37,7 @@ public sealed class ShareChangeTests
         };
         _server = new FileServer(options, ControlDirectory.Secret(), users, TimeProvider.System, NullLoggerFactory.Instance);
         await _server.OpenAsync("files", new MemoryVolumeStore(), default);
-        _watch = new SharingWatch(_control.Control, options, _server, TimeProvider.System, _log);
+        _watch = new SharingWatch(_control.Control, options, _server, new BackgroundLoops(TimeProvider.System), _log);
     }
 
     [TearDown]

@@ -31,7 +31,7 @@ public sealed class SharingWatchTests
         _control = new ControlDirectory();
         var options = LocalGateway.Options();
         _server = new FileServer(options, ControlDirectory.Secret(), _control.Users(), TimeProvider.System, NullLoggerFactory.Instance);
-        _watch = new SharingWatch(_control.Control, options, _server, TimeProvider.System, _log);
+        _watch = new SharingWatch(_control.Control, options, _server, new BackgroundLoops(TimeProvider.System), _log);
         await _server.OpenAsync("files", new MemoryVolumeStore(), default);
         _client = Mount("/files");
     }

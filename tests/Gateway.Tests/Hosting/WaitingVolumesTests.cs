@@ -27,7 +27,7 @@ public sealed class WaitingVolumesTests
             options, ControlDirectory.Secret(), _control.Users(), TimeProvider.System, NullLoggerFactory.Instance);
         _volumes = new GatewayVolumes(
             options, [], _control.Control, _server, new NoAddress(), new LinkTrust(ControlDirectory.Secret()),
-            BootTimeProvider.Instance, NullLoggerFactory.Instance);
+            new BackgroundLoops(BootTimeProvider.Instance), NullLoggerFactory.Instance);
     }
 
     [TearDown]

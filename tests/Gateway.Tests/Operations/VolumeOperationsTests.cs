@@ -30,7 +30,7 @@ public sealed class VolumeOperationsTests
         _server = new FileServer(options, ControlDirectory.Secret(), _control.Users(), TimeProvider.System, NullLoggerFactory.Instance);
         _volumes = new GatewayVolumes(
             options, [new NodeAddress("n1", "127.0.0.1", 1)], _control.Control, _server, new NoAddress(),
-            new LinkTrust(ControlDirectory.Secret()), BootTimeProvider.Instance, NullLoggerFactory.Instance);
+            new LinkTrust(ControlDirectory.Secret()), new BackgroundLoops(BootTimeProvider.Instance), NullLoggerFactory.Instance);
     }
 
     [TearDown]
@@ -94,7 +94,7 @@ public sealed class VolumeOperationsTests
             await new NodeOperations(registry, _volumes).PrepareAsync(change, default),
             Is.EqualTo(new MemberRequest { Joins = "n4", Leaves = "n1", BytesPerSecond = 5 }));
 
-        await using var places = new NodePlaces(_control.Control, TimeProvider.System, NullLogger.Instance);
+        await using var places = new NodePlaces(_control.Control, new BackgroundLoops(TimeProvider.System), NullLogger.Instance);
         var nodes = new KnownNodes([], registry, places);
         Assert.That((await nodes.FindAsync("n4", default))?.Connector.Address, Is.EqualTo("10.0.0.4:7001"));
         Assert.That(await nodes.FindAsync("n5", default), Is.Null);

@@ -17,7 +17,7 @@ public sealed class DomainAdmissionTests : RealmFixture
     private DomainAdmission Admission => new(Control, Users, _formats, Keyring);
 
     [SetUp]
-    public async Task StartAsync() => _formats = await ClusterFormats.StartAsync(Control, "a", Time, NullLogger.Instance, false, default);
+    public async Task StartAsync() => _formats = await ClusterFormats.StartAsync(Control, "a", new BackgroundLoops(Time), NullLogger.Instance, false, default);
 
     [TearDown]
     public async Task StopAsync() => await _formats.DisposeAsync();
@@ -68,7 +68,7 @@ public sealed class DomainAdmissionTests : RealmFixture
         var copy = PublicValues.Of(ControlValues.Of(await Control.ListAsync("", default))).Find(DomainRecord.Key)!.Json;
 
         Assert.That(copy, Does.Contain("\"firstId\":400000").And.Not.Contain("key"));
-        Assert.That(PublicValues.OutlivesMachines(DomainRecord.Key));
+        Assert.That(ControlKeys.Of(DomainRecord.Key).Life, Is.EqualTo(KeyLife.Lasting));
     }
 
     [TestCase(""" "sid": "S-1-5-21-1-2-3" """)]

@@ -96,7 +96,7 @@ public sealed class KnownUsersTests
         var revoked = new TaskCompletionSource<string>();
         _users.Revoked += user => revoked.TrySetResult(user.Name);
         await _users.FindAsync("ann", default);
-        await using var watch = new UserWatch(_control, _users, _time, NullLogger.Instance);
+        await using var watch = new UserWatch(_control, _users, new BackgroundLoops(_time), NullLogger.Instance);
         await _directory.Users().RemoveAsync("ann", default);
         Assert.That(await revoked.Task, Is.EqualTo("ann"));
     }
@@ -105,7 +105,7 @@ public sealed class KnownUsersTests
     public async Task Of_two_users_with_one_name_the_first_counts_and_a_warning_says_so()
     {
         var log = new WarningLog();
-        await using var watch = new UserWatch(_control, _users, _time, log);
+        await using var watch = new UserWatch(_control, _users, new BackgroundLoops(_time), log);
         await WriteUsersAsync(User("Bob", 2000), User("eve", 2001), User("bob", 2002, ",\"disabled\":true"));
         await Eventually.HoldsAsync(() => log.CountOf("Bob") == 1);
         var bob = (await _users.FindAsync("bob", default))!;
@@ -119,7 +119,7 @@ public sealed class KnownUsersTests
     public async Task While_the_list_cannot_be_read_the_last_one_counts(string json)
     {
         var log = new WarningLog();
-        await using var watch = new UserWatch(_control, _users, _time, log);
+        await using var watch = new UserWatch(_control, _users, new BackgroundLoops(_time), log);
         await _users.FindAsync("ann", default);
         await WriteAsync(json);
         await Eventually.HoldsAsync(() => log.CountOf("The list of users cannot be read") == 1);

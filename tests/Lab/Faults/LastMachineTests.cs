@@ -17,6 +17,15 @@ public sealed class LastMachineTests
         Shell(machines, 1, $"{Content} | \"$@\" file put /before --data {machines.DataOf(1)}");
         await machines.GrowAsync();
         await machines.RunAsync(1, "group", "add", "sales");
+        var credentials = machines.Directory["csi.json"];
+        await machines.ShellAsync(1, $"""
+            nasgate csi credentials {credentials} --secret-file "$data/secret"
+            [ "$({AskAsDriver(credentials)})" = 200 ]
+            nasgate claim machine set k1 10.77.0.7
+            nasgate csi invalidate
+            nasgate setting set balance off
+            """);
+        await machines.RunAsync(2, "setting", "set", "majority-reads", "on");
         Shell(machines, 1, $"{Content} | \"$@\" file put /after --data {machines.DataOf(1)}");
         await machines.RunAsync(1, "heal", "--now");
         await machines.RunAsync(1, "verify");
@@ -32,6 +41,12 @@ public sealed class LastMachineTests
         await machines.UpAsync(2);
         Assert.That(HostCommand.Run("ip", [.. machines.PrefixOf(2).Skip(1), "ss", "-Htln"]), Does.Contain("0.0.0.0:4445"));
         Assert.That(await machines.RunAsync(2, "group", "list"), Does.Contain("sales"));
+        await machines.ShellAsync(2, $"""
+            [ "$({AskAsDriver(credentials)})" = 401 ]
+            nasgate claim machine show k1
+            nasgate setting show balance | grep 'is off'
+            nasgate setting show majority-reads | grep 'is on'
+            """);
 
         // A lost machine comes back while a new one joins.
         machines.PowerOn(3);
@@ -104,6 +119,10 @@ public sealed class LastMachineTests
         Assert.That(isAdvised, Is.True, () => machines.Tails);
         machines.PowerOff(machine);
     }
+
+    /// <summary>A command that prints the HTTP status which the CSI driver's token gets.</summary>
+    private static string AskAsDriver(string credentials) =>
+        $"curl -so /dev/null -w '%{{http_code}}' -H \"Authorization: Bearer $(grep -o 'nasgate_[^\"]*' {credentials})\" http://127.0.0.1:8080/api/v1/claim-machines";
 
     private static void Shell(LabMachines machines, int machine, string script) =>
         HostCommand.Run("bash", ["-o", "pipefail", "-c", script, "-", .. machines.PrefixOf(machine), LabRun.Program]);

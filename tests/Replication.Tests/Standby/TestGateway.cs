@@ -31,7 +31,7 @@ internal sealed class TestGateway : IAsyncDisposable
                 Trust = TestCluster.Trust,
                 OwnerAddress = name,
                 RowsDirectory = rowsDirectory,
-                ReadsByMajority = readsByMajority,
+                ReadsByMajority = () => readsByMajority,
                 ScrubBytesPerSecond = 0,
             },
         };

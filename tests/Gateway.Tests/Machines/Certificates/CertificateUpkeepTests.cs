@@ -105,7 +105,7 @@ public sealed class CertificateUpkeepTests
     {
         var (directory, identity) = (_cluster.DirectoryOf(name), _machines[name]);
         using var control = ClusterControl.Borrow(_cluster.Control, identity.Cluster, _cluster.Time, NullLoggerFactory.Instance);
-        await using var nodes = new MachineNodes(directory, identity, _cluster.Time, NullLoggerFactory.Instance);
+        await using var nodes = new MachineNodes(directory, identity, new BackgroundLoops(_cluster.Time), NullLoggerFactory.Instance);
         await new MachineUpdates(directory, identity, control, nodes, keys => _revoked = keys, Assert.Fail).FollowCertificatesAsync(default);
     }
 

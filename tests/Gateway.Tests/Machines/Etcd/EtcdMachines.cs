@@ -93,7 +93,7 @@ internal sealed class EtcdMachines : IAsyncDisposable, ILoggerFactory
             Key = name,
         };
         var identity = new MachineIdentity { Cluster = Cluster, Own = own, Peers = [.. _sites.Values.Select(site => site.Identity.Own)] };
-        var site = _sites[name] = new EtcdSite(new MachineDirectory(Path.Combine(_root, name)), identity, Time)
+        var site = _sites[name] = new EtcdSite(new MachineDirectory(Path.Combine(_root, name)), identity, new BackgroundLoops(Time))
         {
             QuotaBytes = QuotaBytes,
             FindProgram = () => EtcdProgram.Find(variable =>

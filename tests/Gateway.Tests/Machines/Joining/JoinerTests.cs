@@ -169,7 +169,7 @@ public sealed class JoinerTests
 
         await AssertRefusedAsync(() => _cluster.JoinAsync("b", _token), "this machine was removed from the cluster");
         var removed = new TaskCompletionSource();
-        await using (new RemovalInquiry(() => old, _cluster.Authority.Record.Certificate, removed.SetResult, _cluster.Time))
+        await using (new RemovalInquiry(() => old, _cluster.Authority.Record.Certificate, removed.SetResult, new BackgroundLoops(_cluster.Time)))
             await removed.Task.WaitAsync(TimeSpan.FromMinutes(1));
 
         Assert.That((await _cluster.JoinAsync("reinstalled", _token, name: "b")).Own.Nodes.Single().Name, Is.EqualTo("b-2"));

@@ -1,8 +1,7 @@
 using System.Text.Json.Serialization.Metadata;
-using Gateway.Cluster;
 using Gateway.Replication.Control;
 
-namespace Gateway.Machines;
+namespace Gateway.Cluster;
 
 /// <summary>One key of the control plane, with the type of its value.</summary>
 /// <remarks>Calls throw <see cref="ControlPlaneException"/>, or <see cref="StartException"/> if the value cannot be read.</remarks>
