@@ -64,6 +64,7 @@ internal sealed class BackgroundLoop(string name, BackgroundLoops loops, ILogger
         if (!_running.IsCompleted) await _stopping.CancelAsync();
         Wake();
         await _running;
+        _state?.Dispose();
         _stopping.Dispose();
     }
 

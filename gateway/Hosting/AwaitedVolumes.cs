@@ -1,4 +1,3 @@
-using Gateway.Replication.Disks;
 using Gateway.Replication.Links;
 using Gateway.Replication.Nodes;
 using Gateway.Replication.Wire;

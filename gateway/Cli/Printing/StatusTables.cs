@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Gateway.Admin;
 using Gateway.Settings;
@@ -6,6 +7,7 @@ using Spectre.Console;
 namespace Gateway.Cli.Printing;
 
 /// <summary>Prints the status as text.</summary>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Names the reports that it prints.")]
 internal static class StatusTables
 {
     public static void Write(IAnsiConsole console, StatusReport report)
