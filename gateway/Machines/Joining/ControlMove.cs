@@ -16,7 +16,8 @@ internal static class ControlMove
         foreach (var (key, value) in (await file.ListAsync("", cancellation)).Values)
         {
             // A file that was restored from the export of a cluster describes machines that do not belong to the new one.
-            if (ControlKeys.Of(key).Life is KeyLife.Lasting or KeyLife.Transient)
+            // But the first invitation is made while the file is still in use.
+            if (ControlKeys.Of(key).Life is KeyLife.Lasting or KeyLife.Transient || key == ControlKeys.Invitations)
                 await target.CompareAndSetAsync(key, 0, value.Json, cancellation);
         }
     }
