@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Recovery;
+using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Trays;

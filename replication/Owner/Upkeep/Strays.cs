@@ -1,6 +1,5 @@
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Recovery;
-using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Trays;
 

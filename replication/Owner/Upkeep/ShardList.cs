@@ -3,7 +3,7 @@ using Gateway.Replication.Slices;
 using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
-namespace Gateway.Replication.Owner.Spreading;
+namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>Asks a node of which slices of a tray it has its part.</summary>
 internal static class ShardList

@@ -3,7 +3,7 @@ using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
 using Gateway.Replication.Trays;
 
-namespace Gateway.Replication.Owner.Spreading;
+namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>The slices that an entry refers to, or still may.</summary>
 /// <remarks>Checks the written slices before the live ones, see <see cref="Replicas.WrittenSlices.Contains"/>.</remarks>
