@@ -201,6 +201,24 @@ public sealed class VolumeHostTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task A_slice_of_this_owner_stays_although_nothing_refers_to_it_yet()
+    {
+        var host = await _cluster.OpenAsync();
+        await TestCluster.UntilAsync(() => host.Status.Nodes.All(node => node.State == "up"), "all nodes are up");
+        var waiting = (await host.Store.WriteSliceAsync(new byte[5000])).Slice;
+        await TestCluster.UntilAsync(() => host.Status.Nodes.All(node => node.SliceCount == 1), "all nodes have it");
+        await _cluster[0].StopAsync();
+        await TestCluster.WriteAsync(host.Store, 6000, 1);
+
+        // A node that comes back is compared before it is healed.
+        await _cluster[0].StartAsync();
+        await TestCluster.UntilAsync(() => host.Status.HealedSlices > 0 && host.Status.Nodes[0].OwedSlices == 0, "the node is healed");
+        Assert.That(host.Status.OrphansFreed, Is.Zero);
+        Assert.That(await host.Store.ExecuteAsync(new TestCluster.ReferTo(waiting)), Is.EqualTo(StoreOutcome.Ok));
+        Assert.That((await host.VerifyAsync([waiting], default)).Differences, Is.Empty);
+    }
+
+    [Test]
     public async Task A_damaged_copy_is_answered_from_another_node_and_repaired()
     {
         var host = await _cluster.OpenAsync();

@@ -79,6 +79,20 @@ public sealed class WrongClockTests : HistoryFixture
     }
 
     [Test]
+    public async Task A_jump_expires_one_scheduled_snapshot_however_far_it_goes([Values(400, -400)] int days)
+    {
+        var snapshots = Tree.History!.Snapshots;
+        await snapshots.SetScheduleAsync(new SnapshotSchedule(Hourly: 3, Daily: 0, Weekly: 0, Monthly: 0));
+        await RunScheduleAsync(minutes: 125);
+        var before = snapshots.List();
+        Assert.That(before, Has.Count.EqualTo(3));
+
+        Time.IsAhead = days * Day;
+        await RunScheduleAsync(minutes: 3);
+        Assert.That(snapshots.List(), Is.SupersetOf(before[1..]));
+    }
+
+    [Test]
     public async Task A_snapshot_keeps_small_writes_from_the_future_when_they_move_into_a_slice()
     {
         Time.IsAhead = Day;

@@ -1,0 +1,43 @@
+using Gateway.Alerts;
+using Gateway.Hosting;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Gateway.Tests.Hosting;
+
+/// <summary>Logs give way by their count. No clock can empty them.</summary>
+public sealed class ProcessLogTests
+{
+    private string _data = "";
+
+    [SetUp]
+    public void Create() => _data = Directory.CreateTempSubdirectory("logs-").FullName;
+
+    [TearDown]
+    public void Delete() => Directory.Delete(_data, recursive: true);
+
+    [Test]
+    public void The_ten_newest_files_stay_however_old_they_are()
+    {
+        var logs = Directory.CreateDirectory(Path.Combine(_data, "logs")).FullName;
+        string[] old = [.. Enumerable.Range(10, 12).Select(day => Path.Combine(logs, $"nasgate-200101{day}.log"))];
+        var other = Path.Combine(logs, "notes.log");
+        foreach (var file in old.Append(other)) File.WriteAllText(file, "line\n");
+
+        using (var log = ProcessLog.Open(LocalGateway.Options(_data).Process with { LogLevel = LogLevel.Information }))
+            log.Factory.CreateLogger("test").Log(LogLevel.Information, default, "line", null, (text, _) => text);
+
+        Assert.That(Directory.GetFiles(logs), Has.Length.EqualTo(11).And.SupersetOf(old[3..].Append(other)));
+    }
+
+    [Test]
+    public void The_newest_events_stay()
+    {
+        var events = Open();
+        for (var number = 0; number <= EventLog.EventsMax; number++) events.Add(Severity.Notice, $"{number}");
+        events.Save();
+        Assert.That(Open().Events.Select(one => one.Text), Is.EqualTo(Enumerable.Range(1, EventLog.EventsMax).Reverse().Select(number => $"{number}")));
+
+        EventLog Open() => new(Path.Combine(_data, "events.json"), "gw", TimeProvider.System, NullLogger.Instance);
+    }
+}
