@@ -61,6 +61,7 @@ public sealed class UpgradeTests : IAsyncDisposable
     [TestCase("865b402", 3)]
     [TestCase("f4b3897", 4)]
     [TestCase("4e11559", 5)]
+    [TestCase("8dbc575", 6)]
     public async Task The_later_formats_open_too(string commit, int format)
     {
         Directory.Delete(_directory, recursive: true);
