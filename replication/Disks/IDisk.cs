@@ -99,6 +99,9 @@ public enum DiskFault
 
     /// <summary>EIO and all else.</summary>
     Failed,
+
+    /// <summary>EMFILE, ENFILE: a file could not be opened. That says nothing about the disk.</summary>
+    TooManyFiles,
 }
 
 /// <summary>A disk operation failed; what it left behind is unknown.</summary>

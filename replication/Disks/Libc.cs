@@ -13,7 +13,10 @@ internal static unsafe partial class Libc
     public const int InputOutput = 5;
     public const int NoSuchAddress = 6;
     public const int WouldBlock = 11;
+    public const int NoMemory = 12;
     public const int InvalidArgument = 22;
+    public const int TooManyFilesInSystem = 23;
+    public const int TooManyFiles = 24;
     public const int NoSpace = 28;
     public const int NotSupported = 95;
     public const int QuotaExceeded = 122;
@@ -80,6 +83,9 @@ internal static unsafe partial class Libc
     [LibraryImport("libc", EntryPoint = "fallocate", SetLastError = true)]
     public static partial int FAllocate(SafeFileHandle file, int mode, long offset, long length);
 
+    [LibraryImport("libc", EntryPoint = "ftruncate", SetLastError = true)]
+    public static partial int Truncate(SafeFileHandle file, long length);
+
     [LibraryImport("libc", EntryPoint = "lseek", SetLastError = true)]
     public static partial long Seek(SafeFileHandle file, long offset, int whence);
 
@@ -107,6 +113,29 @@ internal static unsafe partial class Libc
 
     [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
     public static partial int Control(SafeFileHandle file, nuint request, long* argument);
+
+    [LibraryImport("libc", EntryPoint = "mmap")]
+    public static partial nint Map(nint address, nuint bytes, int protection, int flags, int file, long offset);
+
+    [LibraryImport("libc", EntryPoint = "munmap")]
+    public static partial int Unmap(nint address, nuint bytes);
+
+    /// <summary>The soft limit of the process; the greatest number if there is none.</summary>
+    public static long LimitOf(Resource resource)
+    {
+        var limits = stackalloc ulong[2];
+        return GetLimits(resource, limits) == 0 ? (long)Math.Min(limits[0], long.MaxValue) : long.MaxValue;
+    }
+
+    [LibraryImport("libc", EntryPoint = "getrlimit")]
+    private static partial int GetLimits(Resource resource, ulong* limits);
+
+    /// <summary>RLIMIT_FSIZE and RLIMIT_NOFILE.</summary>
+    public enum Resource
+    {
+        FileBytes = 1,
+        OpenFiles = 7,
+    }
 
     /// <summary>struct iovec.</summary>
     public struct IoVector

@@ -5,7 +5,7 @@ namespace Gateway.Replication.Disks;
 
 /// <summary>
 /// A directory of a Linux file system. Every durable step is the exact system call, its error checked:
-/// ENOSPC and EDQUOT are <see cref="DiskFault.Full"/>, all else is <see cref="DiskFault.Failed"/>.
+/// <see cref="DiskFault"/> tells what the error says about the disk.
 /// </summary>
 /// <remarks>Threading: the directory may be used from any thread; each file by one thread at a time for writes,
 /// by any number for reads.</remarks>
@@ -65,7 +65,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new DiskException(DiskFault.Failed, $"Cannot list {_path}: {e.Message}", e);
+            throw new DiskException(FaultOf(e.HResult), $"Cannot list {_path}: {e.Message}", e);
         }
     }
 
@@ -110,8 +110,9 @@ public sealed class LinuxDisk : IDisk, IDisposable
             var handle = Libc.Open(path, flags, 0x180); // rw-------: journal bytes are users' data, the control record has their secrets.
             if (!handle.IsInvalid) return handle;
 
+            var failure = Marshal.GetLastPInvokeError() == Libc.Interrupted ? null : Failure("open", path);
             handle.Dispose();
-            if (Marshal.GetLastPInvokeError() != Libc.Interrupted) throw Failure("open", path);
+            if (failure is not null && !(failure.Fault == DiskFault.TooManyFiles && FileCache.Shared.TryCloseOne())) throw failure;
         }
     }
 
@@ -119,9 +120,15 @@ public sealed class LinuxDisk : IDisk, IDisposable
     internal static DiskException Failure(string call, string path)
     {
         var error = Marshal.GetLastPInvokeError();
-        var fault = error is Libc.NoSpace or Libc.QuotaExceeded ? DiskFault.Full : DiskFault.Failed;
-        return new DiskException(fault, $"{call} of {path} failed: {Marshal.GetPInvokeErrorMessage(error)}");
+        return new DiskException(FaultOf(error), $"{call} of {path} failed: {Marshal.GetPInvokeErrorMessage(error)}");
     }
+
+    internal static DiskFault FaultOf(int error) => error switch
+    {
+        Libc.NoSpace or Libc.QuotaExceeded => DiskFault.Full,
+        Libc.TooManyFiles or Libc.TooManyFilesInSystem => DiskFault.TooManyFiles,
+        _ => DiskFault.Failed,
+    };
 
     private LinuxDiskFile FileOf(SafeFileHandle file, string path) => new(file, path, canHaveHoles: !_isBtrfs);
 
@@ -163,8 +170,7 @@ public sealed class LinuxDisk : IDisk, IDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // .NET has the system's error number there.
-            var fault = e.HResult is Libc.NoSpace or Libc.QuotaExceeded ? DiskFault.Full : DiskFault.Failed;
-            throw new DiskException(fault, $"Cannot create {path}: {e.Message}", e);
+            throw new DiskException(FaultOf(e.HResult), $"Cannot create {path}: {e.Message}", e);
         }
     }
 }

@@ -246,6 +246,9 @@ internal sealed unsafe class LinuxDiskFile(SafeFileHandle file, string path, boo
             if (!handle.IsInvalid) return _direct = handle;
 
             handle.Dispose();
+
+            // Without a second descriptor this read goes the other way. It must not fail: its caller would take that for damage.
+            if (LinuxDisk.FaultOf(Marshal.GetLastPInvokeError()) == DiskFault.TooManyFiles) return null;
             if (Marshal.GetLastPInvokeError() != Libc.InvalidArgument) throw LinuxDisk.Failure("open", path);
             _directRefused = true;
             return null;

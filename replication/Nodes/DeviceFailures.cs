@@ -24,7 +24,7 @@ internal static class DeviceFailures
     /// <summary>If the disk has failed, marks it as suspect, and records the time unless it was only full.</summary>
     public static void TryNote(IDisk disk, Exception failure, TimeProvider time)
     {
-        if (failure is not DiskException { Fault: var fault }) return;
+        if (failure is not DiskException { Fault: not DiskFault.TooManyFiles and var fault }) return;
         SuspectMark.TrySet(disk);
         if (fault == DiskFault.Failed) TryNote(disk, time.GetUtcNow());
     }

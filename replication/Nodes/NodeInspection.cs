@@ -56,7 +56,11 @@ internal sealed class NodeInspection(SliceStore slices, JournalThread journal, D
         if (journal.Snapshot.Refusal(request.Volume) is { } refusal) return new VerifySlicesReply(refusal, default);
 
         var copies = await reads.RunAsync(() => VerifySlices(request.Slices.Span), cancellation);
-        return new VerifySlicesReply(NodeOutcome.Ok, copies);
+
+        // A copy that could not be looked at is not damaged.
+        return Array.Exists(copies, copy => copy.Outcome == NodeOutcome.Failed)
+            ? new VerifySlicesReply(NodeOutcome.Failed, default)
+            : new VerifySlicesReply(NodeOutcome.Ok, copies);
     }
 
     public async ValueTask<VerifyJournalReply> VerifyJournalAsync(

@@ -17,7 +17,7 @@ internal sealed class OfflineSlices : ISliceStorage
     private readonly SliceReader _reader;
 
     /// <param name="warnings">Receives a line for each segment that cannot be read.</param>
-    public OfflineSlices(IDisk disk, List<string> warnings, CancellationToken cancellation)
+    public OfflineSlices(ReadOnlyDisk disk, List<string> warnings, CancellationToken cancellation)
     {
         _reader = new SliceReader(_catalog);
         foreach (var name in disk.List())
@@ -27,9 +27,9 @@ internal sealed class OfflineSlices : ISliceStorage
 
             try
             {
-                Load(sequence, disk.Open(name));
+                Load(sequence, disk.OpenOnDemand(name));
             }
-            catch (DiskException error)
+            catch (DiskException error) when (error.Fault != DiskFault.TooManyFiles)
             {
                 warnings.Add($"{name} is skipped: {error.Message}");
             }
@@ -51,10 +51,10 @@ internal sealed class OfflineSlices : ISliceStorage
         const int block = SliceLimits.BlockBytes;
         var from = offset / block * block;
         var length = Math.Min(slice.Length, (offset + destination.Length + block - 1) / block * block) - from;
-        if (length == destination.Length) return _reader.Read(slice, from, destination, []) == SliceOutcome.Ok;
+        if (length == destination.Length) return TryReadBlocks(slice, from, destination);
 
         var blocks = ArrayPool<byte>.Shared.Rent(length);
-        var isRead = _reader.Read(slice, from, blocks.AsSpan(0, length), []) == SliceOutcome.Ok;
+        var isRead = TryReadBlocks(slice, from, blocks.AsSpan(0, length));
         if (isRead) blocks.AsSpan(offset - from, destination.Length).CopyTo(destination);
         ArrayPool<byte>.Shared.Return(blocks);
         return isRead;
@@ -77,7 +77,14 @@ internal sealed class OfflineSlices : ISliceStorage
 
     public void Discard(ReadOnlySpan<SliceId> slices) => throw new NotSupportedException();
 
-    private void Load(uint sequence, IDiskFile file)
+    // Content that could not be looked at must not be reported as missing.
+    private bool TryReadBlocks(SliceRef slice, int offset, Span<byte> destination) => _reader.Read(slice, offset, destination, []) switch
+    {
+        SliceOutcome.Failed => throw new DiskException(DiskFault.TooManyFiles, "A segment cannot be opened: too many open files."),
+        var outcome => outcome == SliceOutcome.Ok,
+    };
+
+    private void Load(uint sequence, CachedFile file)
     {
         var segment = new SliceSegment(sequence, file, file.Length);
         var scan = new SliceScan(segment);

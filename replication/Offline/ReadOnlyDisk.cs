@@ -19,9 +19,16 @@ internal sealed class ReadOnlyDisk(string path) : IDisk, IDisposable
     /// <summary>The file is closed with the disk at the latest.</summary>
     public IDiskFile Open(string name)
     {
-        var file = Path.Join(path, name);
-        _opened.Add(new LinuxDiskFile(LinuxDisk.OpenHandle(file, Libc.ReadOnly | Libc.CloseOnExec), file, canHaveHoles: true));
+        _opened.Add(OpenNow(name));
         return _opened[^1];
+    }
+
+    /// <summary>For files of which there may be more than the process can have open.</summary>
+    public CachedFile OpenOnDemand(string name)
+    {
+        var file = new CachedFile(FileCache.Shared, () => OpenNow(name));
+        _opened.Add(file);
+        return file;
     }
 
     public IDiskFile Create(string name) => throw Refusal();
@@ -35,6 +42,12 @@ internal sealed class ReadOnlyDisk(string path) : IDisk, IDisposable
     public void Dispose()
     {
         foreach (var file in _opened) file.Dispose();
+    }
+
+    private LinuxDiskFile OpenNow(string name)
+    {
+        var file = Path.Join(path, name);
+        return new LinuxDiskFile(LinuxDisk.OpenHandle(file, Libc.ReadOnly | Libc.CloseOnExec), file, canHaveHoles: true);
     }
 
     private DiskException Refusal() => new(DiskFault.Failed, $"{path} is open for reading only.");

@@ -21,7 +21,7 @@ internal static class LastFlush
         {
             if (!SliceFormat.TryParseName(name, out var sequence)) continue;
 
-            using var file = disk.Open(name);
+            using var file = SliceSegment.FileOf(disk, sequence, FileCache.Shared);
             var segment = new SliceSegment(sequence, file, file.Length);
             var scan = new SliceScan(segment);
             scan.Run();

@@ -32,13 +32,15 @@ internal sealed class SliceCompaction(
     {
         foreach (var segment in catalog.Segments)
         {
-            if (!segment.IsSealed) continue;
+            // One that cannot be opened now counts with its whole length.
+            if (!segment.IsSealed || !segment.File.TryHold()) continue;
             if (segment.Bytes - segment.End > segment.Bytes * UnusedShareMax) SliceWriter.ReleaseUnused(segment);
             segment.HeldBytes = Math.Min(segment.Bytes, segment.File.AllocatedBytes);
+            segment.File.EndHold();
         }
     }
 
-    /// <summary>Deletes sealed segments without live slices. False when the time was over before the last one.</summary>
+    /// <summary>Deletes sealed segments without live slices. False when some have to wait for the next call.</summary>
     /// <param name="forgotten">Receives slices that are gone with their bytes: their discards need no record.</param>
     /// <param name="longest">The time after which no further segment is deleted.</param>
     public bool DeleteDead(List<SliceId> forgotten, TimeSpan longest)
@@ -47,8 +49,11 @@ internal sealed class SliceCompaction(
         foreach (var segment in catalog.Segments)
         {
             if (!segment.IsSealed || segment.LiveBytes > 0) continue;
-            if (Stopwatch.GetElapsedTime(began) > longest) return false;
-            KeepDiscards(segment, forgotten);
+            if (Stopwatch.GetElapsedTime(began) > longest || reclaim.Closing >= writer.ClosingMax) return false;
+
+            // Readers that are under way could not open it any more, and the disk would free it on this thread.
+            if (!segment.File.TryHold()) return false;
+            if (!TryDelete(segment, forgotten)) segment.File.EndHold();
         }
 
         return true;
@@ -121,14 +126,14 @@ internal sealed class SliceCompaction(
     /// The discards that a segment records must outlive it while a discarded slice's bytes lie elsewhere: they are
     /// recorded again first.
     /// </summary>
-    private void KeepDiscards(SliceSegment segment, List<SliceId> forgotten)
+    private bool TryDelete(SliceSegment segment, List<SliceId> forgotten)
     {
         var scan = new SliceScan(segment);
         scan.ReadAllDiscards();
         var kept = scan.Discarded.Where(id => catalog.IsDeadOutside(id, segment)).ToList();
         if (kept.Count > 0)
         {
-            if (!writer.PlaceDiscards(CollectionsMarshal.AsSpan(kept))) return;
+            if (!writer.PlaceDiscards(CollectionsMarshal.AsSpan(kept))) return false;
             writer.Flush();
         }
 
@@ -139,5 +144,6 @@ internal sealed class SliceCompaction(
 
         writer.Delete(segment);
         reclaim.Close(segment);
+        return true;
     }
 }

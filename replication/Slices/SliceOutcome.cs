@@ -15,6 +15,6 @@ public enum SliceOutcome
     /// <summary>There is no copy.</summary>
     Absent,
 
-    /// <summary>The disk failed; the process is about to end.</summary>
+    /// <summary>Nothing was done: the disk failed and the process is about to end, or it has too many open files.</summary>
     Failed,
 }

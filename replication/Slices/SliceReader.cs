@@ -30,10 +30,9 @@ internal sealed class SliceReader(SliceCatalog catalog)
 
             return NoteDamage(slice.Id, place);
         }
-        catch (DiskException)
+        catch (DiskException failure)
         {
-            // A sector that cannot be read is a damaged copy, not a violated invariant.
-            return NoteDamage(slice.Id, place);
+            return OutcomeOf(failure, slice.Id, place);
         }
         finally
         {
@@ -92,9 +91,9 @@ internal sealed class SliceReader(SliceCatalog catalog)
             return new StoredSlice(
                 isIntact ? SliceOutcome.Ok : NoteDamage(id, place), place.Length, Crc32C.Compute(data));
         }
-        catch (DiskException)
+        catch (DiskException failure)
         {
-            return new StoredSlice(NoteDamage(id, place), place.Length, 0);
+            return new StoredSlice(OutcomeOf(failure, id, place), place.Length, 0);
         }
         finally
         {
@@ -120,14 +119,20 @@ internal sealed class SliceReader(SliceCatalog catalog)
             foreach (var (id, place) in page)
             {
                 if (bytesRead >= bytesMax || damaged.Count >= damagedMax) return id;
-                if (Verify(id, out _, out _, buffer).Outcome == SliceOutcome.Damaged) damaged.Add(id);
+                var outcome = Verify(id, out _, out _, buffer).Outcome;
                 bytesRead += place.RecordBytes;
+                if (outcome == SliceOutcome.Failed) return id;
+                if (outcome == SliceOutcome.Damaged) damaged.Add(id);
             }
 
             if (page.Count < pageSlices) return default;
             from = new SliceId(page[^1].Id.Epoch, page[^1].Id.Sequence + 1);
         }
     }
+
+    // A sector that cannot be read is a damaged copy, not a violated invariant. A lack of descriptors says nothing about the copy.
+    private SliceOutcome OutcomeOf(DiskException failure, SliceId id, SlicePlace place) =>
+        failure.Fault == DiskFault.TooManyFiles ? SliceOutcome.Failed : NoteDamage(id, place);
 
     // A slice that was discarded during the read may have lost its bytes by then.
     private SliceOutcome NoteDamage(SliceId id, SlicePlace place)

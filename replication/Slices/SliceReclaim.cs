@@ -37,6 +37,9 @@ internal sealed class SliceReclaim(IDisk disk)
     /// <summary>The space of a deleted segment is not back yet.</summary>
     public bool IsClosing => !_deleted.IsEmpty;
 
+    /// <summary>The deleted segments that are still open.</summary>
+    public int Closing => _deleted.Count;
+
     /// <summary>Takes over the catalog's use of a deleted segment. The disk gets its space back when the file is closed.</summary>
     public void Close(SliceSegment deleted)
     {

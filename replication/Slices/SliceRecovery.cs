@@ -20,7 +20,7 @@ internal static class SliceRecovery
         var discarded = new List<SliceId>();
         foreach (var sequence in sequences)
         {
-            var file = disk.Open(SliceFormat.SegmentName(sequence));
+            var file = SliceSegment.FileOf(disk, sequence, options.Files);
             var segment = new SliceSegment(sequence, file, file.Length);
             catalog.Add(segment);
             var scan = new SliceScan(segment, options.Suspect);

@@ -5,9 +5,9 @@ namespace Gateway.Replication.Slices;
 /// <summary>One segment file with its share of live bytes.</summary>
 /// <remarks>
 /// The commit thread changes it, under the store's lock where readers look. A reader holds a use of the file, so that
-/// dropping the segment closes it only behind the last one.
+/// dropping the segment closes it only behind the last one. Until then the descriptor comes and goes with demand.
 /// </remarks>
-internal sealed class SliceSegment(uint sequence, IDiskFile file, long bytes)
+internal sealed class SliceSegment(uint sequence, CachedFile file, long bytes)
 {
     private int _uses = 1;
     private long _heldBytes = bytes;
@@ -16,7 +16,7 @@ internal sealed class SliceSegment(uint sequence, IDiskFile file, long bytes)
 
     public string Name => SliceFormat.SegmentName(Sequence);
 
-    public IDiskFile File { get; } = file;
+    public CachedFile File { get; } = file;
 
     public long Bytes { get; } = bytes;
 
@@ -58,6 +58,10 @@ internal sealed class SliceSegment(uint sequence, IDiskFile file, long bytes)
 
     /// <summary>Any thread.</summary>
     public void AddHeldBytes(long count) => Interlocked.Add(ref _heldBytes, count);
+
+    /// <summary>The file of a segment, which is opened on demand.</summary>
+    public static CachedFile FileOf(IDisk disk, uint sequence, FileCache files) =>
+        new(files, () => disk.Open(SliceFormat.SegmentName(sequence)));
 
     public bool TryUse()
     {

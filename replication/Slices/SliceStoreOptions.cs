@@ -28,6 +28,9 @@ public sealed record SliceStoreOptions
     /// <summary>The previous process had a failed write or flush: its open segment is sealed.</summary>
     public bool Suspect { get; init; }
 
+    /// <summary>Keeps the segments open that are in use.</summary>
+    public FileCache Files { get; init; } = FileCache.Shared;
+
     /// <summary>A sixty-fourth of a small file system per segment.</summary>
     public static long SegmentBytesFor(DiskSpace space)
     {

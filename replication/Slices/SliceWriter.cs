@@ -22,7 +22,14 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
     private uint _nextSequence = 1;
 
     /// <summary>Takes over the open segment found at start.</summary>
-    public void Resume(SliceSegment? open, uint nextSequence) => (_active, _nextSequence) = (open, nextSequence);
+    public void Resume(SliceSegment? open, uint nextSequence)
+    {
+        if (open is not null) Hold(open);
+        (_active, _nextSequence) = (open, nextSequence);
+    }
+
+    /// <summary>Deleted segments stay open until their space is given back. So only this many may wait for that.</summary>
+    public int ClosingMax => Math.Max(2, options.Files.FilesMax / 8);
 
     /// <summary>Space that slices may still use, in whole new segments and in the open one.</summary>
     public SliceSpace FreeSpace
@@ -41,7 +48,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
     /// <summary>Footer and end mark are on the medium: no start takes bytes that are missing in a record for a torn write.</summary>
     public bool IsSealedForGood(SliceSegment segment) => segment is { IsSealed: true, HasEndMark: true } && !_touched.Contains(segment);
 
-    /// <summary>Puts one slice where the next flush makes it durable. NoSpace leaves everything as it was.</summary>
+    /// <summary>Puts one slice where the next flush makes it durable. NoSpace and Failed leave everything as it was.</summary>
     /// <param name="knownCrcs">The checksums of all blocks, or empty.</param>
     /// <param name="mayUseReserve">Compaction and repair: they give space back, or save data.</param>
     public SliceOutcome Place(
@@ -56,7 +63,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
             "A slice that arrives at the disk matches its checksum.");
 
         var recordBytes = SliceRecord.HeaderBytes + SliceFormat.AlignUp(data.Length);
-        if (!MakeRoom(recordBytes, mayUseReserve)) return SliceOutcome.NoSpace;
+        if (MakeRoom(recordBytes, mayUseReserve) is not SliceOutcome.Ok and var refusal) return refusal;
 
         var active = _active!;
         var record = new SliceRecord
@@ -85,7 +92,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
     {
         while (!ids.IsEmpty)
         {
-            if (!MakeRoom(SliceRecord.HeaderBytes, mayUseReserve: true)) return false;
+            if (MakeRoom(SliceRecord.HeaderBytes, mayUseReserve: true) != SliceOutcome.Ok) return false;
 
             var count = Math.Min(ids.Length, SliceRecord.DiscardsMax);
             Advance(_active!, WriteDiscards(_active!, ids[..count]), default, 0);
@@ -140,6 +147,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         segment.IsSealed = true;
         ReleaseUnused(segment);
         Touch(segment);
+        segment.File.EndHold();
         if (segment == _active) _active = null;
     }
 
@@ -151,7 +159,7 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         if (unused > 0 && segment.File.TryRelease(footerEnd, unused)) segment.HeldBytes = segment.Bytes - unused;
     }
 
-    /// <summary>Deletes the file of a segment without live slices. The caller ends the catalog's use of it.</summary>
+    /// <summary>Deletes the file of a segment without live slices. The caller holds it open, and ends the catalog's use.</summary>
     public void Delete(SliceSegment segment)
     {
         disk.Delete(segment.Name);
@@ -192,39 +200,58 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
         if (!_touched.Contains(segment)) _touched.Add(segment);
     }
 
-    private bool MakeRoom(long recordBytes, bool mayUseReserve)
+    // The segment that takes the writes is held open, so that none of them fails halfway for want of a descriptor.
+    private static void Hold(SliceSegment segment)
     {
-        if (_active is not null && _active.HasSpaceFor(recordBytes)) return true;
+        if (!segment.File.TryHold())
+            throw new DiskException(DiskFault.TooManyFiles, $"{segment.Name} cannot be opened: too many open files.");
+    }
+
+    private SliceOutcome MakeRoom(long recordBytes, bool mayUseReserve)
+    {
+        if (_active is not null && _active.HasSpaceFor(recordBytes)) return SliceOutcome.Ok;
 
         var free = disk.Space.AvailableBytes - (mayUseReserve ? 0 : options.ReserveBytes);
         var bytes = options.SegmentBytesIn(free);
-        if (free < bytes || TryCreate(bytes) is not { } created) return false;
+        SliceSegment? created;
+        try
+        {
+            created = free < bytes ? null : TryCreate(bytes);
+        }
+        catch (DiskException e) when (e.Fault == DiskFault.TooManyFiles)
+        {
+            return SliceOutcome.Failed;
+        }
+
+        if (created is null) return SliceOutcome.NoSpace;
         if (_active is not null) Seal(_active);
         _active = created;
-        return true;
+        return SliceOutcome.Ok;
     }
 
     private SliceSegment? TryCreate(long bytes)
     {
-        var sequence = _nextSequence;
+        var (sequence, isCreated) = (_nextSequence, false);
         try
         {
-            using (var partial = disk.Create(SliceFormat.PartialName))
-            {
-                partial.Allocate(bytes);
-                partial.Sync();
-            }
+            using var partial = disk.Create(SliceFormat.PartialName);
+            isCreated = true;
+            partial.Allocate(bytes);
+            partial.Sync();
         }
         catch (DiskException e) when (e.Fault == DiskFault.Full)
         {
-            if (disk.List().Contains(SliceFormat.PartialName)) disk.Delete(SliceFormat.PartialName);
+            if (isCreated) disk.Delete(SliceFormat.PartialName);
             return null;
         }
 
         disk.Rename(SliceFormat.PartialName, SliceFormat.SegmentName(sequence));
         disk.SyncDirectory();
+
+        // If it cannot be opened, it stays empty, and the next attempt takes its place.
+        var segment = new SliceSegment(sequence, SliceSegment.FileOf(disk, sequence, options.Files), bytes);
+        Hold(segment);
         _nextSequence++;
-        var segment = new SliceSegment(sequence, disk.Open(SliceFormat.SegmentName(sequence)), bytes);
         catalog.Add(segment);
         return segment;
     }

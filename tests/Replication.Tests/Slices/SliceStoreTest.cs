@@ -310,6 +310,55 @@ public sealed class SliceStoreTest
     private static SliceRef Ref(ulong sequence, int bytes) =>
         new(new SliceId(3, sequence), bytes, Crc32C.Compute(Content(sequence, bytes)));
 
+    [Test]
+    public async Task Many_more_segments_than_open_files_are_written_found_read_and_deleted()
+    {
+        var disk = await OpenCountedAsync(segments: 60);
+        await Task.WhenAll(Enumerable.Range(0, 2).Select(reader => Task.Run(() =>
+        {
+            for (ulong i = 1; i <= 60; i++) CheckReads(reader == 0 ? i : 61 - i, 40_000);
+        })));
+        _store.Discard([.. Enumerable.Range(1, 6).Select(i => Ref((ulong)i, 1).Id)]);
+        await Until(() => _disk.List().Count <= 54);
+
+        // Beyond the limit: what readers and the writer are using, and deleted segments until their space is given back.
+        Assert.That(disk.OpenMax, Is.LessThanOrEqualTo(8));
+        Assert.That(disk.HasClosedUnflushed, Is.False);
+    }
+
+    [Test]
+    public async Task Too_many_open_files_fail_a_request_and_damage_nothing()
+    {
+        var disk = await OpenCountedAsync(segments: 10);
+        disk.HasTooManyFiles = true;
+        while (_options.Files.TryCloseOne()) { }
+
+        var (buffer, damaged) = (new byte[SliceLimits.BytesMax], new List<SliceId>());
+        Assert.That(_store.Read(Ref(1, 40_000), 0, buffer.AsSpan(0, 40_000), []), Is.EqualTo(SliceOutcome.Failed));
+        Assert.That(_store.Verify(Ref(1, 1).Id, buffer).Outcome, Is.EqualTo(SliceOutcome.Failed));
+        Assert.That(_store.Scrub(default, long.MaxValue, 10, damaged, out _), Is.EqualTo(Ref(1, 1).Id));
+        Assert.That(await Write(11, 40_000), Is.EqualTo(SliceOutcome.Failed));
+
+        disk.HasTooManyFiles = false;
+        Assert.That(await Write(11, 40_000), Is.EqualTo(SliceOutcome.Ok));
+        for (ulong i = 1; i <= 11; i++) CheckReads(i, 40_000);
+        Assert.That((damaged.Count, _store.Status.DamageFound), Is.EqualTo((0, 0L)));
+    }
+
+    // Each segment has one slice. The store has been started again, and has looked at its segments.
+    private async Task<CountingDisk> OpenCountedAsync(ulong segments)
+    {
+        var disk = new CountingDisk(_disk);
+        _options = _options with { SegmentBytes = 64 << 10, Files = new FileCache(3) };
+        _store.Dispose();
+        _store = SliceStore.Open(disk, _options, e => _failure = e);
+        for (ulong i = 1; i <= segments; i++) Assert.That(await Write(i, 40_000), Is.EqualTo(SliceOutcome.Ok));
+        _store.Dispose();
+        _store = SliceStore.Open(disk, _options, e => _failure = e);
+        for (var turn = 0; turn < 2; turn++) await Write(segments, 40_000);
+        return disk;
+    }
+
     private ValueTask<SliceOutcome> Write(ulong sequence, int bytes, bool replaces = false) =>
         _store.WriteAsync(Volume, Ref(sequence, bytes), Content(sequence, bytes), replaces);
 

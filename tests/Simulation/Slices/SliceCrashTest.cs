@@ -8,7 +8,7 @@ namespace Gateway.Simulation.Slices;
 /// <summary>Crashes at any point of the store's work, and what they may leave of the unflushed sectors.</summary>
 public sealed class SliceCrashTest
 {
-    private static readonly SliceStoreOptions Options = new() { SegmentBytes = 64 << 10, ReserveBytes = 0 };
+    private static readonly SliceStoreOptions Options = new() { SegmentBytes = 64 << 10, ReserveBytes = 0, Files = new(2) };
 
     [Test]
     public void A_crash_loses_no_acknowledged_slice_and_reports_no_damage()

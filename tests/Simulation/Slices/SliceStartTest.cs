@@ -9,7 +9,7 @@ public sealed class SliceStartTest
 {
     private const int SliceBytes = 256 << 10;
 
-    private static readonly SliceStoreOptions Options = new() { SegmentBytes = 4 << 20, ReserveBytes = 0 };
+    private static readonly SliceStoreOptions Options = new() { SegmentBytes = 4 << 20, ReserveBytes = 0, Files = new(2) };
 
     [Test]
     public void Of_the_open_segment_headers_and_the_last_group_are_read()
