@@ -43,6 +43,8 @@ internal static partial class StatusMapping
 
     private static LayoutReport ToReport(LayoutStatus layout) => LayoutReport.Of(layout);
 
+    private static RowDamageReport ToReport(RowDamage damage) => new(damage.At, damage.IsKept);
+
     private static ClockStepReport ToReport(ClockStep step) => new(step.At, step.Seconds);
 
     [UserMapping(Default = false)]

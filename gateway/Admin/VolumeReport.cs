@@ -90,6 +90,10 @@ internal sealed record VolumeReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ClockStepReport? ClockStep { get; init; }
 
+    /// <summary>Missing unless this gateway has found its rows damaged within the last day.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RowDamageReport? RowDamage { get; init; }
+
     /// <summary>An administrator has closed the volume to clients. Missing otherwise.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsStopped { get; init; }
@@ -107,6 +111,11 @@ internal sealed record VolumeReport
 /// <param name="At">When, by the clock afterwards.</param>
 /// <param name="Seconds">By how much.</param>
 internal sealed record ClockStepReport(DateTimeOffset At, long Seconds);
+
+/// <summary>Damage in a gateway's rows.</summary>
+/// <param name="At">When it was found.</param>
+/// <param name="IsKept">No rebuild from the nodes worked, so the former rows are used again.</param>
+internal sealed record RowDamageReport(DateTimeOffset At, bool IsKept);
 
 /// <summary>The extent and size of a volume's history.</summary>
 /// <param name="WindowSeconds">How long it is kept, in seconds in which the volume is served.</param>

@@ -12,6 +12,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule EtcdMemberFails = new(nameof(EtcdMemberFails), Severity.Warning, TimeSpan.FromMinutes(1), true);
     public static readonly AlertRule Unreachable = new(nameof(Unreachable), Severity.Warning, TimeSpan.FromMinutes(1), true);
     public static readonly AlertRule Damage = new(nameof(Damage), Severity.Warning, TimeSpan.Zero);
+    public static readonly AlertRule RowsDamaged = new(nameof(RowsDamaged), Severity.Warning, TimeSpan.Zero);
     public static readonly AlertRule LittleRoom = new(nameof(LittleRoom), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule Owed = new(nameof(Owed), Severity.Warning, TimeSpan.FromHours(1));
     public static readonly AlertRule DirectoryMissing = new(nameof(DirectoryMissing), Severity.Warning, TimeSpan.FromMinutes(1));
@@ -29,7 +30,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule[] All =
     [
         NobodyServes, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, EtcdMemberFails,
-        Unreachable, Damage, LittleRoom, DirectoryMissing, Owed,
+        Unreachable, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed,
         AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, BackgroundWorkFails,
         ClockWentBack, OverQuota,
     ];

@@ -42,6 +42,7 @@ internal sealed class StatusAlerts
     public IEnumerable<Alert> Find(VolumeReport volume, DateTimeOffset now)
     {
         if (IsUnserved(volume)) yield return NotServed(volume);
+        if (volume.RowDamage is { } damage) yield return RowsDamaged(volume, damage);
         if (volume.Role != "owner") yield break;
 
         foreach (var alert in volume.Nodes.SelectMany(node => Find(volume, node, now))) yield return alert;
@@ -60,6 +61,16 @@ internal sealed class StatusAlerts
                 "Check the time on all gateways. Files and snapshots created while the clock was wrong keep their timestamps.");
         }
     }
+
+    private static Alert RowsDamaged(VolumeReport volume, RowDamageReport damage) => AlertRule.RowsDamaged.Raise(
+        volume.Name,
+        damage.IsKept
+            ? $"The metadata of volume {volume.Name} could not be rebuilt from the nodes at {damage.At:u}"
+            : $"The gateway's copy of the metadata of volume {volume.Name} was found damaged at {damage.At:u}",
+        (damage.IsKept
+            ? "The gateway's former copy is used. A name, an attribute or a small file may differ from what was written. "
+            : "It is rebuilt automatically from the nodes. ")
+        + "Check the memory and the disk of the gateway, then run: nasgate verify");
 
     private IEnumerable<Alert> Find(VolumeReport volume, NodeReport node, DateTimeOffset now)
     {

@@ -29,6 +29,7 @@ internal sealed class VerifyOperations(GatewayVolumes volumes, FileServer server
     {
         var owned = volumes.Find(volume)?.Owned ?? throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);
         var result = await owned.VerifyAsync(null, cancellation);
+        if (result.HasDamagedRows) return Report(volume, result, []);
 
         // Without the files, nothing can be said about their content.
         var tree = server.Find(volume) ?? throw OtherOwner.Of(volume, volumes.Find(volume)?.Status);

@@ -55,7 +55,7 @@ internal sealed record RecoveryPlan(
             var known = present.RecordOf(volume.Id);
             if (known?.Epoch > newest?.Epoch) newest = newest! with { Epoch = known!.Epoch };
             var decision = new VolumeDecision(names[volume.Id], volume, known, newest);
-            volumes.Add(await decision.RunAsync(request, cancellation));
+            volumes.Add(await HashAcceptance.AddAsync(await decision.RunAsync(request, cancellation), cancellation));
         }
 
         return new RecoveryPlan(request, present, placeholders, volumes, ChooseRestored(present, volumes));

@@ -54,21 +54,23 @@ public sealed class OfflineCopy : IDisposable
 
     /// <summary>
     /// Fills empty rows from the newest intact checkpoint, then applies the journal up to its end or its first damaged entry. Returns
-    /// false if the journal is trimmed and no checkpoint can be read.
+    /// false if the journal is trimmed and no checkpoint can be read. A wrong hash of the rows is only a warning.
     /// </summary>
     /// <remarks>
     /// A stopped node does not know what was committed (quorum-protocol.md §2.2). Its last entries are applied all the same, as by an
     /// owner that chooses this log: any of them may have been acknowledged, and every prefix of a log gives consistent rows.
     /// </remarks>
     /// <exception cref="InvalidDataException">An entry is of a newer format.</exception>
-    /// <exception cref="InvariantException">The rows differ from a hash in the journal.</exception>
     public async Task<bool> RebuildAsync(IRowStore rows, CancellationToken cancellation)
     {
-        if (!await LoadCheckpointAsync(rows, cancellation) && _journal.BaseIndex > 0) return false;
+        var checkpoints = new OfflineCheckpoints(_journal, _slices, _warnings);
+        if (!await checkpoints.TryLoadAsync(rows, cancellation) && _journal.BaseIndex > 0) return false;
 
-        var replay = new RowReplay(rows, new VolumeStoreOptions().StateHashEvery);
+        var replay = new RowReplay(rows, new VolumeStoreOptions().StateHashEvery) { AcceptedThrough = ulong.MaxValue };
         while (!cancellation.IsCancellationRequested && _journal.Read(rows.Applied.Index + 1) is { } entry) replay.Stage(entry);
         replay.Publish();
+        if (replay.FirstAccepted is { } index)
+            _warnings.Add($"The journal has another hash for the rows at entry {index}. {OfflineCheckpoints.MayDiffer}");
         cancellation.ThrowIfCancellationRequested();
         return true;
     }
@@ -85,26 +87,6 @@ public sealed class OfflineCopy : IDisposable
     {
         _disk.Dispose();
         _content.Dispose();
-    }
-
-    private async Task<bool> LoadCheckpointAsync(IRowStore rows, CancellationToken cancellation)
-    {
-        for (var index = _journal.LastIndex; index > _journal.BaseIndex; index--)
-        {
-            cancellation.ThrowIfCancellationRequested();
-            if (_journal.Read(index) is not { Type: JournalEntryType.Checkpoint } entry) continue;
-
-            // Only the present is read, so missing slices of old values must not spoil the checkpoint.
-            if (CheckpointManifest.Read(entry.Payload.Span) is { } manifest
-                && await CheckpointReader.RestoreAsync(manifest with { OpenRun = null }, _slices, rows, cancellation) == StoreOutcome.Ok)
-            {
-                return true;
-            }
-
-            _warnings.Add($"The checkpoint of journal entry {index} is missing or damaged on this node, and is skipped.");
-        }
-
-        return false;
     }
 
     private NodeState? ReadState()

@@ -64,6 +64,13 @@ internal static partial class Log
         "Snapshots of an earlier version may have lost content ({Count}, from {Oldest} on). They keep what is left. Run nasgate verify.")]
     public static partial void SnapshotsInDoubt(ILogger logger, int count, string oldest);
 
+    [LoggerMessage(3117, LogLevel.Warning,
+        "The checkpoint at index {Index} does not match its hash, and is accepted. Some of its rows may differ from what was written.")]
+    public static partial void WrongHashAccepted(ILogger logger, ulong index);
+
+    [LoggerMessage(3118, LogLevel.Warning, "Volume {Volume} continues with the rows that this gateway had at entry {Index}. {Cause}")]
+    public static partial void FormerRowsRestored(ILogger logger, string volume, ulong index, string cause);
+
     [LoggerMessage(3120, LogLevel.Information, "Volume {Volume}: its members are changing to {Members}.")]
     public static partial void MembersChanging(ILogger logger, string volume, string members);
 

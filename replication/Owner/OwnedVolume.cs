@@ -94,9 +94,15 @@ public sealed class OwnedVolume : IAsyncDisposable
 
     /// <summary>
     /// Reads every copy from the disks of the nodes and compares them: all live slices and the journal, or only some slices.
+    /// With all of them, it also checks that the rows can be rebuilt from the nodes.
     /// </summary>
-    public Task<VerifyResult> VerifyAsync(IEnumerable<SliceRef>? only, CancellationToken cancellation) =>
-        _work.VerifyAsync(only, null, _owner.CommitIndex, cancellation);
+    public Task<VerifyResult> VerifyAsync(IEnumerable<SliceRef>? only, CancellationToken cancellation)
+    {
+        var copies = _work.VerifyAsync(only, null, _owner.CommitIndex, cancellation);
+        return only is null
+            ? new RebuildVerify(_site.ControlRecord, _site.Peers, _recovered.Store, _site.Time).RunAfterAsync(copies, cancellation)
+            : copies;
+    }
 
     /// <summary>
     /// Verifies some slices and some rows. The nodes have copies of rows in the newest checkpoint and in the journal after it.
@@ -150,16 +156,15 @@ public sealed class OwnedVolume : IAsyncDisposable
     internal static async Task<OwnedVolume> OpenAsync(VolumeSite site, CancellationToken cancellation)
     {
         await site.FollowMembersAsync(cancellation);
-        var recovery = new TakeoverRecovery(site.ControlRecord, site.Peers, site.Rows!, site.Options, site.Time, site.Loggers);
-        var recovered = await recovery.RunAsync(cancellation);
+        var isRebuild = site.Rows!.HasFormer;
         try
         {
-            return await BeginAsync(site, recovered, cancellation);
+            return await RecoverAsync(site, cancellation);
         }
-        catch
+        catch (Exception failure) when (isRebuild && ShowsNoRebuildWorks(failure))
         {
-            await recovered.Owner.DisposeAsync();
-            await recovered.Store.DisposeAsync();
+            // The next attempt uses them.
+            await site.TryFormerRowsAsync(failure.Message, cancellation);
             throw;
         }
     }
@@ -197,6 +202,26 @@ public sealed class OwnedVolume : IAsyncDisposable
         _stopped.TrySetResult(JournalStop.Closed);
     }
 
+    // An invariant of the replay is the hash in the journal.
+    private static bool ShowsNoRebuildWorks(Exception failure) =>
+        failure is VolumeLostException { HasNoCheckpoint: true } or IOException { InnerException: InvariantException };
+
+    private static async Task<OwnedVolume> RecoverAsync(VolumeSite site, CancellationToken cancellation)
+    {
+        var recovery = new TakeoverRecovery(site.ControlRecord, site.Peers, site.Rows!, site.Options, site.Time, site.Loggers);
+        var recovered = await recovery.RunAsync(cancellation);
+        try
+        {
+            return await BeginAsync(site, recovered, cancellation);
+        }
+        catch
+        {
+            await recovered.Owner.DisposeAsync();
+            await recovered.Store.DisposeAsync();
+            throw;
+        }
+    }
+
     private static async Task<OwnedVolume> BeginAsync(
         VolumeSite site, RecoveredVolume recovered, CancellationToken cancellation)
     {
@@ -219,6 +244,7 @@ public sealed class OwnedVolume : IAsyncDisposable
         }
 
         site.AppliedHandover = null;
+        site.NoteCaughtUp();
         site.Peers.UseTrays(site.Rows);
         recovered.Slices.Fetch.IsOwner = () => owner.LeaseValid;
         await Task.WhenAny(asked, Task.Delay(SpaceTimeout, site.Time, cancellation));

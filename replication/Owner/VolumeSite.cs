@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Control;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Owner.Epochs;
@@ -12,10 +13,15 @@ namespace Gateway.Replication.Owner;
 /// The parts of a volume that this gateway has whether or not it owns the volume: control record, links to the nodes, and rows.
 /// </summary>
 /// <remarks>Only one object writes the rows at a time: the store of an owned volume, or the standby.</remarks>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Holds the parts of a volume that outlast its owners.")]
 internal sealed class VolumeSite : IAsyncDisposable
 {
+    private static readonly TimeSpan DamageShown = TimeSpan.FromDays(1);
+
     private readonly ILogger _logger;
     private readonly INodeResolver _resolver;
+    private volatile RowDamage? _damage;
+    private bool _hasTriedFormer;
 
     public VolumeSite(ReplicationOptions options, IControlPlane control, TimeProvider time, ILoggerFactory loggers)
     {
@@ -50,6 +56,9 @@ internal sealed class VolumeSite : IAsyncDisposable
     /// fetch entries that are already applied.
     /// </summary>
     public JournalEntry? AppliedHandover { get; set; }
+
+    /// <inheritdoc cref="VolumeStatus.RowDamage"/>
+    public RowDamage? RowDamage => _damage is { } damage && Time.GetUtcNow() - damage.At < DamageShown ? damage : null;
 
     /// <summary>Reads the control record, or creates the first one. Opens the links and the rows.</summary>
     public async Task OpenAsync(CancellationToken cancellation)
@@ -120,14 +129,38 @@ internal sealed class VolumeSite : IAsyncDisposable
         _resolver.FindAsync(node, cancellation);
 
     /// <summary>
-    /// Closes the rows because they may be wrong. They are opened again together with the site, which discards rows that cannot
+    /// Closes the rows because they may be wrong. They are opened again together with the site, which sets aside rows that cannot
     /// be trusted.
     /// </summary>
     public void DistrustRows()
     {
+        if (Rows is { Damaged.IsCompleted: true }) _damage = new RowDamage(Time.GetUtcNow(), IsKept: false);
         Rows?.Dispose();
         Rows = null;
         AppliedHandover = null;
+    }
+
+    /// <summary>To be called when the rows have caught up with the journal. Deletes those from before a rebuild.</summary>
+    public void NoteCaughtUp()
+    {
+        Rows!.DropFormer();
+        _hasTriedFormer = false;
+    }
+
+    /// <summary>
+    /// For a gateway that has claimed an epoch and cannot rebuild the rows: goes back to those from before the rebuild, if they can be used
+    /// (quorum-protocol.md §10.3). That reads them all, so it is tried once.
+    /// </summary>
+    public async Task TryFormerRowsAsync(string cause, CancellationToken cancellation)
+    {
+        if (_hasTriedFormer) return;
+        var isRestored = Rows!.TryRestoreFormer(position => !RecoveryEra.IsBefore(position.Epoch, Record));
+        _hasTriedFormer = true;
+        if (!isRestored) return;
+
+        (_damage, AppliedHandover) = (new RowDamage(Time.GetUtcNow(), IsKept: true), null);
+        Log.FormerRowsRestored(_logger, Options.Volume, Rows.Applied.Index, cause);
+        await ControlRecord.AcceptHashesAsync(Rows.Applied.Index, cancellation);
     }
 
     public async ValueTask DisposeAsync()
@@ -141,6 +174,7 @@ internal sealed class VolumeSite : IAsyncDisposable
     private LmdbRowStore OpenRows()
     {
         var rows = LmdbRowStore.Open(Options.RowsDirectory);
+        if (rows.HasFoundDamage) _damage = new RowDamage(Time.GetUtcNow(), IsKept: false);
         if (rows.Applied.Index == 0 && Record.Epoch > 0)
             Log.RebuildingAtStart(_logger, Options.Volume, rows.DiscardReason ?? "this gateway has none");
 

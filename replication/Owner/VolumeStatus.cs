@@ -96,6 +96,9 @@ public sealed record VolumeStatus
     /// <summary>Null unless the clock went back by a minute or more within the last day, or if another gateway owns the volume.</summary>
     public ClockStep? ClockStep { get; init; }
 
+    /// <summary>Null unless this gateway has found its rows damaged within the last day.</summary>
+    public RowDamage? RowDamage { get; init; }
+
     /// <summary>Status of a volume of which only the name is known.</summary>
     public static VolumeStatus Starting(string volume) =>
         VolumeStatusView.Unowned(volume, "starting", Peers.VolumePeers.None) with { Role = "starting" };

@@ -66,6 +66,13 @@ public sealed record VolumeRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsAskedFor { get; init; }
 
+    /// <summary>
+    /// Hashes of the rows up to this entry, in checkpoints and in the journal, may be wrong: an earlier version wrote them from damaged
+    /// rows (quorum-protocol.md §10.3). They do not stop a rebuild. 0 for none.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ulong HashesAcceptedThrough { get; init; }
+
     /// <summary>The record of a volume that never had an owner. The first owner admits its members.</summary>
     public static VolumeRecord Of(Guid id, IEnumerable<VolumeMember> members, string ownerAddress, int leaseMilliseconds) => new()
     {

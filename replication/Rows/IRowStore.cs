@@ -22,6 +22,16 @@ public interface IRowStore : IDisposable
     /// <summary>Wrapping sum of <see cref="RowHash"/> over all rows, staged changes included.</summary>
     ulong SetHash { get; }
 
+    /// <summary>
+    /// Checkpoints up to this entry may have been written from damaged rows, and are to be replaced. 0 if there is no such doubt.
+    /// </summary>
+    ulong UncheckedThrough => 0;
+
+    /// <summary>Raises <see cref="UncheckedThrough"/>. It is stored with the next batch.</summary>
+    void DoubtCheckpoints(ulong through)
+    {
+    }
+
     /// <summary>Opens a consistent view of the rows as last published. Cheap: about a microsecond.</summary>
     /// <exception cref="InvalidOperationException"><see cref="RowLimits.SnapshotsMax"/> snapshots are open.</exception>
     IRowSnapshot OpenSnapshot();
@@ -97,6 +107,11 @@ public interface IRowSnapshot : IRowView
 
     /// <summary>Walks the old values of a run (<see cref="OldValueKey"/>). Null if this copy does not have the run by itself.</summary>
     IRowCursor? OpenRun(uint run);
+
+    /// <summary>Reports that the rows are not what they must be. An engine that keeps them in a file has them built again.</summary>
+    void NoteDamage(string problem)
+    {
+    }
 }
 
 /// <summary>Reads rows.</summary>
@@ -158,5 +173,13 @@ public static class RowStoreExtensions
     {
         store.Stage(batch, position);
         store.Publish();
+    }
+
+    /// <summary>True if all rows of the snapshot must add up to this sum. Otherwise they are reported as damaged.</summary>
+    public static bool Confirms(this IRowSnapshot rows, RowSum sum)
+    {
+        var expected = new RowSum(rows.Count, rows.SetHash);
+        if (sum != expected) rows.NoteDamage($"at entry {rows.Position.Index} {sum} are found, but {expected} are counted");
+        return sum == expected;
     }
 }

@@ -23,6 +23,7 @@ internal static unsafe partial class Lmdb
 
     public const uint PutNew = 0x10;
     public const uint PutCurrent = 0x40;
+    public const uint PutReserve = 0x10000;
     public const uint PutLast = 0x20000;
 
     public const int KeyExists = -30799;
@@ -31,6 +32,7 @@ internal static unsafe partial class Lmdb
     public const int Corrupted = -30796;
     public const int MapFull = -30792;
     public const int CursorFull = -30787;
+    public const int Incompatible = -30784;
 
     public const uint CopyCompact = 1;
 
@@ -39,9 +41,9 @@ internal static unsafe partial class Lmdb
     public enum CursorMove
     {
         First = 0,
+        Last = 6,
         Next = 8,
-        Set = 15,
-        SetKey = 16,
+        Previous = 12,
         SetRange = 17,
     }
 
@@ -184,7 +186,14 @@ public sealed class LmdbException(string call, int result, string? text)
     /// <summary>Neither the disk nor the map had space; the file is intact.</summary>
     public bool IsFull => result is Lmdb.MapFull or Libc.NoSpace or Libc.QuotaExceeded;
 
-    internal bool IsDamage => result is Lmdb.PageNotFound or Lmdb.Corrupted or Lmdb.CursorFull;
+    /// <summary>The file is not what it was.</summary>
+    public bool IsDamage => result is Lmdb.PageNotFound or Lmdb.Corrupted or Lmdb.CursorFull or Lmdb.Incompatible;
+
+    /// <summary>The process lacks descriptors or memory. That says nothing about the file.</summary>
+    internal bool IsShortage => result is Libc.TooManyFiles or Libc.TooManyFilesInSystem or Libc.NoMemory;
+
+    /// <summary>A key that was to be appended is not the greatest.</summary>
+    internal bool IsOutOfOrder => result == Lmdb.KeyExists;
 
     internal bool IsInputOutput => result == Libc.InputOutput;
 }

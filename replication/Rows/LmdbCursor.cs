@@ -12,13 +12,12 @@ internal sealed unsafe class LmdbCursor(LmdbReader reader, uint table, nint hand
 
     public ReadOnlySpan<byte> Value => _key.Data == null ? throw NoRow() : _value.Span;
 
-    public bool Seek(ReadOnlySpan<byte> key)
-    {
-        if (key.IsEmpty) return Move(default, Lmdb.CursorMove.First);
-        fixed (byte* data = key) return Move(new Lmdb.Bytes(data, key.Length), Lmdb.CursorMove.SetRange);
-    }
+    private LmdbMoves Moves =>
+        _handle != 0 ? new(_handle, keyBytesMax, reader.Damage) : throw new ObjectDisposedException(nameof(LmdbCursor));
 
-    public bool MoveNext() => !_ended && Move(default, Lmdb.CursorMove.Next);
+    public bool Seek(ReadOnlySpan<byte> key) => Stand(Moves.TrySeek(key, out var found, out var value), found, value);
+
+    public bool MoveNext() => !_ended && Stand(Moves.TryMove(Lmdb.CursorMove.Next, out var key, out var value), key, value);
 
     public void Dispose()
     {
@@ -30,17 +29,11 @@ internal sealed unsafe class LmdbCursor(LmdbReader reader, uint table, nint hand
 
     private static InvalidOperationException NoRow() => new("The cursor is not positioned on a row.");
 
-    private bool Move(Lmdb.Bytes key, Lmdb.CursorMove move)
+    private bool Stand(bool isRow, Lmdb.Bytes key, Lmdb.Bytes value)
     {
-        ObjectDisposedException.ThrowIf(_handle == 0, this);
-        Lmdb.Bytes value;
-        var result = Lmdb.MoveCursor(_handle, &key, &value, move);
-
-        // What the store keeps beside the rows sorts behind all of them: it is the end.
-        _ended = result == Lmdb.NotFound || (result == 0 && key.Length > (nuint)keyBytesMax);
-        if (!_ended) reader.Damage.CheckRead(result, "cursor_get");
-        _key = _ended ? default : key;
+        _ended = !isRow;
+        _key = isRow ? key : default;
         _value = value;
-        return !_ended;
+        return isRow;
     }
 }

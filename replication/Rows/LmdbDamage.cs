@@ -1,6 +1,6 @@
 namespace Gateway.Replication.Rows;
 
-/// <summary>Notes that a reader has met pages that are not what they must be, so that the rows are built again.</summary>
+/// <summary>Notes that a reader has met rows or pages that are not what they must be, so that the rows are built again.</summary>
 /// <remarks>Any thread.</remarks>
 internal sealed class LmdbDamage(string directory)
 {
@@ -8,18 +8,25 @@ internal sealed class LmdbDamage(string directory)
 
     public Task<LmdbException> Found => _found.Task;
 
+    /// <summary>False for the files of an earlier version, which are only read to convert them.</summary>
+    public bool HasChecksums { get; set; } = true;
+
     /// <exception cref="LmdbException">The read has failed.</exception>
     public void CheckRead(int result, string call)
     {
         if (result == 0) return;
         var failure = Lmdb.Failure(result, call);
-        if (failure.IsDamage)
-        {
-            // At once, because the next damaged page may end the process.
-            LmdbMark.Remove(directory);
-            _found.TrySetResult(failure);
-        }
+        throw failure.IsDamage ? Note(failure) : failure;
+    }
 
-        throw failure;
+    /// <summary>Returns the exception for the reader.</summary>
+    public LmdbException Note(string problem) => Note(new LmdbException("a check", Lmdb.Corrupted, problem));
+
+    private LmdbException Note(LmdbException failure)
+    {
+        // At once, because the next damaged page may end the process.
+        LmdbMark.Remove(directory);
+        _found.TrySetResult(failure);
+        return failure;
     }
 }

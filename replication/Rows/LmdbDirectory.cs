@@ -4,24 +4,32 @@ using Gateway.Replication.Rows.History;
 namespace Gateway.Replication.Rows;
 
 /// <summary>
-/// The directory of an <see cref="LmdbRowStore"/>: locks it, records whether its files can be trusted, and deletes them if not.
+/// The directory of an <see cref="LmdbRowStore"/>: locks it, records whether its files can be trusted, and sets them aside if not.
 /// </summary>
 internal sealed class LmdbDirectory : IDisposable
 {
     public const string FileName = "data.mdb";
+    public const string RunsName = "runs";
 
     private const string CompactName = "data.new";
-    private const string RunsName = "history";
+
+    /// <summary>The runs of earlier versions, without checksums. Neither version must read those of the other.</summary>
+    private const string EarlierRunsName = "history";
 
     private readonly string _path;
     private readonly LmdbOptions _options;
     private readonly DirectoryLock _lock;
 
-    private LmdbDirectory(string path, LmdbOptions options, DirectoryLock directoryLock) =>
+    private LmdbDirectory(string path, LmdbOptions options, DirectoryLock directoryLock)
+    {
         (_path, _options, _lock) = (path, options, directoryLock);
+        Former = new FormerRows(path, options);
+    }
 
-    /// <summary>Why existing rows were deleted when they were opened; null if they were not.</summary>
-    public string? DiscardReason { get; private set; }
+    public FormerRows Former { get; }
+
+    /// <summary>Why existing rows were not used when they were opened; null if they were.</summary>
+    public string? DiscardReason { get; set; }
 
     private string FilePath => Path.Join(_path, FileName);
 
@@ -29,7 +37,9 @@ internal sealed class LmdbDirectory : IDisposable
 
     private string RunsPath => Path.Join(_path, RunsName);
 
-    /// <summary>Locks the directory and deletes rows that cannot be trusted. Then opens the rest; the result owns the lock.</summary>
+    private string EarlierRunsPath => Path.Join(_path, EarlierRunsName);
+
+    /// <summary>Locks the directory and sets aside rows that cannot be trusted. Then opens the rest; the result owns the lock.</summary>
     /// <exception cref="IOException">Another process has the lock.</exception>
     /// <exception cref="DiskException">The disk is full or has failed.</exception>
     public static T Open<T>(string path, LmdbOptions options, Func<LmdbDirectory, T> open)
@@ -46,8 +56,8 @@ internal sealed class LmdbDirectory : IDisposable
         }
         catch (Exception failure)
         {
-            directory.Dispose();
-            if (failure is DiskException { Fault: DiskFault.Full }) throw LmdbSpace.FullAt(path, failure);
+            using var held = directory;
+            if (failure is DiskException { Fault: DiskFault.Full }) throw directory.Former.GiveWay(LmdbSpace.FullAt(path, failure));
             throw;
         }
     }
@@ -75,19 +85,36 @@ internal sealed class LmdbDirectory : IDisposable
         return new LmdbEnvironment(_path, _options, damage);
     }
 
-    /// <summary>Deletes rows that could not be loaded. They must be closed.</summary>
-    /// <param name="isDamaged">The damage may be in the file of a run, so the runs are deleted too.</param>
-    public void DiscardUnusable(bool isDamaged)
+    /// <summary>Makes room for new rows in place of ones that cannot be used. They must be closed.</summary>
+    public void SetAside(string reason)
     {
-        DiscardReason = isDamaged ? "their files are damaged" : "they are incomplete or in another format";
-        File.Delete(FilePath);
-        if (!isDamaged) return;
+        DiscardReason = reason;
+        if (!Former.Exists && File.Exists(FilePath))
+            Former.TryTake(FilePath, Directory.Exists(EarlierRunsPath) ? EarlierRunsPath : RunsPath);
+        Discard();
+    }
 
+    /// <summary>Sets aside the closed rows of an earlier version, from which the new ones are copied.</summary>
+    public void SetAsideWhole()
+    {
+        Former.TakeWhole(FilePath, EarlierRunsPath);
+        Discard();
+    }
+
+    /// <summary>Sets aside the file of open rows, and opens an empty one. The runs stay. Null if the disk is full.</summary>
+    public LmdbEnvironment? Replace(LmdbDamage damage) =>
+        Former.TryTake(FilePath, runs: null) ? new LmdbEnvironment(_path, _options, damage) : null;
+
+    /// <summary>Deletes the closed rows, which are only the beginning of a rebuild.</summary>
+    public void Discard()
+    {
+        File.Delete(FilePath);
         RunFiles.Delete(RunsPath);
+        RunFiles.Delete(EarlierRunsPath);
         LmdbMark.WriteOpen(_path, _options.BootId);
     }
 
-    /// <summary>The rows are discarded when they are opened next.</summary>
+    /// <summary>The rows are set aside when they are opened next.</summary>
     public void Distrust() => LmdbMark.Remove(_path);
 
     /// <summary>The rows are synced and closed, so they can be trusted after a restart of the machine too.</summary>
@@ -109,13 +136,8 @@ internal sealed class LmdbDirectory : IDisposable
     {
         File.Delete(CompactPath);
         var isMarked = LmdbMark.Trusts(_path, _options.BootId);
-        if (!isMarked || LmdbHead.IsCutOff(FilePath))
-        {
-            if (File.Exists(FilePath)) DiscardReason = isMarked ? "their file is truncated" : "they were not closed cleanly";
-            File.Delete(FilePath);
-            RunFiles.Delete(RunsPath);
-        }
-
-        LmdbMark.WriteOpen(_path, _options.BootId);
+        if (isMarked && !LmdbHead.IsCutOff(FilePath)) LmdbMark.WriteOpen(_path, _options.BootId);
+        else if (File.Exists(FilePath)) SetAside(isMarked ? "their file is truncated" : "they were not closed cleanly");
+        else Discard();
     }
 }

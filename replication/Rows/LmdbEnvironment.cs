@@ -5,11 +5,11 @@ namespace Gateway.Replication.Rows;
 /// <summary>One open LMDB environment: the table of the rows, those of the last runs, and a pool of read transactions.</summary>
 /// <remarks>
 /// Threading: readers enter and leave from any thread; everything else belongs to the writer. The map grows only
-/// when no reader is inside, as LMDB demands.
+/// when no reader is inside, as LMDB demands. The writer waits for such a moment, and readers never wait for each other.
 /// </remarks>
 internal sealed class LmdbEnvironment : IDisposable
 {
-    private const int RunTablesCount = 4;
+    public const int RunTablesCount = 4;
 
     /// <summary>What the transaction that makes the tables changes at most.</summary>
     private const int MadeTablesPages = 64;
@@ -20,6 +20,9 @@ internal sealed class LmdbEnvironment : IDisposable
     /// <summary>A copy of more would delay the start by more than some seconds.</summary>
     private const long CopiedBytesMax = 1L << 30;
 
+    /// <summary>The sparse file is not as long as the map, because backups that know no holes would read all of it.</summary>
+    private const long FirstLengthBytes = 16L << 30;
+
     /// <summary>Tables are entries in the table of the rows. Longer than any key, their names sort behind the rows.</summary>
     private const int TableNameBytes = LmdbMeta.KeyBytes + 1;
 
@@ -28,10 +31,14 @@ internal sealed class LmdbEnvironment : IDisposable
     private readonly nint _handle;
     private readonly LmdbSpace _space;
     private readonly LmdbDamage _damage;
+    private readonly bool _isWrittenByMap;
     private long _mapBytes;
+    private long _lengthBytes = FirstLengthBytes;
+    private int _grown;
     private int _inside;
     private bool _growing;
     private bool _disposed;
+    private bool _isRetired;
 
     /// <exception cref="DiskException">The disk is full or failed.</exception>
     /// <exception cref="LmdbException">The file is not an LMDB file, or cannot be used for another reason.</exception>
@@ -39,15 +46,16 @@ internal sealed class LmdbEnvironment : IDisposable
     {
         _damage = damage;
         _space = new LmdbSpace(Path.Join(directory, LmdbDirectory.FileName));
+        _isWrittenByMap = options.WriteMap && _space.CanBeMapped;
         try
         {
             Lmdb.Check(Lmdb.CreateEnvironment(out _handle), "env_create");
             Open(directory, options);
             Lmdb.Check(Lmdb.GetShape(_handle, out var shape), "env_stat");
             PageBytes = shape.PageBytes;
+            Fit();
             Table = OpenTables();
-            Fit(options.MapBytes);
-            if (!options.WriteMap || !_space.CanBeMapped) _space.Trim(UsedBytes);
+            if (!_isWrittenByMap) _space.Trim(UsedBytes);
             _space.Ensure(UsedBytes, 0);
         }
         catch (Exception failure)
@@ -78,13 +86,18 @@ internal sealed class LmdbEnvironment : IDisposable
         }
     }
 
-    public LmdbReader Enter()
+    /// <summary>The map must grow, and the writer waits for a moment without readers.</summary>
+    public bool IsWaitingForReaders => Volatile.Read(ref _growing);
+
+    public LmdbReader Enter() => TryEnter() ?? throw new ObjectDisposedException(nameof(LmdbEnvironment));
+
+    /// <summary>Null when the file is closed or retired.</summary>
+    public LmdbReader? TryEnter()
     {
         LmdbReader? reader;
         lock (_gate)
         {
-            ObjectDisposedException.ThrowIf(_disposed, this);
-            while (_growing) Monitor.Wait(_gate);
+            if (_disposed) return null;
             if (_inside >= RowLimits.SnapshotsMax)
                 throw new InvalidOperationException($"{RowLimits.SnapshotsMax} row snapshots are open.");
             _inside++;
@@ -104,7 +117,7 @@ internal sealed class LmdbEnvironment : IDisposable
         }
         catch
         {
-            lock (_gate) _inside--;
+            Exit(null);
             throw;
         }
     }
@@ -112,11 +125,20 @@ internal sealed class LmdbEnvironment : IDisposable
     public void Leave(LmdbReader reader)
     {
         Lmdb.Reset(reader.Transaction);
-        lock (_gate)
+        Exit(reader);
+    }
+
+    /// <inheritdoc cref="LmdbMeta.Read"/>
+    public LmdbMeta ReadMeta()
+    {
+        var reader = Enter();
+        try
         {
-            _inside--;
-            _idle.Push(reader);
-            if (_inside == 0 && (_growing || _disposed)) Monitor.PulseAll(_gate);
+            return LmdbMeta.Read(reader, Table);
+        }
+        finally
+        {
+            Leave(reader);
         }
     }
 
@@ -167,9 +189,40 @@ internal sealed class LmdbEnvironment : IDisposable
             if (_disposed) return;
             _disposed = true;
             while (_inside > 0) Monitor.Wait(_gate);
-            CloseIdle();
         }
 
+        Close();
+    }
+
+    /// <summary>Like <see cref="Dispose"/>, but does not wait: the last reader closes the file.</summary>
+    public void Retire()
+    {
+        lock (_gate)
+        {
+            _disposed = _isRetired = true;
+            if (_inside > 0) return;
+        }
+
+        Close();
+    }
+
+    private void Exit(LmdbReader? reader)
+    {
+        lock (_gate)
+        {
+            if (reader is not null) _idle.Push(reader);
+            if (--_inside > 0) return;
+            if (_disposed) Monitor.PulseAll(_gate);
+            if (_growing) Grow();
+            if (!_isRetired) return;
+        }
+
+        Close();
+    }
+
+    private void Close()
+    {
+        CloseIdle();
         var usedBytes = UsedBytes;
         Lmdb.CloseEnvironment(_handle);
         _space.Trim(usedBytes);
@@ -179,14 +232,13 @@ internal sealed class LmdbEnvironment : IDisposable
     private void Open(string directory, LmdbOptions options)
     {
         const uint flags = Lmdb.NoSync | Lmdb.NoThreadLocal | Lmdb.NoMemoryInit;
-        _mapBytes = options.MapBytes;
+        _mapBytes = options.MapBytes > 0 ? options.MapBytes : LmdbMap.Choose(_isWrittenByMap ? _space : null);
         Lmdb.Check(Lmdb.SetMapSize(_handle, (nuint)_mapBytes), "env_set_mapsize");
         Lmdb.Check(Lmdb.SetTablesMax(_handle, RunTablesCount), "env_set_maxdbs");
         Lmdb.Check(Lmdb.SetReadersMax(_handle, RowLimits.SnapshotsMax + 16), "env_set_maxreaders");
         using var readers = new LmdbReaderTable(directory);
 
-        var mode = options.WriteMap && _space.CanBeMapped ? flags | Lmdb.WriteMap : flags;
-        LmdbFile.Open(_handle, directory, mode);
+        LmdbFile.Open(_handle, directory, _isWrittenByMap ? flags | Lmdb.WriteMap : flags);
     }
 
     private long CountLiveBytes()
@@ -213,9 +265,7 @@ internal sealed class LmdbEnvironment : IDisposable
         {
             Lmdb.Check(Lmdb.OpenTable(transaction, 0, 0, out var table), "dbi_open");
             var runs = new uint[RunTablesCount];
-            var isNew = false;
-            for (var i = 0; i < runs.Length; i++) isNew |= OpenRunTable(transaction, i, out runs[i]);
-            if (isNew) LmdbMeta.Renew(transaction, table);
+            for (var i = 0; i < runs.Length; i++) runs[i] = OpenRunTable(transaction, i);
             RunTables = runs;
             var whole = transaction;
             transaction = 0;
@@ -228,8 +278,7 @@ internal sealed class LmdbEnvironment : IDisposable
         }
     }
 
-    // True if the table had to be made.
-    private unsafe bool OpenRunTable(nint transaction, int number, out uint table)
+    private unsafe uint OpenRunTable(nint transaction, int number)
     {
         Span<byte> name = stackalloc byte[TableNameBytes + 1];
         name.Fill(0xFF);
@@ -237,48 +286,64 @@ internal sealed class LmdbEnvironment : IDisposable
         name[^1] = 0;
         fixed (byte* data = name)
         {
-            var opened = Lmdb.OpenTable(transaction, (nint)data, 0, out table);
+            var opened = Lmdb.OpenTable(transaction, (nint)data, 0, out var table);
             if (opened != Lmdb.NotFound)
             {
                 Lmdb.Check(opened, "dbi_open");
-                return false;
+                return table;
             }
 
             _space.Ensure(UsedBytes, MadeTablesPages * PageBytes);
             Lmdb.Check(Lmdb.OpenTable(transaction, (nint)data, Lmdb.CreateTable, out table), "dbi_open");
-            return true;
+            return table;
         }
     }
 
     // By the rows alone: neither the file's length nor the size that LMDB has noted in it says what they need.
-    private void Fit(long firstBytes)
+    private void Fit()
     {
-        var fitting = firstBytes;
+        var fitting = _mapBytes;
         while (IsNarrow(UsedBytes, fitting)) fitting *= 2;
-        if (fitting == _mapBytes) return;
+        if (fitting != _mapBytes) Lmdb.Check(Lmdb.SetMapSize(_handle, (nuint)fitting), "env_set_mapsize");
         _mapBytes = fitting;
-        Lmdb.Check(Lmdb.SetMapSize(_handle, (nuint)fitting), "env_set_mapsize");
+        SetLength();
+    }
+
+    // LMDB makes the file as long as the map whenever it maps it for writing.
+    private void SetLength()
+    {
+        while (IsNarrow(UsedBytes, _lengthBytes)) _lengthBytes *= 2;
+        if (_isWrittenByMap) _space.SetLength(Math.Min(_lengthBytes, _mapBytes));
     }
 
     private static bool IsNarrow(long usedBytes, long mapBytes) => usedBytes > mapBytes / 4 * 3;
 
-    // Grows when it is convenient past three quarters, and waits for the readers past seven eighths.
+    // Grows when it is convenient past three quarters, and waits for a moment without readers past seven eighths.
     private void EnsureFreeSpace()
     {
         var used = UsedBytes;
+        if (IsNarrow(used, _lengthBytes)) SetLength();
         if (!IsNarrow(used, _mapBytes)) return;
         lock (_gate)
         {
             if (_inside > 0 && used <= _mapBytes / 8 * 7) return;
             _growing = true;
-            while (_inside > 0) Monitor.Wait(_gate);
-            CloseIdle();
-            _mapBytes *= 2;
-            var result = Lmdb.SetMapSize(_handle, (nuint)_mapBytes);
-            _growing = false;
-            Monitor.PulseAll(_gate);
-            Lmdb.Check(result, "env_set_mapsize");
+            if (_inside == 0) Grow();
+            while (_growing) Monitor.Wait(_gate);
         }
+
+        Lmdb.Check(_grown, "env_set_mapsize");
+        SetLength();
+    }
+
+    // By the last reader that leaves, if there are any. The next one could be inside before the writer has woken.
+    private void Grow()
+    {
+        CloseIdle();
+        _mapBytes *= 2;
+        _grown = Lmdb.SetMapSize(_handle, (nuint)_mapBytes);
+        _growing = false;
+        Monitor.PulseAll(_gate);
     }
 
     private void CloseIdle()

@@ -34,7 +34,7 @@ internal static class LmdbMark
     public static void WriteClean(string directory) => Write(directory, _ => Clean);
 
     /// <summary>
-    /// The next opening discards the rows. It needs no space on a full disk, and no flush: what a crash of the machine brings
+    /// The next opening sets the rows aside. It needs no space on a full disk, and no flush: what a crash of the machine brings
     /// back is the mark of another boot.
     /// </summary>
     public static void Remove(string directory) => File.Delete(Path.Join(directory, Name));

@@ -4,47 +4,59 @@ using System.Runtime.InteropServices;
 namespace Gateway.Replication.Rows;
 
 /// <summary>
-/// What is stored beside the rows, in the same transaction: format (8), index, epoch, chain, count, set hash, first whole run (8), bytes of
-/// the open run (8). Its key is longer than a row's may be and sorts behind all of them. Format 1 ends with the set hash.
+/// What is stored beside the rows, in the same transaction, 8 bytes each: format, index, epoch, chain, count, set hash, first whole run,
+/// bytes of the open run, last unchecked entry; then a checksum as for a row. Its key is longer than a row's may be and sorts behind all
+/// of them. Format 1 ends with the set hash, and format 2 with the bytes of the open run. In both, no value has a checksum.
 /// </summary>
 /// <param name="Position">The last applied journal entry.</param>
 /// <param name="Count">Number of rows.</param>
 /// <param name="SetHash">Of all rows.</param>
 /// <param name="WholeSince">The first run whose old values were all kept here.</param>
 /// <param name="OpenRunBytes">Size of the old values in the open run.</param>
-internal readonly record struct LmdbMeta(AppliedPosition Position, long Count, ulong SetHash, uint WholeSince, long OpenRunBytes)
+/// <param name="UncheckedThrough">See <see cref="IRowStore.UncheckedThrough"/>.</param>
+internal readonly record struct LmdbMeta(
+    AppliedPosition Position, long Count, ulong SetHash, uint WholeSince, long OpenRunBytes, ulong UncheckedThrough)
 {
-    public const int Bytes = 64;
     public const int KeyBytes = RowLimits.KeyBytesMax + 1;
 
-    private const int FormerBytes = 48;
-    private const ulong Format = 2;
+    private const int FirstBytes = 48;
+    private const int SecondBytes = 64;
+    private const int Bytes = 72;
+    private const ulong Format = 3;
 
     /// <summary>Unmanaged and never freed: one per process.</summary>
     private static readonly nint KeyData = AllocateKey();
 
-    public static unsafe Lmdb.Bytes Key => new((void*)KeyData, KeyBytes);
+    /// <summary>The file is of format 1 or 2.</summary>
+    public bool LacksChecksums { get; private init; }
 
-    public static unsafe bool TryRead(nint transaction, uint table, out LmdbMeta meta)
+    private static unsafe Lmdb.Bytes Key => new((void*)KeyData, KeyBytes);
+
+    /// <summary>True for this key, and for the names of tables, which begin with it.</summary>
+    public static bool IsBesideRows(in Lmdb.Bytes key) => key.Length <= KeyBytes + 1 && key.Span.StartsWith(Key.Span);
+
+    /// <exception cref="LmdbException">It is damaged, or of a newer format.</exception>
+    public static unsafe LmdbMeta Read(LmdbReader reader, uint table)
     {
-        meta = default;
         var key = Key;
         Lmdb.Bytes value;
-        var result = Lmdb.Get(transaction, table, &key, &value);
-        if (result == Lmdb.NotFound) return true;
-        Lmdb.Check(result, "get");
-        return TryRead(value.Span, out meta);
-    }
+        LmdbMeta meta = default;
+        var result = Lmdb.Get(reader.Transaction, table, &key, &value);
+        if (result != Lmdb.NotFound)
+        {
+            reader.Damage.CheckRead(result, "get");
+            meta = Parse(value) ?? throw reader.Damage.Note("their position is damaged or in another format");
+        }
 
-    /// <summary>Writes what is there in the newest format, so that older programs discard the file.</summary>
-    public static void Renew(nint transaction, uint table)
-    {
-        if (TryRead(transaction, table, out var meta) && meta != default) meta.Write(transaction, table);
+        // A position or a table whose key is damaged would pass for one that was never written.
+        reader.Damage.CheckRead(Lmdb.GetShape(reader.Transaction, table, out var shape), "stat");
+        var beside = LmdbEnvironment.RunTablesCount + (result == 0 ? 1 : 0);
+        return (long)shape.Entries <= meta.Count + beside ? meta : throw reader.Damage.Note("the file has more rows than it counts");
     }
 
     public unsafe void Write(nint transaction, uint table)
     {
-        Span<byte> bytes = stackalloc byte[Bytes];
+        Span<byte> bytes = stackalloc byte[Bytes + LmdbValue.CrcBytes];
         BinaryPrimitives.WriteUInt64LittleEndian(bytes, Format);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[8..], Position.Index);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[16..], Position.Epoch);
@@ -53,29 +65,44 @@ internal readonly record struct LmdbMeta(AppliedPosition Position, long Count, u
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[40..], SetHash);
         BinaryPrimitives.WriteUInt64LittleEndian(bytes[48..], WholeSince);
         BinaryPrimitives.WriteInt64LittleEndian(bytes[56..], OpenRunBytes);
+        BinaryPrimitives.WriteUInt64LittleEndian(bytes[64..], UncheckedThrough);
+        BinaryPrimitives.WriteUInt32LittleEndian(bytes[Bytes..], LmdbValue.CrcOf(Key.Span, bytes[..Bytes]));
         fixed (byte* data = bytes)
         {
             var key = Key;
-            var value = new Lmdb.Bytes(data, Bytes);
+            var value = new Lmdb.Bytes(data, bytes.Length);
             Lmdb.Check(Lmdb.Put(transaction, table, &key, &value, 0), "put");
         }
     }
 
-    private static bool TryRead(ReadOnlySpan<byte> bytes, out LmdbMeta meta)
+    private static LmdbMeta? Parse(Lmdb.Bytes value)
     {
-        meta = default;
-        var format = bytes.Length < sizeof(ulong) ? 0 : BinaryPrimitives.ReadUInt64LittleEndian(bytes);
-        if (format is 0 or > Format || bytes.Length != (format == 1 ? FormerBytes : Bytes)) return false;
-        meta = new LmdbMeta(
+        var format = value.Length switch
+        {
+            FirstBytes => 1UL,
+            SecondBytes => 2UL,
+            Bytes + LmdbValue.CrcBytes when LmdbValue.TryUnwrap(Key, ref value) => Format,
+            _ => 0UL,
+        };
+        if (format == 0 || BinaryPrimitives.ReadUInt64LittleEndian(value.Span) != format) return null;
+
+        // What an earlier format lacks is zero.
+        Span<byte> bytes = stackalloc byte[Bytes];
+        bytes.Clear();
+        value.Span.CopyTo(bytes);
+        return new LmdbMeta(
             new AppliedPosition(
                 BinaryPrimitives.ReadUInt64LittleEndian(bytes[8..]),
                 BinaryPrimitives.ReadUInt64LittleEndian(bytes[16..]),
                 BinaryPrimitives.ReadUInt64LittleEndian(bytes[24..])),
             BinaryPrimitives.ReadInt64LittleEndian(bytes[32..]),
             BinaryPrimitives.ReadUInt64LittleEndian(bytes[40..]),
-            format == 1 ? 0 : (uint)BinaryPrimitives.ReadUInt64LittleEndian(bytes[48..]),
-            format == 1 ? 0 : BinaryPrimitives.ReadInt64LittleEndian(bytes[56..]));
-        return true;
+            BinaryPrimitives.ReadUInt32LittleEndian(bytes[48..]),
+            BinaryPrimitives.ReadInt64LittleEndian(bytes[56..]),
+            BinaryPrimitives.ReadUInt64LittleEndian(bytes[64..]))
+        {
+            LacksChecksums = format < Format,
+        };
     }
 
     private static unsafe nint AllocateKey()

@@ -4,10 +4,9 @@ namespace Gateway.Replication.Rows;
 public sealed record LmdbOptions
 {
     /// <summary>
-    /// Address space reserved at first, which is also the apparent size of the sparse file while it is open; doubled when
-    /// more than three quarters are used. It costs neither memory nor disk.
+    /// Address space reserved at first; doubled when more than three quarters are used. 0 for 1 TiB, or as much as the machine allows.
     /// </summary>
-    public long MapBytes { get; init; } = 16L << 30;
+    public long MapBytes { get; init; }
 
     /// <summary>
     /// Writes through the map instead of a system call per run of pages, where the file system allows it: small transactions

@@ -19,6 +19,14 @@ internal sealed class LmdbReader(nint transaction, LmdbDamage damage)
         return cursor;
     }
 
+    /// <inheritdoc cref="LmdbMoves.TryFind"/>
+    public bool TryFind(uint table, ReadOnlySpan<byte> key, out Lmdb.Bytes value)
+    {
+        var handle = TakeHandle(table);
+        _idle.Add((table, handle));
+        return new LmdbMoves(handle, RowLimits.KeyBytesMax, Damage).TryFind(key, out value);
+    }
+
     public void Close(LmdbCursor cursor, uint table, nint handle)
     {
         _open.Remove(cursor);

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Rows.History;
 
@@ -5,14 +6,15 @@ namespace Gateway.Replication.Rows;
 
 /// <summary>
 /// Rows in an LMDB file, as a cache of the journal (quorum-protocol.md §10.1). The file is never synced while it is in use. If it
-/// cannot be trusted when it is opened, for example after a crash of the machine, it is deleted, and the rows are rebuilt from a
-/// checkpoint and the journal.
+/// cannot be trusted when it is opened, for example after a crash of the machine, it is set aside (<see cref="FormerRows"/>),
+/// and the rows are rebuilt from a checkpoint and the journal. Every read checks a checksum (<see cref="LmdbValue"/>).
 /// </summary>
 /// <remarks>
 /// The page cache provides the memory. While it stages, the writer has no snapshot of its own, because a map that must grow would wait
 /// for that snapshot. Staged batches should be published every few MiB.
 /// </remarks>
-public sealed unsafe class LmdbRowStore : IRowStore
+[SuppressMessage("Maintainability", "CA1506", Justification = "The file, its runs and the former rows meet here.")]
+public sealed class LmdbRowStore : IRowStore
 {
     /// <summary>Space for the branch pages and the list of free pages of a transaction, with much to spare.</summary>
     private const int SparePages = 1024;
@@ -25,10 +27,10 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     private readonly LmdbDirectory _directory;
     private readonly LmdbDamage _damage;
-    private readonly LmdbEnvironment _environment;
     private readonly RunFiles _runs;
     private readonly RunMover _mover;
-    private readonly LmdbHistory _history;
+    private volatile LmdbEnvironment _environment;
+    private LmdbHistory _history;
     private nint _transaction;
     private nint _cursor;
     private long _usedBytes;
@@ -39,23 +41,12 @@ public sealed unsafe class LmdbRowStore : IRowStore
     private bool _broken;
     private bool _disposed;
 
-    private LmdbRowStore(LmdbDirectory directory)
+    private LmdbRowStore(LmdbDirectory directory, LmdbDamage damage, LmdbEnvironment environment)
     {
-        _directory = directory;
-        _damage = directory.WatchDamage();
-        _runs = directory.OpenRuns(_damage);
-        try
-        {
-            _environment = directory.OpenEnvironment(_damage);
-        }
-        catch
-        {
-            _runs.Dispose();
-            throw;
-        }
-
-        _mover = new RunMover(_environment, _runs);
-        _history = new LmdbHistory(_environment, _mover);
+        (_directory, _damage, _environment) = (directory, damage, environment);
+        _runs = directory.OpenRuns(damage);
+        _mover = new RunMover(OpenRows, _runs);
+        _history = new LmdbHistory(environment, _mover);
     }
 
     public AppliedPosition Applied { get; private set; }
@@ -64,16 +55,27 @@ public sealed unsafe class LmdbRowStore : IRowStore
 
     public ulong SetHash { get; private set; }
 
+    public ulong UncheckedThrough { get; private set; }
+
     public OpenRun OpenRun => _history.OpenRun;
 
     /// <summary>The bytes of the file that are in use, including free pages within it.</summary>
     public long UsedBytes => _environment.UsedBytes;
 
-    /// <summary>Completes when a reader has met damage. The rows must be closed then. Opening them again discards them.</summary>
+    /// <summary>Completes when a reader has met damage. The rows must be closed then. Opening them again sets them aside.</summary>
     public Task<LmdbException> Damaged => _damage.Found;
 
     /// <inheritdoc cref="LmdbDirectory.DiscardReason"/>
     internal string? DiscardReason => _directory.DiscardReason;
+
+    /// <summary>A rebuild has not succeeded yet, so the rows from before it are still there.</summary>
+    internal bool HasFormer => _directory.Former.Exists;
+
+    /// <summary>The rows were set aside when they were opened, because they are damaged or do not add up to their hash.</summary>
+    internal bool HasFoundDamage { get; private set; }
+
+    /// <inheritdoc cref="LmdbEnvironment.IsWaitingForReaders"/>
+    internal bool IsWaitingForReaders => _environment.IsWaitingForReaders;
 
     private long SpareBytes => SparePages * _environment.PageBytes;
 
@@ -146,7 +148,8 @@ public sealed unsafe class LmdbRowStore : IRowStore
             _history.End();
             Lmdb.CloseCursor(_cursor);
             _cursor = 0;
-            new LmdbMeta(Applied, _count, _setHash, _history.WholeSince, OpenRun.Bytes).Write(_transaction, _environment.Table);
+            new LmdbMeta(Applied, _count, _setHash, _history.WholeSince, OpenRun.Bytes, UncheckedThrough)
+                .Write(_transaction, _environment.Table);
             var transaction = _transaction;
             _transaction = 0;
             Lmdb.Check(Lmdb.Commit(transaction), "txn_commit");
@@ -162,18 +165,38 @@ public sealed unsafe class LmdbRowStore : IRowStore
     public void Clear()
     {
         AbortWrite();
+        if (Applied.Index > 0 && !HasFormer) SetAside();
         BeginWrite();
         _environment.EnsureSpace(_usedBytes, SpareBytes);
         Lmdb.CloseCursor(_cursor);
         Lmdb.Check(Lmdb.Drop(_transaction, _environment.Table, 0), "drop");
         Lmdb.Check(Lmdb.OpenCursor(_transaction, _environment.Table, out _cursor), "cursor_open");
         _history.Clear(_transaction);
-        (_count, _setHash) = (0, 0);
+        (_count, _setHash, UncheckedThrough) = (0, 0, 0);
         Reach(default);
         Publish();
     }
 
+    public void DoubtCheckpoints(ulong through) => UncheckedThrough = Math.Max(UncheckedThrough, through);
+
     public void DropRuns() => _mover.Clear();
+
+    /// <summary>To be called when the rows have caught up with the journal: the rebuild has succeeded.</summary>
+    internal void DropFormer()
+    {
+        if (HasFormer) _directory.Former.Delete();
+    }
+
+    /// <summary>
+    /// For a rebuild that cannot succeed: replaces the rows by those from before it. They must add up to their hash, unless an earlier
+    /// version left them whole: that one would have served them as they are.
+    /// </summary>
+    /// <param name="isUsable">Judges their position.</param>
+    internal bool TryRestoreFormer(Predicate<AppliedPosition> isUsable)
+    {
+        var isWhole = _directory.Former.IsWhole;
+        return TryCopyFormer(rows => isUsable(rows.Position) && (AddsUp(rows) || isWhole), doubtsAll: true);
+    }
 
     /// <summary>The rows will be deleted, so <see cref="Dispose"/> does not sync them. They cannot be changed afterwards.</summary>
     public void Abandon() => _broken = true;
@@ -198,45 +221,132 @@ public sealed unsafe class LmdbRowStore : IRowStore
         var isDamaged = false;
         try
         {
-            store = new LmdbRowStore(directory);
-            if (store.TryLoad()) return store;
+            store = TryOpenFile(directory);
         }
-        catch (LmdbException)
+        catch (LmdbException failure) when (!failure.IsShortage)
         {
-            // Such a file is replaced, like one whose rows cannot be loaded. It may have been that of a run.
+            // The damage may be in the file of a run. If opening fails again, the content is not the reason.
+            directory.SetAside("their files are damaged");
             isDamaged = true;
         }
 
-        store?._mover.Dispose();
-        store?._runs.Dispose();
-        store?._environment.Dispose();
-
-        // The files are only a cache, so they are deleted. If opening fails again, the content is not the reason.
-        directory.DiscardUnusable(isDamaged);
-        return new LmdbRowStore(directory);
+        store ??= TryOpenFile(directory)!;
+        store.HasFoundDamage = isDamaged;
+        try
+        {
+            if (store.Applied.Index == 0 && directory.Former.IsWhole) store.Convert();
+            return store;
+        }
+        catch
+        {
+            store.Close();
+            directory.Discard();
+            throw;
+        }
     }
 
-    private LmdbSnapshot OpenRows() => new(_environment, _environment.Enter(), _runs);
-
-    private bool TryLoad()
+    // Null when the file had to make room for a new one.
+    private static LmdbRowStore? TryOpenFile(LmdbDirectory directory)
     {
-        using var rows = OpenRows();
+        var damage = directory.WatchDamage();
+        var environment = directory.OpenEnvironment(damage);
+        LmdbRowStore? store = null;
         LmdbMeta meta;
         try
         {
-            meta = rows.Meta;
+            meta = environment.ReadMeta();
+
+            // Rows without a position come from a rebuild that did not end.
+            if (!meta.LacksChecksums && (meta.Position.Index > 0 || meta.Count == 0))
+            {
+                store = new LmdbRowStore(directory, damage, environment);
+                store.Load(meta);
+                return store;
+            }
         }
-        catch (InvalidDataException)
+        catch
         {
-            return false;
+            store?.Close();
+            environment.Dispose();
+            throw;
         }
 
-        // Rows without a position come from a rebuild that did not end.
-        if (meta.Position.Index == 0 && meta.Count > 0) return false;
-        (_count, _setHash) = (meta.Count, meta.SetHash);
+        environment.Dispose();
+        if (meta.Position.Index > 0) directory.SetAsideWhole();
+        else directory.Discard();
+        directory.DiscardReason = meta.Position.Index > 0 ? "those of the earlier version are damaged" : "they are incomplete";
+        return null;
+    }
+
+    private static bool AddsUp(LmdbSnapshot rows) => RowSum.Read(rows, default) == new RowSum(rows.Count, rows.SetHash);
+
+    private LmdbSnapshot OpenRows()
+    {
+        while (true)
+        {
+            var environment = _environment;
+            if (environment.TryEnter() is { } reader) return new LmdbSnapshot(environment, reader, _runs);
+            ObjectDisposedException.ThrowIf(environment == _environment, this);
+        }
+    }
+
+    private void Load(in LmdbMeta meta)
+    {
+        using var rows = OpenRows();
+        (_count, _setHash, UncheckedThrough) = (meta.Count, meta.SetHash, meta.UncheckedThrough);
         Reach(meta.Position);
         _history.Load(rows, meta);
-        return true;
+    }
+
+    private void Close()
+    {
+        AbortWrite();
+        _mover.Dispose();
+        _runs.Dispose();
+        _environment.Dispose();
+    }
+
+    // Rows that do not add up stay as they are, and the nodes are tried first: they may have what was written.
+    private void Convert()
+    {
+        HasFoundDamage = !TryCopyFormer(AddsUp, doubtsAll: false);
+        if (!HasFoundDamage && TrySync()) DropFormer();
+    }
+
+    private bool TryCopyFormer(Predicate<LmdbSnapshot> isUsable, bool doubtsAll) => _directory.Former.TryRead((rows, runs) =>
+    {
+        if (rows.Position.Index == 0 || !isUsable(rows)) return false;
+        try
+        {
+            new RowCopy(this, _runs).Run(rows, runs, doubtsAll);
+            return true;
+        }
+        catch (LmdbException failure) when (!_broken)
+        {
+            Clear();
+            if (_environment.FullDiskOf(failure) is { } full) throw full;
+            throw;
+        }
+    });
+
+    // Snapshots that are open go on reading the former file.
+    private void SetAside()
+    {
+        ObjectDisposedException.ThrowIf(_disposed || _broken, this);
+        var former = _environment;
+        try
+        {
+            _environment = _directory.Replace(_damage) ?? former;
+        }
+        catch (Exception failure)
+        {
+            if (Break(failure) is { } full) throw full;
+            throw;
+        }
+
+        if (_environment == former) return;
+        _history = new LmdbHistory(_environment, _mover);
+        former.Retire();
     }
 
     private void Reach(in AppliedPosition position) => (Applied, Count, SetHash) = (position, _count, _setHash);
@@ -308,15 +418,12 @@ public sealed unsafe class LmdbRowStore : IRowStore
             return;
         }
 
-        fixed (byte* keyData = key)
-        {
-            var wanted = new Lmdb.Bytes(keyData, key.Length);
-            var exists = Find(wanted, out var old);
-            if (hasHistory && (exists || change == RowChange.Put)) Keep(key, exists ? old.Span : default);
-            if (exists) _setHash = unchecked(_setHash - RowHash.Of(key, old.Span));
-            if (change == RowChange.Put) Put(wanted, value, exists);
-            else if (exists) Delete();
-        }
+        // Checked like any read: the hash of a damaged row would spoil the running hash, which goes into the journal.
+        var exists = new LmdbMoves(_cursor, RowLimits.KeyBytesMax, _damage).TryFind(key, out var old);
+        if (exists) _setHash = unchecked(_setHash - RowHash.Of(key, old.Span));
+        if (hasHistory && (exists || change == RowChange.Put)) Keep(key, old.Span);
+        if (change == RowChange.Put) Put(key, value, exists);
+        else if (exists) Delete();
     }
 
     private void Keep(ReadOnlySpan<byte> key, ReadOnlySpan<byte> old)
@@ -325,31 +432,17 @@ public sealed unsafe class LmdbRowStore : IRowStore
         _history.Keep(_transaction, key, old);
     }
 
-    private void Put(Lmdb.Bytes key, ReadOnlySpan<byte> value, bool exists)
+    private void Put(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value, bool exists)
     {
         if (!exists) _count++;
-        _setHash = unchecked(_setHash + RowHash.Of(key.Span, value));
-        fixed (byte* valueData = value)
-        {
-            var put = new Lmdb.Bytes(valueData, value.Length);
-            Lmdb.Check(Lmdb.PutAtCursor(_cursor, &key, &put, exists ? Lmdb.PutCurrent : 0), "cursor_put");
-        }
+        _setHash = unchecked(_setHash + RowHash.Of(key, value));
+        _damage.CheckRead(LmdbValue.Put(_cursor, key, value, exists ? Lmdb.PutCurrent : 0), "cursor_put");
     }
 
     private void Delete()
     {
         _count--;
         Lmdb.Check(Lmdb.DeleteAtCursor(_cursor, 0), "cursor_del");
-    }
-
-    private bool Find(Lmdb.Bytes key, out Lmdb.Bytes value)
-    {
-        fixed (Lmdb.Bytes* found = &value)
-        {
-            var result = Lmdb.MoveCursor(_cursor, &key, found, Lmdb.CursorMove.SetKey);
-            if (result != Lmdb.NotFound) Lmdb.Check(result, "cursor_get");
-            return result == 0;
-        }
     }
 
     private void AbortWrite()
@@ -373,7 +466,7 @@ public sealed unsafe class LmdbRowStore : IRowStore
         }
         catch (Exception failure) when (failure is LmdbException or DiskException)
         {
-            _directory.Distrust();
+            if (!IsShortage(failure)) _directory.Distrust();
             return false;
         }
     }
@@ -384,8 +477,11 @@ public sealed unsafe class LmdbRowStore : IRowStore
     {
         AbortWrite();
         var full = _environment.FullDiskOf(failure);
-        if (!_broken && full is null) _directory.Distrust();
+        if (!_broken && full is null && !IsShortage(failure)) _directory.Distrust();
         _broken = true;
-        return full;
+        return full is null ? null : _directory.Former.GiveWay(full);
     }
+
+    private static bool IsShortage(Exception failure) =>
+        failure is LmdbException { IsShortage: true } or DiskException { Fault: DiskFault.TooManyFiles };
 }

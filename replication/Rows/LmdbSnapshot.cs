@@ -22,28 +22,21 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
         get
         {
             if (_meta is { } known) return known;
-            if (!LmdbMeta.TryRead(Reader.Transaction, environment.Table, out var meta))
-                throw new InvalidDataException("The row store's position is not readable.");
+            var meta = LmdbMeta.Read(Reader, environment.Table);
             _meta = meta;
             return meta;
         }
     }
 
-    public unsafe bool TryGet(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
+    public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
     {
         value = default;
-        if (key.IsEmpty || key.Length > RowLimits.KeyBytesMax) return false;
-        fixed (byte* data = key)
-        {
-            var wanted = new Lmdb.Bytes(data, key.Length);
-            Lmdb.Bytes found;
-            var result = Lmdb.Get(Reader.Transaction, environment.Table, &wanted, &found);
-            if (result == Lmdb.NotFound) return false;
-            Reader.Damage.CheckRead(result, "get");
-            value = found.Span;
-            return true;
-        }
+        if (key.IsEmpty || key.Length > RowLimits.KeyBytesMax || !Reader.TryFind(environment.Table, key, out var found)) return false;
+        value = found.Span;
+        return true;
     }
+
+    public void NoteDamage(string problem) => Reader.Damage.Note(problem);
 
     public IRowCursor? OpenRun(uint run)
     {
@@ -60,8 +53,11 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
 
         // Rows without a position are being built from a checkpoint, and their old values are not there yet.
         var isBuilding = Meta.Position.Index == 0 && Count > 0;
-        return !isBuilding && run >= Math.Max(1, Meta.WholeSince) && run <= open && run >= LmdbHistory.OldestTable(environment, open);
+        return !isBuilding && run >= Math.Max(1, Meta.WholeSince) && run <= open && run >= LmdbHistory.OldestTable(open);
     }
+
+    /// <summary>Reads a run for which <see cref="HasTable"/> is true.</summary>
+    public IRunReader OpenTable(uint run) => new LmdbRunReader(Reader, LmdbHistory.TableOf(environment, run), run);
 
     /// <summary>The rows as they were at the end of a moment. Takes over the snapshot.</summary>
     public HistoryView? AsOf(in Moment moment)
@@ -74,7 +70,7 @@ internal sealed class LmdbSnapshot(LmdbEnvironment environment, LmdbReader reade
             var first = found.Count == 0 ? moment.Run : Math.Max(moment.Run, found[^1].Last + 1);
             for (var run = first; run <= open; run++)
             {
-                if (HasTable(run)) found.Add(new LmdbRunReader(Reader, LmdbHistory.TableOf(environment, run), run));
+                if (HasTable(run)) found.Add(OpenTable(run));
             }
 
             return HistoryView.Open(this, found, moment, open);

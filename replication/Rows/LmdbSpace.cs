@@ -83,6 +83,17 @@ internal sealed class LmdbSpace : IDisposable
         }
     }
 
+    /// <summary>True if the limits of the process and of the file system allow such a length.</summary>
+    public bool CanReach(long bytes) => bytes <= Libc.LimitOf(Libc.Resource.FileBytes) && Libc.Seek(_file, bytes, whence: 0) == bytes;
+
+    /// <summary>Sets how far the file can be written through the map.</summary>
+    /// <exception cref="DiskException">The disk is full or failed.</exception>
+    public void SetLength(long bytes)
+    {
+        if (Libc.Truncate(_file, bytes) != 0) throw LinuxDisk.Failure("ftruncate", _path);
+        _allocatedBytes = Math.Min(_allocatedBytes, bytes);
+    }
+
     public void Dispose() => _file.Dispose();
 
     public DiskException Full(Exception? cause = null) => FullAt(Path.GetDirectoryName(_path)!, cause);

@@ -36,6 +36,9 @@ public sealed class RowBatchWriter
         Write(RowChange.Put, key, value);
     }
 
+    /// <summary>Puts what was read from a table of rows or of old values, whose keys are longer.</summary>
+    internal void PutRead(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Write(RowChange.Put, key, value);
+
     public void Delete(ReadOnlySpan<byte> key)
     {
         CheckKey(key);

@@ -35,8 +35,13 @@ internal sealed class StandbyCopy(VolumeSite site, VolumeNews news, ILogger logg
         try
         {
             if (AppliedIndex < reply.Base.Index) await RestoreAsync(reply.Base, cancellation);
-            else _rows.Apply(reply.Entries.Span);
-            if (AppliedIndex >= reply.CommitHint) Volatile.Write(ref _caughtUpAt, site.Time.GetTimestamp());
+            else _rows.Apply(reply.Entries.Span, news.Record.HashesAcceptedThrough);
+            if (AppliedIndex < reply.CommitHint) return;
+
+            Volatile.Write(ref _caughtUpAt, site.Time.GetTimestamp());
+
+            // A node that has just started, or that lags behind, knows of less than is committed.
+            if (_rows.Applied.Epoch >= news.Record.Epoch && news.Owner is not null) site.NoteCaughtUp();
         }
         catch (InvariantException wrong)
         {

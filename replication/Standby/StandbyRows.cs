@@ -21,8 +21,9 @@ internal sealed class StandbyRows(IRowStore rows, int stateHashEvery)
     /// <exception cref="InvariantException">
     /// The rows do not match the journal. They have been cleared and must be built again.
     /// </exception>
-    public void Apply(ReadOnlySpan<JournalEntry> entries)
+    public void Apply(ReadOnlySpan<JournalEntry> entries, ulong hashesAcceptedThrough = 0)
     {
+        _replay.AcceptedThrough = hashesAcceptedThrough;
         foreach (var entry in entries)
         {
             if (entry.Index <= rows.Applied.Index) continue;

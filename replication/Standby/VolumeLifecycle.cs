@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Control;
 using Gateway.Replication.Owner;
+using Gateway.Replication.Rows;
 using Microsoft.Extensions.Logging;
 
 namespace Gateway.Replication.Standby;
@@ -71,6 +72,7 @@ public sealed class VolumeLifecycle : IAsyncDisposable
         EpochAge = _news?.EpochAge ?? TimeSpan.Zero,
         Wanted = _news?.Placement?.Gateway,
         LastTakeover = _lastTakeover,
+        RowDamage = _site.RowDamage,
         Waits = Waits() ?? "",
     };
 
@@ -129,8 +131,16 @@ public sealed class VolumeLifecycle : IAsyncDisposable
     public byte[]? FindRow(ReadOnlySpan<byte> key)
     {
         if (_disposed || _site.Rows is not { } rows) return null;
-        using var snapshot = rows.OpenSnapshot();
-        return snapshot.TryGet(key, out var value) ? value.ToArray() : null;
+        try
+        {
+            using var snapshot = rows.OpenSnapshot();
+            return snapshot.TryGet(key, out var value) ? value.ToArray() : null;
+        }
+        catch (LmdbException failure) when (failure.IsDamage)
+        {
+            // Damaged rows are as good as none.
+            return null;
+        }
     }
 
     public async ValueTask DisposeAsync()

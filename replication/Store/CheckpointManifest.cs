@@ -42,6 +42,9 @@ public sealed record CheckpointManifest(
     /// <summary>The run that was being written, or null without a history.</summary>
     public SlicedRun? OpenRun { get; init; }
 
+    /// <summary>What the rows must add up to.</summary>
+    public RowSum Sum => new(Count, SetHash);
+
     /// <summary>All slices that belong to the checkpoint.</summary>
     public IEnumerable<SliceRef> AllSlices => OpenRun is { } run ? Slices.Concat(run.Slices) : Slices;
 

@@ -33,7 +33,7 @@ internal sealed class RecordCheckpoint(CheckpointManifest manifest, IReadOnlyLis
 internal sealed class ForgetCheckpoints : SystemMutation
 {
     /// <summary>Always two generations, so that a damaged newest one costs replay and not the volume.</summary>
-    private const int Kept = 2;
+    public const int Kept = 2;
 
     /// <summary>Index of the oldest checkpoint kept; 0 as long as there are not two.</summary>
     public ulong OldestKept { get; private set; }

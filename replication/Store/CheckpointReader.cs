@@ -11,21 +11,23 @@ public static class CheckpointReader
     /// are empty, and an older checkpoint or a later try is next.
     /// </summary>
     public static async ValueTask<StoreOutcome> RestoreAsync(
-        CheckpointManifest manifest, ISliceStorage slices, IRowStore rows, CancellationToken cancellation)
+        CheckpointManifest manifest, ISliceStorage slices, IRowStore rows, CancellationToken cancellation) =>
+        (await RestoreAsync(manifest, slices, rows, acceptsWrongHash: false, cancellation)).Outcome;
+
+    /// <summary>The same, and tells whether all slices are intact and only do not add up to the sum in the manifest.</summary>
+    /// <param name="acceptsWrongHash">Such a checkpoint is Ok. Some of its rows may differ from what was written.</param>
+    public static async ValueTask<(StoreOutcome Outcome, bool HasWrongHash)> RestoreAsync(
+        CheckpointManifest manifest, ISliceStorage slices, IRowStore rows, bool acceptsWrongHash, CancellationToken cancellation)
     {
         rows.Clear();
         var outcome = await LoadAsync(manifest, slices, rows, cancellation);
-        if (outcome == StoreOutcome.Ok && (rows.Count != manifest.Count || rows.SetHash != manifest.SetHash))
-            outcome = StoreOutcome.Damaged;
-        if (outcome != StoreOutcome.Ok)
-        {
-            rows.Clear();
-            return outcome;
-        }
+        var hasWrongHash = outcome == StoreOutcome.Ok && new RowSum(rows.Count, rows.SetHash) != manifest.Sum;
+        if (hasWrongHash && !acceptsWrongHash) outcome = StoreOutcome.Damaged;
 
         // Only now, with everything compared, do the rows have a position; without one they are discarded.
-        rows.Apply(new RowBatchReader(default), manifest.Position);
-        return StoreOutcome.Ok;
+        if (outcome == StoreOutcome.Ok) rows.Apply(new RowBatchReader(default), manifest.Position);
+        else rows.Clear();
+        return (outcome, hasWrongHash);
     }
 
     private static async ValueTask<StoreOutcome> LoadAsync(

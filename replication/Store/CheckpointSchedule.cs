@@ -40,6 +40,7 @@ internal sealed class CheckpointSchedule(
     private volatile bool _failed;
     private long _rows;
     private ulong _index;
+    private ulong _doubtedThrough;
 
     /// <summary>The most that the next checkpoint takes: the last one, and what the journal has added to it. Any thread.</summary>
     public long NextBytes
@@ -64,8 +65,8 @@ internal sealed class CheckpointSchedule(
     /// <summary>Called by the sequencer twice a second. Returns at once: true when it has begun a checkpoint.</summary>
     public bool Tick()
     {
-        if (_quietTicks == LongPauseTicks) return false;
-        var isDue = ++_quietTicks switch
+        if (_quietTicks == LongPauseTicks && !KeepsDoubted) return false;
+        var isDue = KeepsDoubted || ++_quietTicks switch
         {
             PauseTicks => IsNearlyDue || IsMostlyDeleted(_last) || IsMostlyDeleted(_beforeLast),
             LongPauseTicks => KeptJournalBytes >= Math.Max(options.JournalRestBytes, _last?.Bytes ?? 0),
@@ -100,6 +101,12 @@ internal sealed class CheckpointSchedule(
         if (_failed) _ = RunAsync();
     }
 
+    /// <summary>Has checkpoints written until both that are kept are later than this entry. Any thread.</summary>
+    public void Doubt(ulong index)
+    {
+        lock (_gate) Volatile.Write(ref _doubtedThrough, Math.Max(_doubtedThrough, index));
+    }
+
     /// <summary>Cancels a running checkpoint and starts no more.</summary>
     public void Stop() => _stop.Cancel();
 
@@ -114,6 +121,8 @@ internal sealed class CheckpointSchedule(
 
     private long DistanceBytes =>
         Math.Min(options.CheckpointBytesMin, Math.Max(DistanceBytesMin, slices.Space.TotalBytes / DiskShare));
+
+    private bool KeepsDoubted => Volatile.Read(ref _doubtedThrough) is > 0 and var doubted && (_beforeLast?.Position.Index ?? 0) <= doubted;
 
     private bool IsNearlyDue => _journalBytes - (_last?.JournalBytes ?? 0) >= options.CheckpointEarlyBytes
         && Volatile.Read(ref _dueAt) - _journalBytes <= options.CheckpointEarlyBytes;
@@ -149,9 +158,9 @@ internal sealed class CheckpointSchedule(
                 : (StoreOutcome.Unavailable, null);
             if (manifest is not null)
             {
-                _failed = false;
                 StoreLog.CheckpointWritten(logger, manifest.Position.Index, manifest.Count, manifest.Bytes);
                 Volatile.Write(ref _dueAt, DueBehind(manifest));
+                _failed = false;
                 return manifest;
             }
 

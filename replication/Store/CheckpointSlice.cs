@@ -40,6 +40,9 @@ internal sealed class CheckpointSlice
         return _bytes.AsMemory(0, Length);
     }
 
+    /// <summary>Of the very bytes that are written, not of the rows from which they were copied.</summary>
+    public RowSum Sum() => RowSum.Of(new RowBatchReader(_bytes.AsSpan(HeadBytes, Length - HeadBytes)));
+
     public void Clear() => Length = HeadBytes;
 
     public static bool TryRead(ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> batch)

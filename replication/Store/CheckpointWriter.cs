@@ -10,13 +10,14 @@ namespace Gateway.Replication.Store;
 /// trimmed up to the previous checkpoint (quorum-protocol.md §10.2). The volume continues to work meanwhile. The old values that only the
 /// journal has are written too.
 /// </summary>
+/// <remarks>What is written must add up to the hash of the snapshot. Otherwise the rows are damaged, and nothing is recorded.</remarks>
 internal sealed class CheckpointWriter(IVolumeStore store, Func<IRowSnapshot> openRows, ISliceStorage slices, IJournal journal)
 {
     /// <summary>Ok when the checkpoint is recorded and committed. Otherwise the manifest is null.</summary>
     public async Task<(StoreOutcome Outcome, CheckpointManifest? Manifest)> WriteAsync(CancellationToken cancellation)
     {
         var written = new List<SliceRef>();
-        var (outcome, record) = await WriteSlicesAsync(written, cancellation);
+        var (outcome, record) = await TryWriteSlicesAsync(written, cancellation);
         for (var i = 0; outcome == StoreOutcome.Ok && i < written.Count; i++)
             outcome = await slices.VerifySliceAsync(written[i], cancellation);
 
@@ -36,13 +37,28 @@ internal sealed class CheckpointWriter(IVolumeStore store, Func<IRowSnapshot> op
         return (outcome, record!.Manifest);
     }
 
+    private async Task<(StoreOutcome Outcome, RecordCheckpoint? Record)> TryWriteSlicesAsync(
+        List<SliceRef> written, CancellationToken cancellation)
+    {
+        try
+        {
+            return await WriteSlicesAsync(written, cancellation);
+        }
+        catch (LmdbException failure) when (failure.IsDamage)
+        {
+            // The rows have reported it, and are built again.
+            return (StoreOutcome.Damaged, null);
+        }
+    }
+
     private async Task<(StoreOutcome Outcome, RecordCheckpoint? Record)> WriteSlicesAsync(
         List<SliceRef> written, CancellationToken cancellation)
     {
         using var snapshot = openRows();
         using var rows = snapshot.OpenCursor();
-        var outcome = await WriteAsync(rows, written, cancellation);
+        var (outcome, sum) = await WriteAsync(rows, written, cancellation);
         if (outcome != StoreOutcome.Ok) return (outcome, null);
+        if (!snapshot.Confirms(sum)) return (StoreOutcome.Damaged, null);
         if (written.Count > CheckpointManifest.SlicesMax) return (StoreOutcome.NoSpace, null);
 
         var manifest = new CheckpointManifest(
@@ -56,7 +72,7 @@ internal sealed class CheckpointWriter(IVolumeStore store, Func<IRowSnapshot> op
         {
             if (snapshot.OpenRun(run) is not { } old) continue;
             var first = written.Count;
-            outcome = await WriteAsync(old, written, cancellation);
+            (outcome, _) = await WriteAsync(old, written, cancellation);
             runs.Add(new SlicedRun(run, written[first..]));
             if (runs[^1].Slices.Count > CheckpointManifest.RunSlicesMax) outcome = StoreOutcome.NoSpace;
         }
@@ -66,19 +82,23 @@ internal sealed class CheckpointWriter(IVolumeStore store, Func<IRowSnapshot> op
         return (outcome, new RecordCheckpoint(manifest, [.. runs.Where(run => run.Number != open)]));
     }
 
-    private async Task<StoreOutcome> WriteAsync(IRowCursor rows, List<SliceRef> written, CancellationToken cancellation)
+    private async Task<(StoreOutcome Outcome, RowSum Sum)> WriteAsync(
+        IRowCursor rows, List<SliceRef> written, CancellationToken cancellation)
     {
         var slice = new CheckpointSlice();
+        RowSum sum = default;
         for (var found = rows.Seek(default); found;)
         {
             slice.Clear();
             found = Fill(slice, rows);
-            var (outcome, stored) = await slices.WriteCheckpointSliceAsync(slice.Finish(), cancellation);
-            if (outcome != StoreOutcome.Ok) return outcome;
+            var bytes = slice.Finish();
+            sum += slice.Sum();
+            var (outcome, stored) = await slices.WriteCheckpointSliceAsync(bytes, cancellation);
+            if (outcome != StoreOutcome.Ok) return (outcome, sum);
             written.Add(stored);
         }
 
-        return StoreOutcome.Ok;
+        return (StoreOutcome.Ok, sum);
     }
 
     /// <summary>False when the cursor has reached the end. Otherwise it is at the first row that did not fit.</summary>

@@ -10,9 +10,9 @@ namespace Gateway.Replication.Store;
 /// Applies committed entries to the rows, own and recovered ones alike, and notifies overlay and nodes. Sequencer only.
 /// </summary>
 internal sealed class RowApplier(
-    IRowStore rows, BatchFlow flow, MomentClock moments, ulong epoch, ISliceStorage slices, int stateHashEvery)
+    IRowStore rows, BatchFlow flow, MomentClock moments, ulong epoch, ISliceStorage slices, VolumeStoreOptions options)
 {
-    private readonly RowReplay _replay = new(rows, stateHashEvery);
+    private readonly RowReplay _replay = new(rows, options.StateHashEvery) { AcceptedThrough = options.HashesAcceptedThrough };
     private readonly List<SliceId> _discards = [];
     private StateHashRecord? _dueHash;
     private ulong _preparedIndex;

@@ -17,6 +17,12 @@ internal sealed class RowReplay(IRowStore rows, int stateHashEvery)
     private readonly Queue<StateHashRecord> _hashes = new();
     private int _stagedBytes;
 
+    /// <inheritdoc cref="VolumeStoreOptions.HashesAcceptedThrough"/>
+    public ulong AcceptedThrough { get; set; }
+
+    /// <summary>The first entry whose recorded hash was wrong and accepted; null if there was none.</summary>
+    public ulong? FirstAccepted { get; private set; }
+
     /// <summary>Stages the entry that follows the applied one.</summary>
     /// <returns>The set hash behind it, where one is due to be recorded.</returns>
     /// <exception cref="InvariantException">
@@ -58,11 +64,19 @@ internal sealed class RowReplay(IRowStore rows, int stateHashEvery)
         foreach (var own in _hashes)
         {
             if (own.Index != recorded.Index || own == recorded) continue;
+            if (own.Index <= AcceptedThrough)
+            {
+                FirstAccepted ??= own.Index;
+                continue;
+            }
 
-            // The journal is authoritative: these rows are wrong, and are rebuilt from it.
+            // The journal is authoritative: these rows are wrong, and are rebuilt from it. They are set aside with all that was staged.
+            rows.Publish();
             rows.DropRuns();
             rows.Clear();
-            Invariant.Fail($"The rows at entry {own.Index} are {own}, and the journal recorded {recorded}.");
+            Invariant.Fail(
+                $"At entry {own.Index} there are {own.Sum}, and the journal recorded {recorded.Sum}. "
+                + "If this persists, see nasgate recover.");
         }
     }
 }

@@ -32,7 +32,7 @@ internal sealed class Sequencer
         _time = time;
         _flow = new BatchFlow(journal, options.EntriesInFlightMax);
         var moments = new MomentClock(() => rows.OpenRun, options.RunBytes, time);
-        _applier = new RowApplier(rows, _flow, moments, journal.Epoch, slices, options.StateHashEvery);
+        _applier = new RowApplier(rows, _flow, moments, journal.Epoch, slices, options);
         _context = new SequencerContext(rows, _flow.Overlay, moments, journal.Epoch);
         _answers = new Answers(journal, inbox, completions, time, options.UnavailableAfter);
         _wait = new SequencerWait(inbox, _flow);

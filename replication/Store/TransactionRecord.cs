@@ -50,6 +50,8 @@ public readonly record struct StateHashRecord(ulong Index, long Count, ulong Set
     private const int Bytes = 25;
     private const byte Version = 1;
 
+    public RowSum Sum => new(Count, SetHash);
+
     /// <exception cref="InvalidDataException">The payload is of a version that this program does not know.</exception>
     public static StateHashRecord Read(ReadOnlySpan<byte> payload)
     {

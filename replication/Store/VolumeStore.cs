@@ -51,6 +51,7 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
         _room = new SemaphoreSlim(options.MutationsPendingMax);
         _inbox = new SequencerInbox(options.ReplayBytesMax, time);
         _checkpoints = new CheckpointSchedule(options, new CheckpointWriter(this, OpenSnapshot, slices, journal), slices, logger);
+        _checkpoints.Doubt(Math.Max(options.HashesAcceptedThrough, rows.UncheckedThrough));
         var sequencer = new Sequencer(_inbox, new Completions(_room), rows, journal, slices, options, time)
         {
             Advanced = journalBytes => _checkpoints.Advance(journalBytes, rows),
@@ -127,6 +128,9 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
 
     /// <inheritdoc cref="CheckpointSchedule.Retry"/>
     internal void RetryCheckpoint() => _checkpoints.Retry();
+
+    /// <inheritdoc cref="CheckpointSchedule.Doubt"/>
+    internal void DoubtCheckpoints(ulong index) => _checkpoints.Doubt(index);
 
     public async ValueTask DisposeAsync()
     {

@@ -47,4 +47,7 @@ public sealed record VolumeStoreOptions
 
     /// <summary>Every so many entries the set hash of the rows is recorded for comparison.</summary>
     public int StateHashEvery { get; init; } = 10_000;
+
+    /// <summary>Recorded hashes of the rows up to this entry may be wrong, and are not compared. 0 for none.</summary>
+    public ulong HashesAcceptedThrough { get; init; }
 }

@@ -60,15 +60,18 @@ internal static class RecoveryText
             RecoveryAction.Force => $"{title}: continues with only {members}",
             _ => $"{title}: not recovered, because {volume.Reason}",
         };
-        if (volume.Action != RecoveryAction.Force) yield break;
+        foreach (var line in volume.Action == RecoveryAction.Force ? DescribeLoss(volume) : []) yield return line;
+        foreach (var warning in volume.Warnings) yield return $"  {warning}";
+    }
 
+    private static IEnumerable<string> DescribeLoss(RecoveredVolumeReport volume)
+    {
         yield return (volume.LastChange is { } time ? $"  The last change there was at {Time(time)}. " : "  ")
             + "Later changes that reached only other nodes are missing.";
         yield return volume.MissingBytes == 0
             ? "  All file content up to that change is there."
             : $"  {StatusTables.Size(volume.MissingBytes)} of file content is missing, and reading it will fail.";
         if (volume.Refilled.Count > 0) yield return $"  {string.Join(", ", volume.Refilled)} will be filled again from it.";
-        foreach (var warning in volume.Warnings) yield return $"  {warning}";
     }
 
     private static string Time(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);

@@ -1,5 +1,6 @@
 using System.Net;
 using Gateway.Protocol.Wire;
+using Gateway.Replication.Rows;
 using Gateway.Sockets;
 using Gateway.Telemetry;
 using Microsoft.Extensions.Logging;
@@ -91,8 +92,13 @@ internal sealed class RpcServerState(
     public void ReportStall(RpcPeer peer, string reason) =>
         logger.RpcConnectionStalled(peer.Id, peer.Address, reason);
 
-    public void ReportFailure(RpcContext call, Exception error) =>
+    public void ReportFailure(RpcContext call, Exception error)
+    {
         logger.RpcCallFailed(error, call.Program, call.Version, call.Procedure);
+
+        // Damaged rows are rebuilt, and the call succeeds when the client repeats it. An error would reach its application.
+        if (error is LmdbException { IsDamage: true }) call.Disconnect();
+    }
 
     public void ReportEnd(RpcContext call, RpcAcceptStatus status)
     {

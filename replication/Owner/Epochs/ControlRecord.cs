@@ -142,6 +142,11 @@ internal sealed class ControlRecord(
         }
     }
 
+    /// <summary>Raises <see cref="VolumeRecord.HashesAcceptedThrough"/> while this process owns the epoch.</summary>
+    /// <exception cref="ControlPlaneException">The content of the record is unknown.</exception>
+    public Task AcceptHashesAsync(ulong through, CancellationToken cancellation) => ChangeMembersAsync(
+        record => record.HashesAcceptedThrough < through ? record with { HashesAcceptedThrough = through } : null, cancellation);
+
     /// <summary>True while the record has the epoch and the owner id of this process.</summary>
     public async Task<bool> IsStillOursAsync(CancellationToken cancellation)
     {

@@ -12,28 +12,50 @@ namespace Gateway.Replication.Owner.Recovery;
 /// </summary>
 internal sealed class RowRebuild(CheckpointSearch search, ISliceStorage slices, ILogger logger)
 {
+    /// <summary>Checkpoints up to this entry are loaded in spite of a wrong hash, if no other can be.</summary>
+    public ulong AcceptedThrough { get; init; }
+
     /// <exception cref="VolumeLostException">No checkpoint could be loaded. The message says why.</exception>
     public async Task RestoreAsync(LogBase oldest, IRowStore rows, CancellationToken cancellation)
     {
         var (found, isComplete) = await search.FindAsync(oldest, cancellation);
         var problem = isComplete ? "the nodes have none" : "too few nodes answer";
-        foreach (var manifest in found)
+        CheckpointManifest? wrong = null;
+        foreach (var (at, manifest) in found.Index())
         {
             Log.Rebuilding(logger, manifest.Position.Index);
-            var outcome = await LoadAsync(manifest, rows, cancellation);
-            if (outcome == StoreOutcome.Ok) return;
-            problem = $"the one at entry {manifest.Position.Index} cannot be read ({outcome})";
+            var (outcome, hasWrongHash) = await LoadAsync(manifest, rows, acceptsWrongHash: false, cancellation);
+            if (outcome == StoreOutcome.Ok)
+            {
+                rows.DoubtCheckpoints(wrong?.Position.Index ?? 0);
+                return;
+            }
+
+            if (hasWrongHash) wrong ??= manifest;
+
+            // The slices of a checkpoint that is no longer kept are gone, whoever answers.
+            isComplete &= outcome == StoreOutcome.Damaged || at >= ForgetCheckpoints.Kept;
+            problem = wrong is null
+                ? $"the one at entry {manifest.Position.Index} cannot be read ({outcome})"
+                : $"the one at entry {wrong.Position.Index} does not match its hash: stop the gateways, and run nasgate recover";
         }
 
-        throw new VolumeLostException($"The rows must be rebuilt from a checkpoint, but {problem}.");
+        if (wrong?.Position.Index <= AcceptedThrough
+            && (await LoadAsync(wrong, rows, acceptsWrongHash: true, cancellation)).Outcome == StoreOutcome.Ok)
+        {
+            Log.WrongHashAccepted(logger, wrong.Position.Index);
+            return;
+        }
+
+        throw new VolumeLostException($"The rows must be rebuilt from a checkpoint, but {problem}.") { HasNoCheckpoint = isComplete };
     }
 
-    private async Task<StoreOutcome> LoadAsync(
-        CheckpointManifest manifest, IRowStore rows, CancellationToken cancellation)
+    private async Task<(StoreOutcome Outcome, bool HasWrongHash)> LoadAsync(
+        CheckpointManifest manifest, IRowStore rows, bool acceptsWrongHash, CancellationToken cancellation)
     {
         try
         {
-            return await CheckpointReader.RestoreAsync(manifest, slices, rows, cancellation);
+            return await CheckpointReader.RestoreAsync(manifest, slices, rows, acceptsWrongHash, cancellation);
         }
         catch (OperationCanceledException)
         {

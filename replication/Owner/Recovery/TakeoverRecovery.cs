@@ -44,8 +44,9 @@ internal sealed class TakeoverRecovery(
             var owed = new OwedSlices();
             var slices = new SliceClient(volume, peers, owed, new SpilledSlices(rows), options, time);
             var owner = CreateOwner();
+            var accepted = record.Record.HashesAcceptedThrough;
             var store = new VolumeStore(
-                rows, owner, slices, options.Store, time, loggers.CreateLogger<VolumeStore>());
+                rows, owner, slices, options.Store with { HashesAcceptedThrough = accepted }, time, loggers.CreateLogger<VolumeStore>());
             slices.Spilled.Store = slices.Trays.Store = store;
             var reason = await RecoverJournalAsync(owner, store, cancellation);
             if (reason == OwnerStopReason.None) return new RecoveredVolume(volume, owner, slices, owed, store);
@@ -55,9 +56,8 @@ internal sealed class TakeoverRecovery(
             await store.DisposeAsync();
             if (reason == OwnerStopReason.BehindTrim)
             {
-                var rebuild = new RowRebuild(
-                    new CheckpointSearch(peers, new FetchReading(record.Record, time)), slices, _logger);
-                await rebuild.RestoreAsync(oldest, rows, cancellation);
+                var search = new CheckpointSearch(peers, new FetchReading(record.Record, time));
+                await new RowRebuild(search, slices, _logger) { AcceptedThrough = accepted }.RestoreAsync(oldest, rows, cancellation);
             }
             else
             {

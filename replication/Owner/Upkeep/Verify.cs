@@ -34,6 +34,9 @@ public sealed record VerifyResult
     /// <summary>Slices of which too few intact copies or pieces were found to read them.</summary>
     public IReadOnlySet<SliceId> Unreadable { get; init; } = new HashSet<SliceId>();
 
+    /// <summary>The owner's own rows are damaged. It gives the volume up to rebuild them, so they cannot be read any further.</summary>
+    public bool HasDamagedRows { get; init; }
+
     public bool Clean => Differences.Count == 0;
 }
 

@@ -5,7 +5,7 @@ namespace Gateway.Replication.Rows.History;
 /// By then it is in a file of its own (<see cref="RunMover"/>).
 /// </summary>
 /// <remarks>Belongs to the writer of the rows.</remarks>
-internal sealed unsafe class LmdbHistory(LmdbEnvironment environment, RunMover mover)
+internal sealed class LmdbHistory(LmdbEnvironment environment, RunMover mover)
 {
     private readonly HistoryRule _rule = new();
     private readonly HistoryRule _markedRule = new();
@@ -25,8 +25,8 @@ internal sealed unsafe class LmdbHistory(LmdbEnvironment environment, RunMover m
         environment.RunTables[(int)(run % (uint)environment.RunTables.Count)];
 
     /// <summary>The oldest run that may still have a table.</summary>
-    public static uint OldestTable(LmdbEnvironment environment, uint openRun) =>
-        openRun < environment.RunTables.Count ? 0 : openRun - (uint)environment.RunTables.Count + 1;
+    public static uint OldestTable(uint openRun) =>
+        openRun < LmdbEnvironment.RunTablesCount ? 0 : openRun - LmdbEnvironment.RunTablesCount + 1;
 
     public bool Keeps(ReadOnlySpan<byte> row) => _rule.Keeps(row);
 
@@ -124,15 +124,9 @@ internal sealed unsafe class LmdbHistory(LmdbEnvironment environment, RunMover m
         if (_cursor == 0)
             Lmdb.Check(Lmdb.OpenCursor(transaction, TableOf(environment, OpenRun.Number), out _cursor), "cursor_open");
 
-        fixed (byte* keyData = key, valueData = old)
-        {
-            var wanted = new Lmdb.Bytes(keyData, key.Length);
-            var put = new Lmdb.Bytes(valueData, old.Length);
-            var result = Lmdb.PutAtCursor(_cursor, &wanted, &put, Lmdb.PutNew);
-            if (result == Lmdb.KeyExists) return;
-            Lmdb.Check(result, "cursor_put");
-        }
-
+        var result = LmdbValue.Put(_cursor, key, old, Lmdb.PutNew);
+        if (result == Lmdb.KeyExists) return;
+        Lmdb.Check(result, "cursor_put");
         OpenRun = OpenRun with { Bytes = OpenRun.Bytes + key.Length + old.Length };
     }
 

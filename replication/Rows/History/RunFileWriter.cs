@@ -1,7 +1,7 @@
 namespace Gateway.Replication.Rows.History;
 
 /// <summary>Writes a <see cref="RunFile"/>. The file gets its name when it is whole.</summary>
-internal sealed unsafe class RunFileWriter : IDisposable
+internal sealed class RunFileWriter : IDisposable
 {
     /// <summary>Address space. It costs neither memory nor disk.</summary>
     private const long MapBytes = 64L << 30;
@@ -48,13 +48,7 @@ internal sealed unsafe class RunFileWriter : IDisposable
             Begin();
         }
 
-        fixed (byte* keyData = key, valueData = value)
-        {
-            var wanted = new Lmdb.Bytes(keyData, key.Length);
-            var put = new Lmdb.Bytes(valueData, value.Length);
-            Lmdb.Check(Lmdb.PutAtCursor(_cursor, &wanted, &put, Lmdb.PutLast), "cursor_put");
-        }
-
+        Lmdb.Check(LmdbValue.Put(_cursor, key, value, Lmdb.PutLast), "cursor_put");
         _bytes += key.Length + value.Length;
         _lastMoment = Math.Max(_lastMoment, OldValueKey.MomentOf(key));
     }

@@ -6,7 +6,7 @@ namespace Gateway.Replication.Rows.History;
 /// <summary>The files with the full runs of a volume, in ascending order. Any thread.</summary>
 /// <remarks>
 /// Files are not synced while they are in use, as that would hold up the journals on the same disk. After a crash of the machine they are
-/// deleted like the rows, and loaded from the nodes.
+/// set aside with the rows, and loaded from the nodes.
 /// </remarks>
 internal sealed class RunFiles : IDisposable
 {
@@ -14,14 +14,14 @@ internal sealed class RunFiles : IDisposable
     private ImmutableArray<RunFile> _files;
 
     /// <exception cref="DiskException">The directory cannot be made.</exception>
-    public RunFiles(string directory, LmdbDamage damage)
+    public RunFiles(string directory, LmdbDamage damage, bool skipsUnreadable = false)
     {
         LinuxDisk.MakeDirectory(directory);
         (DirectoryPath, Damage) = (directory, damage);
         var opened = new List<RunFile>();
         try
         {
-            opened.AddRange(Directory.GetFiles(directory).Select(path => RunFile.Open(path, damage)).OfType<RunFile>());
+            opened.AddRange(Directory.GetFiles(directory).Select(path => Open(path, skipsUnreadable)).OfType<RunFile>());
         }
         catch
         {
@@ -80,6 +80,18 @@ internal sealed class RunFiles : IDisposable
         lock (_gate) Replace([], writer.Finish(run, run));
     }
 
+    /// <summary>Adds a copy of the runs of a reader.</summary>
+    public void Add(IRunReader runs)
+    {
+        using var writer = new RunFileWriter(this, "added.tmp");
+        using (var cursor = runs.OpenCursor())
+        {
+            for (var more = cursor.Seek(default); more; more = cursor.MoveNext()) writer.Add(cursor.Key, cursor.Value);
+        }
+
+        lock (_gate) Replace([], writer.Finish(runs.First, runs.Last));
+    }
+
     /// <summary>Puts one file in the place of others, which are deleted. Views that read them keep them until they end.</summary>
     public void Replace(IReadOnlyList<RunFile> former, RunFile? made)
     {
@@ -110,5 +122,17 @@ internal sealed class RunFiles : IDisposable
     public void Dispose()
     {
         foreach (var file in _files) file.Drop();
+    }
+
+    private RunFile? Open(string path, bool skipsUnreadable)
+    {
+        try
+        {
+            return skipsUnreadable && LmdbHead.IsCutOff(path) ? null : RunFile.Open(path, Damage);
+        }
+        catch (LmdbException failure) when (skipsUnreadable && !failure.IsShortage)
+        {
+            return null;
+        }
     }
 }

@@ -9,7 +9,7 @@ namespace Gateway.Replication.Rows.History;
 /// <remarks>Any thread.</remarks>
 internal sealed class RunMover : IDisposable
 {
-    private readonly LmdbEnvironment _environment;
+    private readonly Func<LmdbSnapshot> _openRows;
     private readonly RunFiles _files;
     private readonly RunMerge _merge;
     private readonly object _gate = new();
@@ -19,9 +19,9 @@ internal sealed class RunMover : IDisposable
     private bool _isWorking;
     private bool _isClosing;
 
-    public RunMover(LmdbEnvironment environment, RunFiles files)
+    public RunMover(Func<LmdbSnapshot> openRows, RunFiles files)
     {
-        (_environment, _files) = (environment, files);
+        (_openRows, _files) = (openRows, files);
         _merge = new RunMerge(files, TryGiveWay);
         _thread = new Thread(Run) { IsBackground = true, Name = "history" };
         _thread.Start();
@@ -136,9 +136,9 @@ internal sealed class RunMover : IDisposable
 
     private bool TryMoveNext()
     {
-        using var rows = OpenRows();
+        using var rows = _openRows();
         var open = Moment.FindPresent(rows).Run;
-        var run = Math.Max(LmdbHistory.OldestTable(_environment, open), FirstOf(HistoryRow.Find(rows)));
+        var run = Math.Max(LmdbHistory.OldestTable(open), FirstOf(HistoryRow.Find(rows)));
         while (run < open && (!rows.HasTable(run) || _files.Has(run))) run++;
         if (run >= open) return false;
 
@@ -154,8 +154,10 @@ internal sealed class RunMover : IDisposable
 
     private void DropOld()
     {
+        // The files first: one that is added meanwhile may belong to later rows.
+        var all = _files.All;
         var first = FindFirst();
-        _files.Replace([.. _files.All.Where(file => file.Last < first)], null);
+        _files.Replace([.. all.Where(file => file.Last < first)], null);
     }
 
     // The first run that is needed.
@@ -167,7 +169,7 @@ internal sealed class RunMover : IDisposable
     {
         HistoryRow history;
         SnapshotTable named;
-        using (var rows = OpenRows())
+        using (var rows = _openRows())
         {
             if (HistoryRow.Find(rows) is not { } kept) return false;
             (history, named) = (kept, SnapshotTable.Read(rows));
@@ -178,9 +180,7 @@ internal sealed class RunMover : IDisposable
 
     private HistoryRow? FindHistory()
     {
-        using var rows = OpenRows();
+        using var rows = _openRows();
         return HistoryRow.Find(rows);
     }
-
-    private LmdbSnapshot OpenRows() => new(_environment, _environment.Enter(), _files);
 }

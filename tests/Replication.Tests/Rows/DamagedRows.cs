@@ -1,8 +1,18 @@
 namespace Gateway.Replication.Tests.Rows;
 
-/// <summary>Damages the file of closed rows.</summary>
+/// <summary>Damages the files of rows.</summary>
 internal static class DamagedRows
 {
+    /// <summary>Overwrites some bytes wherever the file has them, in place. The rows may be open.</summary>
+    public static void Replace(string path, ReadOnlySpan<byte> before, ReadOnlySpan<byte> after, long usedBytes = 4 << 20)
+    {
+        using var file = File.OpenHandle(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+        var bytes = new byte[Math.Min(RandomAccess.GetLength(file), usedBytes)];
+        RandomAccess.Read(file, bytes, 0);
+        Assert.That(bytes.AsSpan().IndexOf(before), Is.Positive);
+        for (var at = 0; bytes.AsSpan(at).IndexOf(before) is >= 0 and var found; at += found + 1) RandomAccess.Write(file, after, at + found);
+    }
+
     /// <summary>Fills the leaf pages that have the key with zeros.</summary>
     public static void ClearPagesOf(string directory, ReadOnlySpan<byte> key)
     {

@@ -164,7 +164,7 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
     {
         Apply(7, ("a", "1"));
         Store.Dispose();
-        File.WriteAllBytes(Path.Join(_directory, "history", RunFile.NameOf(1, 1, 1)), new byte[64 << 10]);
+        File.WriteAllBytes(Path.Join(_directory, "runs", RunFile.NameOf(1, 1, 1)), new byte[64 << 10]);
         using var again = LmdbRowStore.Open(_directory, Options);
         Assert.That((again.Count, again.HasRun(1)), Is.EqualTo((0L, false)));
     }
@@ -233,7 +233,7 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
     {
         var directory = NewDirectory();
         Directory.CreateDirectory(directory);
-        File.WriteAllText(Path.Join(directory, "history"), "");
+        File.WriteAllText(Path.Join(directory, "runs"), "");
         Assert.That(() => LmdbRowStore.Open(directory, Options), Throws.TypeOf<DiskException>());
         Assert.That(OpenFiles.Below(directory), Is.Empty);
     }
@@ -293,6 +293,34 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
         Assert.That(reader.GetAwaiter().GetResult(), Is.GreaterThanOrEqualTo(0));
         Assert.That(small.Count, Is.EqualTo(16_000));
         Assert.That(small.UsedBytes, Is.GreaterThan(10 << 20));
+    }
+
+    [Test]
+    public async Task A_reader_does_not_wait_for_a_map_that_waits_for_another_reader()
+    {
+        using var small = LmdbRowStore.Open(NewDirectory(), Options with { MapBytes = 4 << 20 });
+        var pinning = small.OpenSnapshot();
+        var writing = Task.Factory.StartNew(() => Fill(small, 4000), TaskCreationOptions.LongRunning);
+        await Owner.TestCluster.UntilAsync(() => Walk(small) > 0 && small.IsWaitingForReaders, "the map is too small");
+
+        Assert.That(Walk(small), Is.InRange(1, 3999));
+        pinning.Dispose();
+        await writing;
+        Assert.That(Walk(small), Is.EqualTo(4000));
+    }
+
+    [Test]
+    public void The_map_has_a_terabyte_and_the_file_does_not()
+    {
+        if (LmdbMap.Choose(null) < LmdbMap.BytesMax) Assert.Ignore("This machine has too few addresses.");
+        var directory = NewDirectory();
+        using var rows = LmdbRowStore.Open(directory, Options with { MapBytes = 0 });
+        Fill(rows, 200);
+
+        var range = File.ReadLines("/proc/self/maps").Single(line => line.EndsWith(Path.Join(directory, "data.mdb"), StringComparison.Ordinal))
+            .Split(' ')[0].Split('-').Select(address => Convert.ToInt64(address, 16)).ToArray();
+        Assert.That(range[1] - range[0], Is.EqualTo(1L << 40));
+        Assert.That(new FileInfo(Path.Join(directory, "data.mdb")).Length, Is.LessThanOrEqualTo(16L << 30));
     }
 
     private protected override IRowStore Create() => LmdbRowStore.Open(_directory = NewDirectory(), Options);
@@ -396,12 +424,12 @@ public sealed class LmdbRowStoreTests(bool writeMap) : RowStoreConformance
     private string Copy(string from)
     {
         var directory = NewDirectory();
-        Directory.CreateDirectory(Path.Join(directory, "history"));
-        foreach (var path in new[] { "data.mdb", "mark" }.Concat(Directory.GetFiles(Path.Join(from, "history"), "*.run").Select(RunOf)))
+        Directory.CreateDirectory(Path.Join(directory, "runs"));
+        foreach (var path in new[] { "data.mdb", "mark" }.Concat(Directory.GetFiles(Path.Join(from, "runs"), "*.run").Select(RunOf)))
             File.Copy(Path.Join(from, path), Path.Join(directory, path));
         return directory;
 
-        static string RunOf(string path) => Path.Join("history", Path.GetFileName(path));
+        static string RunOf(string path) => Path.Join("runs", Path.GetFileName(path));
     }
 
     private string NewDirectory()

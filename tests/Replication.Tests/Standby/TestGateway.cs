@@ -1,6 +1,7 @@
 using Gateway.Replication.Control;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Standby;
+using Gateway.Replication.Store;
 using Gateway.Replication.Tests.Owner;
 
 namespace Gateway.Replication.Tests.Standby;
@@ -11,7 +12,8 @@ internal sealed class TestGateway : IAsyncDisposable
     private readonly GatedConnector[] _ways;
     private readonly GatedTime _time = new();
 
-    public TestGateway(string name, TestCluster cluster, IControlPlane control, string rowsDirectory, bool readsByMajority = false)
+    public TestGateway(
+        string name, TestCluster cluster, IControlPlane control, string rowsDirectory, bool readsByMajority = false, VolumeStoreOptions? store = null)
     {
         Name = name;
         Control = new GatedControl(control);
@@ -32,6 +34,7 @@ internal sealed class TestGateway : IAsyncDisposable
                 OwnerAddress = name,
                 RowsDirectory = rowsDirectory,
                 ReadsByMajority = () => readsByMajority,
+                Store = store ?? new(),
                 ScrubBytesPerSecond = 0,
             },
         };

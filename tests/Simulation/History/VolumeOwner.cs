@@ -37,7 +37,7 @@ internal sealed class VolumeOwner : IVolumeStore
         (_faults, _meanwhile) = (faults, meanwhile);
         _flow = new BatchFlow(journal, EntriesInFlightMax);
         var moments = new MomentClock(() => rows.OpenRun, knobs.RunBytes, clock);
-        _applier = new RowApplier(rows, _flow, moments, journal.Epoch, slices, knobs.StateHashEvery);
+        _applier = new RowApplier(rows, _flow, moments, journal.Epoch, slices, new VolumeStoreOptions { StateHashEvery = knobs.StateHashEvery });
         _context = new SequencerContext(rows, _flow.Overlay, moments, journal.Epoch);
         Upkeep = new HistoryUpkeep(rows, this, slices, clock, NullLogger.Instance);
 

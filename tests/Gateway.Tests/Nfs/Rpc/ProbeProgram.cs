@@ -22,6 +22,7 @@ internal sealed class ProbeProgram : IRpcProgram
     public const uint Identify = 9;
     public const uint Attributes = 10;
     public const uint Overflow = 11;
+    public const uint MeetDamage = 12;
 
     private readonly ConcurrentDictionary<uint, TaskCompletionSource> _gates = new();
 
@@ -73,6 +74,9 @@ internal sealed class ProbeProgram : IRpcProgram
             case Throw:
                 call.Output.WriteUInt32(1);
                 throw new InvalidOperationException("asked for");
+            case MeetDamage:
+                const int corrupted = -30796;
+                throw new Gateway.Replication.Rows.LmdbException("get", corrupted, "asked for");
             case Fill:
                 return FillAsync(call);
             case EchoLater:

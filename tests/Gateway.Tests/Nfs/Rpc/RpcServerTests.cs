@@ -145,6 +145,14 @@ internal sealed class RpcServerTests
     }
 
     [Test]
+    public async Task A_call_that_meets_damaged_rows_ends_its_connection_so_that_it_is_repeated()
+    {
+        using var client = await _host.ConnectAsync();
+        await client.SendAsync(RpcSocket.Marked(RpcSocket.Call(1, Probe, 3, ProbeProgram.MeetDamage)));
+        Assert.That(await client.ReceiveAsync(), Is.Null);
+    }
+
+    [Test]
     public async Task A_failing_program_answers_system_error_and_the_connection_goes_on(
         [Values(ProbeProgram.Throw, ProbeProgram.ThrowLater, ProbeProgram.Overflow)] uint procedure)
     {

@@ -1,0 +1,127 @@
+using Gateway.Replication.Disks;
+using Gateway.Replication.Rows.History;
+
+namespace Gateway.Replication.Rows;
+
+/// <summary>
+/// The rows that were in use before a rebuild began. They stay in <c>former/</c> until it has succeeded, because they may be the last copy
+/// that works. Belongs to the writer of the rows.
+/// </summary>
+internal sealed class FormerRows(string parent, LmdbOptions options)
+{
+    public const string Name = "former";
+
+    /// <summary>Exists while a file is read that may be torn. If LMDB ends the process at it, it is not read again.</summary>
+    private const string ReadingName = "reading";
+
+    private readonly string _path = Path.Join(parent, Name);
+
+    public bool Exists { get; private set; } = File.Exists(Path.Join(parent, Name, LmdbDirectory.FileName));
+
+    /// <summary>An earlier version would have served them: all their pages are on the disk, and no reader has met damage.</summary>
+    public bool IsWhole => Exists && LmdbMark.Trusts(_path, options.BootId);
+
+    private string FilePath => Path.Join(_path, LmdbDirectory.FileName);
+
+    private string RunsPath => Path.Join(_path, LmdbDirectory.RunsName);
+
+    /// <summary>Moves a file of rows here, and the directory of its runs. False if the disk is too full even for that.</summary>
+    /// <exception cref="DiskException">The disk has failed.</exception>
+    public bool TryTake(string file, string? runs)
+    {
+        try
+        {
+            LinuxDisk.MakeDirectory(_path);
+        }
+        catch (DiskException failure) when (failure.Fault == DiskFault.Full)
+        {
+            return false;
+        }
+
+        LmdbMark.Remove(_path);
+        Move(file, runs);
+        return true;
+    }
+
+    /// <summary>Moves rows here that can be trusted, in place of any others. They outlast a crash of the machine.</summary>
+    /// <exception cref="DiskException">The disk is full or has failed.</exception>
+    public void TakeWhole(string file, string runs)
+    {
+        foreach (var path in (Directory.Exists(runs) ? Directory.GetFiles(runs, RunFile.Pattern) : []).Append(file))
+        {
+            using var written = LinuxDisk.OpenHandle(path, Libc.ReadWrite | Libc.CloseOnExec);
+            if (Libc.FDataSync(written) != 0) throw LinuxDisk.Failure("fdatasync", path);
+        }
+
+        if (Exists) Delete();
+        using var disk = new LinuxDisk(_path);
+        LmdbMark.WriteClean(_path);
+        Move(file, runs);
+        disk.SyncDirectory();
+    }
+
+    /// <summary>Opens them, and passes them to a function. False if that returns false, or if they cannot be read.</summary>
+    /// <exception cref="DiskException">The disk is full or has failed.</exception>
+    public bool TryRead(Func<LmdbSnapshot, RunFiles, bool> read)
+    {
+        var reading = Path.Join(_path, ReadingName);
+        if (!Exists || File.Exists(reading) || LmdbHead.IsCutOff(FilePath)) return false;
+        if (!IsWhole) LinuxDisk.OpenHandle(reading, Libc.ReadWrite | Libc.CreateNew | Libc.CloseOnExec).Dispose();
+        try
+        {
+            var damage = new LmdbDamage(_path);
+            using var environment = new LmdbEnvironment(_path, options with { WriteMap = false }, damage);
+            using var runs = new RunFiles(RunsPath, damage, skipsUnreadable: true);
+            using var rows = new LmdbSnapshot(environment, environment.Enter(), runs);
+            damage.HasChecksums = !rows.Meta.LacksChecksums;
+            return read(rows, runs);
+        }
+        catch (LmdbException failure) when (failure is { IsFull: false, IsShortage: false })
+        {
+            return false;
+        }
+        finally
+        {
+            File.Delete(reading);
+        }
+    }
+
+    /// <summary>
+    /// To be called when the disk is too full for the new rows. Rows that are damaged, torn or outdated must not keep the volume from being
+    /// served, so they are deleted. Whole ones never are. Returns the exception for the operator.
+    /// </summary>
+    public DiskException GiveWay(DiskException full)
+    {
+        if (IsWhole)
+        {
+            return new DiskException(
+                DiskFault.Full,
+                $"There is no space to convert the rows in {_path}. Service resumes automatically when as much is free.",
+                full);
+        }
+
+        if (Exists) Delete();
+        return full;
+    }
+
+    public void Delete()
+    {
+        File.Delete(FilePath);
+        Exists = false;
+        RunFiles.Delete(_path);
+    }
+
+    // The file goes last, so that an interrupted move is repeated.
+    private void Move(string file, string? runs)
+    {
+        File.Delete(Path.Join(_path, ReadingName));
+        if (Directory.Exists(runs))
+        {
+            RunFiles.Delete(RunsPath);
+            Directory.Move(runs, RunsPath);
+        }
+
+        File.Move(file, FilePath);
+        Exists = true;
+    }
+}

@@ -1,0 +1,31 @@
+using Gateway.Replication.Disks;
+
+namespace Gateway.Replication.Rows;
+
+/// <summary>Chooses how much address space the rows get. It costs nothing, and a map that must grow holds up changes.</summary>
+internal static class LmdbMap
+{
+    public const long BytesMax = 1L << 40;
+
+    private const long BytesMin = 1L << 30;
+
+    /// <summary>A map takes at most this part of the free addresses. Some kernels have 512 GiB in all, for 64 volumes.</summary>
+    private const int Share = 16;
+
+    /// <summary>MAP_PRIVATE, MAP_ANONYMOUS and MAP_NORESERVE.</summary>
+    private const int AddressesOnly = 0x2 | 0x20 | 0x4000;
+
+    /// <param name="written">The file, if it is written through the map. LMDB then gives it the length of the map.</param>
+    public static long Choose(LmdbSpace? written)
+    {
+        var bytes = BytesMax;
+        while (bytes > BytesMin && !(HasAddresses(bytes * Share) && (written is null || written.CanReach(bytes)))) bytes /= 2;
+        return bytes;
+    }
+
+    private static bool HasAddresses(long bytes)
+    {
+        var address = Libc.Map(0, (nuint)bytes, protection: 0, AddressesOnly, file: -1, offset: 0);
+        return address != -1 && Libc.Unmap(address, (nuint)bytes) == 0;
+    }
+}
