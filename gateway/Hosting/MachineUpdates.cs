@@ -10,7 +10,7 @@ namespace Gateway.Hosting;
 /// <param name="removed">Called if the machine no longer belongs to the cluster.</param>
 internal sealed class MachineUpdates(
     MachineDirectory directory, MachineIdentity first, ClusterControl control, MachineNodes nodes, Action<IReadOnlySet<string>> revoke,
-    Action removed)
+    Action removed, TimeProvider time)
 {
     private readonly MachineRecords _machines = new(control.Plane);
     private readonly CertificateRecords _certificates = new(control.Plane);
@@ -49,7 +49,7 @@ internal sealed class MachineUpdates(
             _files.Install(revoked);
         }
 
-        if (await _certificates.Issued(_key).FindAsync(cancellation) is { } issued) _files.Install(issued, _key);
+        if (await _certificates.Issued(_key).FindAsync(cancellation) is { } issued) _files.Install(issued, _key, time.GetUtcNow());
     }
 
     private static MachineRecord Started(MachineRecord record) =>

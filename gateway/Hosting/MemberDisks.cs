@@ -54,7 +54,7 @@ internal sealed class MemberDisks(
         using var key = files.LoadOrCreateKey();
         var issued = await new CertificateRecords(control).Issued(machine.Key).ChangeAsync(
             earlier => authority.Issue(machine, new PublicKey(key), earlier, time.GetUtcNow()), cancellation);
-        files.Install(issued!, machine.Key);
+        files.Install(issued!, machine.Key, time.GetUtcNow());
     }
 
     private Task<MachineRecord?> ChangeAsync(

@@ -51,7 +51,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
             {
                 nodes.Value.Revoke(keys);
                 revoke(keys);
-            }, Leave));
+            }, Leave, time));
         host.Add("machine watch", () => new Reconciler(
             "follow the record of this machine", control.Value.Plane, MachineRecord.Prefix, UpdateInterval,
             updates.Value.FollowRecordAsync, host.Loops, logger));

@@ -14,9 +14,6 @@ internal sealed class CertificateFiles(MachineDirectory directory)
     public const string Machine = "machine";
     public const string Gateway = "gateway";
 
-    /// <summary>Short, because these certificates are not recorded: etcd would still accept them after the machine was removed.</summary>
-    private static readonly TimeSpan TemporaryLife = TimeSpan.FromDays(45);
-
     private static readonly string[] Names =
         [Machine, Gateway, .. Enumerable.Range(0, MachineNode.SlotsMax).Select(MachineNode.NameOf)];
 
@@ -61,10 +58,11 @@ internal sealed class CertificateFiles(MachineDirectory directory)
     public MachineAuthority OpenAuthority(ClusterSecret secret) =>
         MachineAuthority.Open(new AuthorityRecord(ReadAuthority(), File.ReadAllText(SealedKeyFile)), secret);
 
-    /// <summary>Saves the certificates that expire later than those in the files.</summary>
+    /// <summary>Saves the certificates that are better than those in the files.</summary>
     /// <param name="key">The <see cref="MachineRecord.Key"/> of this machine.</param>
+    /// <param name="now">Null for the first certificates of a machine.</param>
     /// <exception cref="CertificateException">A certificate is not from the cluster's authority, or not for this machine's key.</exception>
-    public void Install(IssuedRecord issued, string key)
+    public void Install(IssuedRecord issued, string key, DateTimeOffset? now = null)
     {
         using var alone = Installing.EnterScope();
         foreach (var name in Names.Where(issued.Certificates.ContainsKey))
@@ -76,7 +74,8 @@ internal sealed class CertificateFiles(MachineDirectory directory)
             using var authority = Parse(ReadAuthority(), directory.AuthorityFile);
             if (KeyHash.Of(certificate.PublicKey) != key || !Issuers.HasIssued(authority, certificate))
                 throw new CertificateException($"the new {name}.crt is not from this cluster, or not for this machine");
-            if (present is null || certificate.NotAfter >= EndOf(name)) directory.Replace(FileOf(name), pem);
+            if (present is null || Judge(name, old => CertificateDates.IsBetter(certificate, old, issued, now)))
+                directory.Replace(FileOf(name), pem);
         }
     }
 
@@ -95,17 +94,20 @@ internal sealed class CertificateFiles(MachineDirectory directory)
 
     /// <summary>
     /// Replaces certificates that have expired while the machine was switched off, or are about to. Without valid ones, it could not
-    /// reach the control plane to get renewed ones.
+    /// reach the control plane to get renewed ones. Also replaces those that an earlier version has dated by a clock that was ahead.
     /// </summary>
     /// <returns>Whether they were replaced.</returns>
     public bool RenewIfExpired(MachineRecord own, ClusterSecret secret, DateTimeOffset now)
     {
         var names = Names.Where(name => File.Exists(FileOf(name))).ToList();
-        if (names.All(name => EndOf(name).ToUniversalTime() > now.AddDays(1))) return false;
+        if (names.All(name => Judge(name, present => CertificateDates.IsUsable(present, now)))) return false;
 
         using var authority = OpenAuthority(secret);
+        if (now < authority.Begins) return false;
+
+        var life = names.Min(name => Judge(name, present => CertificateDates.TemporaryLifeAfter(present, now)));
         var expired = new IssuedRecord(own.Name, names.ToDictionary(name => name, name => File.ReadAllText(FileOf(name))), []);
-        Install(authority.Renew(expired, own.Key, now, TemporaryLife), own.Key);
+        Install(authority.Renew(expired, own.Key, now, life), own.Key, now);
         return true;
     }
 
@@ -123,9 +125,9 @@ internal sealed class CertificateFiles(MachineDirectory directory)
 
     private string FileOf(string name) => Path.Combine(directory.Root, name + ".crt");
 
-    private DateTime EndOf(string name)
+    private T Judge<T>(string name, Func<X509Certificate2, T> judge)
     {
         using var certificate = Parse(File.ReadAllText(FileOf(name)), FileOf(name));
-        return certificate.NotAfter;
+        return judge(certificate);
     }
 }

@@ -16,7 +16,15 @@ internal sealed class MachineAuthority : IDisposable
 
     private readonly LinkAuthority _authority;
 
-    private MachineAuthority(LinkAuthority authority, AuthorityRecord record) => (_authority, Record) = (authority, record);
+    private MachineAuthority(LinkAuthority authority, AuthorityRecord record)
+    {
+        (_authority, Record) = (authority, record);
+
+        // Any one machine renews for all, by its own clock.
+        authority.Backdates = true;
+    }
+
+    public DateTimeOffset Begins => _authority.Begins;
 
     public AuthorityRecord Record { get; }
 

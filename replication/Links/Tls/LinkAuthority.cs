@@ -23,6 +23,11 @@ public sealed class LinkAuthority : IDisposable
 
     public DateTimeOffset Expires => _certificate.NotAfter.ToUniversalTime();
 
+    public DateTimeOffset Begins => _certificate.NotBefore.ToUniversalTime();
+
+    /// <summary>Certificates begin with the authority, so that they are valid now also if the signer's clock is ahead.</summary>
+    public bool Backdates { get; set; }
+
     /// <summary>The public certificate, which every peer that trusts this authority needs.</summary>
     public string CertificatePem => _certificate.ExportCertificatePem() + "\n";
 
@@ -105,7 +110,7 @@ public sealed class LinkAuthority : IDisposable
         request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(_certificate, true, false));
         var serial = RandomNumberGenerator.GetBytes(SerialBytes);
         serial[0] = (byte)(serial[0] & 0x7f | 0x40);
-        var begin = Later(now - ClockDifferenceMax, _certificate.NotBefore.ToUniversalTime());
+        var begin = Backdates ? Begins : Later(now - ClockDifferenceMax, Begins);
         return request.Create(_certificate, begin, EndOf(now, life), serial);
     }
 

@@ -68,6 +68,46 @@ public sealed class CertificateUpkeepTests
     }
 
     [Test]
+    public async Task A_renewal_by_a_clock_that_is_ahead_is_valid_on_all_machines()
+    {
+        _cluster.Time.Ahead = TimeSpan.FromDays(90);
+        await UpkeepAsync();
+        _cluster.Time.Ahead = TimeSpan.Zero;
+        await FollowAsync("w");
+        Assert.That(await DaysLeftAsync("w"), Is.InRange(454, 455));
+    }
+
+    [Test]
+    public async Task A_machine_that_has_started_years_ahead_starts_with_the_right_time_and_gives_up_its_temporary_certificates()
+    {
+        var (files, own) = (_cluster.FilesOf("b"), _machines["b"].Own);
+        Assert.That(files.RenewIfExpired(own, InvitingCluster.Secret, _cluster.Time.GetUtcNow().AddDays(4000)));
+        Assert.That(await DaysLeftAsync("b"), Is.GreaterThan(4000));
+
+        await FollowAsync("b");
+        Assert.That(await DaysLeftAsync("b"), Is.InRange(364, 365));
+    }
+
+    [Test]
+    public async Task Certificates_that_an_earlier_version_has_dated_ahead_are_not_installed_and_are_replaced_if_they_were()
+    {
+        var (files, own, now) = (_cluster.FilesOf("b"), _machines["b"].Own, _cluster.Time.GetUtcNow());
+        var record = _cluster.Authority.Record;
+        using var earlier = LinkAuthority.Read(record.Certificate, SealedKeys.Open(record.SealedKey, InvitingCluster.Secret));
+        using var key = files.LoadOrCreateKey();
+        using var ahead = earlier.Issue(LinkRole.Node, "b", new PublicKey(key), now.AddDays(90), MachineAuthority.CertificateLife);
+        var issued = new IssuedRecord("b", new Dictionary<string, string> { ["node1"] = ahead.ExportCertificatePem() }, []);
+
+        files.Install(issued, own.Key, now);
+        Assert.That(await DaysLeftAsync("b"), Is.InRange(364, 365));
+
+        files.Install(issued, own.Key);
+        Assert.That(files.RenewIfExpired(own, InvitingCluster.Secret, now.AddYears(-10)), Is.False, "this clock was never set");
+        Assert.That(files.RenewIfExpired(own, InvitingCluster.Secret, now));
+        Assert.That(await DaysLeftAsync("b"), Is.InRange(364, 365));
+    }
+
+    [Test]
     public async Task Removal_revokes_every_certificate_that_has_not_expired([Range(1, 4)] int failingStep)
     {
         _cluster.Time.Ahead = TimeSpan.FromDays(100);
@@ -106,7 +146,7 @@ public sealed class CertificateUpkeepTests
         var (directory, identity) = (_cluster.DirectoryOf(name), _machines[name]);
         using var control = ClusterControl.Borrow(_cluster.Control, identity.Cluster, _cluster.Time, NullLoggerFactory.Instance);
         await using var nodes = new MachineNodes(directory, identity, new BackgroundLoops(_cluster.Time), NullLoggerFactory.Instance);
-        await new MachineUpdates(directory, identity, control, nodes, keys => _revoked = keys, Assert.Fail).FollowCertificatesAsync(default);
+        await new MachineUpdates(directory, identity, control, nodes, keys => _revoked = keys, Assert.Fail, _cluster.Time).FollowCertificatesAsync(default);
     }
 
     /// <summary>Opens the node's certificate as the node does, which checks its chain, its time and its identity.</summary>

@@ -1,0 +1,33 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace Gateway.Machines.Certificates;
+
+/// <summary>Judges the certificates of a machine by their dates. Any clock may be wrong: the signer's, or this one.</summary>
+internal static class CertificateDates
+{
+    /// <summary>Short, because these certificates are not recorded: etcd would still accept them after the machine was removed.</summary>
+    private static readonly TimeSpan TemporaryLife = TimeSpan.FromDays(45);
+
+    /// <summary>Whether the machine can start with it.</summary>
+    public static bool IsUsable(X509Certificate2 certificate, DateTimeOffset now) =>
+        !IsEarly(certificate, now) && certificate.NotAfter.ToUniversalTime() > now.UtcDateTime.AddDays(1);
+
+    /// <summary>Of a certificate that replaces this one for the start. The end stays, in case it is this clock that is behind.</summary>
+    public static TimeSpan TemporaryLifeAfter(X509Certificate2 certificate, DateTimeOffset now) =>
+        TimeSpan.FromTicks(Math.Max(TemporaryLife.Ticks, (certificate.NotAfter.ToUniversalTime() - now.UtcDateTime).Ticks));
+
+    /// <param name="issued">The record that has the offered one.</param>
+    /// <param name="now">Null for the first certificates of a machine.</param>
+    public static bool IsBetter(X509Certificate2 offered, X509Certificate2 present, IssuedRecord issued, DateTimeOffset? now)
+    {
+        if (now is not { } time) return offered.NotAfter >= present.NotAfter;
+        if (IsEarly(offered, time) && !IsEarly(present, time)) return false;
+
+        // A temporary one cannot be revoked, and a clock that was ahead may have given it years.
+        var isTemporary = issued.Serials.All(serial => serial.Serial != present.SerialNumber);
+        return offered.NotAfter >= present.NotAfter || IsUsable(offered, time) && (IsEarly(present, time) || isTemporary);
+    }
+
+    private static bool IsEarly(X509Certificate2 certificate, DateTimeOffset now) =>
+        certificate.NotBefore.ToUniversalTime() > now.UtcDateTime;
+}
