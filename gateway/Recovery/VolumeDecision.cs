@@ -27,7 +27,8 @@ internal sealed class VolumeDecision(string name, FoundVolume found, VolumeRecor
 
     private List<string> Intact() =>
     [
-        .. found.Copies.Select(copy => copy.Head).Where(copy => copy is { IsIncomplete: false, HasOtherName: false } && IsMember(copy))
+        .. found.Copies.Select(copy => copy.Head)
+            .Where(copy => copy is { IsIncomplete: false, HasOtherName: false, HasDiverged: false } && IsMember(copy))
             .Select(copy => copy.Node),
     ];
 

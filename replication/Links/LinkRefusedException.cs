@@ -27,6 +27,8 @@ public sealed class LinkRefusedException(LinkRefusal reason, string? detail = nu
             "the gateway uses TLS, but the node has no certificates; give the node certificates too (--tls-ca, --tls-cert, --tls-key)",
         LinkRefusal.Certificate =>
             $"the peer's certificate is not trusted, {detail ?? "no reason given"}; nasgate cluster renew issues new ones",
+        LinkRefusal.Diverged =>
+            "its copy has acknowledged changes that the volume lacks, and is kept as it is; see nasgate extract and nasgate recover",
         _ => "the peer gave no reason",
     };
 }

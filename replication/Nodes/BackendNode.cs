@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Links;
 using Gateway.Replication.Quorum;
@@ -13,9 +14,11 @@ namespace Gateway.Replication.Nodes;
 /// It has threads for the journal, for preparing journal segments, for committing slices, and a few for reads. After the first failed
 /// write or flush, or a broken invariant, it acknowledges nothing more and calls <see cref="BackendNodeOptions.Failed"/>.
 /// </remarks>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the parts of a node.")]
 public sealed class BackendNode : IDisposable
 {
     private const int ReadThreads = 3;
+    private static readonly TimeSpan MarkTick = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SpareTick = TimeSpan.FromSeconds(1);
 
     /// <summary>On a disk with much space, the tick only has to notice that another program fills it.</summary>
@@ -31,6 +34,7 @@ public sealed class BackendNode : IDisposable
     private readonly FillPace _pace;
     private readonly AutoResetEvent _spareWanted = new(false);
     private readonly ManualResetEvent _stopping = new(false);
+    private long _markFlushed;
     private int _hasFailed;
     private int _isDisposed;
 
@@ -50,6 +54,7 @@ public sealed class BackendNode : IDisposable
                 SuspectDisk = _directory.IsSuspect,
                 OwnersEnded = options.OwnersEnded,
                 FullBelowBytes = FullBelowBytes,
+                CommittedBefore = _directory.Committed.Index,
             },
             now);
 
@@ -57,7 +62,8 @@ public sealed class BackendNode : IDisposable
         if (_directory.IsSuspect) SuspectMark.Clear(_directory.Disk);
         LogStart(log.Base.Index, log.LastIndex, log.Damaged.Count);
         _pace = new FillPace(_stopping, time);
-        _journal = new JournalThread(core, log, _directory.Disk, time, logger, WakeSpares, options.Retired, Fail);
+        var guard = new HistoryGuard(core, _directory, time);
+        _journal = new JournalThread(core, log, _directory.Disk, time, logger, WakeSpares, options.Retired, guard.Check, Fail);
         _reads = new DiskThreads("node reads", ReadThreads);
         Requests = new NodeRequests(
             Identity, _journal, _directory.Slices, _reads,
@@ -123,6 +129,7 @@ public sealed class BackendNode : IDisposable
                 if (isFull && !wasFull) Log.Full(_logger, _options.Node);
                 wasFull = isFull;
                 _pace.DropSurplus(_directory.Journal);
+                FlushCommitMark();
                 if (_pace.FillAhead(_directory.Journal)) _spareWanted.WaitOne(FillPace.IdleAfter);
                 else _spareWanted.WaitOne(isFull || !_directory.Journal.HasAmpleSpace ? SpareTick : AmpleSpareTick);
             }
@@ -131,6 +138,15 @@ public sealed class BackendNode : IDisposable
         {
             Fail(e);
         }
+    }
+
+    // Rarely, because a flush of this file would compete with those of the journal.
+    private void FlushCommitMark()
+    {
+        if (_time.GetElapsedTime(_markFlushed) < MarkTick) return;
+
+        _markFlushed = _time.GetTimestamp();
+        _directory.Committed.Flush();
     }
 
     private void Fail(Exception failure)

@@ -31,6 +31,7 @@ internal sealed class JournalThread
     private readonly Action<Exception> _failed;
     private readonly Action _flushed;
     private readonly Action _retired;
+    private readonly Action<bool> _guard;
     private readonly WorkQueue<JournalWork> _queue = new(QueuedRequestsMax);
 
     private readonly List<(NodeReply Reply, ulong RequestId, IJournalReplies Replies)> _replies = [];
@@ -46,12 +47,13 @@ internal sealed class JournalThread
     private bool _isRetired;
     private volatile bool _hasEnded;
 
+    /// <param name="guard">See <see cref="HistoryGuard.Check"/>.</param>
     public JournalThread(
         NodeCore core, JournalLog log, IDisk disk, TimeProvider time, ILogger logger, Action flushed,
-        Action retired, Action<Exception> failed)
+        Action retired, Action<bool> guard, Action<Exception> failed)
     {
         (_core, _log, _disk, _time, _logger) = (core, log, disk, time, logger);
-        (_flushed, _retired, _failed) = (flushed, retired, failed);
+        (_flushed, _retired, _guard, _failed) = (flushed, retired, guard, failed);
         _tails = new TailWaits(core);
         RefreshSpace();
         Snapshot = Publish();
@@ -104,6 +106,7 @@ internal sealed class JournalThread
         {
             NoticeRetirement();
             while (_queue.Wait(_tails.UntilDue(Now()))) RunBatch();
+            _guard(true);
         }
         catch (Exception e)
         {
@@ -137,6 +140,7 @@ internal sealed class JournalThread
 
         if (_log.Damaged.Count > damagedBefore) _core.NoticeDamage();
         Flush();
+        _guard(false);
         foreach (var (reply, requestId, replies) in _replies) replies.Reply(requestId, reply);
         _replies.Clear();
         foreach (var complete in _inspected) complete();

@@ -34,6 +34,9 @@ internal static partial class Log
     [LoggerMessage(4010, LogLevel.Error, "Node {Node} cannot open a copy of volume {Volume}: {Reason}")]
     public static partial void VolumeUnusable(ILogger logger, string node, Guid volume, string reason);
 
+    [LoggerMessage(4020, LogLevel.Error, "Node {Node} does not open a copy: {Reason} nasgate extract reads its files.")]
+    public static partial void Diverged(ILogger logger, string node, string reason);
+
     [LoggerMessage(4012, LogLevel.Information, "Node {Node} has left volume {Volume}; its copy is deleted.")]
     public static partial void CopyDeleted(ILogger logger, string node, Guid volume);
 

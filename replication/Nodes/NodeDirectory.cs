@@ -30,6 +30,8 @@ internal sealed class NodeDirectory : IDisposable
 
     public required SliceStore Slices { get; init; }
 
+    public required CommitMark Committed { get; init; }
+
     public required bool IsSuspect { get; init; }
 
     /// <exception cref="NodeStartException">
@@ -62,6 +64,7 @@ internal sealed class NodeDirectory : IDisposable
     public void Dispose()
     {
         Slices.Dispose();
+        Committed.Dispose();
         Journal.Dispose();
         Superblock.Dispose();
         _lock.Dispose();
@@ -96,6 +99,9 @@ internal sealed class NodeDirectory : IDisposable
         if (superblock.NameHash != nameHash)
             throw new NodeStartException($"{disk.DirectoryPath} contains the data of a node other than {options.Node}.");
 
+        if (DivergedMark.IsSet(disk))
+            throw new DivergedException($"{disk.DirectoryPath} has another history than the volume, and is kept as it is.");
+
         var isSuspect = SuspectMark.IsSet(disk);
         var space = disk.Space;
         var journal = JournalOptions(options, space) with
@@ -105,11 +111,13 @@ internal sealed class NodeDirectory : IDisposable
             MustExist = superblock.Load() is not null,
         };
         var slices = SliceOptions(options, space, journal.SegmentBytes) with { Suspect = isSuspect };
+        var log = JournalLog.Open(disk, journal);
         return new NodeDirectory(disk, directoryLock)
         {
             FileSystem = FileSystemId.Of(options.ReadMounts(), disk.RealPath, FileSystemId.ReadBootId(), space.TotalBytes),
             Superblock = superblock,
-            Journal = JournalLog.Open(disk, journal),
+            Journal = log,
+            Committed = new CommitMark(disk, log),
             Slices = SliceStore.Open(disk, slices, failed),
             IsSuspect = isSuspect,
         };

@@ -52,8 +52,11 @@ internal sealed class VolumeCopy : IAsyncDisposable
     }
 
     /// <exception cref="LinkRefusedException">The copy is not open now.</exception>
-    public NodeEntry Enter() =>
-        Volatile.Read(ref _current).TryEnter() ?? throw new LinkRefusedException(LinkRefusal.Unavailable);
+    public NodeEntry Enter()
+    {
+        var current = Volatile.Read(ref _current);
+        return current.TryEnter() ?? throw new LinkRefusedException(current.HasDiverged ? LinkRefusal.Diverged : LinkRefusal.Unavailable);
+    }
 
     /// <summary>The condition of the copy; null when it is not open now.</summary>
     public NodeCondition? Condition(Guid volume)
@@ -82,6 +85,11 @@ internal sealed class VolumeCopy : IAsyncDisposable
         {
             Log.DeviceFailed(_logger, _options.Node, error.Message);
             return new Opened(null, new FailedNode(_options.Node));
+        }
+        catch (DivergedException error)
+        {
+            Log.Diverged(_logger, _options.Node, error.Message);
+            return new Opened(null, null);
         }
     }
 
@@ -126,8 +134,8 @@ internal sealed class VolumeCopy : IAsyncDisposable
         }
     }
 
-    // From one opening to its end, with the links that use it.
-    private sealed class Opened(BackendNode? node, INodeRequests requests) : IAsyncDisposable
+    // From one opening to its end, with the links that use it. A copy that has diverged takes no requests.
+    private sealed class Opened(BackendNode? node, INodeRequests? requests) : IAsyncDisposable
     {
         private readonly Lock _gate = new();
         private readonly CancellationTokenSource _closing = new();
@@ -138,11 +146,13 @@ internal sealed class VolumeCopy : IAsyncDisposable
         public TaskCompletionSource<Exception> Broken { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);
 
+        public bool HasDiverged => requests is null;
+
         public NodeEntry? TryEnter()
         {
             lock (_gate)
             {
-                if (_closed || Broken.Task.IsCompleted) return null;
+                if (requests is null || _closed || Broken.Task.IsCompleted) return null;
                 _links++;
                 return new NodeEntry(requests, Leave, _closing.Token);
             }

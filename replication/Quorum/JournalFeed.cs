@@ -49,6 +49,9 @@ internal sealed class JournalFeed(OwnerContext context)
         context.Lease.OnGranted(stream, sentAt);
         if (!reply.Matched)
         {
+            // It has less than it acknowledged. The higher nonce in the next append sends it into limbo (quorum-protocol.md §9.5).
+            if (reply.Position.Index < stream.Match && sentAt > stream.MatchedAt && context.Rules.NoticeRollback)
+                stream.Damaged(stream.Nonce + 1, context.Now);
             if (sentAt >= stream.ModeSince) GoBack(stream, reply.Position);
             return;
         }
@@ -68,7 +71,7 @@ internal sealed class JournalFeed(OwnerContext context)
         }
 
         if (reply.Position.Index > stream.Match) stream.Measure(context.Now - sentAt);
-        stream.Matched(reply.Position);
+        stream.Matched(reply.Position, context.Now);
         if (!stream.Counts) stream.CaughtUp = IsCaughtUp(stream);
     }
 

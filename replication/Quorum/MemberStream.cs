@@ -36,6 +36,9 @@ internal sealed class MemberStream(int slot, VolumeMember member)
 
     public ulong Match => MatchId.Index;
 
+    /// <summary>When <see cref="Match"/> last rose. The node had that much before it got any later request.</summary>
+    public long MatchedAt { get; private set; } = Never;
+
     /// <summary>Index of the entry to send next.</summary>
     public ulong Next { get; set; } = 1;
 
@@ -109,11 +112,11 @@ internal sealed class MemberStream(int slot, VolumeMember member)
         Next = last.Index + 1;
     }
 
-    public void Matched(EntryId position)
+    public void Matched(EntryId position, long now)
     {
         if (position.Index > Match)
         {
-            MatchId = position;
+            (MatchId, MatchedAt) = (position, now);
             Full = false;
         }
 

@@ -9,15 +9,34 @@ public sealed partial class NodeCore
         // Every append renews the owner lease, even if it cannot be stored, because the node has promised no other owner.
         _lease.Grant(request.Header.Epoch, request.LeaseCutMilliseconds, now);
 
+        if (request.EchoNonce > _state!.Nonce) NoticeRollback(request.EchoNonce);
+
         var entries = request.Entries.Span;
         var end = request.Previous.Index + (ulong)entries.Length;
         if (end <= _log.Base.Index && _log.Base.Index != 0) return Matched(request, _log.Base.Index);
-        if (!Follows(request.Previous)) return BackTo(request);
+        if (!Follows(request.Previous)) return Contradicts(request.Previous) ? Diverge(request) : BackTo(request);
         if (!HasSpaceFor(entries)) return Plain(request, NodeStatus.Full);
-        if (Store(entries)) return Matched(request, end);
-
-        return Refuse(request, $"Epoch {request.Header.Epoch} would cut entries, committed up to {_commitHint} (I4).");
+        return Continues(entries) && Store(entries) ? Matched(request, end) : Diverge(request);
     }
+
+    // The owner knows of a loss that this copy does not: it has gone back in time (quorum-protocol.md §9.5).
+    private void NoticeRollback(ulong nonce)
+    {
+        EnterLimbo(LimboReason.LogReplaced);
+        _state = _state! with { Nonce = nonce };
+    }
+
+    // Every owner has all committed entries, and epochs never decrease in a log.
+    private bool Contradicts(EntryId ofOwner)
+    {
+        var index = Math.Min(ofOwner.Index, KnownCommitted);
+        return index < FirstDamaged() && _log.TryGetPosition(index, out var epoch, out _)
+            && (index == ofOwner.Index ? epoch != ofOwner.Epoch : epoch > ofOwner.Epoch);
+    }
+
+    // Twins may have claimed the same epoch. Then only the chain tells their entries apart.
+    private bool Continues(ReadOnlySpan<JournalEntry> entries) =>
+        entries.IsEmpty || !_log.TryGetPosition(entries[0].Index - 1, out _, out var chain) || JournalChain.Follows(chain, entries[0]);
 
     private bool Follows(EntryId previous)
     {
@@ -60,7 +79,7 @@ public sealed partial class NodeCore
         return Space.AvailableBytes - bytes >= _options.FullBelowBytes;
     }
 
-    // Returns false if a committed entry would have to be removed (I4).
+    // Returns false if a committed entry would have to be removed (I4), or an entry has two histories (I3).
     private bool Store(ReadOnlySpan<JournalEntry> entries)
     {
         if (!entries.IsEmpty) SavePromise();
@@ -74,14 +93,16 @@ public sealed partial class NodeCore
                 return true;
             }
 
-            if (!_log.TryGetPosition(entry.Index, out var epoch, out var chain) || epoch == entry.Epoch)
+            var isKnown = _log.TryGetPosition(entry.Index, out var epoch, out var chain);
+            if (!isKnown || epoch == entry.Epoch)
             {
                 if (IsDamaged(entry.Index)) _log.Append(entries.Slice(at, 1));
+                else if (isKnown && chain != entry.Chain) return false;
                 else LogRun.CheckSame(chain, entry.Chain, entry.Id);
                 continue;
             }
 
-            if (entry.Index <= _commitHint) return false;
+            if (entry.Index <= KnownCommitted) return false;
 
             _log.TruncateFrom(entry.Index);
             AppendRun(entries[at..]);

@@ -88,12 +88,8 @@ public sealed partial class NodeCore
 
         var damaged = FirstDamaged() <= wanted.Index;
         var known = _log.TryGetPosition(wanted.Index, out var epoch, out var chain);
-        if (known && !damaged && epoch == wanted.Epoch)
-        {
-            LogRun.CheckSame(chain, wanted.Chain, new EntryId(wanted.Index, wanted.Epoch));
-            return Plain(request, NodeStatus.Ok);
-        }
-
+        if (known && !damaged && epoch == wanted.Epoch) return chain == wanted.Chain ? Plain(request, NodeStatus.Ok) : Diverge(request);
+        if (Contradicts(new EntryId(wanted.Index, wanted.Epoch))) return Diverge(request);
         if (!damaged && wanted.Index <= _commitHint)
             return Refuse(request, $"Base {wanted.Index} contradicts committed entries (I4).");
 

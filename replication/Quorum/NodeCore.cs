@@ -73,10 +73,18 @@ public sealed partial class NodeCore
     /// <summary>What the last alarm was about.</summary>
     public string? LastAlarm { get; private set; }
 
+    /// <summary>
+    /// An owner has another history than this copy, and clients may have been told of both. Every request is refused from then on, and the
+    /// host must keep the copy as it is (quorum-protocol.md §9.6).
+    /// </summary>
+    public bool HasDiverged { get; private set; }
+
+    private ulong KnownCommitted => Math.Max(_commitHint, _options.CommittedBefore);
+
     /// <summary>Runs one request. The reply must not be sent before <see cref="Flush"/> has returned.</summary>
     public NodeReply Step(NodeRequest request, long now)
     {
-        var reply = Answer(request, now);
+        var reply = HasDiverged ? Plain(request, NodeStatus.Refused) : Answer(request, now);
         _unsealed.Add(reply);
         return reply;
     }
@@ -274,6 +282,13 @@ public sealed partial class NodeCore
         Alarms++;
         LastAlarm = alarm;
         return Plain(request, NodeStatus.Refused);
+    }
+
+    private PlainReply Diverge(NodeRequest request)
+    {
+        HasDiverged = true;
+        _lease.Suspend();
+        return Refuse(request, $"Epoch {request.Header.Epoch} has another history than this copy, committed up to {KnownCommitted} (I4).");
     }
 
     private PlainReply Plain(NodeRequest request, NodeStatus status) => new() { Header = Header(request, status) };

@@ -14,6 +14,9 @@ public sealed record NodeOptions
     /// </summary>
     public bool OwnersEnded { get; init; }
 
+    /// <summary>An earlier process knew that the log is committed up to here. It only guards against a second history.</summary>
+    public ulong CommittedBefore { get; init; }
+
     /// <summary>
     /// Below this free space entries are refused as <see cref="NodeStatus.Full"/>, before a write can fail.
     /// </summary>

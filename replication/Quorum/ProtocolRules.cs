@@ -52,6 +52,9 @@ internal sealed record ProtocolRules
     /// <summary>The append that ends limbo, and acknowledgements, must have the node's present nonce.</summary>
     public bool CheckNonce { get; init; } = true;
 
+    /// <summary>A node that reports less than it has acknowledged counts as damaged.</summary>
+    public bool NoticeRollback { get; init; } = true;
+
     /// <summary>A damaged entry is a gap: nothing after it is acknowledged until it is repaired.</summary>
     public bool DamageIsGap { get; init; } = true;
 

@@ -48,6 +48,9 @@ public sealed record CopyHead
 
     public required EntryId Last { get; init; }
 
+    /// <summary>It has another history than an owner had, and its node does not open it (quorum-protocol.md §9.6).</summary>
+    public bool HasDiverged { get; init; }
+
     /// <summary>An owner is renewing its lease there.</summary>
     public bool HasOwner { get; init; }
 

@@ -1,3 +1,4 @@
+using Gateway.Replication.Disks;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Nodes;
 using Gateway.Replication.Offline;
@@ -32,6 +33,7 @@ internal sealed class StoppedCopy : ISurveyedCopy
             BaseIndex = _journal.BaseIndex,
             Last = new EntryId(_journal.LastIndex, _journal.LastEpoch),
             HasOtherName = _nameHash != NodeDirectory.HashOf(node),
+            HasDiverged = DivergedMark.IsSet(_disk),
         };
     }
 
@@ -57,6 +59,10 @@ internal sealed class StoppedCopy : ISurveyedCopy
         {
             State = found.State! with { PromisedEpoch = record.Epoch, PromisedOwner = 0, ConfigGeneration = record.ConfigGeneration },
         });
+
+        // Its history is the one that goes on now, and the new era keeps the other one away.
+        using var disk = new LinuxDisk(_directory);
+        DivergedMark.Clear(disk);
         return Task.CompletedTask;
     }
 

@@ -98,6 +98,9 @@ public enum LinkRefusal : byte
 
     /// <summary>The peer's certificate is not trusted. Never sent: TLS has its own alert for it.</summary>
     Certificate = 8,
+
+    /// <summary>The copy has another history than an owner had. An earlier version cannot read this, and only sees the link fail.</summary>
+    Diverged = 9,
 }
 
 /// <summary>The last frame before the node closes a link that it refuses.</summary>
@@ -108,7 +111,7 @@ public readonly record struct Refusal(LinkRefusal Reason) : IWireMessage<Refusal
     public static Refusal Read(ref WireReader reader)
     {
         var reason = (LinkRefusal)reader.ReadByte();
-        if (reason is < LinkRefusal.Version or > LinkRefusal.NotEncrypted) reader.Fail();
+        if (reason is (< LinkRefusal.Version or > LinkRefusal.NotEncrypted) and not LinkRefusal.Diverged) reader.Fail();
         return new Refusal(reason);
     }
 }

@@ -53,6 +53,7 @@ public sealed class SimulationTest
     [TestCase(Mutations.NoFence, 60)]
     [TestCase(Mutations.TailUncommitted, 20)]
     [TestCase(Mutations.HalfQuorum, 20)]
+    [TestCase(Mutations.RollbackUnnoticed, 20)]
     [TestCase(Mutations.LeaseOnStandingClock, 200)]
     [TestCase(Mutations.SlicesLate, 40)]
     [TestCase(Mutations.ConfigReadBeforeCas, 60)]

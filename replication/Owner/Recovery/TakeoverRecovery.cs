@@ -74,9 +74,14 @@ internal sealed class TakeoverRecovery(
         }
     }
 
-    private static string AdviceFor(OwnerStopReason reason) => reason == OwnerStopReason.OldConfiguration
-        ? " Its nodes know of later members than the control plane does. If this persists, see nasgate recover."
-        : "";
+    private static string AdviceFor(OwnerStopReason reason) => reason switch
+    {
+        OwnerStopReason.OldConfiguration =>
+            " Its nodes know of later members than the control plane does. If this persists, see nasgate recover.",
+        OwnerStopReason.HistoryLost =>
+            " Its nodes lack acknowledged changes, or have two histories, as after a machine was copied. See nasgate recover.",
+        _ => "",
+    };
 
     private static async Task<OwnerStopReason> RecoverJournalAsync(
         OwnerHost owner, VolumeStore store, CancellationToken cancellation)

@@ -1,9 +1,11 @@
 using System.Collections.Concurrent;
+using Gateway.Replication.Journal;
 using Gateway.Replication.Links;
 using Gateway.Replication.Nodes;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Members;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Salvage;
 using Gateway.Replication.Tests.Owner;
 using Gateway.Replication.Wire;
 
@@ -38,6 +40,47 @@ public sealed class NodeVolumesTests
         await using var again = await OpenAsync();
         Assert.That(IncarnationOf(again, First), Is.EqualTo(first));
         Assert.That(IncarnationOf(again, Second), Is.EqualTo(second));
+    }
+
+    [Test]
+    public async Task A_restarted_copy_keeps_its_committed_entries_from_a_second_history_and_stays_closed()
+    {
+        var own = JournalChain.Follow(0, 0, 1, JournalEntryType.Transaction, new byte[] { 1 });
+        var other = JournalChain.Follow(0, 0, 2, JournalEntryType.Transaction, new byte[] { 2 });
+        await using (var node = await OpenAsync())
+        {
+            using var entry = node.Enter(First);
+            var (replies, header) = (new Statuses(), new RequestHeader(First, 0, 0, 1, entry.Requests.Identity.Incarnation, 0));
+            Assert.That(entry.Requests.TryPostJournal(new AdmitRequest { Header = header }, 1, replies));
+            Assert.That(entry.Requests.TryPostJournal(Append(own, header.Incarnation), 2, replies));
+            await TestCluster.UntilAsync(() => replies.Seen is [NodeStatus.Ok, NodeStatus.Ok], "it has the entry");
+        }
+
+        await using (var node = await OpenAsync())
+        {
+            using var entry = node.Enter(First);
+            Assert.That(entry.Requests.TryPostJournal(Append(other, entry.Requests.Identity.Incarnation), 1, new Statuses()));
+        }
+
+        await using (var node = await OpenAsync())
+        {
+            Assert.That(() => node.Enter(First), Throws.TypeOf<LinkRefusedException>().With.Property("Reason").EqualTo(LinkRefusal.Diverged));
+            Assert.That(IncarnationOf(node, Second), Is.Not.Zero);
+        }
+
+        using var stopped = StoppedNode.TryOpen(_directory)!;
+        await using var copy = stopped.OpenCopies().Single();
+        Assert.That((copy.Head.Last, copy.Head.HasDiverged), Is.EqualTo((own.Id, true)));
+
+        static AppendRequest Append(JournalEntry entry, ulong incarnation) => new()
+        {
+            Header = new RequestHeader(First, entry.Epoch, entry.Epoch, 1, incarnation, 0),
+            Previous = default,
+            Entries = new[] { entry },
+            CommitIndex = 1,
+            EpochStartIndex = 1,
+            EchoNonce = 0,
+        };
     }
 
     [Test]

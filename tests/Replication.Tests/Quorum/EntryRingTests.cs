@@ -14,7 +14,7 @@ public sealed class EntryRingTests
         var owner = new OwnerContext(options, ProtocolRules.Correct) { CommitIndex = 10 };
         var payload = new byte[200 << 10];
         for (var last = 0UL; last < 10; last++) owner.Ring.Append(JournalChain.Follow(last, 0, 1, JournalEntryType.Transaction, payload));
-        foreach (var stream in owner.Streams) stream.Matched(new EntryId(stream.Slot == 0 ? slowest : 10, 1));
+        foreach (var stream in owner.Streams) stream.Matched(new EntryId(stream.Slot == 0 ? slowest : 10, 1), 0);
 
         owner.Deliver();
         Assert.That(owner.Ring.Start.Index, Is.EqualTo(dropped));

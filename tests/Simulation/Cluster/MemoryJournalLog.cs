@@ -166,6 +166,15 @@ internal sealed class MemoryJournalLog : IJournalLog
         _lostUnnamed = false;
     }
 
+    public bool RollBack(Random random)
+    {
+        if (_durable.Count == 0) return false;
+
+        var kept = random.Next(_durable.Count);
+        _durable.RemoveRange(kept, _durable.Count - kept);
+        return true;
+    }
+
     public bool Rot(Random random, bool noticed)
     {
         if (_durable.Count == 0) return false;

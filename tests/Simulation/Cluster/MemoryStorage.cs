@@ -25,6 +25,8 @@ internal sealed class MemoryStorage(ulong incarnation) : NodeStorage(incarnation
 
     public override bool RotUnnoticed(Random random) => _log.Rot(random, noticed: false);
 
+    public override bool RollBack(Random random) => _log.RollBack(random);
+
     public override void CutAtDamage() => _log.CutAtDamage();
 
     public override void Dispose() => _log.Dispose();

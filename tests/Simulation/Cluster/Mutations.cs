@@ -116,6 +116,9 @@ public enum Mutations : long
 
     /// <summary>A node renews the old owner's lease until its promise to the new one is flushed.</summary>
     RenewalPassesPromise = 1L << 34,
+
+    /// <summary>An owner believes what a node once acknowledged, although the node now reports less.</summary>
+    RollbackUnnoticed = 1L << 35,
 }
 
 internal static class MutatedRules
@@ -143,6 +146,7 @@ internal static class MutatedRules
             AdmitPromised = !mutations.HasFlag(Mutations.WipedNotFenced),
             AdmitInLimbo = !mutations.HasFlag(Mutations.WipedNotInLimbo),
             CheckNonce = !mutations.HasFlag(Mutations.LimboExitWithoutNonce),
+            NoticeRollback = (mutations & (Mutations.RollbackUnnoticed | Mutations.LimboExitWithoutNonce)) == 0,
             DamageIsGap = !mutations.HasFlag(Mutations.AckBehindDamage),
             CommitByBoth = !mutations.HasFlag(Mutations.CommitByOne),
             LeaseByBoth = !mutations.HasFlag(Mutations.LeaseByOne),

@@ -44,6 +44,9 @@ internal abstract class NodeStorage(ulong incarnation) : INodeStateStore, IDispo
     /// </summary>
     public virtual bool RotUnnoticed(Random random) => false;
 
+    /// <summary>The stopped node's log goes back to an earlier end, without a trace. False when that is not possible.</summary>
+    public virtual bool RollBack(Random random) => false;
+
     /// <summary>Something rotted that recovery does not read.</summary>
     public virtual bool HasUnreadRot => false;
 

@@ -23,6 +23,8 @@ internal sealed class SimulatedCluster
     /// <summary>In one of so many seeds owners shorten their leases. In every third of these, one node is of an earlier version.</summary>
     private const int ShortLeaseSeedOneIn = 3;
 
+    private const int RollbackSeedOneIn = 4;
+
     private const long FaultyTime = 2_000 * Knobs.Millisecond;
     private const long QuietTime = 1_500 * Knobs.Millisecond;
 
@@ -43,6 +45,7 @@ internal sealed class SimulatedCluster
         Rules = MutatedRules.Of(mutations);
         ClocksStand = Has(Mutations.LeaseOnStandingClock) || mutations == Mutations.None && seed % ClockSeedOneIn == 5;
         ShortensLeases = Has(MutatedRules.OfShortLeases) || mutations == Mutations.None && seed % ShortLeaseSeedOneIn == 2;
+        RollsBack = Has(Mutations.RollbackUnnoticed) || mutations == Mutations.None && seed % RollbackSeedOneIn == 1;
         Knobs = new Knobs(Random);
         Trace = new Trace(_scheduler, trace);
         Nodes = new SimulatedNode[Knobs.Members + Knobs.Spares];
@@ -74,6 +77,9 @@ internal sealed class SimulatedCluster
     public bool ClocksStand { get; }
 
     public bool ShortensLeases { get; }
+
+    /// <summary>At the end, a node goes back in time.</summary>
+    public bool RollsBack { get; }
 
     public Knobs Knobs { get; }
 
@@ -140,12 +146,23 @@ internal sealed class SimulatedCluster
         CalmDown();
         while (History.Violation is null && _scheduler.RunNext(FaultyTime + QuietTime)) { }
 
-        // A slow network with one entry per message takes its time.
-        var until = FaultyTime + QuietTime;
+        AwaitRecovery(QuietTime);
+
+        // Only now: a node that forgets is safe only under an owner that remembers what it has acknowledged.
+        if (History.Violation is not null || !RollsBack || Control.Record.Members.Count < 3) return;
+
+        NodeOf(Control.Record.Members[Random.Next(Control.Record.Members.Count)]).RollBack();
+        AwaitRecovery(QuietTime / 10);
+    }
+
+    // A slow network with one entry per message takes its time.
+    private void AwaitRecovery(long step)
+    {
+        var (began, until) = (Now, Now);
         while (History.Violation is null && FindUnrecovered() is { } unrecovered)
         {
-            until += QuietTime;
-            if (until > FaultyTime + 4 * QuietTime) History.Fail($"liveness: {unrecovered} after the quiet time");
+            until += step;
+            if (until > began + 3 * QuietTime) History.Fail($"liveness: {unrecovered} after the quiet time");
             while (History.Violation is null && _scheduler.RunNext(until)) { }
         }
     }
@@ -495,8 +512,8 @@ internal sealed class SimulatedCluster
             if (!node.Up) return $"node {node.Id} is down";
             if (node.Core!.State is not { Limbo: LimboReason.None }) return $"node {node.Id} is in limbo";
             var progress = owner.Core.ProgressOf(owner.Core.SlotOf($"{node.Id}") ?? -1);
-            if (owner.Core.CommitIndex > progress.MatchIndex)
-                return $"node {node.Id} is at {progress.MatchIndex}, {owner.Core.CommitIndex} are committed";
+            if (Math.Min(progress.MatchIndex, node.LastIndex) is var at && owner.Core.CommitIndex > at)
+                return $"node {node.Id} is at {at}, {owner.Core.CommitIndex} are committed";
         }
 
         if (Standby.Applied.Index < owner.Core.CommitIndex)

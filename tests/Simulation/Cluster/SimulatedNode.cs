@@ -143,6 +143,14 @@ internal sealed class SimulatedNode
         _cluster.After(random.NextInt64(120 * Knobs.Millisecond), () => Restart(suspect));
     }
 
+    /// <summary>The machine is restored from a snapshot: the same copy, with less than it has acknowledged.</summary>
+    public void RollBack()
+    {
+        Crash();
+        if (_storage.RollBack(_cluster.Random)) _cluster.Trace.Note("rolled back", (ulong)Id);
+        Restart();
+    }
+
     public void Restart(bool suspect = false)
     {
         if (!Up) Start(suspect);
