@@ -24,6 +24,12 @@ internal static class MachineAlerts
 
         foreach (var machine in offline)
             yield return AlertRule.Unreachable.Raise(machine.Name, $"Machine {machine.Name} is offline", Advise(machine, "Start", survey));
+        foreach (var (machine, place) in view.Twins)
+        {
+            yield return AlertRule.MachineCopied.Raise(
+                machine, $"A copy of machine {machine} is running",
+                $"It was seen {place}. It neither votes nor serves, but has the same IP address. Switch it off.");
+        }
 
         foreach (var (machine, cause) in survey.Etcd.Faults.Where(fault => view.Online.Contains(fault.Key)))
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Gateway.Admin;
+using Gateway.Replication.Wire;
 
 namespace Gateway.Alerts;
 
@@ -43,9 +44,11 @@ internal sealed class StatusAlerts
     {
         if (IsUnserved(volume)) yield return NotServed(volume);
         if (volume.RowDamage is { } damage) yield return RowsDamaged(volume, damage);
+        foreach (var node in volume.Nodes.Where(HasDiverged)) yield return Diverged(volume, node);
         if (volume.Role != "owner") yield break;
 
-        foreach (var alert in volume.Nodes.SelectMany(node => Find(volume, node, now))) yield return alert;
+        foreach (var alert in volume.Nodes.Where(node => !HasDiverged(node)).SelectMany(node => Find(volume, node, now)))
+            yield return alert;
         if (volume.AvailableBytes < volume.TotalBytes / 10)
         {
             yield return AlertRule.LittleRoom.Raise(
@@ -71,6 +74,13 @@ internal sealed class StatusAlerts
             ? "The gateway's former copy is used. A name, an attribute or a small file may differ from what was written. "
             : "It is rebuilt automatically from the nodes. ")
         + "Check the memory and the disk of the gateway, then run: nasgate verify");
+
+    private static bool HasDiverged(NodeReport node) => node.Problem.StartsWith($"{LinkRefusal.Diverged}:", StringComparison.Ordinal);
+
+    private static Alert Diverged(VolumeReport volume, NodeReport node) => AlertRule.TwoHistories.Raise(
+        $"{volume.Name}/{node.Id}", $"Node {node.Id} has another history of volume {volume.Name}",
+        "Two copies of a machine have run at once, and both histories are kept. Switch the copy off. Save the files of this node with "
+        + "nasgate extract. Then replace it, or continue with its history: nasgate recover");
 
     private IEnumerable<Alert> Find(VolumeReport volume, NodeReport node, DateTimeOffset now)
     {

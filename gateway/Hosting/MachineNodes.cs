@@ -109,9 +109,13 @@ internal sealed class MachineNodes(MachineDirectory directory, MachineIdentity i
         Machines.Log.NodeDropped(_logger, node.Name, path);
     }
 
+    /// <summary>May be called again, also at the same time.</summary>
     public async ValueTask DisposeAsync()
     {
-        foreach (var running in _running.Values) await running.DisposeAsync();
+        foreach (var name in _running.Keys)
+        {
+            if (_running.TryRemove(name, out var running)) await running.DisposeAsync();
+        }
     }
 
     private IPEndPoint EndPointOf(MachineNode node) => identity.Own.EndPoint(identity.Ports.Node(node.Slot));

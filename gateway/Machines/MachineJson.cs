@@ -6,6 +6,7 @@ namespace Gateway.Machines;
 /// <summary>Unknown members are ignored, because machines of different versions read each other's records during an upgrade.</summary>
 [JsonSerializable(typeof(MachineRecord))]
 [JsonSerializable(typeof(MachineIdentity))]
+[JsonSerializable(typeof(PresenceRecord))]
 [JsonSerializable(typeof(List<MachineNode>))]
 [JsonSerializable(typeof(Dictionary<string, string>))]
 [JsonSourceGenerationOptions(

@@ -40,9 +40,13 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
         var (time, logger) = (options.Time, host.Logger);
         host.AddStep("check machine", stop => CheckAsync(revoke, stop));
 
-        // The nodes come before etcd. They need no control plane, and their locks keep a second process out of the directory.
+        var twinParts = new TwinParts(host, directory, Identity, time);
+        var twins = twinParts.AddSearch();
+
+        // The nodes come before etcd. They need no control plane.
         var nodes = host.Add("nodes", () => new MachineNodes(directory, Identity, host.Loops, host.Loggers));
         host.AddStep("open nodes", _ => nodes.Value.OpenAsync(_files.ReadRevoked().Keys));
+        twinParts.AddGuard(twins, nodes);
         host.Add("node metrics", () => new NodeMetrics(nodes.Value.Copies, time));
         var etcd = host.Add("etcd", StartEtcdAsync).FailsBy(etcd => etcd.Failure, Log.EtcdFailed);
         var control = host.Add("control plane", () => ClusterControl.Borrow(etcd.Value.Plane, Identity.Cluster, time, host.Loggers));
@@ -59,7 +63,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
             "install certificates", control.Value.Plane, CertificateRecords.Prefix, UpdateInterval,
             updates.Value.FollowCertificatesAsync, host.Loops, logger));
         host.Add("removal inquiry", () => new RemovalInquiry(() => updates.Value.Identity, _files.ReadAuthority(), Leave, host.Loops));
-        host.Add("machine presence", () => new MachinePresence(control.Value.Plane, Identity.Name, time));
+        host.Add("machine presence", () => new MachinePresence(control.Value.Plane, Identity.Name, twins.Value, time));
         return (nodes, etcd, control, updates);
     }
 

@@ -12,10 +12,15 @@ internal sealed class LabMachines : IDisposable
     /// <summary>A free address for the cluster.</summary>
     public const string ServiceAddress = "10.77.0.50";
 
+    private const string OtherBridge = "br1";
+
     public static readonly TimeSpan StepMax = TimeSpan.FromSeconds(120);
 
     private readonly Dictionary<int, LabNetwork> _networks = [];
     private readonly Dictionary<int, HostProcess> _processes = [];
+    private readonly Dictionary<int, int> _originals = [];
+    private readonly Dictionary<int, string> _cableOf = [];
+    private readonly HashSet<int> _separated = [];
     private int _cables;
 
     public LabDirectory Directory { get; } = new();
@@ -84,6 +89,27 @@ internal sealed class LabMachines : IDisposable
         Ip(network!, "link", "set", "eth0", "down");
         network!.Dispose();
         if (_processes.Remove(machine, out var process)) process.Dispose();
+    }
+
+    /// <summary>Copies the disk of a machine that is switched off. The copy has its IP address, and a hardware address of its own.</summary>
+    public void Clone(int original, int copy)
+    {
+        HostCommand.Run("cp", "-a", "--sparse=always", DataOf(original), DataOf(copy));
+        _originals[copy] = original;
+    }
+
+    /// <summary>Puts machines that are switched off on a second switch, where they reach only each other. Once for a cluster.</summary>
+    public void Separate(params int[] machines)
+    {
+        Ip(Network, "link", "add", OtherBridge, "up", "type", "bridge");
+        _separated.UnionWith(machines);
+    }
+
+    /// <summary>Puts a machine back on the first switch.</summary>
+    public void Reunite(int machine)
+    {
+        _separated.Remove(machine);
+        if (_networks.ContainsKey(machine)) Ip(Network, "link", "set", _cableOf[machine], "master", "br0");
     }
 
     /// <summary>Starts a command with the machine's <c>--data</c>.</summary>
@@ -185,7 +211,9 @@ internal sealed class LabMachines : IDisposable
         // The kernel removes the cable of a machine that was switched off only later, so each gets a new name.
         var (network, cable) = (new LabNetwork(), string.Create(CultureInfo.InvariantCulture, $"cable{++_cables}"));
         _networks[machine] = network;
-        Network.Plug(network, cable, AddressOf(machine), string.Create(CultureInfo.InvariantCulture, $"02:00:00:00:00:{machine:x2}"));
+        _cableOf[machine] = cable;
+        Network.Plug(network, cable, AddressOf(_originals.GetValueOrDefault(machine, machine)), string.Create(CultureInfo.InvariantCulture, $"02:00:00:00:00:{machine:x2}"));
+        if (_separated.Contains(machine)) Ip(Network, "link", "set", cable, "master", OtherBridge);
         return network;
     }
 }

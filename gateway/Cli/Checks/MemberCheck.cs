@@ -1,4 +1,5 @@
 using Gateway.Machines;
+using Gateway.Machines.Twins;
 
 namespace Gateway.Cli.Checks;
 
@@ -9,6 +10,8 @@ internal static class MemberCheck
     {
         if (LostMachineFile.Describe(directory) is { } loss)
             yield return new Finding(Verdict.Problem, "machine", loss, LostMachineFile.Advice);
+        else if (TwinMark.Describe(directory) is { } copy)
+            yield return new Finding(Verdict.Problem, "machine", copy, TwinMark.Advice);
         else if (directory.ReadIdentity() is { Own.Witness: true })
             yield return new Finding(Verdict.Ok, "machine", "a witness; nasgate machine list on another machine shows its state");
     }

@@ -19,7 +19,7 @@ internal sealed class KnownMachines : IAsyncDisposable
         _watches =
         [
             Watch(MachineRecord.Prefix, (known, view) => known with { Machines = MachineView.ReadMachines(view) }, logger),
-            Watch(MachinePresence.Prefix, (known, view) => known with { Online = MachinePresence.Read(view) }, NullLogger.Instance),
+            Watch(MachinePresence.Prefix, WithPresences, NullLogger.Instance),
             Watch(VolumeRecords.Prefix, (known, view) => known with { Volumes = MachineView.ReadVolumes(view) }, NullLogger.Instance),
         ];
 
@@ -47,6 +47,9 @@ internal sealed class KnownMachines : IAsyncDisposable
     {
         foreach (var watch in _watches) await watch.DisposeAsync();
     }
+
+    private static MachineView WithPresences(MachineView known, ControlView view) =>
+        known with { Online = MachinePresence.Read(view), Twins = MachinePresence.ReadTwins(view) };
 
     private Task LearnAsync(ControlView view, Func<MachineView, ControlView, MachineView> learn)
     {

@@ -1,20 +1,75 @@
+using System.Text.Json;
+using Gateway.Machines.Twins;
 using Gateway.Replication.Control;
 using Gateway.Replication.Standby;
 
 namespace Gateway.Machines.Members;
 
 /// <summary>Keys <c>alive/machines/NAME</c>: the machine is running. A witness has no gateway whose presence could show that.</summary>
-internal sealed class MachinePresence(IControlPlane control, string machine, TimeProvider time) : IAsyncDisposable
+internal sealed class MachinePresence : IAsyncDisposable
 {
     public const string Prefix = "alive/machines/";
 
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(10);
 
-    // A value under this key was left by an earlier process of this machine, so it may always be removed.
-    private readonly Announcement _announcement = new(control, Prefix + machine, "{}", TimeToLive, _ => true, time);
+    private readonly Lock _gate = new();
+    private readonly TwinWatch _twins;
+    private readonly Announcement _announcement;
+    private long _turn;
+
+    public MachinePresence(IControlPlane control, string machine, TwinWatch twins, TimeProvider time)
+    {
+        _twins = twins;
+        lock (_gate) _announcement = new Announcement(control, Prefix + machine, Format(), TimeToLive, IsOver, time);
+        twins.Changed += Publish;
+        Publish();
+    }
 
     /// <summary>The names of the machines in a view of <see cref="Prefix"/>.</summary>
     public static IReadOnlySet<string> Read(ControlView view) => view.Values.Keys.Select(key => key[Prefix.Length..]).ToHashSet();
 
-    public ValueTask DisposeAsync() => _announcement.DisposeAsync();
+    /// <summary>Where machines have seen a copy of themselves, by their names.</summary>
+    public static IReadOnlyDictionary<string, string> ReadTwins(ControlView view) => view.Values
+        .Select(pair => (Name: pair.Key[Prefix.Length..], Parse(pair.Value.Json).Twin)).Where(machine => machine.Twin is not null)
+        .ToDictionary(machine => machine.Name, machine => PlainText.Of(machine.Twin!));
+
+    public ValueTask DisposeAsync()
+    {
+        _twins.Changed -= Publish;
+        return _announcement.DisposeAsync();
+    }
+
+    private static PresenceRecord Parse(string json)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(json, MachineJson.Default.PresenceRecord) ?? new();
+        }
+        catch (JsonException)
+        {
+            // The key alone says that the machine runs.
+            return new();
+        }
+    }
+
+    // A value under this key was left by an earlier process of this machine, or is that of a twin, which shows by coming back.
+    private bool IsOver(string json)
+    {
+        var found = Parse(json);
+        _twins.Rule.HearPresence(new MachineRun(found.Run, found.Started), found.Turn);
+        if (_twins.Rule.State != RunState.Running) return false;
+
+        Interlocked.Increment(ref _turn);
+        Publish();
+        return true;
+    }
+
+    private void Publish()
+    {
+        lock (_gate) _announcement.Set(Format());
+    }
+
+    private string Format() => JsonSerializer.Serialize(
+        new PresenceRecord(_twins.Rule.Run.Id, _twins.Rule.Run.StartedMilliseconds, Interlocked.Read(ref _turn), _twins.Rule.Twin),
+        MachineJson.Default.PresenceRecord);
 }

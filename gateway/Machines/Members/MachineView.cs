@@ -14,6 +14,9 @@ internal sealed record MachineView(
 {
     public static readonly MachineView Empty = new([], new HashSet<string>(), new Dictionary<string, VolumeRecord>());
 
+    /// <inheritdoc cref="MachinePresence.ReadTwins"/>
+    public IReadOnlyDictionary<string, string> Twins { get; init; } = new Dictionary<string, string>();
+
     /// <summary>Reads the present state, for decisions that must not rest on a watch that lags.</summary>
     /// <exception cref="ControlPlaneException">The control plane is unreachable, or a record cannot be read.</exception>
     public static async Task<MachineView> ReadAsync(IControlPlane control, CancellationToken cancellation)

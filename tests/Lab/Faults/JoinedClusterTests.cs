@@ -2,7 +2,7 @@ namespace Gateway.Lab.Faults;
 
 /// <summary>The life of a cluster that was built with <c>invite</c> and <c>join</c>, while a kernel client writes without a pause.</summary>
 [TestFixture, Category("Faults")]
-public sealed class JoinedClusterTests
+public sealed partial class JoinedClusterTests
 {
     private LabMachines _machines = null!;
     private GuestKernel? _client;
