@@ -9,19 +9,17 @@ internal sealed class GatewayAnnouncement : IAsyncDisposable
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource _stopping = new();
     private readonly IControlPlane _control;
     private readonly string _gateway;
     private readonly string _json;
-    private readonly TimeProvider _time;
     private readonly ILogger _logger;
-    private readonly Task _announcing;
+    private readonly BackgroundLoop _loop;
 
     public GatewayAnnouncement(
-        IControlPlane control, string gateway, string address, TimeProvider time, ILogger logger, string? console = null,
+        IControlPlane control, string gateway, string address, BackgroundLoops loops, ILogger logger, string? console = null,
         bool? isEncrypted = null)
     {
-        (_control, _gateway, _time, _logger) = (control, gateway, time, logger);
+        (_control, _gateway, _logger) = (control, gateway, logger);
         var record = new GatewayRecord
         {
             Address = address,
@@ -32,52 +30,20 @@ internal sealed class GatewayAnnouncement : IAsyncDisposable
             Encrypted = isEncrypted,
         };
         _json = ClusterJson.Write(record, ClusterJson.Default.GatewayRecord);
-        _announcing = AnnounceAsync();
+        _loop = new BackgroundLoop($"announce gateway {gateway}", loops, logger) { RetryMax = RetryDelay };
+        _loop.Start(AnnounceAsync);
     }
 
-    public async ValueTask DisposeAsync()
-    {
-        await _stopping.CancelAsync();
-        await _announcing;
-        _stopping.Dispose();
-    }
-
-    private async Task AnnounceAsync()
-    {
-        var told = "";
-        try
-        {
-            while (true)
-            {
-                var cause = await TryOnceAsync();
-                if (cause != told && cause.Length > 0) Log.NotAnnounced(_logger, _gateway, cause);
-                told = cause;
-                await Task.Delay(RetryDelay, _time, _stopping.Token);
-            }
-        }
-        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
-        {
-            // The gateway ends.
-        }
-    }
+    public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
     /// <summary>Announces the gateway, and waits until the presence is lost.</summary>
-    /// <returns>Why the gateway was not announced; empty if it was.</returns>
-    private async Task<string> TryOnceAsync()
+    private async Task<TimeSpan> AnnounceAsync(CancellationToken stop)
     {
-        try
-        {
-            await using var presence = await _control.AnnounceAsync(
-                GatewayRecord.Prefix + _gateway, _json, TimeToLive, _stopping.Token);
-            if (presence is null) return "a gateway with this name is running, or stopped moments ago";
-
-            Log.Announced(_logger, _gateway);
-            await presence.Lost.WaitAsync(_stopping.Token);
-            return "";
-        }
-        catch (ControlPlaneException error)
-        {
-            return error.Message;
-        }
+        await using var presence = await _control.AnnounceAsync(GatewayRecord.Prefix + _gateway, _json, TimeToLive, stop)
+            ?? throw OperationException.Conflict("a gateway with this name is running, or stopped moments ago");
+        Log.Announced(_logger, _gateway);
+        _loop.NoteSuccess();
+        await presence.Lost.WaitAsync(stop);
+        return RetryDelay;
     }
 }

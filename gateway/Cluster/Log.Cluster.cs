@@ -23,9 +23,6 @@ internal static partial class Log
     [LoggerMessage(105, LogLevel.Information, "Announced as gateway {Gateway}.")]
     public static partial void Announced(ILogger logger, string gateway);
 
-    [LoggerMessage(106, LogLevel.Warning, "Cannot announce gateway {Gateway}: {Cause}")]
-    public static partial void NotAnnounced(ILogger logger, string gateway, string cause);
-
     [LoggerMessage(107, LogLevel.Information, "Using the {Kinds} from the control plane.")]
     public static partial void ServesWhatControlPlaneSays(ILogger logger, string kinds);
 

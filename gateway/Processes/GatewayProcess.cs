@@ -208,7 +208,7 @@ internal sealed class GatewayProcess
         if (_options.Id is { } id)
         {
             _host.Add("announcement", () => new GatewayAnnouncement(
-                gateway.Value.Control, id, gateway.Value.Options.ReachedAt.ToString(), _time, _logger, api.Value.SharedAddress,
+                gateway.Value.Control, id, gateway.Value.Options.ReachedAt.ToString(), _loops, _logger, api.Value.SharedAddress,
                 DiskEncryption.Covers(_options.Process.DataDirectory)));
             _host.Add("balancer", () => VolumeBalancer.Start(gateway.Value, _logger));
         }

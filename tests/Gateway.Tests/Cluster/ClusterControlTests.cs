@@ -60,7 +60,7 @@ public sealed class ClusterControlTests
         var waiting = control.WaitAsync(default);
         await using var node = new NodeRegistration(
             control, "n1", new NodeRecord { Address = "127.0.0.1:7001" }, Path.GetTempPath(), new BackgroundLoops(BootTimeProvider.Instance), NullLogger.Instance);
-        var gateway = new GatewayAnnouncement(control.Plane, "gw1", "here", BootTimeProvider.Instance, NullLogger.Instance);
+        var gateway = new GatewayAnnouncement(control.Plane, "gw1", "here", new BackgroundLoops(BootTimeProvider.Instance), NullLogger.Instance);
         Assert.That(waiting.IsCompleted, Is.False);
 
         etcd.Members[0].Start();
