@@ -7,7 +7,7 @@ parts=()
 declare -A part_seconds part_alone part_gate part_command
 
 # One file for each part that has passed: the checksum of the sources, the commit and the date. All clones of a user share them.
-passes=${XDG_STATE_HOME:-$HOME/.local/state}/nasgate-test
+passes=${XDG_STATE_HOME:-~/.local/state}/nasgate-test
 
 read_parts() {
   local name seconds alone gate command
