@@ -39,7 +39,7 @@ public sealed class FileCache(int filesMax)
         return file;
     }
 
-    /// <summary>Closes a file, whoever uses it.</summary>
+    /// <summary>Closes a file, even if it is in use.</summary>
     internal void Close(OpenFile file)
     {
         lock (_gate)

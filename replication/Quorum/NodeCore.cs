@@ -74,7 +74,7 @@ public sealed partial class NodeCore
     public string? LastAlarm { get; private set; }
 
     /// <summary>
-    /// An owner has another history than this copy, and clients may have been told of both. Every request is refused from then on, and the
+    /// An owner has another history than this copy, and both may have acknowledged writes. Every request is refused from then on, and the
     /// host must keep the copy as it is (quorum-protocol.md §9.6).
     /// </summary>
     public bool HasDiverged { get; private set; }

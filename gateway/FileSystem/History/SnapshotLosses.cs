@@ -6,7 +6,7 @@ using Gateway.Replication.Store.History;
 namespace Gateway.FileSystem.History;
 
 /// <summary>
-/// Finds out once whether snapshots that an earlier version took of a spread volume have lost content. They lose no more from now on.
+/// Finds out once whether snapshots that an earlier version took of a spread volume have lost content. They now keep the rest.
 /// </summary>
 /// <remarks>One loop searches. Any thread may read the result.</remarks>
 internal sealed class SnapshotLosses(IVolumeStore store, TimeProvider clock)

@@ -33,7 +33,7 @@ internal sealed class RowRebuild(CheckpointSearch search, ISliceStorage slices, 
 
             if (hasWrongHash) wrong ??= manifest;
 
-            // The slices of a checkpoint that is no longer kept are gone, whoever answers.
+            // The slices of a checkpoint that is no longer kept are gone from every node.
             isComplete &= outcome == StoreOutcome.Damaged || at >= ForgetCheckpoints.Kept;
             problem = wrong is null
                 ? $"the one at entry {manifest.Position.Index} cannot be read ({outcome})"

@@ -35,7 +35,7 @@ public sealed class DamagedRowsTests : IAsyncDisposable
         var owned = await ServeAsync();
         await TestCluster.PutAsync(owned.Store, "order", Order);
 
-        // Between these, no search of the background work comes by.
+        // No search of the background work reads the rows between these.
         foreach (var neighbour in new[] { "a", "z" }) await TestCluster.PutAsync(owned.Store, neighbour, [1]);
         DamagedRows.Replace(FilePath, Order, "pay 9000"u8);
 
