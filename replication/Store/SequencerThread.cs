@@ -55,7 +55,9 @@ internal sealed class SequencerThread : IAsyncDisposable
         }
 
         _sequencer.Abandon();
-        _ready.TrySetResult(false);
+
+        // In this order: whoever waits for the start asks next whether the store has stopped.
         _stopped.TrySetResult(reason);
+        _ready.TrySetResult(false);
     }
 }

@@ -159,7 +159,7 @@ internal sealed partial class OwnerHost : IJournal, IJournalReceiver, IAsyncDisp
         _queue.Post(new OwnerEvent(OwnerEventKind.Begin) { Payload = epochStartPayload });
         await Task.WhenAny(Task.WhenAll(store.Ready, _leading.Task), store.Stopped, _stopped.Task)
             .WaitAsync(cancellation);
-        return !_stopped.Task.IsCompleted && !store.Stopped.IsCompleted;
+        return !_stopped.Task.IsCompleted && !store.Stopped.IsCompleted && await store.Ready;
     }
 
     public ulong Append(JournalEntryType type, ReadOnlyMemory<byte> payload)

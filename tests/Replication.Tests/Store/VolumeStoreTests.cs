@@ -292,6 +292,18 @@ public sealed class VolumeStoreTests
         Assert.That((rows.Count, rows.Applied.Index), Is.EqualTo((0L, 0UL)), "They are built anew.");
     }
 
+    // An owner that sees neither a stop nor a start takes the rebuild for a success, and deletes the former rows.
+    [Test]
+    public async Task A_store_that_will_never_be_ready_has_stopped()
+    {
+        using var rows = new MemoryRowStore();
+        await using var store = new VolumeStore(rows, new MemoryJournal(1, null), new MemorySlices(), new(), TimeProvider.System, new TestLog());
+        var hadStopped = store.Ready.ContinueWith(_ => store.Stopped.IsCompleted, new InlineScheduler());
+        store.Listener.Stopped(JournalStop.Fenced);
+
+        Assert.That((await store.Ready, await hadStopped), Is.EqualTo((false, true)));
+    }
+
     [Test]
     public async Task The_record_clock_stands_still_for_an_owner_whose_clock_is_a_little_behind()
     {
