@@ -64,7 +64,7 @@ internal sealed class EtcdFiles(MachineDirectory directory)
         if (!Directory.Exists(Data)) return;
 
         // A member that failed to join leaves an empty database. A few of those must not displace the data of one that has worked.
-        if (!HasData && ReadClusterVersion() is null)
+        if (!HasData && IsDatabaseUnused())
         {
             Directory.Delete(Data, recursive: true);
             return;
@@ -79,6 +79,20 @@ internal sealed class EtcdFiles(MachineDirectory directory)
     }
 
     public static string DatabaseIn(string data) => Path.Combine(data, "member", "snap", "db");
+
+    private bool IsDatabaseUnused()
+    {
+        var database = new FileInfo(DatabaseIn(Data));
+        try
+        {
+            return !database.Exists || database.Length == 0 || EtcdFile.ReadClusterVersion(database.FullName) is null;
+        }
+        catch (ControlPlaneException)
+        {
+            // A damaged one may be all that is left of the control records.
+            return false;
+        }
+    }
 
     private static long NumberOf(string aside) =>
         long.TryParse(Path.GetFileName(aside).AsSpan(AsidePrefix.Length), CultureInfo.InvariantCulture, out var number) ? number : 0;

@@ -22,12 +22,13 @@ public sealed class EtcdFilesTests
         Assert.That(_files.ListAside().Select(aside => File.ReadAllText($"{aside}/member/wal/0.wal")), Is.EqualTo(new[] { "11", "10", "9" }));
     }
 
-    [TestCase("member/wal/0.wal", 1)]
-    [TestCase("member/snap/db", 0)]
-    [TestCase("member/wal.tmp/0.wal", 0)]
-    public void Only_a_directory_without_a_log_and_a_usable_database_is_deleted(string file, int kept)
+    [TestCase("member/wal/0.wal", "content", 1)]
+    [TestCase("member/snap/db", "damaged", 1)]
+    [TestCase("member/snap/db", "", 0)]
+    [TestCase("member/wal.tmp/0.wal", "content", 0)]
+    public void Only_a_directory_that_was_never_in_use_is_deleted(string file, string content, int kept)
     {
-        SetAside(file, "content");
+        SetAside(file, content);
         Assert.That((Directory.Exists(_files.Data), _files.ListAside().Count), Is.EqualTo((false, kept)));
     }
 
