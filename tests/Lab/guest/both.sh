@@ -1,6 +1,6 @@
 #!/bin/bash
 # Writes one durable file after another over NFS and over SMB until the host says stop. Then compares all of them, and the earlier state that
-# the host has restored. Any error ends the check.
+# the host has restored. Any error ends the check, except the one that smb-clients.md describes.
 . "$LAB_WORK/guest/common.sh"
 
 smb=/mnt/smb
@@ -24,12 +24,22 @@ begin() {
   rm -r "$share/earlier"
 }
 
+# put NUMBER PATH
+put() { content "$1" | dd of="$2" bs=1M iflag=fullblock conv=fsync status=none; }
+
 # write PROTOCOL MOUNT
 write() {
-  local i
+  local i error may_repeat=$1
   set +x
   for ((i = 1; ; i++)); do
-    content $i | dd of="$2/$1/$i" bs=1M iflag=fullblock conv=fsync status=none
+    if ! error=$(put $i "$2/$1/$i" 2>&1); then
+      echo "$error"
+
+      # The SMB client of Linux 6.1 does not resend what was in transit at the one failover. It tells the program, which writes again.
+      [[ $may_repeat = smb && $error = *'connection abort'* ]]
+      may_repeat=
+      put $i "$2/$1/$i"
+    fi
     echo $i > "$LAB_WORK/$1.new"
     mv "$LAB_WORK/$1.new" "$LAB_WORK/$1"
     [ ! -e "$LAB_WORK/go.stop" ] || break
