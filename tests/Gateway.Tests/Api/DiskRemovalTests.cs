@@ -11,7 +11,7 @@ public sealed class DiskRemovalTests : CommandFixture
     [Test]
     public async Task A_disk_that_a_volume_uses_is_not_deleted()
     {
-        await RunAsync("node add node2");
+        await RunAsync("node add node2 --wait");
         using var response = await SendAsync("DELETE disks/node2");
         Assert.That((int)response.StatusCode, Is.EqualTo(409));
         Assert.That(await response.Content.ReadAsStringAsync(), Does.Contain("volume files uses node2"));
