@@ -6,7 +6,6 @@ using Gateway.Tests.Cli;
 namespace Gateway.Tests.Api;
 
 /// <summary>The code of each kind of failure, with the status and the exit code that were released.</summary>
-[NonParallelizable]
 public sealed class ErrorCodeTests : CommandFixture
 {
     [OneTimeSetUp]

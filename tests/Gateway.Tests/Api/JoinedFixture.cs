@@ -11,7 +11,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Gateway.Tests.Api;
 
 /// <summary>A gateway that has joined <see cref="TestRealm"/> after its start.</summary>
-[NonParallelizable]
 public abstract class JoinedFixture : CommandFixture
 {
     private Part<GatewayParts> _gateway = null!;

@@ -5,7 +5,6 @@ using Gateway.Cli;
 namespace Gateway.Tests.Api;
 
 /// <summary>Shares and exports are changed by commands and by the API.</summary>
-[NonParallelizable]
 public sealed class SharingTests : ApiFixture
 {
     [Test]
@@ -110,21 +109,10 @@ public sealed class SharingTests : ApiFixture
     /// <returns>What the command has printed, warnings last.</returns>
     private async Task<string> RunAsync(int exitCode, params string[] arguments)
     {
-        var (output, errors) = (Console.Out, Console.Error);
         using var said = new StringWriter();
-        Console.SetOut(said);
-        Console.SetError(said);
-        try
-        {
-            string[] place = ["--data", Options.Process.DataDirectory, "--http-port", $"{Options.HttpPort}"];
-            var exit = await CommandLine.RunAsync([.. arguments, .. place], _ => null);
-            Assert.That(exit, Is.EqualTo(exitCode), said.ToString());
-            return said.ToString();
-        }
-        finally
-        {
-            Console.SetOut(output);
-            Console.SetError(errors);
-        }
+        string[] place = ["--data", Options.Process.DataDirectory, "--http-port", $"{Options.HttpPort}"];
+        var exit = await TestConsole.RunAsync(() => CommandLine.RunAsync([.. arguments, .. place], _ => null), said);
+        Assert.That(exit, Is.EqualTo(exitCode), said.ToString());
+        return said.ToString();
     }
 }

@@ -8,7 +8,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Gateway.Tests.Api;
 
 /// <summary>A volume that exists, but whose node has not registered, must not look deleted.</summary>
-[NonParallelizable]
 public sealed class WaitingVolumeErrorTests : ApiFixture
 {
     [TestCase("GET volumes/{0}/quotas", 404)]

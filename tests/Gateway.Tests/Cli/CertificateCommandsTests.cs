@@ -3,12 +3,9 @@ using Gateway.Cli;
 namespace Gateway.Tests.Cli;
 
 /// <summary><c>nasgate cluster init</c>, the commands that follow it, and the settings that take its files.</summary>
-[NonParallelizable]
 public sealed class CertificateCommandsTests
 {
     private readonly StringWriter _output = new();
-    private TextWriter _console = TextWriter.Null;
-    private TextWriter _errors = TextWriter.Null;
     private string _directory = "";
 
     private string Made => Path.Combine(_directory, "made");
@@ -18,18 +15,10 @@ public sealed class CertificateCommandsTests
     {
         _directory = Directory.CreateTempSubdirectory("nasgate-init").FullName;
         _output.GetStringBuilder().Clear();
-        (_console, _errors) = (Console.Out, Console.Error);
-        Console.SetOut(_output);
-        Console.SetError(_output);
     }
 
     [TearDown]
-    public void TearDown()
-    {
-        Console.SetOut(_console);
-        Console.SetError(_errors);
-        Directory.Delete(_directory, recursive: true);
-    }
+    public void TearDown() => Directory.Delete(_directory, recursive: true);
 
     [Test]
     public async Task Init_says_what_goes_where_and_the_steps_follow_each_other()
@@ -77,5 +66,5 @@ public sealed class CertificateCommandsTests
     ];
 
     private async Task RunAsync(int code, params string[] arguments) =>
-        Assert.That(await CommandLine.RunAsync(arguments, _ => null), Is.EqualTo(code), _output.ToString());
+        Assert.That(await TestConsole.RunAsync(() => CommandLine.RunAsync(arguments, _ => null), _output), Is.EqualTo(code), _output.ToString());
 }

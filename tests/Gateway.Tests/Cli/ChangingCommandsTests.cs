@@ -6,7 +6,6 @@ using Gateway.Replication.Control;
 namespace Gateway.Tests.Cli;
 
 /// <summary>The real command line on a running gateway.</summary>
-[NonParallelizable]
 public sealed class ChangingCommandsTests : CommandFixture
 {
     [Test]

@@ -2,7 +2,6 @@ using Gateway.Csi;
 
 namespace Gateway.Tests.Cli;
 
-[NonParallelizable]
 public sealed class ClaimCommandsTests : CommandFixture
 {
     [Test]

@@ -8,12 +8,9 @@ using Gateway.Tests.Hosting;
 namespace Gateway.Tests.Cli;
 
 /// <summary><c>nasgate cluster</c> on data directories.</summary>
-[NonParallelizable]
 public sealed class ClusterCommandsTests
 {
     private readonly StringWriter _output = new();
-    private TextWriter _console = TextWriter.Null;
-    private TextWriter _errors = TextWriter.Null;
     private string _directory = "";
 
     private string Data => Path.Combine(_directory, "data");
@@ -25,9 +22,6 @@ public sealed class ClusterCommandsTests
     {
         _directory = Directory.CreateTempSubdirectory("nasgate-cluster").FullName;
         _output.GetStringBuilder().Clear();
-        (_console, _errors) = (Console.Out, Console.Error);
-        Console.SetOut(_output);
-        Console.SetError(_output);
         Directory.CreateDirectory(Data);
         SharedSecret.LoadOrCreate(Secret);
         using var control = OpenControl(Data);
@@ -36,12 +30,7 @@ public sealed class ClusterCommandsTests
     }
 
     [TearDown]
-    public void TearDown()
-    {
-        Console.SetOut(_console);
-        Console.SetError(_errors);
-        Directory.Delete(_directory, recursive: true);
-    }
+    public void TearDown() => Directory.Delete(_directory, recursive: true);
 
     [Test]
     public async Task What_is_exported_can_be_imported_elsewhere()
@@ -119,5 +108,5 @@ public sealed class ClusterCommandsTests
     private static EmbeddedControlPlane OpenControl(string data) => EmbeddedControlPlane.Open(Path.Combine(data, "gateway", "control"));
 
     private async Task RunAsync(int exit, params string[] arguments) =>
-        Assert.That(await CommandLine.RunAsync(["cluster", .. arguments], _ => null), Is.EqualTo(exit), _output.ToString());
+        Assert.That(await TestConsole.RunAsync(() => CommandLine.RunAsync(["cluster", .. arguments], _ => null), _output), Is.EqualTo(exit), _output.ToString());
 }

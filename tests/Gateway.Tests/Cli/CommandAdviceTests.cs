@@ -1,7 +1,6 @@
 namespace Gateway.Tests.Cli;
 
 /// <summary>Commands say what to do next, and the commands that they print work.</summary>
-[NonParallelizable]
 public sealed class CommandAdviceTests : CommandFixture
 {
     [TestCase("export set /fiels --client 10.77.0.2", 2, "did you mean /files?")]

@@ -15,23 +15,10 @@ public abstract class CommandFixture : ApiFixture
     /// <summary>Adds no options that select the gateway.</summary>
     protected async Task<string> RunAsync(string line, Func<string, string?> environment, string input = "", int code = 0)
     {
-        var console = (Console.In, Console.Out, Console.Error);
         using StringWriter output = new(), errors = new();
-        Console.SetIn(new StringReader(input));
-        Console.SetOut(output);
-        Console.SetError(errors);
-        try
-        {
-            var exit = await CommandLine.RunAsync(line.Split(' '), environment);
-            Assert.That(exit, Is.EqualTo(code), $"{line}: {errors}");
-            Errors = errors.ToString();
-            return output.ToString().TrimEnd();
-        }
-        finally
-        {
-            Console.SetIn(console.In);
-            Console.SetOut(console.Out);
-            Console.SetError(console.Error);
-        }
+        var exit = await TestConsole.RunAsync(() => CommandLine.RunAsync(line.Split(' '), environment), output, errors, input);
+        Assert.That(exit, Is.EqualTo(code), $"{line}: {errors}");
+        Errors = errors.ToString();
+        return output.ToString().TrimEnd();
     }
 }

@@ -8,12 +8,10 @@ using Gateway.Settings;
 namespace Gateway.Tests.Cli;
 
 /// <summary>Runs the real command line. A wrong option or value gives one clear line and exit code 2, wherever it was set.</summary>
-[NonParallelizable]
 public sealed class CommandLineTests
 {
     private readonly Dictionary<string, string> _environment = [];
     private readonly StringWriter _errors = new();
-    private TextWriter _console = TextWriter.Null;
     private string _directory = "";
 
     /// <summary>Every setting of every command, with values that it refuses.</summary>
@@ -100,21 +98,15 @@ public sealed class CommandLineTests
     ];
 
     [SetUp]
-    public void CatchTheConsole()
+    public void Create()
     {
         _directory = Directory.CreateTempSubdirectory("nasgate-cli").FullName;
         _environment.Clear();
         _errors.GetStringBuilder().Clear();
-        _console = Console.Error;
-        Console.SetError(_errors);
     }
 
     [TearDown]
-    public void ReleaseTheConsole()
-    {
-        Console.SetError(_console);
-        Directory.Delete(_directory, recursive: true);
-    }
+    public void Clean() => Directory.Delete(_directory, recursive: true);
 
     public static IEnumerable<TestCaseData> WrongValues() =>
         from setting in Settings
@@ -321,10 +313,10 @@ public sealed class CommandLineTests
         string[] asked = ["at", "to", "since", "volume", "limit", "find", "path", "with", "did", "user", "before", "csv", "nfs", "fingerprint", "password-stdin", "token-stdin"];
         var root = Commands.Root(_ => null);
         var tested = Settings.Select(setting => (setting.Command, setting.Name));
+
+        // The options of the commands that are left out are no settings, and join shares its settings with up.
         var all =
             from command in root.Subcommands
-
-            // Their own options are no settings, and join shares its settings with up.
             where command.Name is not ("invite" or "join" or "recover" or "import" or "homes")
             from option in command.Options
             let name = option.Name.TrimStart('-')
@@ -406,7 +398,7 @@ public sealed class CommandLineTests
     private async Task ExpectAsync(IReadOnlyList<string> arguments, int code, string says)
     {
         _errors.GetStringBuilder().Clear();
-        var exit = await CommandLine.RunAsync([.. arguments], name => _environment.GetValueOrDefault(name));
+        var exit = await TestConsole.RunAsync(() => CommandLine.RunAsync([.. arguments], name => _environment.GetValueOrDefault(name)), TextWriter.Null, _errors);
         var lines = _errors.ToString().Split('\n', StringSplitOptions.RemoveEmptyEntries);
         Assert.That(exit, Is.EqualTo(code), _errors.ToString());
         Assert.That(lines, Has.Length.EqualTo(arguments.Any(word => word.StartsWith("--json", StringComparison.Ordinal)) ? 2 : 1), _errors.ToString());

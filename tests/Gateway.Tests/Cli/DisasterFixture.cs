@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text;
 using Gateway.Admin;
 using Gateway.Cli;
 using Gateway.Cli.Calls;
@@ -15,15 +14,11 @@ using Gateway.Tests.Nfs.Rpc;
 namespace Gateway.Tests.Cli;
 
 /// <summary>Runs servers and commands in this process, and a client that writes files before a disaster and compares them after it.</summary>
-[NonParallelizable]
 public abstract class DisasterFixture
 {
     /// <summary>One file is stored in rows, the others in slices.</summary>
     private static readonly int[] Sizes = [100, 200_000, 500_000];
 
-    private readonly TextReader _in = Console.In;
-    private readonly TextWriter _out = Console.Out;
-    private readonly TextWriter _error = Console.Error;
     private uint _firstXid;
 
     protected string Data { get; private set; } = "";
@@ -87,24 +82,9 @@ public abstract class DisasterFixture
     protected async Task<string> RunAsync(int exitCode, string command, string input = "", string? data = null)
     {
         using var printed = new StringWriter();
-        using var own = new FlowWriter(printed);
-        var both = TextWriter.Synchronized(own);
-        using var typed = new StringReader(input);
-        Console.SetIn(typed);
-        Console.SetOut(both);
-        Console.SetError(both);
-        try
-        {
-            var code = await CommandLine.RunAsync([.. command.Split(' '), "--data", data ?? Data], _ => null);
-            Assert.That(code, Is.EqualTo(exitCode), printed.ToString);
-            return printed.ToString();
-        }
-        finally
-        {
-            Console.SetIn(_in);
-            Console.SetOut(_out);
-            Console.SetError(_error);
-        }
+        var code = await TestConsole.RunAsync(() => CommandLine.RunAsync([.. command.Split(' '), "--data", data ?? Data], _ => null), printed, input: input);
+        Assert.That(code, Is.EqualTo(exitCode), printed.ToString);
+        return printed.ToString();
     }
 
     protected async Task WriteFilesAsync(string volume = "files")
@@ -147,18 +127,6 @@ public abstract class DisasterFixture
             // The server is still starting.
             return null;
         }
-    }
-
-    /// <summary>Takes only what the calling flow writes, because a server that is starting prints to the same console.</summary>
-    private sealed class FlowWriter : TextWriter
-    {
-        private readonly AsyncLocal<TextWriter> _target = new();
-
-        public FlowWriter(TextWriter target) => _target.Value = target;
-
-        public override Encoding Encoding => Encoding.UTF8;
-
-        public override void Write(char value) => _target.Value?.Write(value);
     }
 
     /// <summary>Runs until it is disposed.</summary>

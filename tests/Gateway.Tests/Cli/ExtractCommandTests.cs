@@ -6,7 +6,7 @@ using Gateway.Tests.Extraction;
 namespace Gateway.Tests.Cli;
 
 /// <summary>The output and the exit codes of <c>extract</c>.</summary>
-[NonParallelizable, FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class ExtractCommandTests : IDisposable
 {
     private readonly StoppedCluster _cluster = new();
@@ -45,19 +45,9 @@ public sealed class ExtractCommandTests : IDisposable
 
     private static async Task<string> RunAsync(int code, params string[] arguments)
     {
-        var console = (Console.Out, Console.Error);
         using var output = new StringWriter();
-        Console.SetOut(output);
-        Console.SetError(output);
-        try
-        {
-            Assert.That(await CommandLine.RunAsync(["extract", .. arguments], _ => null), Is.EqualTo(code), output.ToString());
-            return output.ToString();
-        }
-        finally
-        {
-            Console.SetOut(console.Out);
-            Console.SetError(console.Error);
-        }
+        var exit = await TestConsole.RunAsync(() => CommandLine.RunAsync(["extract", .. arguments], _ => null), output);
+        Assert.That(exit, Is.EqualTo(code), output.ToString());
+        return output.ToString();
     }
 }

@@ -1,6 +1,5 @@
 namespace Gateway.Tests.Cli;
 
-[NonParallelizable]
 public sealed class ImportCommandTests : CommandFixture
 {
     private const string SmbConf = """

@@ -6,7 +6,6 @@ using Gateway.SmbClient;
 namespace Gateway.Tests.Cli;
 
 /// <summary>Shares with people, permissions, home folders and guests: set by commands, and tried over SMB.</summary>
-[NonParallelizable]
 public sealed class PermissionCommandsTests : CommandFixture
 {
     private IPEndPoint Server => new(IPAddress.Loopback, Options.Smb.Port!.Value);

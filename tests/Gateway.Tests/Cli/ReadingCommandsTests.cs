@@ -6,7 +6,6 @@ using Gateway.Cluster;
 namespace Gateway.Tests.Cli;
 
 /// <summary><c>show</c>, the reports, logins, and failures as JSON.</summary>
-[NonParallelizable]
 public sealed class ReadingCommandsTests : CommandFixture
 {
     [TestCase("user add Ann --uid 1500 --password-stdin", "user show ann", "uid", "1500")]

@@ -7,13 +7,11 @@ using Gateway.Replication.Control;
 namespace Gateway.Tests.Cli;
 
 /// <summary>If a process cannot start, it prints one clear line that says what to do, and ends with exit code 2.</summary>
-[NonParallelizable]
 public sealed class StartErrorsTests
 {
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(60);
 
     private readonly StringWriter _errors = new();
-    private TextWriter _console = TextWriter.Null;
     private string _directory = "";
     private Socket _taken = null!;
 
@@ -26,8 +24,6 @@ public sealed class StartErrorsTests
     {
         _directory = Directory.CreateTempSubdirectory("nasgate-start").FullName;
         _errors.GetStringBuilder().Clear();
-        _console = Console.Error;
-        Console.SetError(_errors);
         _taken = new Socket(SocketType.Stream, ProtocolType.Tcp);
         _taken.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         _taken.Listen();
@@ -37,7 +33,6 @@ public sealed class StartErrorsTests
     public void TearDown()
     {
         _taken.Dispose();
-        Console.SetError(_console);
         Directory.Delete(_directory, recursive: true);
     }
 
@@ -93,7 +88,7 @@ public sealed class StartErrorsTests
     private async Task ExpectAsync(string[] arguments, params string[] says)
     {
         _errors.GetStringBuilder().Clear();
-        var exit = await CommandLine.RunAsync(arguments, _ => null).WaitAsync(EndMax);
+        var exit = await TestConsole.RunAsync(() => CommandLine.RunAsync(arguments, _ => null), TextWriter.Null, _errors).WaitAsync(EndMax);
         var printed = _errors.ToString();
         Assert.That(exit, Is.EqualTo(ExitCode.Usage), printed);
         Assert.That(printed.Split('\n', StringSplitOptions.RemoveEmptyEntries), Has.Length.EqualTo(1), printed);

@@ -6,7 +6,6 @@ using Gateway.Api.Unversioned;
 
 namespace Gateway.Tests.Cli;
 
-[NonParallelizable]
 public sealed class VolumeEnsureTests : CommandFixture
 {
     [Test]

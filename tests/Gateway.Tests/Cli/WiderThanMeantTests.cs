@@ -1,7 +1,6 @@
 namespace Gateway.Tests.Cli;
 
 /// <summary>Commands that leave more open than their user may think say so.</summary>
-[NonParallelizable]
 public sealed class WiderThanMeantTests : CommandFixture
 {
     [TestCase("export add /Scans --client 10.0.0.8", true)]

@@ -7,23 +7,17 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Tests.Processes;
 
 /// <summary>What <c>nasgate up</c> prints when it has started.</summary>
-[NonParallelizable]
 public sealed class FirstStartTests
 {
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(60);
 
-    private readonly TextWriter _console = Console.Out;
     private string _directory = "";
 
     [SetUp]
     public void MakeDirectory() => _directory = Directory.CreateTempSubdirectory("nasgate-first").FullName;
 
     [TearDown]
-    public void Clean()
-    {
-        Console.SetOut(_console);
-        Directory.Delete(_directory, recursive: true);
-    }
+    public void Clean() => Directory.Delete(_directory, recursive: true);
 
     [Test]
     public async Task The_first_user_gets_a_password_when_somebody_can_log_on_with_it()
@@ -37,8 +31,7 @@ public sealed class FirstStartTests
     {
         using var output = new NoteWriter();
         using var stop = new CancellationTokenSource();
-        Console.SetOut(output);
-        var running = UpProcess.RunAsync(Options(smbPort), nodeCount: 1, witness: false, stop.Token);
+        var running = TestConsole.RunAsync(() => UpProcess.RunAsync(Options(smbPort), nodeCount: 1, witness: false, stop.Token), output);
         try
         {
             await Task.WhenAny(running, output.Note).WaitAsync(StartMax);

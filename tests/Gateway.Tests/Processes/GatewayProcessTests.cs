@@ -11,7 +11,6 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Tests.Processes;
 
 /// <summary>A gateway process that cannot serve yet.</summary>
-[NonParallelizable]
 public sealed class GatewayProcessTests
 {
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(30);

@@ -12,7 +12,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Processes;
 
-[NonParallelizable]
 public sealed class UnsteadyControlTests
 {
     [Test]

@@ -17,7 +17,6 @@ namespace Gateway.Tests.Processes;
 /// <summary><c>nasgate up</c> with the data directory of an earlier version.</summary>
 [TestFixture("aae9440")]
 [TestFixture("9cc0faa")]
-[NonParallelizable]
 public sealed class UpProcessTests(string commit)
 {
     private const int Nodes = 3;

@@ -16,7 +16,7 @@ using Gateway.Tests.Hosting;
 namespace Gateway.Tests.Processes;
 
 /// <summary><c>nasgate up</c> with the data directory of commit f38f6cf, which has a history, snapshots, quotas and an audit trail.</summary>
-[NonParallelizable, FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class UpgradeTests : IAsyncDisposable
 {
     /// <summary>A little after the directory was made, so that its token is valid and nothing is too old.</summary>

@@ -6,7 +6,6 @@ using Gateway.Tests.Cli;
 namespace Gateway.Tests.Api.Files;
 
 /// <summary>Sorted pages, searches, sizes and archives, for an administrator and for a user who may not see everything.</summary>
-[NonParallelizable]
 public sealed class BrowsingTests : CommandFixture
 {
     private const string Volume = "volumes/files/";

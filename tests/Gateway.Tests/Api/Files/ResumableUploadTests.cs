@@ -4,7 +4,6 @@ using Gateway.Tests.Cli;
 
 namespace Gateway.Tests.Api.Files;
 
-[NonParallelizable]
 public sealed class ResumableUploadTests : CommandFixture
 {
     private const string Volume = "volumes/files/";

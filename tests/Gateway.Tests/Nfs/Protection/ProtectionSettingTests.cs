@@ -9,7 +9,6 @@ using Microsoft.Extensions.Configuration;
 
 namespace Gateway.Tests.Nfs.Protection;
 
-[NonParallelizable]
 public sealed class ProtectionSettingTests : CommandFixture
 {
     [Test]
