@@ -71,6 +71,10 @@ internal static partial class Log
     [LoggerMessage(3118, LogLevel.Warning, "Volume {Volume} continues with the rows that this gateway had at entry {Index}. {Cause}")]
     public static partial void FormerRowsRestored(ILogger logger, string volume, ulong index, string cause);
 
+    [LoggerMessage(3119, LogLevel.Warning,
+        "Volume {Volume} cannot go back to the rows in {Directory}: they are damaged or outdated, or three attempts to read them did not end.")]
+    public static partial void FormerRowsUnusable(ILogger logger, string volume, string directory);
+
     [LoggerMessage(3120, LogLevel.Information, "Volume {Volume}: its members are changing to {Members}.")]
     public static partial void MembersChanging(ILogger logger, string volume, string members);
 

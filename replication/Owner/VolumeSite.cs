@@ -156,7 +156,11 @@ internal sealed class VolumeSite : IAsyncDisposable
         if (_hasTriedFormer) return;
         var isRestored = Rows!.TryRestoreFormer(position => !RecoveryEra.IsBefore(position.Epoch, Record));
         _hasTriedFormer = true;
-        if (!isRestored) return;
+        if (!isRestored)
+        {
+            Log.FormerRowsUnusable(_logger, Options.Volume, Path.Join(Options.RowsDirectory, FormerRows.Name));
+            return;
+        }
 
         (_damage, AppliedHandover) = (new RowDamage(Time.GetUtcNow(), IsKept: true), null);
         Log.FormerRowsRestored(_logger, Options.Volume, Rows.Applied.Index, cause);

@@ -11,8 +11,16 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
 {
     public const string Name = "former";
 
-    /// <summary>Exists while a file is read that may be torn. If LMDB ends the process at it, it is not read again.</summary>
+    /// <summary>
+    /// A numbered file exists while the rows are read. Damage can make LMDB end the process, so the reading is given up when
+    /// <see cref="ReadingsMax"/> of them are left. Fewer may come from a kill or a power cut.
+    /// </summary>
     private const string ReadingName = "reading";
+
+    private const int ReadingsMax = 3;
+
+    /// <summary>Exists until a rebuild has proved impossible. This way round, because a full XFS cannot even create an empty file.</summary>
+    private const string SpareName = "spare";
 
     private readonly string _path = Path.Join(parent, Name);
 
@@ -20,6 +28,10 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
 
     /// <summary>An earlier version would have served them: all their pages are on the disk, and no reader has met damage.</summary>
     public bool IsWhole => Exists && LmdbMark.Trusts(_path, options.BootId);
+
+    private IEnumerable<string> ReadingPaths => Enumerable.Range(1, ReadingsMax).Select(number => Path.Join(_path, ReadingName + number));
+
+    private string SparePath => Path.Join(_path, SpareName);
 
     private string FilePath => Path.Join(_path, LmdbDirectory.FileName);
 
@@ -32,6 +44,7 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
         try
         {
             LinuxDisk.MakeDirectory(_path);
+            CreateEmpty(SparePath);
         }
         catch (DiskException failure) when (failure.Fault == DiskFault.Full)
         {
@@ -56,7 +69,18 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
         if (Exists) Delete();
         using var disk = new LinuxDisk(_path);
         LmdbMark.WriteClean(_path);
+        CreateEmpty(SparePath);
         Move(file, runs);
+        disk.SyncDirectory();
+    }
+
+    /// <summary>From now on they are the last copy, and do not give way on a full disk.</summary>
+    /// <exception cref="DiskException">The disk has failed.</exception>
+    public void NoteNeeded()
+    {
+        if (!Exists) return;
+        using var disk = new LinuxDisk(_path);
+        File.Delete(SparePath);
         disk.SyncDirectory();
     }
 
@@ -64,9 +88,10 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
     /// <exception cref="DiskException">The disk is full or has failed.</exception>
     public bool TryRead(Func<LmdbSnapshot, RunFiles, bool> read)
     {
-        var reading = Path.Join(_path, ReadingName);
-        if (!Exists || File.Exists(reading) || LmdbHead.IsCutOff(FilePath)) return false;
-        if (!IsWhole) LinuxDisk.OpenHandle(reading, Libc.ReadWrite | Libc.CreateNew | Libc.CloseOnExec).Dispose();
+        if (!Exists || LmdbHead.IsCutOff(FilePath) || ReadingPaths.FirstOrDefault(path => !File.Exists(path)) is not { } reading)
+            return false;
+
+        CreateEmpty(reading);
         try
         {
             var damage = new LmdbDamage(_path);
@@ -82,21 +107,21 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
         }
         finally
         {
-            File.Delete(reading);
+            foreach (var path in ReadingPaths) File.Delete(path);
         }
     }
 
     /// <summary>
     /// To be called when the disk is too full for the new rows. Rows that are damaged, torn or outdated must not keep the volume from being
-    /// served, so they are deleted. Whole ones never are. Returns the exception for the operator.
+    /// served, so they are deleted. Whole and needed ones never are. Returns the exception for the operator.
     /// </summary>
     public DiskException GiveWay(DiskException full)
     {
-        if (IsWhole)
+        if (IsWhole || Exists && !File.Exists(SparePath))
         {
             return new DiskException(
                 DiskFault.Full,
-                $"There is no space to convert the rows in {_path}. Service resumes automatically when as much is free.",
+                $"There is no space to copy the rows in {_path}. Service resumes automatically when as much is free.",
                 full);
         }
 
@@ -111,10 +136,18 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
         RunFiles.Delete(_path);
     }
 
+    private void CreateEmpty(string path)
+    {
+        if (File.Exists(path)) return;
+        using var disk = new LinuxDisk(_path);
+        LinuxDisk.OpenHandle(path, Libc.ReadWrite | Libc.CreateNew | Libc.CloseOnExec).Dispose();
+        disk.SyncDirectory();
+    }
+
     // The file goes last, so that an interrupted move is repeated.
     private void Move(string file, string? runs)
     {
-        File.Delete(Path.Join(_path, ReadingName));
+        foreach (var path in ReadingPaths) File.Delete(path);
         if (Directory.Exists(runs))
         {
             RunFiles.Delete(RunsPath);

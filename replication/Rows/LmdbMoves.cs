@@ -77,6 +77,7 @@ internal readonly unsafe struct LmdbMoves(nint cursor, int keyBytesMax, LmdbDama
     {
         if (key.Length > (nuint)keyBytesMax)
             return LmdbMeta.IsBesideRows(key) ? false : throw damage.Note("a key is too long");
-        return !damage.HasChecksums || LmdbValue.TryUnwrap(key, ref value) ? true : throw damage.Note("a row does not match its checksum");
+        if (!damage.HasChecksums) return value.Length <= RowLimits.ValueBytesMax ? true : throw damage.Note("a value is too long");
+        return LmdbValue.TryUnwrap(key, ref value) ? true : throw damage.Note("a row does not match its checksum");
     }
 }

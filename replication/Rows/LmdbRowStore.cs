@@ -166,8 +166,16 @@ public sealed class LmdbRowStore : IRowStore
     {
         AbortWrite();
         if (Applied.Index > 0 && !HasFormer) SetAside();
-        BeginWrite();
-        _environment.EnsureSpace(_usedBytes, SpareBytes);
+        try
+        {
+            BeginWrite();
+            _environment.EnsureSpace(_usedBytes, SpareBytes);
+        }
+        catch (Exception failure) when (_environment.FullDiskOf(failure) is not null)
+        {
+            throw Break(failure)!;
+        }
+
         Lmdb.CloseCursor(_cursor);
         Lmdb.Check(Lmdb.Drop(_transaction, _environment.Table, 0), "drop");
         Lmdb.Check(Lmdb.OpenCursor(_transaction, _environment.Table, out _cursor), "cursor_open");
@@ -194,6 +202,7 @@ public sealed class LmdbRowStore : IRowStore
     /// <param name="isUsable">Judges their position.</param>
     internal bool TryRestoreFormer(Predicate<AppliedPosition> isUsable)
     {
+        _directory.Former.NoteNeeded();
         var isWhole = _directory.Former.IsWhole;
         return TryCopyFormer(rows => isUsable(rows.Position) && (AddsUp(rows) || isWhole), doubtsAll: true);
     }

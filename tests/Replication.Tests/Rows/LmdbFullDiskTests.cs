@@ -118,6 +118,54 @@ public sealed class LmdbFullDiskTests(string type, int mebibytes)
         Assert.That(OpenFiles.Below(_disk.Path), Is.Empty);
     }
 
+    [Test]
+    public void Former_rows_stay_when_no_rebuild_works_and_there_is_no_room_to_restore_them()
+    {
+        SetRowsAside();
+        using (var rows = LmdbRowStore.Open(Rows, _options))
+        {
+            _disk.Fill();
+            Assert.That(() => rows.TryRestoreFormer(_ => true), Throws.InstanceOf<DiskException>());
+        }
+
+        Assert.That(BeginRebuild, Throws.InstanceOf<DiskException>());
+        _disk.MakeRoom();
+        Assert.That(new FormerRows(Rows, _options).TryRead((former, _) => RowSum.Read(former, default).Count == 30 * 400));
+    }
+
+    [Test]
+    public void Former_rows_make_room_for_the_first_step_of_a_rebuild()
+    {
+        SetRowsAside();
+
+        // Enough to open the rows, and too little to clear them.
+        var spare = Path.Join(_disk.Path, "spare");
+        File.WriteAllBytes(spare, new byte[2 << 20]);
+        _disk.Fill();
+        File.Delete(spare);
+        Assert.That(BeginRebuild, Throws.InstanceOf<DiskException>());
+        Assert.That(Directory.Exists(Path.Join(Rows, "former")), Is.False);
+    }
+
+    // As after a crash of the machine.
+    private void SetRowsAside()
+    {
+        using (var rows = LmdbRowStore.Open(Rows, _options))
+        {
+            for (var round = 0UL; round < 30; round++) Change(rows, round, newEvery: 1);
+        }
+
+        LmdbMark.WriteOpen(Rows, "boot-0");
+        LmdbRowStore.Open(Rows, _options).Dispose();
+    }
+
+    private void BeginRebuild()
+    {
+        using var rows = LmdbRowStore.Open(Rows, _options);
+        rows.Clear();
+        for (var round = 0UL; round < 30; round++) Change(rows, round, newEvery: 1);
+    }
+
     // The same keys each time, so that pages are freed and written again, and a few that are new.
     private void Change(LmdbRowStore rows, ulong round, ulong newEvery = 10)
     {

@@ -141,6 +141,45 @@ public sealed class RowDamageTests : IDisposable
         Assert.That((rows.TryRestoreFormer(_ => true), rows.Count, rows.HasFormer), Is.EqualTo((false, 0L, true)));
     }
 
+    // The files are what a process leaves that ends while it reads.
+    [TestCase(2, true)]
+    [TestCase(3, false)]
+    public void Former_rows_are_read_again_after_a_kill_but_not_for_ever(int kills, bool isRestored)
+    {
+        using var rows = Open();
+        Fill(rows);
+        rows.Clear();
+        for (var kill = 1; kill <= kills; kill++) File.Create(Path.Join(_directory, "former", $"reading{kill}")).Dispose();
+
+        Assert.That(rows.TryRestoreFormer(_ => true), Is.EqualTo(isRestored));
+        Assert.That(Directory.GetFiles(Path.Join(_directory, "former"), "reading*"), Has.Length.EqualTo(isRestored ? 0 : kills));
+    }
+
+    [Test]
+    public void Whole_rows_that_have_ended_the_process_are_not_converted_at_every_start()
+    {
+        using (var rows = Open()) Fill(rows);
+        new FormerRows(_directory, Options).TakeWhole(FilePath, Path.Join(_directory, "runs"));
+        for (var crash = 1; crash <= 3; crash++) File.Create(Path.Join(_directory, "former", $"reading{crash}")).Dispose();
+
+        using var again = Open();
+        Assert.That((again.Count, again.HasFormer, again.HasFoundDamage), Is.EqualTo((0L, true, true)));
+    }
+
+    // Otherwise SIGBUS ends the process.
+    [Test]
+    public void A_rotten_length_is_not_followed_in_rows_without_checksums()
+    {
+        using (var rows = Open()) Fill(rows);
+        DamagedRows.Replace(FilePath, [29, 0, 0, 0, 0, 0, 7, 0, .. Key(1000)], [29, 0, 0, 0x40]);
+
+        var damage = new LmdbDamage(_directory) { HasChecksums = false };
+        using var environment = new LmdbEnvironment(_directory, Options with { WriteMap = false }, damage);
+        using var runs = new RunFiles(Path.Join(_directory, "runs"), damage);
+        using var snapshot = new LmdbSnapshot(environment, environment.Enter(), runs);
+        Assert.That(() => snapshot.TryGet(Key(1000), out _), Throws.TypeOf<LmdbException>().With.Property("IsDamage").True);
+    }
+
     [Test]
     public void A_snapshot_outlives_the_file_that_is_set_aside()
     {
