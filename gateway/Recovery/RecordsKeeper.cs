@@ -33,8 +33,13 @@ internal sealed class RecordsKeeper : IAsyncDisposable
     }
 
     /// <summary>Returns at once. <see cref="EndAsync"/> must be called before the store is closed.</summary>
-    public void Begin(string volume, IVolumeStore store) =>
-        _volumes[volume] = new RecordsLoop(volume, stop => SaveAsync(volume, store, stop), _loops);
+    public void Begin(string volume, IVolumeStore store)
+    {
+        var loop = _volumes[volume] = new RecordsLoop(volume, stop => SaveAsync(volume, store, stop), _loops);
+
+        // Only now, because a change after the first save must find the loop in the list.
+        loop.Wake();
+    }
 
     /// <param name="finishes">Saves the last change first, if that is possible within a second.</param>
     public async Task EndAsync(string volume, bool finishes)

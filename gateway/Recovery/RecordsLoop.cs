@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Recovery;
 
-/// <summary>Saves the records of one volume at the start and whenever it is woken, and repeats that until it succeeds.</summary>
+/// <summary>Saves the records of one volume whenever it is woken, and repeats that until it succeeds.</summary>
 internal sealed class RecordsLoop : IAsyncDisposable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
@@ -21,7 +21,6 @@ internal sealed class RecordsLoop : IAsyncDisposable
             RetryMax = RetryDelay,
             IsExpected = error => error is LmdbException,
         };
-        _loop.Wake();
         _loop.Start(
             async stop =>
             {
