@@ -4,7 +4,7 @@ namespace Gateway.Machines.Twins;
 
 /// <summary>One start of a machine's process. Unlike everything on its disk, it is not copied with the machine.</summary>
 /// <param name="Id">Random, and not 0.</param>
-/// <param name="StartedMilliseconds">Since 1970. It only orders two runs, so a wrong clock does no harm.</param>
+/// <param name="StartedMilliseconds">Since 1970. It orders two runs that are in the same state.</param>
 internal readonly record struct MachineRun(long Id, long StartedMilliseconds)
 {
     public static MachineRun Begin(TimeProvider time) =>
