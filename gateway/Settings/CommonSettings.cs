@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using Gateway.FileSystem;
@@ -10,6 +11,8 @@ namespace Gateway.Settings;
 /// <summary>The settings that several commands share, defined once.</summary>
 internal sealed class CommonSettings
 {
+    private const string SystemData = "/var/lib/nasgate";
+
     public const int DefaultHttpPort = 8080;
 
     public Option<string?> Config { get; } = new("--config") { Description = "JSON configuration file", HelpName = "FILE" };
@@ -75,8 +78,15 @@ internal sealed class CommonSettings
     public SettingSources OpenSources(ParseResult parse, Func<string, string?> environment)
     {
         var sources = SettingSources.Open(parse.GetValue(Config), environment);
-        var namesGateway = sources.File is not null || Data.IsSet(parse, sources) || SecretFile.IsSet(parse, sources);
-        return namesGateway || !File.Exists(ServiceFile) ? sources : sources.WithPlaceOf(ServiceFile);
+        return MeansService(parse, sources) ? sources.WithPlaceOf(ServiceFile) : sources;
+    }
+
+    /// <summary>The sources of <c>up</c>. It takes all of <see cref="ServiceFile"/>, so as not to serve that data to more clients.</summary>
+    /// <inheritdoc cref="SettingSources.Open" path="/exception"/>
+    public SettingSources OpenServerSources(ParseResult parse, Func<string, string?> environment)
+    {
+        var sources = SettingSources.Open(parse.GetValue(Config), environment);
+        return MeansService(parse, sources) ? SettingSources.Open(ServiceFile, environment) : sources;
     }
 
     public ProcessOptions ReadProcess(ParseResult parse, SettingSources sources) => new()
@@ -98,9 +108,14 @@ internal sealed class CommonSettings
     /// <summary>The secret file of <c>up</c>, which stores everything in one directory.</summary>
     public static string OwnSecretFile(string data) => Path.Combine(data, "secret");
 
-    public static string DefaultDataDirectory() => Environment.IsPrivilegedProcess || DebianPackage.IsAdministered
-        ? "/var/lib/nasgate"
-        : FindInHome(Environment.SpecialFolder.LocalApplicationData, "nasgate", "gateway/control", "volumes");
+    public static string DefaultDataDirectory() => Environment.IsPrivilegedProcess ? SystemData : FindUserData(DebianPackage.IsAdministered);
+
+    /// <param name="isService">The user is that of the units. Earlier versions put its data into its home, where they stay.</param>
+    internal static string FindUserData(bool isService)
+    {
+        var own = FindInHome(Environment.SpecialFolder.LocalApplicationData, "nasgate", "gateway/control", "volumes");
+        return isService && !Path.Exists(own) ? SystemData : own;
+    }
 
     public static string DefaultSecretFile() => Environment.IsPrivilegedProcess
         ? "/etc/nasgate/secret"
@@ -125,6 +140,10 @@ internal sealed class CommonSettings
 
         return usual;
     }
+
+    [MemberNotNullWhen(true, nameof(ServiceFile))]
+    private bool MeansService(ParseResult parse, SettingSources sources) =>
+        sources.File is null && !Data.IsSet(parse, sources) && !SecretFile.IsSet(parse, sources) && File.Exists(ServiceFile);
 
     private static bool TryParseUser(string text, out uint? uid)
     {

@@ -33,7 +33,9 @@ internal sealed class CertificateCommands(CommonSettings common, Func<string, st
             command.Options.Add(option);
         command.SetAction(parse =>
         {
-            var sources = common.OpenSources(parse, environment);
+            var sources = parse.GetValue(_data) is null
+                ? common.OpenSources(parse, environment)
+                : SettingSources.Open(parse.GetValue(common.Config), environment);
             var secret = common.SecretFile.IsSet(parse, sources) ? Path.GetFullPath(common.SecretFile.Read(parse, sources))
                 : parse.GetValue(_data) is { } data ? GatewayPlace.FindSecretFile(common, parse, sources, Path.GetFullPath(data))
                 : null;

@@ -24,7 +24,7 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
         foreach (var option in _nodes.OwnOptions) command.Options.Add(option);
         command.SetAction((parse, stop) =>
         {
-            var sources = Sources(parse);
+            var sources = common.OpenServerSources(parse, environment);
             var options = UpSettings.Read(parse, sources);
             var (count, witness) = _nodes.ReadOwn(parse, sources);
             command.WarnOfUnusedKeys(sources, "exports", "shares");

@@ -47,6 +47,13 @@ public sealed class HomeDirectoryTests
         Assert.That(Find(), Is.EqualTo(Path.Combine(_directory, "share", "nasgate")));
     }
 
-    private static string Find() =>
-        CommonSettings.FindInHome(Environment.SpecialFolder.LocalApplicationData, "nasgate", "gateway/control", "volumes");
+    [Test]
+    public void The_service_stays_in_its_home_if_an_earlier_version_has_run_there()
+    {
+        Assert.That(CommonSettings.FindUserData(isService: true), Is.EqualTo("/var/lib/nasgate"));
+        var earlier = Directory.CreateDirectory(Path.Combine(_directory, "share", "nasgate")).FullName;
+        Assert.That(CommonSettings.FindUserData(isService: true), Is.EqualTo(earlier));
+    }
+
+    private static string Find() => CommonSettings.FindUserData(isService: false);
 }

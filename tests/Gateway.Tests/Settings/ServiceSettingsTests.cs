@@ -18,6 +18,13 @@ public sealed class ServiceSettingsTests
     public void The_file_gives_the_place_of_the_service_and_nothing_else() => Assert.That(Read(""), Is.EqualTo(("/srv/nas", 8081, 2049)));
 
     [Test]
+    public void A_server_on_that_data_takes_all_of_it()
+    {
+        Assert.That(Read("", isServer: true), Is.EqualTo(("/srv/nas", 8081, 1)));
+        Assert.That(Read("--data /other", isServer: true), Is.EqualTo(("/other", 8080, 2049)));
+    }
+
+    [Test]
     public void An_option_overrides_it() => Assert.That(Read("--http-port 9"), Is.EqualTo(("/srv/nas", 9, 2049)));
 
     [Test]
@@ -34,13 +41,14 @@ public sealed class ServiceSettingsTests
         Assert.That(Read(""), Is.EqualTo((CommonSettings.DefaultDataDirectory(), 8080, 2049)));
     }
 
-    private (string Data, int HttpPort, int NfsPort) Read(string line, Func<string, string?>? environment = null)
+    private (string Data, int HttpPort, int NfsPort) Read(string line, Func<string, string?>? environment = null, bool isServer = false)
     {
         var common = new CommonSettings { ServiceFile = _file };
         var command = new RootCommand { common.NfsPort.Option };
         foreach (var option in common.PlaceOptions) command.Add(option);
         var parse = command.Parse(line);
-        var sources = common.OpenSources(parse, environment ?? (_ => null));
+        environment ??= _ => null;
+        var sources = isServer ? common.OpenServerSources(parse, environment) : common.OpenSources(parse, environment);
         return (common.Data.Read(parse, sources), common.HttpPort.Read(parse, sources), common.NfsPort.Read(parse, sources));
     }
 }
