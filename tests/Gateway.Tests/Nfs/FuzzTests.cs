@@ -7,6 +7,8 @@ using Gateway.Tests.Nfs.Rpc;
 namespace Gateway.Tests.Nfs;
 
 /// <summary>Valid requests with random changes. They are answered, or the connection is cut, and nothing breaks.</summary>
+/// <remarks>It measures the memory of the process. On the method, NUnit ignores the attribute for test cases.</remarks>
+[NonParallelizable]
 public sealed class FuzzTests : NfsFixture
 {
     private const int Requests = 4000;
@@ -16,8 +18,6 @@ public sealed class FuzzTests : NfsFixture
 
     private static readonly Nfs3Status[] Known = Enum.GetValues<Nfs3Status>();
 
-    // Measures the memory of the process.
-    [NonParallelizable]
     [TestCase(1)]
     [TestCase(20)]
     [TestCase(300)]
