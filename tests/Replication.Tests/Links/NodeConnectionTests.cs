@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using Gateway.Replication.Links;
 using Gateway.Replication.Quorum;
+using Gateway.Replication.Tests.Owner;
 using Gateway.Replication.Tests.Store;
 using Gateway.Replication.Wire;
 
@@ -60,16 +61,18 @@ public sealed class NodeConnectionTests
         var requests = new FramePipe(1 << 20);
         var replies = new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
         using var closed = new CancellationTokenSource();
-        var running = RunAsync(new Transport(requests, new FrameOutbox(replies.Writer.AsStream(), 1 << 20)), closed.Token);
+        var node = new FakeNode("a");
+        var running = RunAsync(node, new Transport(requests, new FrameOutbox(replies.Writer.AsStream(), 1 << 20)), closed.Token);
         requests.TryPost(FrameKind.Journal, 1, Retire);
         requests.TryPost(FrameKind.Journal, 2, Retire);
+        await TestCluster.UntilAsync(() => node.JournalRequests.Count == 2, "both requests are read");
         await closed.CancelAsync();
         return (replies, running);
     }
 
-    private async Task RunAsync(Transport link, CancellationToken closed)
+    private async Task RunAsync(FakeNode node, Transport link, CancellationToken closed)
     {
-        await using var connection = new NodeConnection(new FakeNode("a"), link, _time);
+        await using var connection = new NodeConnection(node, link, _time);
         await connection.RunAsync(closed).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
