@@ -81,7 +81,7 @@ internal sealed class CommonSettings
         return MeansService(parse, sources) ? sources.WithPlaceOf(ServiceFile) : sources;
     }
 
-    /// <summary>The sources of <c>up</c>. It takes all of <see cref="ServiceFile"/>, so as not to serve that data to more clients.</summary>
+    /// <summary>The sources of <c>up</c>: all of <see cref="ServiceFile"/>, or that data would be served to more clients.</summary>
     /// <inheritdoc cref="SettingSources.Open" path="/exception"/>
     public SettingSources OpenServerSources(ParseResult parse, Func<string, string?> environment)
     {
@@ -108,7 +108,8 @@ internal sealed class CommonSettings
     /// <summary>The secret file of <c>up</c>, which stores everything in one directory.</summary>
     public static string OwnSecretFile(string data) => Path.Combine(data, "secret");
 
-    public static string DefaultDataDirectory() => Environment.IsPrivilegedProcess ? SystemData : FindUserData(DebianPackage.IsAdministered);
+    public static string DefaultDataDirectory() =>
+        Environment.IsPrivilegedProcess ? SystemData : FindUserData(DebianPackage.IsAdministered);
 
     /// <param name="isService">The user is that of the units. Earlier versions put its data into its home, where they stay.</param>
     internal static string FindUserData(bool isService)

@@ -72,7 +72,7 @@ internal static partial class Log
     public static partial void FormerRowsRestored(ILogger logger, string volume, ulong index, string cause);
 
     [LoggerMessage(3119, LogLevel.Warning,
-        "Volume {Volume} cannot go back to the rows in {Directory}: they are damaged or outdated, or three attempts to read them did not end.")]
+        "Volume {Volume} cannot go back to the rows in {Directory}: they are damaged or outdated, or three readings did not end.")]
     public static partial void FormerRowsUnusable(ILogger logger, string volume, string directory);
 
     [LoggerMessage(3120, LogLevel.Information, "Volume {Volume}: its members are changing to {Members}.")]

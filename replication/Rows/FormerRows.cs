@@ -19,7 +19,7 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
 
     private const int ReadingsMax = 3;
 
-    /// <summary>Exists until a rebuild has proved impossible. This way round, because a full XFS cannot even create an empty file.</summary>
+    /// <summary>Exists until a rebuild has proved impossible. This way round, because a full disk may refuse a new file.</summary>
     private const string SpareName = "spare";
 
     private readonly string _path = Path.Join(parent, Name);
