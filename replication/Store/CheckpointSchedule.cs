@@ -31,7 +31,7 @@ internal sealed class CheckpointSchedule(
 
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
-    private Task _running = Task.CompletedTask;
+    private volatile Task _running = Task.CompletedTask;
     private long _dueAt = -1;
     private long _journalBytes;
     private int _quietTicks;
@@ -65,6 +65,8 @@ internal sealed class CheckpointSchedule(
     /// <summary>Called by the sequencer twice a second. Returns at once: true when it has begun a checkpoint.</summary>
     public bool Tick()
     {
+        // A pause gets one look, so it does not begin before a checkpoint could be written.
+        if (!_running.IsCompleted || !slices.HasEnoughNodes) return false;
         if (_quietTicks == LongPauseTicks && !KeepsDoubted) return false;
         var isDue = KeepsDoubted || ++_quietTicks switch
         {
@@ -72,7 +74,7 @@ internal sealed class CheckpointSchedule(
             LongPauseTicks => KeptJournalBytes >= Math.Max(options.JournalRestBytes, _last?.Bytes ?? 0),
             _ => false,
         };
-        if (!isDue || _failed || !slices.HasEnoughNodes) return false;
+        if (!isDue || _failed) return false;
 
         _ = RunAsync();
         return true;

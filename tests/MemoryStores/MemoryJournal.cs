@@ -63,6 +63,9 @@ public sealed class MemoryJournal : IJournal
     /// <summary>The last index that trimming was allowed for.</summary>
     public ulong Trimmed { get; private set; }
 
+    /// <summary>Called in the last step of a checkpoint.</summary>
+    public Action? Trimming { get; set; }
+
     /// <summary>Everything appended so far, committed or not.</summary>
     public IReadOnlyList<JournalEntry> Entries
     {
@@ -126,7 +129,11 @@ public sealed class MemoryJournal : IJournal
         }
     }
 
-    public void Trim(ulong index) => Trimmed = index;
+    public void Trim(ulong index)
+    {
+        Trimming?.Invoke();
+        Trimmed = index;
+    }
 
     public async ValueTask<bool> WaitLeaseAsync(CancellationToken cancellation)
     {

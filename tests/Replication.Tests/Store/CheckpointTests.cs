@@ -93,13 +93,22 @@ public sealed class CheckpointTests
     }
 
     [Test]
-    public async Task The_checkpoints_of_rows_that_are_mostly_deleted_are_replaced_in_a_pause()
+    public async Task The_checkpoints_of_rows_that_are_mostly_deleted_are_replaced_in_a_pause([Values(0, 5)] int ticksWhileOneEnds)
     {
         var time = new ManualTime();
         await using var volume = await Volume.StartAsync(new VolumeStoreOptions { CheckpointShrunkBytesMin = 10_000 }, time: time);
         for (byte i = 0; i < 100; i++) await volume.Execute(context => context.Put([1, i], new byte[1000]));
         await volume.Store.WriteCheckpointAsync();
         for (byte i = 0; i < 95; i++) await volume.Execute(context => context.Delete([1, i]));
+        volume.Journal.Trimming = () =>
+        {
+            for (var tick = 0; tick < ticksWhileOneEnds; tick++)
+            {
+                // A mutation without a change returns when the sequencer has taken the tick. This thread has a cork, which would hold it.
+                time.Advance(TimeSpan.FromMilliseconds(500));
+                Task.Run(async () => await volume.Execute(_ => { })).Wait();
+            }
+        };
 
         await TestCluster.UntilAsync(
             () =>
