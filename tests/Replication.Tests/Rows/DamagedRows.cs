@@ -10,7 +10,14 @@ internal static class DamagedRows
         var bytes = new byte[Math.Min(RandomAccess.GetLength(file), usedBytes)];
         RandomAccess.Read(file, bytes, 0);
         Assert.That(bytes.AsSpan().IndexOf(before), Is.Positive);
-        for (var at = 0; bytes.AsSpan(at).IndexOf(before) is >= 0 and var found; at += found + 1) RandomAccess.Write(file, after, at + found);
+
+        // A transaction may copy a page between the read and the write, so the file is read again until it has no intact copy.
+        do
+        {
+            for (var at = 0; bytes.AsSpan(at).IndexOf(before) is >= 0 and var found; at += found + 1) RandomAccess.Write(file, after, at + found);
+            RandomAccess.Read(file, bytes, 0);
+        }
+        while (bytes.AsSpan().IndexOf(before) >= 0);
     }
 
     /// <summary>Fills the leaf pages that have the key with zeros.</summary>
