@@ -37,7 +37,7 @@ internal sealed class RecordsKeeper : IAsyncDisposable
     {
         var loop = _volumes[volume] = new RecordsLoop(volume, stop => SaveAsync(volume, store, stop), _loops);
 
-        // Only now, because a change after the first save must find the loop in the list.
+        // The first save starts after the loop is in the list, so that every later change wakes it.
         loop.Wake();
     }
 

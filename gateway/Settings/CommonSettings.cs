@@ -81,7 +81,7 @@ internal sealed class CommonSettings
         return MeansService(parse, sources) ? sources.WithPlaceOf(ServiceFile) : sources;
     }
 
-    /// <summary>The sources of <c>up</c>: all of <see cref="ServiceFile"/>, or that data would be served to more clients.</summary>
+    /// <summary>The sources of <c>up</c>. It reads all of <see cref="ServiceFile"/>, so the access rules there apply.</summary>
     /// <inheritdoc cref="SettingSources.Open" path="/exception"/>
     public SettingSources OpenServerSources(ParseResult parse, Func<string, string?> environment)
     {

@@ -19,7 +19,7 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
 
     private const int ReadingsMax = 3;
 
-    /// <summary>Exists until a rebuild has proved impossible. This way round, because a full disk may refuse a new file.</summary>
+    /// <summary>Exists until a rebuild has proved impossible. A full disk can still delete a file, but may not create one.</summary>
     private const string SpareName = "spare";
 
     private readonly string _path = Path.Join(parent, Name);
@@ -140,7 +140,7 @@ internal sealed class FormerRows(string parent, LmdbOptions options)
     {
         if (File.Exists(path)) return;
         using var disk = new LinuxDisk(_path);
-        LinuxDisk.OpenHandle(path, Libc.ReadWrite | Libc.CreateNew | Libc.CloseOnExec).Dispose();
+        disk.Create(Path.GetFileName(path)).Dispose();
         disk.SyncDirectory();
     }
 

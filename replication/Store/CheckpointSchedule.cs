@@ -65,7 +65,7 @@ internal sealed class CheckpointSchedule(
     /// <summary>Called by the sequencer twice a second. Returns at once: true when it has begun a checkpoint.</summary>
     public bool Tick()
     {
-        // A pause gets one look, so it does not begin before a checkpoint could be written.
+        // Each pause is checked only once, so ticks do not count while no checkpoint can be started.
         if (!_running.IsCompleted || !slices.HasEnoughNodes) return false;
         if (_quietTicks == LongPauseTicks && !KeepsDoubted) return false;
         var isDue = KeepsDoubted || ++_quietTicks switch

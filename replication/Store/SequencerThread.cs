@@ -56,7 +56,7 @@ internal sealed class SequencerThread : IAsyncDisposable
 
         _sequencer.Abandon();
 
-        // In this order: whoever waits for the start asks next whether the store has stopped.
+        // Stopped completes first, because a caller that waits for Ready checks Stopped next.
         _stopped.TrySetResult(reason);
         _ready.TrySetResult(false);
     }

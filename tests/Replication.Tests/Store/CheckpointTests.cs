@@ -104,7 +104,7 @@ public sealed class CheckpointTests
         {
             for (var tick = 0; tick < ticksWhileOneEnds; tick++)
             {
-                // A mutation without a change returns when the sequencer has taken the tick. This thread has a cork, which would hold it.
+                // An empty mutation returns when the sequencer has taken the tick. It needs another thread, because this one has a Cork set.
                 time.Advance(TimeSpan.FromMilliseconds(500));
                 Task.Run(async () => await volume.Execute(_ => { })).Wait();
             }
