@@ -6,6 +6,7 @@ namespace Gateway.Machines.Etcd;
 [JsonSerializable(typeof(EtcdMemory))]
 [JsonSerializable(typeof(EtcdOrigin))]
 [JsonSerializable(typeof(EtcdFault))]
+[JsonSerializable(typeof(EtcdOffer))]
 [JsonSourceGenerationOptions(
     GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
@@ -30,3 +31,6 @@ internal sealed record EtcdOrigin(long Generation, IReadOnlyList<string> Former)
 
 /// <summary>Why the member of a machine does not work.</summary>
 internal sealed record EtcdFault(string Cause);
+
+/// <summary>The leader of this term takes more than three voters.</summary>
+internal sealed record EtcdOffer(ulong Term);

@@ -17,12 +17,15 @@ internal sealed record EtcdNotes(EtcdOrigin? Founding, EtcdMemory? Successor, IR
     public const string WaitingPrefix = "waiting/";
 
     private const string BellKey = "bell";
+    private const string OfferKey = "offer";
 
     /// <summary>Followed by the name of a machine.</summary>
     private const string FaultPrefix = "fault/";
 
     /// <summary>By machine, why its member does not work. Each machine writes its own.</summary>
     public IReadOnlyDictionary<string, string> Faults { get; init; } = ReadOnlyDictionary<string, string>.Empty;
+
+    public EtcdOffer? Offer { get; init; }
 
     public long Generation => Founding?.Generation ?? 0;
 
@@ -32,6 +35,8 @@ internal sealed record EtcdNotes(EtcdOrigin? Founding, EtcdMemory? Successor, IR
 
     public static StoredRecord<EtcdFault> FaultOf(IControlPlane notes, string machine) =>
         new(notes, FaultPrefix + machine, EtcdJson.Default.EtcdFault);
+
+    public static StoredRecord<EtcdOffer> OfferIn(IControlPlane notes) => new(notes, OfferKey, EtcdJson.Default.EtcdOffer);
 
     public static async Task<EtcdNotes> ReadAsync(IControlPlane notes, CancellationToken cancellation) =>
         Of(await notes.ListAsync("", cancellation));
@@ -46,6 +51,7 @@ internal sealed record EtcdNotes(EtcdOrigin? Founding, EtcdMemory? Successor, IR
             [.. values.Keys.Where(key => key.StartsWith(WaitingPrefix, StringComparison.Ordinal))
                 .Select(key => key[WaitingPrefix.Length..])])
         {
+            Offer = values.TryGetValue(OfferKey, out var offer) ? ClusterJson.Read(OfferKey, offer, EtcdJson.Default.EtcdOffer) : null,
             Faults = values.Where(entry => entry.Key.StartsWith(FaultPrefix, StringComparison.Ordinal)).ToDictionary(
                 entry => entry.Key[FaultPrefix.Length..],
                 entry => ClusterJson.Read(entry.Key, entry.Value, EtcdJson.Default.EtcdFault).Cause),

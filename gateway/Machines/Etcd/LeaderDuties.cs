@@ -21,6 +21,13 @@ internal sealed class LeaderDuties(EtcdSite site, EtcdSurveyor surveyor, IContro
     /// <summary>Takes at most one step. Returns true if it took one, or one is due shortly.</summary>
     public async Task<bool> StepAsync(EtcdSurvey survey, EtcdSeat own, bool isLearnerLost, CancellationToken cancellation)
     {
+        if (MembershipRule.IsOfferDue(survey))
+        {
+            await EtcdNotes.OfferIn(surveyor.At(site.ClientUrl).ValuesOf(EtcdSite.NotesId))
+                .ChangeAsync(_ => new EtcdOffer(own.Status!.Term), cancellation);
+            return true;
+        }
+
         var owners = await ListOwnersAsync(cancellation);
         if (!owners.SequenceEqual(_owners)) (_owners, _ownersSince) = (owners, site.Time.GetTimestamp());
 

@@ -5,11 +5,22 @@ namespace Gateway.Machines.Etcd;
 /// </summary>
 internal static class MembershipRule
 {
-    public const int VotersWanted = 3;
+    private const int VotersUsual = 3;
+    private const int VotersMax = 5;
+
+    /// <summary>How many of so many machines should vote. Four voters would survive no more failures than three.</summary>
+    public static int VotersFor(int machines) => machines >= VotersMax ? VotersMax : VotersUsual;
 
     /// <summary>Whether a machine without a member should add one, or wait for the place of the learner.</summary>
     public static bool IsNeeded(EtcdSurvey survey, MachineRecord? machine) =>
-        machine is { State: MachineState.Member, Maintenance: false } && survey.Voters.Count(voter => voter.Stays) < VotersWanted;
+        machine is { State: MachineState.Member, Maintenance: false }
+        && survey.Voters.Count(voter => voter.Stays) < (IsOffered(survey) ? VotersWanted(survey) : VotersUsual);
+
+    /// <summary>
+    /// Whether the leader should say that it takes more than three voters. That of an earlier version would remove each one that came.
+    /// </summary>
+    public static bool IsOfferDue(EtcdSurvey survey) =>
+        VotersWanted(survey) > VotersUsual && survey.Voters.Count(voter => voter.Stays) < VotersWanted(survey) && !IsOffered(survey);
 
     /// <summary>Whether the healthy ones among the other voters are a majority of them.</summary>
     public static bool MayRemove(EtcdSurvey survey, EtcdSeat seat) =>
@@ -49,6 +60,11 @@ internal static class MembershipRule
         _ => owners.Count(owner => owner == seat.Name),
     };
 
+    private static int VotersWanted(EtcdSurvey survey) => VotersFor(survey.Machines.Count(machine => machine.State == MachineState.Member));
+
+    private static bool IsOffered(EtcdSurvey survey) =>
+        survey.Seats.Any(seat => seat.IsLeader && seat.Status!.Term == survey.Notes.Offer?.Term);
+
     private static bool HasQuorum(IReadOnlyList<EtcdSeat> voters) => voters.Count(voter => voter.IsHealthy) > voters.Count / 2;
 
     private static List<EtcdSeat> Unwanted(EtcdSurvey survey, string? selfSufficient)
@@ -56,8 +72,8 @@ internal static class MembershipRule
         var ordered = survey.Seats.OrderBy(seat => seat.IsHealthy).ThenBy(seat => seat.IsLeader).ToList();
         var staying = ordered.Where(seat => seat is { Stays: true, Peer.IsLearner: false }).ToList();
         var unwanted = ordered.Where(seat => !seat.Stays).ToList();
-        if (staying.Count >= VotersWanted && survey.Learner is { } learner) unwanted.Add(learner);
-        if (staying.Count > VotersWanted) unwanted.AddRange(staying);
+        if (staying.Count >= VotersWanted(survey) && survey.Learner is { } learner) unwanted.Add(learner);
+        if (staying.Count > VotersWanted(survey)) unwanted.AddRange(staying);
 
         // The last two machines. One that can serve alone then also survives the loss of the other, which returns as the learner.
         var machines = survey.Machines.Count(machine => machine.State != MachineState.Leaving);

@@ -38,6 +38,7 @@ public sealed class EtcdAdministration : IDisposable
             Cluster = status.Header.ClusterId,
             Member = status.Header.MemberId,
             Leader = status.Leader,
+            Term = status.RaftTerm,
             IsLearner = status.IsLearner,
             Revision = status.Header.Revision,
             FileBytes = status.DbSize,
@@ -149,6 +150,9 @@ public sealed record EtcdStatus
 
     /// <summary>0 if the member knows none.</summary>
     public ulong Leader { get; init; }
+
+    /// <summary>Grows with each election.</summary>
+    public ulong Term { get; init; }
 
     public bool IsLearner { get; init; }
 

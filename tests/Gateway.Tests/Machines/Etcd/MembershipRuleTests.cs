@@ -26,6 +26,12 @@ public sealed class MembershipRuleTests
     [TestCase("A B- C! d", "Promote d")]
     [TestCase("A B- C! D", "Remove b")]
     [TestCase("A B- C!-", "Remove c")]
+    [TestCase("A B C d e.", "Promote d")]
+    [TestCase("A B C D e", "Promote e")]
+    [TestCase("A B C D! E! f.", null)]
+    [TestCase("A B C D E f", "Remove f")]
+    [TestCase("A B C D E-", "Remove e")]
+    [TestCase("A B C! D e.-", "Remove c")]
     [TestCase("A-", null)]
     [TestCase("A- b", "Promote b")]
     [TestCase("A- B", "Remove a")]
@@ -55,6 +61,18 @@ public sealed class MembershipRuleTests
     public void The_report_says_which_machine_etcd_can_do_without(string machines, string without, bool survives) =>
         Assert.That(Survey(machines).ToReport().SurvivesWithout(without), Is.EqualTo(survives));
 
+    [TestCase("A B C d. e.", 7ul, true, false)]
+    [TestCase("A B C d. e.", 6ul, false, true, Description = "Another leader, perhaps of an earlier version, was elected since.")]
+    [TestCase("A B C d. e.-", 7ul, false, false)]
+    [TestCase("A B d.", 6ul, true, false)]
+    public void A_fourth_voter_comes_only_to_a_leader_that_has_offered_the_place(string machines, ulong term, bool isNeeded, bool isOfferDue)
+    {
+        var survey = Survey(machines);
+        survey = survey with { Notes = survey.Notes with { Offer = new EtcdOffer(term) } };
+        Assert.That(MembershipRule.IsNeeded(survey, survey.Machines.Single(machine => machine.Name == "d")), Is.EqualTo(isNeeded));
+        Assert.That(MembershipRule.IsOfferDue(survey), Is.EqualTo(isOfferDue));
+    }
+
     private static string? Next(string machines, bool isLearnerLost = false, string? selfSufficient = null) =>
         MembershipRule.Next(Survey(machines), isLearnerLost, selfSufficient) is { } step
             ? $"{step.Change} {(char)step.Seat.Peer.Id}"
@@ -75,7 +93,7 @@ public sealed class MembershipRuleTests
                 State = word.Contains('-') ? MachineState.Leaving : MachineState.Member,
                 Key = "",
             };
-            var status = word.Contains('!') ? null : new EtcdStatus { Member = id, Leader = char.ToLowerInvariant(text[0]) };
+            var status = word.Contains('!') ? null : new EtcdStatus { Member = id, Leader = char.ToLowerInvariant(text[0]), Term = 7 };
             var peer = new EtcdPeer(id, EtcdSite.PeerUrlOf(record), IsLearner: id == word[0]);
             if (!word.Contains('?')) records.Add(record);
             if (!word.Contains('.')) seats.Add(new EtcdSeat(peer, word.Contains('?') ? null : record, status));
