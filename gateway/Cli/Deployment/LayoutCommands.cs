@@ -18,7 +18,7 @@ internal sealed class LayoutCommands(Verbs verbs)
     private readonly Option<string> _directory =
         Verbs.Option<string>("--directory", "set protection and age only for files that are created below it from now on", "PATH");
     private readonly Option<bool> _inherit = Verbs.Option<bool>("--inherit", "the directory and its files follow the volume again");
-    private readonly Option<int?> _voters = ValueOptions.Count("--voters", "how many nodes keep the journal: 3, 5 or 7");
+    private readonly Option<int?> _voters = ValueOptions.Count("--voters", "how many nodes keep the journal: 1, 3, 5 or 7");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
     private readonly Option<bool> _wait = Verbs.Option<bool>("--wait", "wait until the change is complete");
 

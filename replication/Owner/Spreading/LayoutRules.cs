@@ -41,7 +41,7 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
     {
         if (request.Protection is { IsValid: false }) return $"a protection is {Protection.Syntax}";
         if (request.ColdAfter?.TotalSeconds is < 0 or > VolumeLayout.ColdAfterSecondsMax) return "content is cold after at most ten years";
-        if (request.Voters is not (null or 3 or 5 or 7)) return "a volume has 3, 5 or 7 voters";
+        if (request.Voters is not (null or 1 or 3 or 5 or 7)) return "a volume has 1, 3, 5 or 7 voters";
 
         return request.Joins.Select(CheckNode).FirstOrDefault(problem => problem is not null);
     }
@@ -60,6 +60,14 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
             ? $"{witness} is a witness, and a volume with a witness cannot be spread: replace it with a data node first"
             : null;
     }
+
+    // Either alone would look safer than it is.
+    private static string? CheckSingle(VolumeLayout layout, LayoutRequest request) =>
+        layout.Voters > 1 && (request.Protection ?? layout.Protection).Spares == 0
+            ? "one copy would not survive the loss of a node: use 2 or more, or also ask for 1 voter"
+        : request.Voters == 1 && layout.Protection.Spares > 0
+            ? "one voter would not survive the loss of its node: use 3 or more, or also ask for protection 1"
+        : null;
 
     private static string? CheckFit(NodeMap map, Protection protection, string count)
     {
@@ -120,8 +128,7 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
     private string? CheckResult(VolumeLayout layout, LayoutRequest request)
     {
         if (layout.Nodes.Count > VolumeLayout.NodesMax) return $"a volume has at most {VolumeLayout.NodesMax} nodes";
-        if (layout.Voters > 1 && (request.Protection ?? layout.Protection).Spares == 0)
-            return "one copy would not survive the loss of a node: use 2 or more";
+        if (CheckSingle(layout, request) is { } risk) return risk;
 
         var map = survey(layout);
         var active = map.Places(int.MaxValue);

@@ -15,10 +15,11 @@ public sealed class LayoutRulesTests
         yield return new(new LayoutRequest { Protection = new(4, 2) }, "4+2 needs 6 hosts, and the volume has 5");
         yield return new(new LayoutRequest { Protection = new(4, 2), Joins = [new("n6", "n5"), new("n7", "n5"), new("n4", "n5")] },
             "4+2 needs 6 nodes. Only 2 on each host count, so the volume has 5");
-        yield return new(new LayoutRequest { Protection = new(1, 0) }, "one copy would not survive the loss of a node: use 2 or more");
+        yield return new(new LayoutRequest { Protection = new(1, 0) }, "one copy would not survive the loss of a node: use 2 or more, or also ask for 1 voter");
+        yield return new(new LayoutRequest { Voters = 1 }, "one voter would not survive the loss of its node: use 3 or more, or also ask for protection 1");
         yield return new(new LayoutRequest { Protection = new(9, 4) }, $"a protection is {Protection.Syntax}");
         yield return new(new LayoutRequest { Voters = 7 }, "7 voters need as many nodes, and the volume has 5");
-        yield return new(new LayoutRequest { Voters = 2 }, "a volume has 3, 5 or 7 voters");
+        yield return new(new LayoutRequest { Voters = 2 }, "a volume has 1, 3, 5 or 7 voters");
         yield return new(new LayoutRequest { ColdAfter = TimeSpan.FromDays(-1) }, "content is cold after at most ten years");
         yield return new(new LayoutRequest { Joins = [new("n6", "a//b")] }, $"a location is {StorageNode.LocationSyntax}");
         yield return new(new LayoutRequest { Joins = [new("n6", Weight: double.NaN)] }, "a weight is from 0.01 to 100");
