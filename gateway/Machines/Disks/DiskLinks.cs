@@ -36,6 +36,12 @@ internal sealed class DiskLinks(string data)
     {
         Directory.CreateDirectory(TargetOf(node), OwnerOnly);
         MachineDirectory.Sync(node.Disk!);
+        Link(node);
+    }
+
+    /// <summary>Creates only the link, durably, unless it exists. The disk may be missing.</summary>
+    public void Link(MachineNode node)
+    {
         Directory.CreateDirectory(data, OwnerOnly);
         if (new FileInfo(LinkOf(node)).LinkTarget != TargetOf(node)) File.CreateSymbolicLink(LinkOf(node), TargetOf(node));
         MachineDirectory.Sync(data);

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Gateway.Machines.Certificates;
 using Gateway.Machines.Etcd;
+using Gateway.Machines.Members;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Links.Tls;
@@ -23,6 +24,9 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
     /// <summary>Reads the version of the cluster's etcd.</summary>
     public required Func<CancellationToken, Task<Version?>> ReadEtcdVersionAsync { private get; init; }
 
+    /// <summary>How long the presence of a dead machine may stay.</summary>
+    public TimeSpan PresencePatience { private get; init; } = MachinePresence.ExpiryMax;
+
     public TimeProvider Time => time;
 
     public string AuthorityCertificate => authority.Record.Certificate;
@@ -34,18 +38,22 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
     public async Task<JoinCheck> CheckAsync(JoinRequest request, IPAddress address, CancellationToken cancellation)
     {
         var key = KeyHash.Of(SigningRequests.KeyOf(request.SigningRequest.Span));
-        var others = await RequireAcceptableAsync(request, key, address, cancellation);
+        var (others, _) = await RequireAcceptableAsync(request, key, address, cancellation);
         var machines = await new ReachCheck(control, own.Own, time).RunAsync(request, address, others, cancellation);
         return new JoinCheck(machines, own.Settings ?? ReadOnlyDictionary<string, string>.Empty);
     }
 
-    /// <summary>Adds the machine in the state Joining. Each step can be repeated, so a machine that got no reply asks again.</summary>
+    /// <summary>
+    /// Adds the machine in the state Joining, unless it is a <see cref="Reinstallation"/>. Each step can be repeated, so a machine that got
+    /// no reply asks again.
+    /// </summary>
     public async Task<JoinGrant> AdmitAsync(JoinRequest request, IPAddress address, CancellationToken cancellation)
     {
         var publicKey = SigningRequests.KeyOf(request.SigningRequest.Span);
         var key = KeyHash.Of(publicKey);
-        var others = await RequireAcceptableAsync(request, key, address, cancellation);
+        var (others, former) = await RequireAcceptableAsync(request, key, address, cancellation);
         await _invitations.UseAsync(request.Secret, key, cancellation);
+        if (former is not null) await new Reinstallation(control).ReplaceAsync(former, request, key, cancellation);
         await _machines.TryAddAsync(
             new MachineRecord
             {
@@ -74,8 +82,8 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
             : new JoinGrant(identity, issued!, revoked!, Convert.ToHexString(secretKey), authority.Record.SealedKey);
     }
 
-    /// <returns>The other machines.</returns>
-    private async Task<IReadOnlyList<MachineRecord>> RequireAcceptableAsync(
+    /// <returns>The other machines, and the dead one whose place the new one takes.</returns>
+    private async Task<(IReadOnlyList<MachineRecord> Others, MachineRecord? Former)> RequireAcceptableAsync(
         JoinRequest request, string key, IPAddress address, CancellationToken cancellation)
     {
         var now = time.GetUtcNow();
@@ -86,6 +94,14 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
         if (await IsRevokedAsync(key, cancellation))
             throw OperationException.Conflict("this machine was removed from the cluster: delete its data directory, then join again");
 
-        return JoinRules.RequirePlace(request, key, address, await _machines.ListAsync(cancellation));
+        var all = await _machines.ListAsync(cancellation);
+        var former = Reinstallation.FindFormer(request, key, address.ToString(), all);
+        if (former is not null)
+        {
+            var isOnline = await MachinePresence.OutlastsAsync(control, former.Name, PresencePatience, time, cancellation);
+            await new Reinstallation(control).RequireAsync(former, request, isOnline, cancellation);
+        }
+
+        return (JoinRules.RequirePlace(request, key, address, [.. all.Where(machine => machine != former)]), former);
     }
 }

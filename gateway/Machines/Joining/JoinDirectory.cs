@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Gateway.Cluster;
 using Gateway.Machines.Certificates;
+using Gateway.Machines.Disks;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Links;
 using Gateway.Replication.Links.Tls;
@@ -53,7 +54,7 @@ internal sealed class JoinDirectory(MachineDirectory directory, string secretFil
         _files.SaveKey(key);
     }
 
-    /// <summary>The identity is written last, and makes the machine a member.</summary>
+    /// <summary>The identity makes the machine a member, so it is written after all that a start needs.</summary>
     public void Finish(JoinGrant grant, X509Certificate2 authority)
     {
         _files.SaveAuthority(authority.ExportCertificatePem() + "\n", grant.SealedKey);
@@ -62,5 +63,9 @@ internal sealed class JoinDirectory(MachineDirectory directory, string secretFil
         if (grant.Secret is { } secret) SharedSecret.Save(secretFile, Convert.FromHexString(secret));
         directory.WriteIdentity(grant.Identity);
         File.Delete(directory.JoiningFile);
+
+        // A machine that was installed again finds its added disks. Earlier, their volumes would make a repeated join refuse the directory.
+        foreach (var node in grant.Identity.Own.Nodes.Where(node => node.Disk is not null))
+            new DiskLinks(directory.DataDirectory).Link(node);
     }
 }

@@ -7,8 +7,6 @@ namespace Gateway.Machines.Members;
 /// <summary>Decides whether the cluster can do without a machine, for a while or for good.</summary>
 internal sealed class MachineChecks(MachineSurvey survey)
 {
-    private const int VotersMax = 3;
-
     private MachineView View => survey.View;
 
     /// <summary>Machines that are in maintenance already count as switched off.</summary>
@@ -47,7 +45,9 @@ internal sealed class MachineChecks(MachineSurvey survey)
             if (volumes[volume].Layout is not null)
             {
                 volumes[volume] = SpreadRemoval.Plan(survey, machine, leaving, volume);
-                moves.Add($"Volume {volume} moves its content to its other nodes.");
+                moves.Add(volumes[volume].Layout is { } layout && layout.Nodes.Count < layout.FindWidest().Width
+                    ? $"Volume {volume} continues without its full protection, until a machine joins."
+                    : $"Volume {volume} moves its content to its other nodes.");
                 continue;
             }
 
@@ -89,7 +89,7 @@ internal sealed class MachineChecks(MachineSurvey survey)
         return $"Volume {volume} will be stored on {string.Join(", ", data)}{(data.Count == 1 ? " only" : "")}.";
     }
 
-    // Three machines vote. Of two, etcd lets only those vote that the volumes need anyway.
+    // Three or five machines vote. Of two, etcd lets only those vote that the volumes need anyway.
     private EtcdReport PlanEtcd(MachineRecord machine, MachineView after)
     {
         var others = survey.Etcd.Places.Where(place => place.Role == EtcdRole.Voter && place.Machine != machine.Name).ToList();
@@ -97,8 +97,9 @@ internal sealed class MachineChecks(MachineSurvey survey)
         if (others.Count > 0 && others.Count(voter => voter.IsHealthy) < QuorumRule.Majority(others.Count))
             throw Refuse(machine, "etcd would have no majority without it");
 
-        var voters = after.Machines.Count >= VotersMax
-            ? after.Machines.OrderBy(one => (others.All(voter => voter.Machine != one.Name), !survey.IsUp(one))).Take(VotersMax)
+        var wanted = MembershipRule.VotersFor(after.Machines.Count);
+        var voters = after.Machines.Count >= wanted
+            ? after.Machines.OrderBy(one => (others.All(voter => voter.Machine != one.Name), !survey.IsUp(one))).Take(wanted)
             : after.Machines.OrderByDescending(one => one.Nodes.Sum(node => after.CountUses(node.Name))).Take(1);
         return new EtcdReport(true, [.. voters.Select(voter => new EtcdPlace(voter.Name, EtcdRole.Voter, false, survey.IsUp(voter)))]);
     }

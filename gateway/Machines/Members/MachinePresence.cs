@@ -10,7 +10,11 @@ internal sealed class MachinePresence : IAsyncDisposable
 {
     public const string Prefix = "alive/machines/";
 
+    /// <summary>A new leader of etcd gives each presence its whole time to live again.</summary>
+    public static readonly TimeSpan ExpiryMax = TimeSpan.FromSeconds(25);
+
     private static readonly TimeSpan TimeToLive = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
     private readonly TwinWatch _twins;
@@ -32,6 +36,22 @@ internal sealed class MachinePresence : IAsyncDisposable
     public static IReadOnlyDictionary<string, string> ReadTwins(ControlView view) => view.Values
         .Select(pair => (Name: pair.Key[Prefix.Length..], Parse(pair.Value.Json).Twin)).Where(machine => machine.Twin is not null)
         .ToDictionary(machine => machine.Name, machine => PlainText.Of(machine.Twin!));
+
+    /// <summary>Waits for the presence of a machine to expire. True if it is still there afterwards, so that the machine runs.</summary>
+    /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
+    public static async Task<bool> OutlastsAsync(
+        IControlPlane control, string machine, TimeSpan patience, TimeProvider time, CancellationToken cancellation)
+    {
+        var began = time.GetTimestamp();
+        while (await control.ReadAsync(Prefix + machine, cancellation) is not null)
+        {
+            if (time.GetElapsedTime(began) >= patience) return true;
+
+            await Task.Delay(LookAgain, time, cancellation);
+        }
+
+        return false;
+    }
 
     public ValueTask DisposeAsync()
     {

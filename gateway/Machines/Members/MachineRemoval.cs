@@ -37,5 +37,6 @@ internal sealed class MachineRemoval(IControlPlane control, EtcdSource etcd, Tim
     }
 
     private static bool IsFree(MachineView view, MachineRecord machine) =>
-        machine.State == MachineState.Leaving && machine.Nodes.All(node => view.CountUses(node.Name) == 0);
+        machine.State == MachineState.Leaving && view.Volumes.Values.All(volume =>
+            machine.Nodes.All(node => !MachineView.Uses(volume, node.Name) || SpreadRemoval.IsWrittenOff(volume, node.Name)));
 }

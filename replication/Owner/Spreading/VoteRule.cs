@@ -9,8 +9,9 @@ internal static class VoteRule
     /// <summary>The next members; null to keep the present ones.</summary>
     public static List<VolumeMember>? Decide(IReadOnlyList<VolumeMember> members, int wanted, NodeMap map)
     {
-        var worst = members.MaxBy(
-            member => (!map[member.NodeId].Stays, map[member.NodeId].Presence == Presence.Gone, Beside(member.NodeId, members)));
+        var worst = members.MaxBy(member => (
+            !map[member.NodeId].Stays, map[member.NodeId].Presence == Presence.Gone, map[member.NodeId].Node.State == StorageState.Lost,
+            Beside(member.NodeId, members)));
         var others = members.Where(member => member != worst).ToList();
         var goes = !map[worst.NodeId].Stays;
         if (members.Count > wanted) return others;
@@ -20,7 +21,8 @@ internal static class VoteRule
 
         // Fewer voters survive fewer losses, so that takes a request, and no node that could still take the vote.
         var hasSpare = map.Nodes.Any(node => node.Stays && members.All(member => member.NodeId != node.Name));
-        return map[worst.NodeId].Node.State == StorageState.Leaving && !hasSpare && others.Count != 0 ? others : null;
+        var isGivenUp = map[worst.NodeId].Node.State is StorageState.Leaving or StorageState.Lost;
+        return isGivenUp && !hasSpare && others.Count != 0 ? others : null;
 
         int Beside(string node, IEnumerable<VolumeMember> voters) =>
             voters.Count(voter => map.DomainOf(voter.NodeId) == map.DomainOf(node));

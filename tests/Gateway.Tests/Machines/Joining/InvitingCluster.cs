@@ -60,6 +60,7 @@ internal sealed class InvitingCluster : IAsyncDisposable
     public Admission Admission => new(Control, new MachineIdentity { Cluster = Secret.Cluster, Own = _own, Peers = [] }, Key, Authority, Time)
     {
         ReadEtcdVersionAsync = _ => Task.FromResult<Version?>(new Version(3, 5, 0)),
+        PresencePatience = TimeSpan.Zero,
     };
 
     public async Task StartAsync()
@@ -88,6 +89,9 @@ internal sealed class InvitingCluster : IAsyncDisposable
     public MachinePlace PlaceOf(string machine) => _places.TryGetValue(machine, out var known)
         ? known
         : _places[machine] = new MachinePlace(machine, AddressOf(_places.Count + 2), new(MachinePorts.UsualFirst));
+
+    /// <summary>Gives another directory the address of a machine.</summary>
+    public void SharePlace(string machine, string other) => _places[other] = PlaceOf(machine);
 
     /// <param name="name">The name that it asks for, if not that of its directory.</param>
     public Task<MachineIdentity> JoinAsync(

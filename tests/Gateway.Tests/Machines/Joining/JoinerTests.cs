@@ -6,9 +6,13 @@ using Gateway.Cluster;
 using Gateway.EtcdServer;
 using Gateway.Machines;
 using Gateway.Machines.Certificates;
+using Gateway.Machines.Disks;
 using Gateway.Machines.Joining;
+using Gateway.Machines.Members;
+using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Sockets;
+using Gateway.Tests.Machines.Members;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Machines.Joining;
@@ -173,6 +177,37 @@ public sealed class JoinerTests
             await removed.Task.WaitAsync(TimeSpan.FromMinutes(1));
 
         Assert.That((await _cluster.JoinAsync("reinstalled", _token, name: "b")).Own.Nodes.Single().Name, Is.EqualTo("b-2"));
+    }
+
+    [Test]
+    public async Task A_machine_that_was_installed_again_takes_its_place_and_the_old_key_is_revoked()
+    {
+        var old = await _cluster.JoinAsync("b", _token);
+        var disk = new MachineNode("b-2", 1) { Disk = Path.Combine(_cluster.DirectoryOf("b").DataDirectory, "unmounted") };
+        await new MachineRecords(_cluster.Control).ChangeAsync("b", found => found with { State = MachineState.Member, Nodes = [.. found.Nodes, disk] }, default);
+        _cluster.SharePlace("b", "x");
+
+        var again = (await _cluster.JoinAsync("x", _token, name: "b")).Own;
+        await new CertificateUpkeep(_cluster.Control, _cluster.Authority, _cluster.Time, NullLogger.Instance).RunAsync(default);
+
+        Assert.That(again.Nodes.Select(node => node.Name), Is.EqualTo(["b", "b-2"]));
+        Assert.That(new DiskLinks(_cluster.DirectoryOf("x").DataDirectory).List().Single().Disk, Is.EqualTo(disk.Disk).And.Not.Exist);
+        Assert.That((await new CertificateRecords(_cluster.Control).Revoked.FindAsync(default))!.Keys, Is.EquivalentTo([old.Own.Key]));
+    }
+
+    [TestCase("runs", "the machine b is running")]
+    [TestCase("leaves", "b is being removed")]
+    [TestCase("witness", "b is not a witness")]
+    [TestCase("needed", "volume files has no majority without the old disk of b")]
+    [TestCase("elsewhere", "already has a machine named 'b'")]
+    public async Task The_place_of_a_machine_is_not_taken(string circumstance, string message)
+    {
+        await _cluster.JoinAsync("b", _token);
+        if (circumstance != "elsewhere") _cluster.SharePlace("b", "x");
+        if (circumstance == "runs") await _cluster.Control.CompareAndSetAsync(MachinePresence.Prefix + "b", 0, "{}", default);
+        if (circumstance == "leaves") await new MachineRecords(_cluster.Control).ChangeAsync("b", found => found with { State = MachineState.Leaving }, default);
+        if (circumstance == "needed") await new VolumeRecords(_cluster.Control).CompareAndSetAsync("files", 0, Sketch.Volume("b"), default);
+        await AssertRefusedAsync(() => _cluster.JoinAsync("x", _token, isWitness: circumstance == "witness", name: "b"), message);
     }
 
     [Test]

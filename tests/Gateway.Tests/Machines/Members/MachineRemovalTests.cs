@@ -5,6 +5,7 @@ using Gateway.Machines.Members;
 using Gateway.Replication.Control;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Tests.Store;
+using Gateway.Replication.Trays;
 using Gateway.Sockets;
 using Gateway.Tests.Users;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -44,6 +45,20 @@ public sealed class MachineRemovalTests
         Assert.That(await KeysAsync(MachineRecord.Prefix), Is.EqualTo(goes ? "a b" : "a b c"));
         Assert.That(await KeysAsync(NodeRecord.Prefix), Is.EqualTo(goes ? "b n1" : "b c n1"));
         Assert.That((await MachineView.ReadAsync(Control, default)).Volumes["files"].Declined, Has.Count.EqualTo(goes ? 1 : 2));
+    }
+
+    [TestCase("n1 b", 3, true)]
+    [TestCase("n1 b c", 3, false, Description = "It still votes.")]
+    [TestCase("n1 b", 2, false, Description = "Its shards can be rebuilt first.")]
+    public async Task A_dead_machine_does_not_wait_for_a_rebuild_that_has_no_node(string members, int copies, bool goes)
+    {
+        StorageNode[] nodes = [new("n1", "a"), new("b", "b"), new("c", "c") { State = StorageState.Lost }];
+        var volume = Sketch.Volume(members).WithLayout(new VolumeLayout { Protection = Protection.Copies(copies), Voters = 3, Nodes = nodes });
+        await WriteAsync("a1 b c-!", volume);
+        var time = new ManualTime();
+        var removal = new MachineRemoval(Control, EtcdSource.Of(() => new EtcdReport(true, [])), time, NullLogger.Instance);
+        for (var round = 0; round < 2; round++, time.Advance(TimeSpan.FromSeconds(2))) await removal.FinishAsync(Sketch.View("a1 b c-!", volume), ["a"], default);
+        Assert.That(await KeysAsync(MachineRecord.Prefix), Is.EqualTo(goes ? "a b" : "a b c"));
     }
 
     [Test]
