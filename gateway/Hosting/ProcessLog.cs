@@ -39,12 +39,17 @@ internal sealed class ProcessLog : IDisposable
             throw new StartException($"cannot use the directory of --data, {options.DataDirectory}: {error.Message}", error);
         }
 
-        var configuration = Configure(options.LogLevel)
+        var files = Unfiltered()
             .WriteTo.File(
                 Path.Combine(directory, "nasgate-.log"), outputTemplate: Form, formatProvider: CultureInfo.InvariantCulture,
                 fileSizeLimitBytes: FileBytesMax, rollOnFileSizeLimit: true, rollingInterval: RollingInterval.Day,
                 retainedFileCountLimit: FilesKeptMax);
-        return new ProcessLog(AddOutput(configuration, options.LogOutput).CreateLogger());
+
+        // The output may be a file on the same disk.
+        return new ProcessLog(Configure(options.LogLevel)
+            .WriteTo.Sink(new QueuedSink(files.CreateLogger()))
+            .WriteTo.Sink(new QueuedSink(AddOutput(Unfiltered(), options.LogOutput).CreateLogger()))
+            .CreateLogger());
     }
 
     /// <summary>For a process without a data directory. All goes to standard error, unless standard output is chosen.</summary>
@@ -56,6 +61,8 @@ internal sealed class ProcessLog : IDisposable
         Factory.Dispose();
         _logger.Dispose();
     }
+
+    private static LoggerConfiguration Unfiltered() => new LoggerConfiguration().MinimumLevel.Verbose();
 
     private static LoggerConfiguration Configure(LogLevel level) =>
         new LoggerConfiguration()
