@@ -23,10 +23,11 @@ internal sealed class EtcdClient : IDisposable
     private readonly EtcdOptions _options;
     private readonly TimeProvider _time;
     private readonly EtcdMemberList _members;
+    private readonly EtcdStreamGuard _guard;
 
     /// <exception cref="ControlPlaneException">A certificate or key cannot be read.</exception>
     public EtcdClient(EtcdOptions options, TimeProvider time, ILogger logger) =>
-        (_options, _time, _members) = (options, time, new EtcdMemberList(options, time, logger));
+        (_options, _time, _members, _guard) = (options, time, new EtcdMemberList(options, time, logger), new(ProbeAsync, time));
 
     /// <inheritdoc cref="EtcdMemberList.Use"/>
     public void Use(IReadOnlyList<Uri> endpoints) => _members.Use(endpoints);
@@ -66,6 +67,17 @@ internal sealed class EtcdClient : IDisposable
 
             if (attempt % _members.Count == 0) await Task.Delay(Pause, _time, cancellation);
         }
+    }
+
+    /// <summary>Opens a stream of changes. With a hedge delay it also breaks when its member falls behind the others.</summary>
+    /// <inheritdoc cref="AskAsync" path="/exception"/>
+    public async Task<AsyncServerStreamingCall<T>> OpenStreamAsync<T>(
+        Func<CallInvoker, CallOptions, Task<AsyncServerStreamingCall<T>>> open, CancellationToken cancellation)
+    {
+        if (_options.HedgeDelay is not { } delay) return await AskAsync(open, repeatable: true, cancellation);
+
+        var (member, stream) = await RaceAsync(open, delay, _time.GetTimestamp(), cancellation);
+        return _guard.Guard(member, stream);
     }
 
     public void Dispose() => _members.Dispose();

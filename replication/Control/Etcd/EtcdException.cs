@@ -26,6 +26,9 @@ internal sealed class EtcdException(Status status) : Exception(Describe(status),
     /// <summary>True when it is certain that the request had no effect.</summary>
     public bool WasNotExecuted { get; init; } = HadNoConnection(status.DebugException) || NotExecuted.Contains(status.Detail);
 
+    /// <summary>True when the member has not answered in time.</summary>
+    public bool IsTimeout => status.StatusCode == StatusCode.DeadlineExceeded;
+
     /// <summary>True while etcd has the alarm NOSPACE. The request that raised the alarm may have had its effect.</summary>
     public bool IsFull => Message == NoSpace;
 

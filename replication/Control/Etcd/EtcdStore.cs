@@ -54,14 +54,13 @@ internal sealed class EtcdStore(EtcdClient client, string root) : IDisposable
     public Task<AsyncServerStreamingCall<WatchResponse>> WatchAsync(string prefix, long fromRevision, CancellationToken cancellation)
     {
         var range = new WatchCreateRequest { Key = Whole(prefix), RangeEnd = EndOf(prefix), StartRevision = fromRevision };
-        return client.AskAsync(
+        return client.OpenStreamAsync(
             async (calls, options) =>
             {
                 var changes = new Watch.WatchClient(calls).Watch(new WatchRequest { CreateRequest = range }, options);
                 await changes.ResponseHeadersAsync;
                 return changes;
             },
-            repeatable: true,
             cancellation);
     }
 

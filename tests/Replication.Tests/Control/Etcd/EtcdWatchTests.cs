@@ -66,6 +66,30 @@ public sealed class EtcdWatchTests
         Assert.That(await NextAsync(), Is.EqualTo("w/a=2@9"));
     }
 
+    [Test]
+    public async Task A_watch_leaves_a_member_that_keeps_its_stream_but_answers_no_read()
+    {
+        _lists.Add(List(7, ("/r/w/a", "1", 5)));
+        Play(FakeEtcd.HangAsync);
+        await using var other = await FakeEtcd.StartAsync();
+        other.Methods["Range"] = other.Methods["Watch"] = FakeEtcd.HangAsync;
+        var options = new EtcdOptions
+        {
+            Endpoints = [_fake.Address, other.Address],
+            ConnectTimeout = TimeSpan.FromSeconds(30),
+            CallTimeout = TimeSpan.FromMinutes(1),
+            HedgeDelay = EtcdOptions.UsualHedgeDelay,
+        };
+        using var store = new EtcdStore(new EtcdClient(options, TimeProvider.System, NullLogger.Instance), "/r/");
+        using var watch = new EtcdWatch(store, "w/", TimeProvider.System, NullLogger.Instance);
+        Assert.That((await watch.NextAsync(default)).Values["w/a"].Json, Is.EqualTo("1"));
+
+        _fake.Methods["Range"] = FakeEtcd.HangAsync;
+        other.Methods["Watch"] = _fake.Methods["Watch"];
+        other.Methods["Range"] = call => FakeEtcd.SayAsync(call, List(9, ("/r/w/a", "2", 9)));
+        Assert.That((await watch.NextAsync(default)).Values["w/a"].Json, Is.EqualTo("2"));
+    }
+
     [TestCase(true)]
     [TestCase(false)]
     public async Task What_was_compacted_away_is_listed(bool isCanceled)
