@@ -51,6 +51,7 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
     private readonly DirectoryLock _lock;
     private readonly ConcurrentDictionary<Guid, Lazy<VolumeCopy>> _copies = new();
     private readonly ConcurrentDictionary<Guid, Task> _deleting = new();
+    private readonly ConcurrentDictionary<Guid, string> _loggedRefusals = new();
     private volatile bool _closed;
 
     private NodeVolumes(
@@ -102,7 +103,9 @@ public sealed class NodeVolumes : INodeVolumes, IAsyncDisposable
         {
             // The next link tries again.
             _copies.TryRemove(new KeyValuePair<Guid, Lazy<VolumeCopy>>(volume, copy));
-            Log.VolumeUnusable(_logger, Node, volume, error.Message);
+            if (_loggedRefusals.Count >= VolumesMax) _loggedRefusals.Clear();
+            if (_loggedRefusals.GetValueOrDefault(volume) != error.Message) Log.VolumeUnusable(_logger, Node, volume, error.Message);
+            _loggedRefusals[volume] = error.Message;
             throw new LinkRefusedException(LinkRefusal.Unavailable, error.Message.TrimEnd('.'));
         }
     }

@@ -119,6 +119,7 @@ internal sealed class VolumeCopy : IAsyncDisposable
 
     private async Task ReopenAsync()
     {
+        string? logged = null;
         while (true)
         {
             await Task.Delay(ReopenDelay, _time, _stopping.Token);
@@ -129,7 +130,8 @@ internal sealed class VolumeCopy : IAsyncDisposable
             }
             catch (Exception error) when (error is NodeStartException or DiskException)
             {
-                Log.ReopenFailed(_logger, _options.Node, error.Message);
+                if (error.Message != logged) Log.ReopenFailed(_logger, _options.Node, error.Message);
+                logged = error.Message;
             }
         }
     }
