@@ -8,6 +8,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule NobodyServes = new(nameof(NobodyServes), Severity.Critical, TimeSpan.FromSeconds(10), true);
     public static readonly AlertRule MachineCopied = new(nameof(MachineCopied), Severity.Critical, TimeSpan.Zero, true);
     public static readonly AlertRule TwoHistories = new(nameof(TwoHistories), Severity.Critical, TimeSpan.Zero, true);
+    public static readonly AlertRule DiskFails = new(nameof(DiskFails), Severity.Warning, TimeSpan.FromSeconds(30), true);
     public static readonly AlertRule NodeAway = new(nameof(NodeAway), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule EtcdHasNoLeader = new(nameof(EtcdHasNoLeader), Severity.Warning, TimeSpan.FromMinutes(1), true);
     public static readonly AlertRule EtcdRefusesWrites = new(nameof(EtcdRefusesWrites), Severity.Warning, TimeSpan.Zero, true);
@@ -31,7 +32,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     /// <summary>Most severe first.</summary>
     public static readonly AlertRule[] All =
     [
-        NobodyServes, MachineCopied, TwoHistories, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, EtcdMemberFails,
+        NobodyServes, MachineCopied, TwoHistories, DiskFails, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, EtcdMemberFails,
         Unreachable, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed,
         AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, BackgroundWorkFails,
         ClockWentBack, OverQuota,

@@ -1,3 +1,4 @@
+using Gateway.Machines.Disks;
 using Gateway.Replication.Links;
 using Gateway.Replication.Nodes;
 using Gateway.Replication.Wire;
@@ -41,6 +42,12 @@ internal sealed class AwaitedVolumes(NodeVolumesOptions options, TimeProvider ti
         if (_opened is not null) await _opened.DisposeAsync();
     }
 
+    private FailedDisk? FindAbsence(string target)
+    {
+        var links = new DiskLinks(Path.GetDirectoryName(options.DataDirectory)!);
+        return links.List().FirstOrDefault(node => DiskLinks.TargetOf(node) == target) is { } own ? links.FindAbsence(own) : null;
+    }
+
     private async Task RetryAsync()
     {
         do await Task.Delay(RetryDelay, time, _stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -54,6 +61,7 @@ internal sealed class AwaitedVolumes(NodeVolumesOptions options, TimeProvider ti
         try
         {
             if (Directory.Exists(target)) _opened = await NodeVolumes.OpenAsync(options, time, loggers);
+            else if (FindAbsence(target) is { State: FailedDisk.Misplaced } misplaced) problem = $"its {misplaced}";
         }
         catch (Exception error)
         {

@@ -27,8 +27,9 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         var own = gateway.Disks?.Nodes ?? [];
         var domain = gateway.Domain.Health.FindAlerts(gateway.Options.Name);
         var loops = LoopAlerts.Find(gateway.Loops.Reports, gateway.Options.Name, _control.Length > 0, gateway.Time.GetUtcNow());
-        var restated = MachineAlerts.Restate(FindByRules(volumes), survey).Select(alert => DiskAlerts.Restate(alert, own));
-        return [.. restated, .. domain, .. loops];
+        var failed = gateway.DiskWatch.Failed;
+        var restated = MachineAlerts.Restate(FindByRules(volumes), survey).Select(alert => DiskAlerts.Restate(alert, own, failed));
+        return [.. restated, .. DiskAlerts.Find(survey.View, gateway.Options.Name, failed), .. domain, .. loops];
     }
 
     private List<Alert> FindByRules(IEnumerable<VolumeReport> volumes)

@@ -37,6 +37,8 @@ internal sealed record GatewayParts(
     /// <summary>Null unless the gateway is part of <c>up</c>.</summary>
     public IMachineDisks? Disks { get; init; }
 
+    public required DiskWatch DiskWatch { get; init; }
+
     /// <summary>The volumes that are served here.</summary>
     public IEnumerable<(string Volume, FileTree Tree)> Trees =>
         from volume in Server.Volumes let tree = Server.Find(volume) where tree is not null select (volume, tree);

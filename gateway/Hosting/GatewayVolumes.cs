@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Gateway.Addresses;
 using Gateway.Cluster;
+using Gateway.Machines.Disks;
 using Gateway.Machines.Members;
 using Gateway.Recovery;
 using Gateway.Replication.Control;
@@ -91,6 +92,9 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
 
     /// <summary>Returns true while this gateway should own a volume only if no other one can. Must not block.</summary>
     public Func<bool> IsReluctant { get; init; } = () => false;
+
+    /// <summary>Returns the fault of the disk that has the rows; null while it works. Must not block.</summary>
+    public Func<FailedDisk?> FindDiskFault { get; init; } = () => null;
 
     /// <summary>The lifecycles, ordered by the names of their volumes.</summary>
     public IEnumerable<(string Volume, VolumeLifecycle Lifecycle)> Lifecycles =>
@@ -264,7 +268,11 @@ internal sealed partial class GatewayVolumes : IAsyncDisposable
             Gateway = _options.Name,
             Addresses = [address],
             LeaderOf = other => _address.Plan.LeaderOf(other),
-            IsReluctant = () => IsReluctant() || !_address.Plan.CanHold(volume),
+
+            // A volume that has stalled here may have no address without the others.
+            IsReluctant = () => IsReluctant() || !_address.Plan.CanHold(volume) || _lifecycles.Any(other => other.Value.IsStalled),
+            DiskFails = () => FindDiskFault() is not null,
+            DiskHangs = () => FindDiskFault() is { State: FailedDisk.Hanging },
             Replication = new ReplicationOptions
             {
                 Volume = volume,

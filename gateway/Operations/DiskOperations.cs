@@ -18,7 +18,13 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
         "this gateway has no nodes of its own", "start nasgate node on the disk, and add it with nasgate node add --for space");
 
     /// <summary>Empty if the gateway has no nodes of its own.</summary>
-    public DiskList List() => new([.. gateway.Disks?.Nodes.GroupBy(node => node.Disk).Select(disk => Describe([.. disk])) ?? []]);
+    public async Task<DiskList> ListAsync(CancellationToken cancellation)
+    {
+        if (gateway.Disks is not { } own) return new DiskList([]);
+
+        await gateway.DiskWatch.CheckAsync(cancellation);
+        return new([.. own.Nodes.GroupBy(node => node.Disk).Select(disk => Describe([.. disk]))]);
+    }
 
     /// <summary>The spread volumes take the disk: those of this gateway at once, and the others within seconds.</summary>
     /// <returns>The new disk alone; nothing after a dry run.</returns>
@@ -51,6 +57,9 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
                 throw OperationException.Conflict($"volume {volume} uses {name}", "remove the node from the volume first");
 
             await Disks.RemoveAsync(node, cancellation);
+
+            // The watch closes its file, so that the disk can be unmounted.
+            await gateway.DiskWatch.CheckAsync(cancellation);
         }
         catch (Exception error) when (error is StartException or IOException or UnauthorizedAccessException)
         {
@@ -98,11 +107,15 @@ internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
     private DiskReport Describe(IReadOnlyList<MachineNode> nodes)
     {
         var isAdded = nodes[0].Disk is not null;
-        var space = DiskChoice.Inspect(isAdded ? DiskLinks.TargetOf(nodes[0]) : Data)?.Space;
+        var fault = gateway.DiskWatch.Failed.FirstOrDefault(disk => disk.IsAdded ? disk.Path == nodes[0].Disk : !isAdded);
+        var space = fault?.State == FailedDisk.Hanging ? null : DiskChoice.Inspect(isAdded ? DiskLinks.TargetOf(nodes[0]) : Data)?.Space;
         return new DiskReport(
-            nodes[0].Disk ?? Data, isAdded, space is null ? "missing" : nodes.Any(HasFailed) ? "failed" : "up",
-            [.. nodes.Select(node => node.Name)], Disks.PortOf(nodes[0]), space?.TotalBytes, space?.AvailableBytes);
+            nodes[0].Disk ?? Data, isAdded, StateOf(nodes, fault, space is not null), [.. nodes.Select(node => node.Name)],
+            Disks.PortOf(nodes[0]), space?.TotalBytes, space?.AvailableBytes, fault?.Cause);
     }
+
+    private string StateOf(IReadOnlyList<MachineNode> nodes, FailedDisk? fault, bool isThere) =>
+        fault?.State is FailedDisk.Hanging or FailedDisk.Failed ? "failed" : !isThere ? "missing" : nodes.Any(HasFailed) ? "failed" : "up";
 
     // A node of this process refuses links only if it cannot use its disk. A new link is down too, but has no problem.
     private bool HasFailed(MachineNode node) => gateway.Volumes.Statuses.SelectMany(volume => volume.Nodes)
@@ -115,6 +128,7 @@ internal sealed record DiskList(IReadOnlyList<DiskReport> Items);
 
 /// <param name="IsAdded">False for the data directory.</param>
 /// <param name="State">"up", "missing" or "failed".</param>
-/// <param name="TotalBytes">Null if the disk is missing.</param>
+/// <param name="TotalBytes">Null if the disk is missing, or does not answer.</param>
+/// <param name="Problem">See <see cref="FailedDisk.Cause"/>.</param>
 internal sealed record DiskReport(
-    string Path, bool IsAdded, string State, IReadOnlyList<string> Nodes, int? Port, long? TotalBytes, long? FreeBytes);
+    string Path, bool IsAdded, string State, IReadOnlyList<string> Nodes, int? Port, long? TotalBytes, long? FreeBytes, string? Problem);

@@ -8,6 +8,7 @@ using Gateway.Audit;
 using Gateway.Cluster;
 using Gateway.Hosting;
 using Gateway.Kubernetes;
+using Gateway.Machines.Disks;
 using Gateway.Machines.Members;
 using Gateway.Operations;
 using Gateway.Realms;
@@ -148,11 +149,13 @@ internal sealed class GatewayProcess
             Control(), addresses.Value, () => server.Value.Options.Listen, _loops, _logger, stop));
         var records = _host.Add("copy of the records", () => new RecordsKeeper(Control(), _secret, _options, _loops, _logger));
         var reads = _host.Add("majority reads", stop => ReadsWatch.StartAsync(Control(), _loops, _logger, stop));
+        var disks = _setup.DiskWatch ?? _host.Add("disk watch", WatchDisks);
         var volumes = _host.Add("volumes", () => new GatewayVolumes(
             options.Value, _setup.Nodes(), Control(), server.Value, addresses.Value, _trust.Value, _loops, _loggers)
         {
             FindOwnNode = _setup.FindOwnNode,
             IsReluctant = () => machines.Value.IsReluctant(_options.Name),
+            FindDiskFault = () => disks.Value.OfData,
             ClusterReadsByMajority = () => reads.Value.IsByMajority,
             Records = records.Value,
         });
@@ -165,11 +168,19 @@ internal sealed class GatewayProcess
             Domain = domain.Value,
             ClaimAccess = claims.Value,
             Disks = _setup.Disks(),
+            DiskWatch = disks.Value,
             Formats = formats.Value,
             Addresses = addresses.Value,
         });
 
         IControlPlane Control() => early.Cluster.Value.Plane;
+    }
+
+    private DiskWatch WatchDisks()
+    {
+        var own = _setup.Disks();
+        var watch = new DiskWatch(_options.Process.DataDirectory, () => own?.Nodes ?? [], _time, _logger) { IsAlone = _options.Id is null };
+        return watch.Start();
     }
 
     private Part<ApiParts> AddAdministration(EarlyParts early, Part<GatewayParts> gateway)

@@ -21,6 +21,9 @@ internal sealed record GatewaySetup(ClusterSecret Secret, Part<LinkTrust> Trust)
     /// <summary>Null unless the process is <c>up</c>.</summary>
     public Func<IMachineDisks?> Disks { get; init; } = () => null;
 
+    /// <summary>Null to start one.</summary>
+    public Part<DiskWatch>? DiskWatch { get; init; }
+
     /// <summary>Null to open the control plane that the options name.</summary>
     public Part<ClusterControl>? Control { get; init; }
 

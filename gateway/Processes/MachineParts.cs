@@ -2,6 +2,7 @@ using Gateway.Cluster;
 using Gateway.Hosting;
 using Gateway.Machines;
 using Gateway.Machines.Certificates;
+using Gateway.Machines.Disks;
 using Gateway.Machines.Etcd;
 using Gateway.Machines.Joining;
 using Gateway.Machines.Members;
@@ -27,6 +28,9 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
     /// <summary>As it was at the start.</summary>
     public MachineIdentity Identity =>
         field ??= directory.ReadIdentity() ?? throw new StartException($"{directory.IdentityFile} is missing");
+
+    /// <summary>Null before <see cref="Add"/>.</summary>
+    public Part<DiskWatch>? Disks { get; private set; }
 
     public bool IsRemoved => _isRemoved;
 
@@ -63,7 +67,9 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
             "install certificates", control.Value.Plane, CertificateRecords.Prefix, UpdateInterval,
             updates.Value.FollowCertificatesAsync, host.Loops, logger));
         host.Add("removal inquiry", () => new RemovalInquiry(() => updates.Value.Identity, _files.ReadAuthority(), Leave, host.Loops));
-        host.Add("machine presence", () => new MachinePresence(control.Value.Plane, Identity.Name, twins.Value, time));
+        var disks = Disks = host.Add(
+            "disk watch", () => new DiskWatch(directory.DataDirectory, () => updates.Value.Identity.Own.Nodes, time, logger).Start());
+        host.Add("machine presence", () => new MachinePresence(control.Value.Plane, Identity.Name, twins.Value, time, disks.Value));
         return (nodes, etcd, control, updates);
     }
 

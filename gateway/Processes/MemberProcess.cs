@@ -61,6 +61,7 @@ internal static class MemberProcess
         {
             FindOwnNode = node => nodes.Value.Find(node),
             Disks = () => new MemberDisks(parts.Directory, updates.Value, authority.Value, control.Value.Plane, time),
+            DiskWatch = parts.Disks,
             Control = control,
             Etcd = etcd,
             Inviter = new InvitingMember(identity.Own, files.ReadAuthority()),

@@ -23,7 +23,8 @@ internal static unsafe partial class Libc
 
     public const int ReadOnly = 0;
     public const int ReadWrite = 2;
-    public const int CreateNew = 0x40 | 0x80;
+    public const int Create = 0x40;
+    public const int CreateNew = Create | 0x80;
     public const int CloseOnExec = 0x80000;
 
     /// <summary>RWF_NOWAIT: what is not in the page cache is left out.</summary>

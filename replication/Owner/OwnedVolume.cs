@@ -90,6 +90,9 @@ public sealed class OwnedVolume : IAsyncDisposable
     /// <summary>False when nothing can be answered, because no majority of the nodes acknowledges.</summary>
     internal bool LeaseValid => _owner.LeaseValid;
 
+    /// <inheritdoc cref="VolumeStore.IsStuck"/>
+    internal bool IsStuck => _recovered.Store.IsStuck;
+
     internal OwnerMilestones Milestones => _owner.Milestones;
 
     /// <summary>

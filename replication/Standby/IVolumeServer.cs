@@ -47,4 +47,7 @@ public enum ServerStop
 
     /// <summary>A drill: the volume is left as if this process had crashed.</summary>
     Abandoned,
+
+    /// <summary>The work on the volume, or the disk of this gateway, has stood still for seconds, and another gateway can serve.</summary>
+    Stalled,
 }

@@ -11,7 +11,7 @@ namespace Gateway.Replication.Standby;
 /// </summary>
 internal sealed class OwnerRole(
     VolumeSite site, VolumeNews news, IControlPlane control, IVolumeServer server, VolumeLifecycleOptions options,
-    Signal signal, ILogger logger)
+    StallWatch stalls, Signal signal, ILogger logger)
 {
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(500);
 
@@ -22,12 +22,17 @@ internal sealed class OwnerRole(
         new(server, site.Options.Volume, options.ServerStopTimeout, site.Time, logger);
 
     private volatile OwnedVolume? _abandoned;
+    private volatile OwnedVolume? _stalled;
+    private long _firstWish;
     private long _refusedWish;
     private long _wish;
     private long? _tookBackAt;
 
     /// <inheritdoc cref="GuardedServer.Problem"/>
     public string? Problem => _server.Problem;
+
+    /// <summary>The volume that was left because of a stall. The server may hang in its stop for as long as that lasts.</summary>
+    public OwnedVolume? Stalled => _stalled;
 
     private bool HasJustTakenBack => _tookBackAt is { } then && site.Time.GetElapsedTime(then) < RetryAfter;
 
@@ -39,18 +44,20 @@ internal sealed class OwnerRole(
     /// <param name="stop">Gives the volume up in good order.</param>
     public async Task<ServerStop> RunAsync(OwnedVolume owned, Action served, CancellationToken stop)
     {
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        _ = owned.Stopped.ContinueWith(
-            _ => signal.Raise(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
-        await using var onStop = stop.UnsafeRegister(static state => ((Signal)state!).Raise(), signal);
+        (_stalled, _firstWish) = (null, news.Placement?.Version ?? 0);
 
-        var starting = _server.StartAsync(owned, ended.Token);
-        if (await Task.WhenAny(starting, owned.Stopped) != starting) await ended.CancelAsync();
-        if (!await starting) return await EndAsync(owned, await EndOfAsync(owned) ?? ServerStop.Shutdown);
-
-        served();
-        await using var presence = Announce(owned.Epoch);
-        return await EndAsync(owned, await HoldAsync(owned, stop));
+        // Beside all steps, because the start of the server and a hand-over can hang too.
+        using var over = new CancellationTokenSource();
+        var guard = GuardAsync(owned, over.Token);
+        try
+        {
+            return await ServeAsync(owned, served, stop);
+        }
+        finally
+        {
+            await over.CancelAsync();
+            await guard;
+        }
     }
 
     /// <summary>
@@ -66,6 +73,42 @@ internal sealed class OwnerRole(
         signal.Raise();
     }
 
+    private async Task GuardAsync(OwnedVolume owned, CancellationToken over)
+    {
+        if (!await stalls.WaitAsync(() => owned.IsStuck, over)) return;
+
+        _stalled = owned;
+        await owned.FallSilentAsync();
+        signal.Raise();
+        StandbyLog.Stalled(
+            logger, site.Options.Volume, options.DiskHangs() ? "the disk hangs" : "changes have stood still for seconds; check the disk");
+    }
+
+    private async Task<ServerStop> ServeAsync(OwnedVolume owned, Action served, CancellationToken stop)
+    {
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        _ = owned.Stopped.ContinueWith(
+            _ => signal.Raise(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+        await using var onStop = stop.UnsafeRegister(static state => ((Signal)state!).Raise(), signal);
+
+        var starting = _server.StartAsync(owned, ended.Token);
+        if (await Task.WhenAny(starting, owned.Stopped) != starting) await ended.CancelAsync();
+        if (!await starting) return await EndAsync(owned, await EndOfAsync(owned) ?? ServerStop.Shutdown);
+
+        served();
+        Task<ServerStop> ending;
+        await using (Announce(owned.Epoch))
+        {
+            var reason = await HoldAsync(owned, stop);
+            if (reason != ServerStop.Stalled) return await EndAsync(owned, reason);
+
+            // The end may take as long as the stall, and the presence must not.
+            ending = Task.Run(() => EndAsync(owned, reason), CancellationToken.None);
+        }
+
+        return await ending;
+    }
+
     private Announcement Announce(ulong epoch) => new(
         control, VolumeKeys.OwnerOf(site.Options.Volume),
         ControlJson.Write(new OwnerPresence(options.Gateway, epoch, options.Addresses)),
@@ -73,8 +116,9 @@ internal sealed class OwnerRole(
         json => ControlJson.Read<OwnerPresence>(json) is not { } found || found.Epoch < epoch,
         site.Time);
 
-    private static async Task<ServerStop?> EndOfAsync(OwnedVolume owned)
+    private async Task<ServerStop?> EndOfAsync(OwnedVolume owned)
     {
+        if (_stalled == owned) return ServerStop.Stalled;
         if (!owned.Stopped.IsCompleted) return null;
         return await owned.Stopped == JournalStop.Fenced ? ServerStop.Fenced : ServerStop.Broken;
     }
@@ -91,7 +135,10 @@ internal sealed class OwnerRole(
             if (stop.IsCancellationRequested) return ServerStop.Shutdown;
             if (_abandoned == owned) return ServerStop.Abandoned;
             if (await lease.CheckAsync(owned) is { } lost) return lost;
-            if (Successor() is not null || IsBetterElsewhere()) return ServerStop.HandOver;
+
+            // A hand-over has to write, and would only hang too.
+            var hangs = owned.IsStuck || options.DiskHangs();
+            if (!hangs && (Successor() is not null || IsBetterElsewhere())) return ServerStop.HandOver;
             await signal.WaitAsync();
         }
     }
@@ -101,13 +148,16 @@ internal sealed class OwnerRole(
     {
         if (news.Placement is not { } wanted || wanted.Gateway == options.Gateway) return null;
         var isRefused = wanted.Version == _refusedWish && (news.Leader is null || HasJustTakenBack);
-        if (isRefused || !news.Standbys.Contains(new StandbyPresence(wanted.Gateway, Ready: true))) return null;
+        if (isRefused || news.Standbys.FirstOrDefault(one => one.Gateway == wanted.Gateway) is not { Ready: true } standby) return null;
+
+        // Only a new request returns the volume to a gateway that has just stalled. Otherwise a slow one would get it again and again.
+        if (standby.Stalled && news.Leader is null && wanted.Version == _firstWish) return null;
         _wish = wanted.Version;
         return wanted.Gateway;
     }
 
     // A gateway that is ready is not reluctant. A volume that follows another leaves with that one.
-    private bool IsBetterElsewhere() => news.Leader is null && options.IsReluctant() && !HasJustTakenBack
+    private bool IsBetterElsewhere() => news.Leader is null && (options.IsReluctant() || options.DiskFails()) && !HasJustTakenBack
         && news.Standbys.Any(standby => standby.Ready && standby.Gateway != options.Gateway);
 
     private async Task<ServerStop> EndAsync(OwnedVolume owned, ServerStop reason)
@@ -123,6 +173,7 @@ internal sealed class OwnerRole(
 
         var isFlushed = await _server.StopAsync(reason);
         if (!isOrderly) return reason;
+        if (_stalled == owned) return ServerStop.Stalled;
 
         var successor = reason == ServerStop.HandOver ? news.Placement?.Gateway ?? "" : "";
         var clean = await owned.ReleaseAsync(isFlushed, successor);

@@ -10,4 +10,6 @@ internal sealed record OwnerPresence(string Gateway, ulong Epoch, IReadOnlyList<
 /// <param name="Gateway">Name of the gateway.</param>
 /// <param name="Ready">Its rows are nearly caught up with the journal, so it can take the volume over at once.</param>
 /// <param name="Reluctant">It takes the volume only if no other gateway does. It is not ready then.</param>
-internal sealed record StandbyPresence(string Gateway, bool Ready, bool Reluctant = false);
+/// <param name="Failing">Its disk fails or hangs. It is reluctant then.</param>
+/// <param name="Stalled">See <see cref="StallWatch.HasYieldedLately"/>.</param>
+internal sealed record StandbyPresence(string Gateway, bool Ready, bool Reluctant = false, bool Failing = false, bool Stalled = false);

@@ -48,6 +48,9 @@ internal static partial class StandbyLog
     [LoggerMessage(3214, LogLevel.Warning, "Volume {Volume} is not served. It waits for {What}.")]
     public static partial void Waits(ILogger logger, string volume, string what);
 
+    [LoggerMessage(3215, LogLevel.Error, "Volume {Volume} is left to another gateway, because {Cause}.")]
+    public static partial void Stalled(ILogger logger, string volume, string cause);
+
     [LoggerMessage(3213, LogLevel.Error, "Volume {Volume} cannot be served here: {Reason}")]
     public static partial void ServerRefused(ILogger logger, string volume, string reason);
 }

@@ -26,7 +26,7 @@ internal sealed class StandbyRole : IAsyncDisposable
     private readonly VolumeSite _site;
     private readonly VolumeNews _news;
     private readonly string _gateway;
-    private readonly Func<bool> _isReluctant;
+    private readonly VolumeLifecycleOptions _options;
     private readonly Signal _signal;
     private readonly Random _random;
     private readonly Announcement _presence;
@@ -39,7 +39,7 @@ internal sealed class StandbyRole : IAsyncDisposable
         VolumeSite site, VolumeNews news, IControlPlane control, VolumeLifecycleOptions options, Signal signal, Random random)
     {
         (_site, _news, _gateway, _signal, _random) = (site, news, options.Gateway, signal, random);
-        _isReluctant = options.IsReluctant;
+        _options = options;
         Tail = new VolumeTail(site, news, signal.Raise);
 
         // A value under this key was left by an earlier process of this gateway, so it may always be removed.
@@ -49,6 +49,9 @@ internal sealed class StandbyRole : IAsyncDisposable
     }
 
     public VolumeTail Tail { get; }
+
+    /// <inheritdoc cref="StallWatch.HasYieldedLately"/>
+    public Func<bool> HasYieldedLately { private get; init; } = () => false;
 
     /// <summary>
     /// Returns when this gateway should try a takeover. Also returns, without a cause, when the members of the volume have
@@ -94,10 +97,15 @@ internal sealed class StandbyRole : IAsyncDisposable
     public bool IsReady => Tail.Accounts.Any(account => account is not null) && Tail.BehindEntries <= ReadyBehindMax;
 
     // A volume that follows another belongs with it, wherever that one is.
-    private bool IsReluctant => _isReluctant() && (_news.Leader is null || _news.Placement?.Gateway != _gateway);
+    private bool IsReluctant =>
+        _options.DiskFails() || _options.IsReluctant() && (_news.Leader is null || _news.Placement?.Gateway != _gateway);
 
-    private string PresenceJson(bool isReady) =>
-        ControlJson.Write(IsReluctant ? new StandbyPresence(_gateway, Ready: false, Reluctant: true) : new(_gateway, isReady));
+    private string PresenceJson(bool isReady)
+    {
+        var isReluctant = IsReluctant;
+        return ControlJson.Write(
+            new StandbyPresence(_gateway, isReady && !isReluctant, isReluctant, _options.DiskFails(), HasYieldedLately()));
+    }
 
     private TakeoverView View() => new()
     {
@@ -124,6 +132,9 @@ internal sealed class StandbyRole : IAsyncDisposable
         var now = _site.Time.GetTimestamp();
         if (cause != _cause) (_cause, _causeSince, _luck) = (cause, now, _random.NextDouble());
         if (cause == TakeoverCause.None) return LookAgain;
+
+        // It would fence the nodes, and then keep all others out.
+        if (_options.DiskHangs()) return LookAgain;
         if (TakeoverRule.IsRivalAtWork(view, _luck)) return RivalPause;
 
         var left = TakeoverRule.PatienceOf(view, cause, _luck) - _site.Time.GetElapsedTime(_causeSince, now);

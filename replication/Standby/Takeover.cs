@@ -34,6 +34,9 @@ internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, strin
     private long _beganAt;
     private long _recordedAt;
 
+    /// <summary>Ends the attempt if the disk begins to hang.</summary>
+    public required StallWatch Stalls { get; init; }
+
     /// <summary>False when the attempt has no cause and must not be made.</summary>
     public bool IsDue => decision.Cause != TakeoverCause.None;
 
@@ -48,15 +51,23 @@ internal sealed class Takeover(VolumeSite site, TakeoverDecision decision, strin
     {
         StandbyLog.Taking(logger, site.Options.Volume, decision.Epoch, decision.Cause);
         using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var over = new CancellationTokenSource();
         var taking = RunAsync(abandon.Token);
+
+        // A replay may keep the sequencer busy for long, so only the disk counts.
+        var stall = Stalls.WaitAsync(() => false, over.Token);
+        var isStalled = false;
         try
         {
-            if (await IsCutOffAsync(taking, cancellation)) await abandon.CancelAsync();
+            var isCutOff = await IsCutOffAsync(Task.WhenAny(taking, stall), cancellation);
+            await over.CancelAsync();
+            isStalled = await stall;
+            if (isCutOff || isStalled) await abandon.CancelAsync();
             return await taking;
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            WaitForNextTry("No majority of its nodes can be reached.");
+            WaitForNextTry(isStalled ? "The disk hangs." : "No majority of its nodes can be reached.");
         }
         catch (VolumeLostException lost) when (lost.NeedsManualAction)
         {

@@ -25,16 +25,18 @@ public sealed class VolumeLifecycle : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly VolumeSite _site;
     private readonly Signal _signal;
+    private readonly StallWatch _stalls;
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
     private VolumeNews? _news;
-    private OwnerRole? _ownerRole;
+    private volatile OwnerRole? _ownerRole;
     private volatile StandbyRole? _standby;
     private volatile Ownership? _ownership;
     private volatile TakeoverReport? _lastTakeover;
     private volatile string _state = "starting";
     private volatile string? _awaited;
     private WaitNotice? _notice;
+    private string? _loggedFailure;
     private ulong _gaveUpEpoch;
     private bool _disposed;
 
@@ -52,13 +54,17 @@ public sealed class VolumeLifecycle : IAsyncDisposable
         _logger = loggers.CreateLogger<VolumeLifecycle>();
         _site = new VolumeSite(options.Replication, control, time, loggers);
         _signal = new Signal(time);
+        _stalls = new StallWatch(control, options, time);
     }
 
     /// <inheritdoc cref="ReplicationOptions.VolumeId"/>
     public Guid? VolumeId => _options.Replication.VolumeId;
 
     /// <summary>The volume while this gateway owns it; else null.</summary>
-    public OwnedVolume? Owned => _ownership?.Volume;
+    public OwnedVolume? Owned => _ownership?.Volume is { } owned && owned != _ownerRole!.Stalled ? owned : null;
+
+    /// <summary>This gateway has left the volume because its work hangs, and that still does.</summary>
+    public bool IsStalled => _ownerRole?.Stalled is { IsStuck: true };
 
     /// <summary>Whether this gateway owns the volume, or could take it over without a long recovery.</summary>
     public bool IsCaughtUp => Owned is not null || _standby is { IsReady: true };
@@ -167,6 +173,7 @@ public sealed class VolumeLifecycle : IAsyncDisposable
             try
             {
                 pause = await LiveOnceAsync(notBefore);
+                _loggedFailure = null;
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
             {
@@ -181,7 +188,8 @@ public sealed class VolumeLifecycle : IAsyncDisposable
             catch (Exception failure)
 #pragma warning restore CA1031
             {
-                StandbyLog.Failed(_logger, _options.Replication.Volume, failure);
+                if (failure.Message != _loggedFailure) StandbyLog.Failed(_logger, _options.Replication.Volume, failure);
+                _loggedFailure = failure.Message;
                 _site.DistrustRows();
                 (_awaited, pause) = (Takeover.NextTryAfter(failure.Message), FailurePause);
             }
@@ -213,7 +221,10 @@ public sealed class VolumeLifecycle : IAsyncDisposable
         await OpenAsync();
         Takeover takeover;
         OwnedVolume? owned;
-        await using (var role = new StandbyRole(_site, _news!, _control, _options, _signal, _random))
+        await using (var role = new StandbyRole(_site, _news!, _control, _options, _signal, _random)
+        {
+            HasYieldedLately = () => _stalls.HasYieldedLately,
+        })
         {
             takeover = await StandByAsync(role, notBefore);
             if (!takeover.IsDue) return TimeSpan.Zero;
@@ -233,6 +244,9 @@ public sealed class VolumeLifecycle : IAsyncDisposable
         await using (owned)
         {
             var ownership = _ownership = new Ownership(owned);
+
+            // Shows only if the volume is left because of a stall.
+            _state = "waiting";
             try
             {
                 if (_gaveUpEpoch != 0 && owned.Epoch == _gaveUpEpoch + 1) _ownerRole!.TookBack();
@@ -262,7 +276,7 @@ public sealed class VolumeLifecycle : IAsyncDisposable
 
         var volume = _options.Replication.Volume;
         _news = new VolumeNews(_control, volume, _site.Record, _time, _logger, _signal.Raise) { LeaderOf = _options.LeaderOf };
-        _ownerRole = new OwnerRole(_site, _news, _control, _server, _options, _signal, _logger);
+        _ownerRole = new OwnerRole(_site, _news, _control, _server, _options, _stalls, _signal, _logger);
     }
 
     private async Task<Takeover> StandByAsync(StandbyRole role, long notBefore)
@@ -271,7 +285,7 @@ public sealed class VolumeLifecycle : IAsyncDisposable
         try
         {
             (_standby, _state) = (role, "standby");
-            return new Takeover(_site, await role.RunAsync(notBefore, _stop.Token), _awaited, _logger);
+            return new Takeover(_site, await role.RunAsync(notBefore, _stop.Token), _awaited, _logger) { Stalls = _stalls };
         }
         finally
         {

@@ -30,6 +30,15 @@ public sealed record VolumeLifecycleOptions
     /// </summary>
     public Func<bool> IsReluctant { get; init; } = () => false;
 
+    /// <summary>Returns true while the disk of the rows fails or hangs. The gateway is reluctant then. Must not block.</summary>
+    public Func<bool> DiskFails { get; init; } = () => false;
+
+    /// <summary>
+    /// Returns true while a write to that disk has lasted for seconds. The gateway then leaves the volume as a crash would, if another
+    /// can serve it. Must not block.
+    /// </summary>
+    public Func<bool> DiskHangs { get; init; } = () => false;
+
     /// <summary>How long the control plane keeps this gateway's presences after its end, in whole seconds.</summary>
     public TimeSpan PresenceTimeToLive { get; init; } = TimeSpan.FromSeconds(4);
 

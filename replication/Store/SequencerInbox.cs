@@ -15,11 +15,15 @@ internal sealed class SequencerInbox(long replayBytesMax, TimeProvider time) : I
     private List<PendingMutation> _mutations = [];
     private List<JournalEntry> _committed = [];
     private long _unappliedBytes;
+    private int _waitingTicks;
     private bool _sleeping;
     private bool _tick;
     private bool _lease;
     private bool _closed;
     private JournalStop? _stop;
+
+    /// <summary>The ticks since the sequencer last emptied the inbox.</summary>
+    public int WaitingTicks => Volatile.Read(ref _waitingTicks);
 
     /// <summary>False when the sequencer has stopped.</summary>
     public bool TryPost(PendingMutation mutation)
@@ -63,7 +67,11 @@ internal sealed class SequencerInbox(long replayBytesMax, TimeProvider time) : I
         if (wakes) _wakeUp.Wake();
     }
 
-    public void PostTick() => Raise(ref _tick);
+    public void PostTick()
+    {
+        lock (_gate) _waitingTicks++;
+        Raise(ref _tick);
+    }
 
     public void PostLease() => Raise(ref _lease);
 
@@ -94,6 +102,7 @@ internal sealed class SequencerInbox(long replayBytesMax, TimeProvider time) : I
             turn.Stop = _stop;
             turn.IsInBurst = _burst.GoesOn;
             _burst.IsExpected = false;
+            _waitingTicks = 0;
             _tick = false;
             _lease = false;
         }

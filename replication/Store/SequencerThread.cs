@@ -5,6 +5,9 @@ namespace Gateway.Replication.Store;
 /// <summary>Runs a sequencer on a thread of its own, wakes it regularly, and reports how it ended.</summary>
 internal sealed class SequencerThread : IAsyncDisposable
 {
+    /// <summary>Five seconds. Ticks are counted instead of time, so that a process that has stood still as a whole is not stuck.</summary>
+    private const int StuckTicks = 10;
+
     private static readonly TimeSpan TickPeriod = TimeSpan.FromMilliseconds(500);
 
     private readonly SequencerInbox _inbox;
@@ -27,6 +30,9 @@ internal sealed class SequencerThread : IAsyncDisposable
     public Task<bool> Ready => _ready.Task;
 
     public Task<JournalStop> Stopped => _stopped.Task;
+
+    /// <inheritdoc cref="VolumeStore.IsStuck"/>
+    public bool IsStuck => _inbox.WaitingTicks >= StuckTicks && !_stopped.Task.IsCompleted;
 
     /// <inheritdoc cref="VolumeStore.Failure"/>
     public Exception? Failure { get; private set; }

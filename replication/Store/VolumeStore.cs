@@ -91,6 +91,9 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
     /// <summary>What has broken the store, once it has stopped; null for nothing.</summary>
     public Exception? Failure => _sequencer.Failure;
 
+    /// <summary>One step of the sequencer has lasted for seconds, so that no change can end.</summary>
+    public bool IsStuck => _sequencer.IsStuck;
+
     public ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(mutation);

@@ -14,7 +14,8 @@ internal static class LayoutRoutes
             "Spread the volume, or change its nodes, its protection or that of a directory").AtOwner().Does<LayoutChange>(ChangeAsync),
         new Route("GET volumes/{volume}/protections", Role.Viewer, "volume show", "List the directories with a protection of their own")
             .AtOwner().Answers(ListDirectoriesAsync),
-        new Route("GET disks", Role.Viewer, "disk list", "List the disks of this machine").Shows(call => call.Operations.Disks.List()),
+        new Route("GET disks", Role.Viewer, "disk list", "List the disks of this machine")
+            .Answers(call => call.Operations.Disks.ListAsync(call.Aborted)),
         new Route("POST disks", Role.Administrator, "disk add", "Start a node on a further disk of this machine")
             .Answers<NewDisk, DiskList>(AddDiskAsync),
         new Route("DELETE disks/{name}", Role.Administrator, "disk remove", "Delete the node of an added disk, if no volume uses it")

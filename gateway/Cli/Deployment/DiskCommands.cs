@@ -28,12 +28,14 @@ internal sealed class DiskCommands(Verbs verbs)
         var list = await run.AskAsync<DiskList>($"GET disks");
         run.Print(
             list, "disk,nodes,size,free,state",
-            list.Items.Select(disk => (object?[])[disk.Path, NodesOf(disk), SizeOf(disk), FreeOf(disk), disk.State]));
+            list.Items.Select(disk => (object?[])[disk.Path, NodesOf(disk), SizeOf(disk), FreeOf(disk), StateOf(disk)]));
     }
+
+    private static string StateOf(DiskReport disk) => disk.Problem is null ? disk.State : $"{disk.State}: it {PlainText.Of(disk.Problem)}";
 
     private static string NodesOf(DiskReport disk) => string.Join(' ', disk.Nodes);
 
-    private static string SizeOf(DiskReport disk) => disk.TotalBytes is { } total ? StatusTables.Size(total) : "missing";
+    private static string SizeOf(DiskReport disk) => disk.TotalBytes is { } total ? StatusTables.Size(total) : "";
 
     private static string FreeOf(DiskReport disk) => disk.FreeBytes is { } free ? StatusTables.Size(free) : "";
 
@@ -88,7 +90,7 @@ internal sealed class DiskCommands(Verbs verbs)
         var disk = Find(run, await run.AskAsync<DiskList>($"GET disks"));
         run.PrintFields(
             disk, ("disk", disk.Path), ("nodes", NodesOf(disk)), ("port", disk.Port), ("size", SizeOf(disk)), ("free", FreeOf(disk)),
-            ("state", disk.State));
+            ("state", StateOf(disk)));
     }
 
     private async Task RemoveAsync(Invocation run)

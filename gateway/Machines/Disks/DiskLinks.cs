@@ -25,6 +25,24 @@ internal sealed class DiskLinks(string data)
            select node with { Disk = Path.GetDirectoryName(target) },
     ];
 
+    /// <summary>Why the directory of a node on an added disk is not there; null if it is.</summary>
+    public FailedDisk? FindAbsence(MachineNode node)
+    {
+        try
+        {
+            // Unlike Directory.Exists, this tells a disk that fails from one that is not mounted.
+            File.GetAttributes(TargetOf(node));
+            return null;
+        }
+        catch (IOException error) when (error is FileNotFoundException or DirectoryNotFoundException)
+        {
+            var place = List().Select(other => other.Disk).FirstOrDefault(disk => Directory.Exists(TargetOf(node with { Disk = disk })));
+            return place is null || place == node.Disk
+                ? new FailedDisk(node.Disk!, FailedDisk.Missing, "is not mounted", IsAdded: true)
+                : new FailedDisk(node.Disk!, FailedDisk.Misplaced, $"is mounted at {place}, the place of another disk", IsAdded: true);
+        }
+    }
+
     /// <summary>The first slot that has neither a node nor a file; null if there is none.</summary>
     public MachineNode? FindFree(IReadOnlyList<MachineNode> nodes) =>
         MachineNode.Slots.FirstOrDefault(free => nodes.All(node => node.Slot != free.Slot) && !IsTaken(free));

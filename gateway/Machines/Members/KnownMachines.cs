@@ -48,8 +48,12 @@ internal sealed class KnownMachines : IAsyncDisposable
         foreach (var watch in _watches) await watch.DisposeAsync();
     }
 
-    private static MachineView WithPresences(MachineView known, ControlView view) =>
-        known with { Online = MachinePresence.Read(view), Twins = MachinePresence.ReadTwins(view) };
+    private static MachineView WithPresences(MachineView known, ControlView view) => known with
+    {
+        Online = MachinePresence.Read(view),
+        Twins = MachinePresence.ReadTwins(view),
+        FailedDisks = MachinePresence.ReadDisks(view),
+    };
 
     private Task LearnAsync(ControlView view, Func<MachineView, ControlView, MachineView> learn)
     {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Gateway.Machines.Disks;
 using Gateway.Machines.Twins;
 using Gateway.Replication.Control;
 using Gateway.Replication.Standby;
@@ -18,14 +19,16 @@ internal sealed class MachinePresence : IAsyncDisposable
 
     private readonly Lock _gate = new();
     private readonly TwinWatch _twins;
+    private readonly DiskWatch? _disks;
     private readonly Announcement _announcement;
     private long _turn;
 
-    public MachinePresence(IControlPlane control, string machine, TwinWatch twins, TimeProvider time)
+    public MachinePresence(IControlPlane control, string machine, TwinWatch twins, TimeProvider time, DiskWatch? disks = null)
     {
-        _twins = twins;
+        (_twins, _disks) = (twins, disks);
         lock (_gate) _announcement = new Announcement(control, Prefix + machine, Format(), TimeToLive, IsOver, time);
         twins.Changed += Publish;
+        disks?.Changed += Publish;
         Publish();
     }
 
@@ -53,11 +56,23 @@ internal sealed class MachinePresence : IAsyncDisposable
         return false;
     }
 
+    /// <summary>The disks that running machines cannot use, by the names of the machines that have any.</summary>
+    public static IReadOnlyDictionary<string, IReadOnlyList<FailedDisk>> ReadDisks(ControlView view) => view.Values
+        .Select(pair => (Name: pair.Key[Prefix.Length..], Disks: Clean(Parse(pair.Value.Json).Disks ?? [])))
+        .Where(machine => machine.Disks.Count > 0).ToDictionary(machine => machine.Name, machine => machine.Disks);
+
     public ValueTask DisposeAsync()
     {
         _twins.Changed -= Publish;
+        _disks?.Changed -= Publish;
         return _announcement.DisposeAsync();
     }
+
+    private static IReadOnlyList<FailedDisk> Clean(IEnumerable<FailedDisk?> disks) =>
+    [
+        .. disks.OfType<FailedDisk>().Take(MachineNode.SlotsMax + 1)
+            .Select(disk => disk with { Path = PlainText.Of(disk.Path), Cause = PlainText.Of(disk.Cause) }),
+    ];
 
     private static PresenceRecord Parse(string json)
     {
@@ -90,6 +105,7 @@ internal sealed class MachinePresence : IAsyncDisposable
     }
 
     private string Format() => JsonSerializer.Serialize(
-        new PresenceRecord(_twins.Rule.Run.Id, _twins.Rule.Run.StartedMilliseconds, Interlocked.Read(ref _turn), _twins.Rule.Twin),
+        new PresenceRecord(
+            _twins.Rule.Run.Id, _twins.Rule.Run.StartedMilliseconds, Interlocked.Read(ref _turn), _twins.Rule.Twin, _disks?.Failed),
         MachineJson.Default.PresenceRecord);
 }

@@ -1,3 +1,4 @@
+using Gateway.Machines.Disks;
 using Gateway.Replication.Control;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Quorum;
@@ -17,6 +18,10 @@ internal sealed record MachineView(
     /// <inheritdoc cref="MachinePresence.ReadTwins"/>
     public IReadOnlyDictionary<string, string> Twins { get; init; } = new Dictionary<string, string>();
 
+    /// <inheritdoc cref="MachinePresence.ReadDisks"/>
+    public IReadOnlyDictionary<string, IReadOnlyList<FailedDisk>> FailedDisks { get; init; } =
+        new Dictionary<string, IReadOnlyList<FailedDisk>>();
+
     /// <summary>Reads the present state, for decisions that must not rest on a watch that lags.</summary>
     /// <exception cref="ControlPlaneException">The control plane is unreachable, or a record cannot be read.</exception>
     public static async Task<MachineView> ReadAsync(IControlPlane control, CancellationToken cancellation)
@@ -24,8 +29,9 @@ internal sealed record MachineView(
         var machines = ReadMachines(await control.ListAsync(MachineRecord.Prefix, cancellation));
         if (machines.Count == 0) return Empty;
 
-        var online = MachinePresence.Read(await control.ListAsync(MachinePresence.Prefix, cancellation));
-        return new MachineView(machines, online, ReadVolumes(await control.ListAsync(VolumeRecords.Prefix, cancellation)));
+        var presences = await control.ListAsync(MachinePresence.Prefix, cancellation);
+        var volumes = ReadVolumes(await control.ListAsync(VolumeRecords.Prefix, cancellation));
+        return new MachineView(machines, MachinePresence.Read(presences), volumes) { FailedDisks = MachinePresence.ReadDisks(presences) };
     }
 
     /// <exception cref="ControlPlaneException">A record cannot be read.</exception>

@@ -11,6 +11,9 @@ internal sealed class GatedControl(IControlPlane inner) : IControlPlane, IDispos
 {
     private readonly Lock _gate = new();
     private CancellationTokenSource _cut = new();
+    private int _lists;
+
+    public int Lists => Volatile.Read(ref _lists);
 
     public bool IsCut => _cut.IsCancellationRequested;
 
@@ -29,8 +32,11 @@ internal sealed class GatedControl(IControlPlane inner) : IControlPlane, IDispos
     public ValueTask<ControlValue?> ReadAsync(string key, CancellationToken cancellation) =>
         Pass().ReadAsync(key, cancellation);
 
-    public ValueTask<ControlView> ListAsync(string prefix, CancellationToken cancellation) =>
-        Pass().ListAsync(prefix, cancellation);
+    public ValueTask<ControlView> ListAsync(string prefix, CancellationToken cancellation)
+    {
+        Interlocked.Increment(ref _lists);
+        return Pass().ListAsync(prefix, cancellation);
+    }
 
     public async ValueTask<ControlValue?> CompareAndSetAsync(
         string key, long expectedVersion, string json, CancellationToken cancellation)

@@ -26,6 +26,8 @@ internal sealed class TestGateway : IAsyncDisposable
             Addresses = [$"{name}:2049"],
             LeaderOf = volume => volume == "files" ? Leader : null,
             IsReluctant = () => IsReluctant,
+            DiskFails = () => DiskHangs,
+            DiskHangs = () => DiskHangs,
             Replication = new ReplicationOptions
             {
                 Volume = "files",
@@ -46,6 +48,8 @@ internal sealed class TestGateway : IAsyncDisposable
     public string? Leader { get; set; }
 
     public bool IsReluctant { get; set; }
+
+    public bool DiskHangs { get; set; }
 
     public GatedControl Control { get; }
 

@@ -241,6 +241,52 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task An_owner_whose_sequencer_is_stuck_leaves_the_volume_and_gets_it_back_only_on_request()
+    {
+        var (owner, standby) = await StartTwoAsync();
+        await MoveAsync(owner, owner.Name);
+        await TestCluster.PutAsync(owner.Server.Serving!.Store, "before", [1]);
+        var thaw = new TaskCompletionSource();
+        var stuck = owner.Server.ExecuteAsync(new StuckMutation(thaw.Task));
+        try
+        {
+            await TestCluster.UntilAsync(() => standby.Serves && !owner.Serves, "the volume has left");
+            Assert.That((owner.Status.Role, owner.Lifecycle.IsStalled), Is.EqualTo(("waiting", true)));
+            await TestCluster.PutAsync(standby.Server.Serving!.Store, "meanwhile", [2]);
+        }
+        finally
+        {
+            thaw.SetResult();
+        }
+
+        await stuck;
+        await CaughtUpAsync(owner, standby);
+        await ReadyAsync(owner);
+        Assert.That(owner.Server.Stops, Is.EqualTo(new[] { ServerStop.Stalled }));
+        Assert.That(standby.Server.Stops, Is.Empty);
+        Assert.That(await MoveAsync(standby, owner.Name), Is.EqualTo(MoveOutcome.Moved));
+    }
+
+    [Test]
+    public async Task An_owner_whose_disk_hangs_keeps_the_volume_until_another_can_serve_it()
+    {
+        var (owner, standby) = await StartTwoAsync();
+        standby.DiskHangs = true;
+        await TestCluster.UntilAsync(IsFailingAsync, "it is known");
+        owner.DiskHangs = true;
+        var asked = owner.Control.Lists;
+        await TestCluster.UntilAsync(() => owner.Control.Lists > asked + StallWatch.PatientLooks + 1, "it has looked for another often");
+        Assert.That(owner.Server.Stops, Is.Empty);
+
+        standby.DiskHangs = false;
+        await TestCluster.UntilAsync(() => standby.Serves && !owner.Serves, "the volume has left");
+        Assert.That(owner.Server.Stops, Is.EqualTo(new[] { ServerStop.Stalled }));
+
+        async Task<bool> IsFailingAsync() => await _cluster.Control.ReadAsync(VolumeKeys.StandbyOf("files", standby.Name), default) is { } found
+            && ControlJson.Read<StandbyPresence>(found.Json)!.Failing;
+    }
+
+    [Test]
     public async Task A_single_move_leaves_no_preferred_gateway_and_overrides_none()
     {
         var (owner, standby) = await StartTwoAsync();
@@ -452,5 +498,10 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         var gateway = new TestGateway(name, _cluster, _cluster.Control, _cluster.DirectoryOf($"rows-{name}"));
         _gateways.Add(gateway);
         return gateway;
+    }
+
+    private sealed class StuckMutation(Task thaw) : Mutation
+    {
+        public override void Execute(MutationContext context) => thaw.Wait();
     }
 }
