@@ -1,5 +1,6 @@
 using System.Globalization;
 using Gateway.Admin;
+using Gateway.Machines.Certificates;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Alerts;
@@ -12,7 +13,8 @@ internal sealed class StatusAlerts
 
     private readonly Dictionary<string, (long Count, DateTimeOffset At)> _damage = [];
 
-    public static IEnumerable<Alert> Find(IEnumerable<CertificateReport> certificates) =>
+    /// <param name="authorityEnds">Null unless the machines have joined, and renew their certificates themselves.</param>
+    public static IEnumerable<Alert> Find(IEnumerable<CertificateReport> certificates, DateTimeOffset? authorityEnds = null) =>
         from certificate in certificates
         where certificate.SecondsLeft < CertificateWarning.TotalSeconds
         select AlertRule.CertificateEnds.Raise(
@@ -22,6 +24,8 @@ internal sealed class StatusAlerts
             {
                 "console" => "Replace the --https-cert file.",
                 "nfs" => "Replace the --nfs-cert file.",
+                _ when certificate.Expires >= authorityEnds => $"The cluster's authority ends then. Before, {MachineAuthority.EndAdvice}.",
+                _ when authorityEnds is not null => "It should have been renewed by now. Check the clocks, and see nasgate status.",
                 _ => "Renew it: nasgate cluster renew --out DIR",
             });
 

@@ -39,7 +39,8 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         if (_slowAt == 0 || gateway.Time.GetElapsedTime(_slowAt) >= SlowPeriod)
         {
             _slowAt = gateway.Time.GetTimestamp();
-            _slow = [.. StatusAlerts.Find(certificates()), .. FindOverQuota().Take(QuotasMax), .. FindLossesOfSnapshots()];
+            var ending = StatusAlerts.Find(certificates(), gateway.AuthorityEnds);
+            _slow = [.. ending, .. FindOverQuota().Take(QuotasMax), .. FindLossesOfSnapshots()];
             if (_probe.IsCompleted && gateway.Options.UsesEtcd) _probe = ProbeAsync();
             if (_search.IsCompleted) _search = MissingDirectories.FindAsync(gateway.Server);
         }

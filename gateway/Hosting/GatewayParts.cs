@@ -39,6 +39,9 @@ internal sealed record GatewayParts(
 
     public required DiskWatch DiskWatch { get; init; }
 
+    /// <summary>The end of the authority that renews the certificates of joined machines; null on other gateways.</summary>
+    public DateTimeOffset? AuthorityEnds { get; init; }
+
     /// <summary>The volumes that are served here.</summary>
     public IEnumerable<(string Volume, FileTree Tree)> Trees =>
         from volume in Server.Volumes let tree = Server.Find(volume) where tree is not null select (volume, tree);

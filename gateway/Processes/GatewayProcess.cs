@@ -169,6 +169,7 @@ internal sealed class GatewayProcess
             ClaimAccess = claims.Value,
             Disks = _setup.Disks(),
             DiskWatch = disks.Value,
+            AuthorityEnds = _setup.AuthorityEnds(),
             Formats = formats.Value,
             Addresses = addresses.Value,
         });

@@ -33,6 +33,9 @@ internal sealed record GatewaySetup(ClusterSecret Secret, Part<LinkTrust> Trust)
     /// <summary>Null unless the process is a member, whose <see cref="Control"/> this is.</summary>
     public Part<ManagedEtcd>? Etcd { get; init; }
 
+    /// <inheritdoc cref="GatewayParts.AuthorityEnds"/>
+    public Func<DateTimeOffset?> AuthorityEnds { get; init; } = () => null;
+
     /// <summary>Null if the process cannot invite machines.</summary>
     public IInvitingMachine? Inviter { get; init; }
 

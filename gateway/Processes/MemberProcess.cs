@@ -20,6 +20,7 @@ internal static class MemberProcess
         ProcessHost host, GatewayOptions options, MachineDirectory directory, ManagedEtcd? founded, CancellationToken stop)
     {
         await using var parts = new MachineParts(host, directory, options.Process, founded);
+        ClockWait.Add(host, directory, parts.Identity.Own);
         var code = await (parts.Identity.Own.Witness
             ? RunWitnessAsync(host, options, parts, stop)
             : RunGatewayAsync(host, options, parts, isWarm: founded is not null, stop));
@@ -46,11 +47,7 @@ internal static class MemberProcess
         if (secret.Cluster != identity.Cluster)
             throw new StartException($"{options.Process.SecretFile} is not the secret of this machine's cluster: {LostSecret.Advice}");
 
-        var authority = host.Add("certificate authority", () =>
-        {
-            if (files.RenewIfExpired(identity.Own, secret, time.GetUtcNow())) Machines.Log.RenewedLocally(host.Logger);
-            return files.OpenAuthority(secret);
-        });
+        var authority = host.Add("certificate authority", () => OpenAuthority(host, files, identity.Own, secret));
         var tls = host.Add("link certificate", () => LinkCredentials.Open(
             files.LinkFilesOf(CertificateFiles.Gateway), LinkRole.Gateway, identity.Name, identity.Cluster, time, loggers));
         var (nodes, etcd, control, updates) = parts.Add(revoked => tls.Value.Revoke(revoked));
@@ -64,6 +61,7 @@ internal static class MemberProcess
             DiskWatch = parts.Disks,
             Control = control,
             Etcd = etcd,
+            AuthorityEnds = () => authority.Value.Ends,
             Inviter = new InvitingMember(identity.Own, files.ReadAuthority()),
             IsWarm = isWarm,
             ControlAdvice = () => etcd.Value.Problem is { } cause ? $". Its own etcd does not run: {cause}" : AdviseOnControl(identity),
@@ -76,6 +74,19 @@ internal static class MemberProcess
                 gateway.Value.Audit, loggers)),
         };
         return GatewayProcess.RunAsync(host, AsMember(options, identity), setup, stop);
+    }
+
+    private static MachineAuthority OpenAuthority(ProcessHost host, CertificateFiles files, MachineRecord own, ClusterSecret secret)
+    {
+        try
+        {
+            if (files.RenewIfExpired(own, secret, host.Loops.Time.GetUtcNow())) Machines.Log.RenewedLocally(host.Logger);
+            return files.OpenAuthority(secret);
+        }
+        catch (CertificateException error)
+        {
+            throw new StartException(error.Message, error);
+        }
     }
 
     // It could take a volume over, and no client would reach it there.

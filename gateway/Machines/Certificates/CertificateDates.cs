@@ -28,6 +28,31 @@ internal static class CertificateDates
         return offered.NotAfter >= present.NotAfter || IsUsable(offered, time) && (IsEarly(present, time) || isTemporary);
     }
 
+    public static (DateTimeOffset Begins, DateTimeOffset Ends) TermOf(X509Certificate2 certificate) =>
+        (certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
+
+    /// <summary>Why a machine cannot start at this time by its clock, and what to do; null if it can.</summary>
+    /// <param name="fixedTerms">Of the certificates that the machine cannot replace by itself.</param>
+    public static string? FindTimeProblem(
+        string machine, X509Certificate2 authority, IReadOnlyList<(DateTimeOffset Begins, DateTimeOffset Ends)> fixedTerms,
+        DateTimeOffset now)
+    {
+        var (begins, ends) = TermOf(authority);
+        var clock = $"the clock of this machine shows {now.UtcDateTime:yyyy-MM-dd}";
+        var setting = "Set the clock (timedatectl set-ntp true), and the start continues";
+        var rejoin = $"If it is right, run nasgate machine remove {machine} on another machine, and join again";
+        if (now < begins) return $"{clock}, but its cluster was created later, at {begins:u}. {setting}";
+        if (now >= ends)
+        {
+            return $"{clock}, but the cluster's certificate authority ends at {ends:u}. {setting}. "
+                + $"If it is right, {MachineAuthority.EndAdvice}";
+        }
+
+        return fixedTerms.Where(term => now < term.Begins || now >= term.Ends)
+            .Select(term => $"{clock}, but its certificates are valid from {term.Begins:u} to {term.Ends:u}. {setting}. {rejoin}")
+            .FirstOrDefault();
+    }
+
     private static bool IsEarly(X509Certificate2 certificate, DateTimeOffset now) =>
         certificate.NotBefore.ToUniversalTime() > now.UtcDateTime;
 }

@@ -111,6 +111,17 @@ internal sealed class CertificateFiles(MachineDirectory directory)
         return true;
     }
 
+    /// <summary>Why the machine cannot start at this time by its clock, and what to do; null if it can.</summary>
+    public string? FindTimeProblem(MachineRecord own, DateTimeOffset now)
+    {
+        using var authority = Parse(ReadAuthority(), directory.AuthorityFile);
+        if (!own.Witness) return CertificateDates.FindTimeProblem(own.Name, authority, [], now);
+
+        // Other machines can sign their own.
+        var terms = own.Nodes.Select(NameOf).Append(Machine).Select(name => Judge(name, CertificateDates.TermOf)).ToList();
+        return CertificateDates.FindTimeProblem(own.Name, authority, terms, now);
+    }
+
     private static X509Certificate2 Parse(string pem, string source)
     {
         try

@@ -14,6 +14,7 @@ internal sealed class CertificateUpkeep(IControlPlane control, MachineAuthority 
 
     private readonly CertificateRecords _records = new(control);
 
+    /// <exception cref="CertificateException">The certificates of a machine cannot be renewed.</exception>
     public async Task RunAsync(CancellationToken cancellation)
     {
         // Certificates first: a machine that joins gets its record before them, so it is never taken for a removed one.
@@ -22,25 +23,33 @@ internal sealed class CertificateUpkeep(IControlPlane control, MachineAuthority 
         if (keys.Count == 0) return;
 
         foreach (var (key, record) in issued.Where(one => !keys.Contains(one.Key))) await RevokeAsync(key, record, cancellation);
-        foreach (var (key, record) in issued.Where(one => keys.Contains(one.Key) && MachineAuthority.IsDue(one.Record, time.GetUtcNow())))
-            await RenewAsync(key, record.Machine, cancellation);
+
+        var failures = new List<string>();
+        foreach (var (key, record) in issued.Where(one => keys.Contains(one.Key) && authority.IsDue(one.Record, time.GetUtcNow())))
+        {
+            if (await RenewAsync(key, record.Machine, cancellation) is { } failure) failures.Add(failure);
+        }
+
+        // Only now, because the certificates of the other machines must still be renewed.
+        if (failures.Count > 0) throw new CertificateException(string.Join("; ", failures));
     }
 
-    private async Task RenewAsync(string key, string machine, CancellationToken cancellation)
+    // Returns the failure.
+    private async Task<string?> RenewAsync(string key, string machine, CancellationToken cancellation)
     {
         try
         {
             await _records.Issued(key).ChangeAsync(
-                present => present is not null && MachineAuthority.IsDue(present, time.GetUtcNow())
+                present => present is not null && authority.IsDue(present, time.GetUtcNow())
                     ? authority.Renew(present, key, time.GetUtcNow(), MachineAuthority.CertificateLife)
                     : present,
                 cancellation);
             Log.Renewed(logger, machine);
+            return null;
         }
         catch (CertificateException error)
         {
-            // The certificates of the other machines must still be renewed.
-            LoopState.LogRetry(logger, $"renew the certificates of {PlainText.Of(machine)}", error.Message);
+            return $"those of machine {PlainText.Of(machine)} are not renewed: {error.Message}";
         }
     }
 

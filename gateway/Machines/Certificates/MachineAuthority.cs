@@ -12,6 +12,10 @@ internal sealed class MachineAuthority : IDisposable
     /// <summary>Early, so that a machine can be switched off for most of a year and still have valid certificates.</summary>
     public static readonly TimeSpan RenewedAfter = TimeSpan.FromDays(60);
 
+    /// <summary>What to do at the end of the authority. A recovery creates a new one.</summary>
+    public const string EndAdvice =
+        "stop all machines, run nasgate recover --from NAME on one that has all data, and let the others join again";
+
     private static readonly TimeSpan AuthorityLife = TimeSpan.FromDays(30 * 365);
 
     private readonly LinkAuthority _authority;
@@ -25,6 +29,8 @@ internal sealed class MachineAuthority : IDisposable
     }
 
     public DateTimeOffset Begins => _authority.Begins;
+
+    public DateTimeOffset Ends => _authority.Expires;
 
     public AuthorityRecord Record { get; }
 
@@ -76,8 +82,9 @@ internal sealed class MachineAuthority : IDisposable
         return new RevocationRecord(number, machines, _authority.SignRevocations(serials, number, now));
     }
 
-    public static bool IsDue(IssuedRecord issued, DateTimeOffset now) =>
-        issued.Serials.All(serial => serial.Expires - now < CertificateLife - RenewedAfter);
+    /// <summary>False for certificates that end with the authority, because no renewal would last longer.</summary>
+    public bool IsDue(IssuedRecord issued, DateTimeOffset now) =>
+        issued.Serials.All(serial => serial.Expires - now < CertificateLife - RenewedAfter && serial.Expires < Ends);
 
     public void Dispose() => _authority.Dispose();
 

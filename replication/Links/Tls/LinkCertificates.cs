@@ -104,7 +104,7 @@ internal sealed class LinkCertificates
             return "it was not issued by a certificate authority of this cluster";
         if (peer.NotAfter.ToUniversalTime() < now.UtcDateTime) return $"it expired at {peer.NotAfter.ToUniversalTime():u}";
         return peer.NotBefore.ToUniversalTime() > now.UtcDateTime
-            ? $"it is not valid before {peer.NotBefore.ToUniversalTime():u}"
+            ? $"it is not valid before {peer.NotBefore.ToUniversalTime():u}; check the clocks of the machines"
             : $"it is not valid: {status}";
     }
 

@@ -8,8 +8,8 @@ namespace Gateway.Replication.Links.Tls;
 /// opened later use what is in them then, and links whose peer would no longer be trusted end.
 /// </summary>
 /// <remarks>
-/// Any thread. A link stays open for as long as its peer's certificate would be accepted again: a renewed certificate closes
-/// nothing, an authority that is taken out of the file closes what it vouched for, and so does the end of a certificate.
+/// Any thread. A link stays open for as long as its peer's certificate would be accepted again: an authority that is taken out
+/// of the file closes what it vouched for, and so does the end of a certificate. A renewed one closes a link only shortly before that.
 /// </remarks>
 public sealed class LinkTls : IAsyncDisposable
 {
@@ -99,6 +99,9 @@ public sealed class LinkTls : IAsyncDisposable
         if (renewed is not null) _current = renewed;
         _files.WarnOfEnd(_current.Term, now);
         _peers.EndRefused(_current, renewed is not null, now);
+
+        // One at each look, so that a volume keeps its majority.
+        _peers.EndOutdated(_current.Term, now);
     }
 
     private async Task CheckForEverAsync()
@@ -112,7 +115,7 @@ public sealed class LinkTls : IAsyncDisposable
         var certificates = _current;
         var now = _time.GetUtcNow();
         var (stream, credentials) = await new TlsHandshake(certificates, peer, name, now).RunAsync(connection, cancellation);
-        var entry = _peers.Add(credentials, stream, connection.Dispose);
+        var entry = _peers.Add(credentials, certificates.Term, stream, connection.Dispose);
         if (_peers.IsRevoked(credentials))
         {
             entry.Dispose();

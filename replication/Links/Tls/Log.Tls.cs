@@ -17,6 +17,9 @@ internal static partial class Log
     [LoggerMessage(3023, LogLevel.Error, "The certificate of {Identity} expired at {Expires:u} and is no longer trusted.")]
     public static partial void CertificateHasEnded(ILogger logger, LinkIdentity identity, DateTimeOffset expires);
 
+    [LoggerMessage(3025, LogLevel.Information, "The link with {Identity} is opened again, to show the renewed certificate.")]
+    public static partial void Outdated(ILogger logger, LinkIdentity identity);
+
     [LoggerMessage(3024, LogLevel.Warning, "The link with {Identity} was closed because its certificate is no longer trusted: {Cause}.")]
     public static partial void PeerNoLongerBelieved(ILogger logger, LinkIdentity identity, string cause);
 }

@@ -22,13 +22,14 @@ internal sealed class TlsPeers(ILogger logger)
     }
 
     /// <param name="peer">Its certificates.</param>
+    /// <param name="own">The certificate that this process has shown.</param>
     /// <param name="stream">Disposed with the entry.</param>
     /// <param name="abort">Closes the connection, from any thread.</param>
-    public Entry Add(PeerCredentials peer, IDisposable stream, Action abort)
+    public Entry Add(PeerCredentials peer, CertificateTerm own, IDisposable stream, Action abort)
     {
         lock (_gate)
         {
-            var entry = new Entry(this, ++_opened, peer, stream, abort);
+            var entry = new Entry(this, ++_opened, peer, stream, abort) { Own = own };
             _open.Add(entry);
             return entry;
         }
@@ -70,6 +71,24 @@ internal sealed class TlsPeers(ILogger logger)
         foreach (var entry in entries) EndIfRefused(entry, certificates, now);
     }
 
+    /// <summary>
+    /// Ends one link on which this process has shown a certificate that is near its end, and has been renewed since. Only the next
+    /// link shows the new one to the peer.
+    /// </summary>
+    public void EndOutdated(CertificateTerm own, DateTimeOffset now)
+    {
+        Entry? oldest;
+        lock (_gate)
+        {
+            oldest = _open.Where(entry => entry.Own.Expires < own.Expires && entry.Own.IsNearEnd(now)).MinBy(entry => entry.Number);
+        }
+
+        if (oldest is null) return;
+
+        Log.Outdated(logger, oldest.Peer.Identity);
+        oldest.Abort();
+    }
+
     public void EndIfRefused(Entry entry, LinkCertificates certificates, DateTimeOffset now)
     {
         if (entry.Peer.WhyRefused(certificates, now) is not { } cause) return;
@@ -84,6 +103,8 @@ internal sealed class TlsPeers(ILogger logger)
         public long Number { get; } = number;
 
         public PeerCredentials Peer { get; } = peer;
+
+        public required CertificateTerm Own { get; init; }
 
         public void Abort() => abort();
 

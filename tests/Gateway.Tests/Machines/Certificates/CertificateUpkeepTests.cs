@@ -1,4 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
+using Gateway.Admin;
+using Gateway.Alerts;
 using Gateway.Cluster;
 using Gateway.Hosting;
 using Gateway.Machines;
@@ -133,11 +135,36 @@ public sealed class CertificateUpkeepTests
         _cluster.Time.Ahead = TimeSpan.FromDays(100);
 
         await Assert.ThatAsync(() => FollowAsync("w"), Throws.InstanceOf<CertificateException>());
-        await UpkeepAsync();
+        await Assert.ThatAsync(UpkeepAsync, Throws.InstanceOf<CertificateException>().With.Message.Contains("are not renewed"));
         await FollowAsync("b");
         Assert.That(await DaysLeftAsync("b"), Is.InRange(364, 365), "one bad record does not stop the renewal of others");
         Assert.That((await Records.Issued(_machines["w"].Own.Key).FindAsync(default))!.Certificates, Is.EqualTo(other.Certificates));
     }
+
+    [Test]
+    public async Task Certificates_that_end_with_the_authority_are_not_renewed_again_and_their_alert_says_what_to_do()
+    {
+        var (issued, ends) = (Records.Issued(_machines["b"].Own.Key), _cluster.Authority.Ends);
+        _cluster.Time.Ahead = ends - _cluster.Time.GetUtcNow() - TimeSpan.FromDays(10);
+        await UpkeepAsync();
+        var last = (await issued.FindAsync(default))!;
+        await UpkeepAsync();
+        Assert.That((await issued.FindAsync(default))!.Serials, Is.EqualTo(last.Serials));
+
+        var report = CertificateReport.Of("node", "b", ends.AddYears(-1), last.Serials[0].Expires, _cluster.Time.GetUtcNow());
+        Assert.That(StatusAlerts.Find([report], ends).Single().Advice, Does.Contain("nasgate recover"));
+        Assert.That(StatusAlerts.Find([report], ends.AddYears(1)).Single().Advice, Does.Contain("clocks"));
+    }
+
+    [TestCase("b", -4000, "was created later")]
+    [TestCase("w", -4000, "was created later")]
+    [TestCase("b", 400, null)]
+    [TestCase("w", 300, null)]
+    [TestCase("w", 400, "machine remove w")]
+    [TestCase("b", 31 * 365, "nasgate recover")]
+    public void A_machine_that_cannot_start_at_its_time_names_the_clock(string name, int days, string? advice) => Assert.That(
+        _cluster.FilesOf(name).FindTimeProblem(_machines[name].Own, _cluster.Time.GetUtcNow().AddDays(days)),
+        advice is null ? Is.Null : Does.StartWith("the clock of this machine shows").And.Contain(advice));
 
     private Task UpkeepAsync() => new CertificateUpkeep(_cluster.Control, _cluster.Authority, _cluster.Time, NullLogger.Instance).RunAsync(default);
 

@@ -97,6 +97,22 @@ public sealed class LinkRotationTests
     }
 
     [Test]
+    public async Task A_link_is_opened_again_before_the_certificate_that_it_has_shown_ends()
+    {
+        var before = _node.Term;
+        _certificates.Issue(LinkRole.Node, "n1", TimeSpan.FromDays(99));
+        Renew();
+        await WorkAsync();
+        Assert.That((_counter.Ups, _node.Expires > before.Expires), Is.EqualTo((1, true)));
+
+        _time.Shift = before.Expires - TestCertificates.Now - TimeSpan.FromDays(2);
+        _node.Check();
+        await _counter.UpAsync(2);
+        await WorkAsync();
+        Assert.That(_gateway.PeerTerms, Is.EqualTo(new[] { _node.Term }));
+    }
+
+    [Test]
     public async Task The_authority_is_replaced_in_three_steps_while_work_goes_on()
     {
         using var before = _certificates.Authority;
