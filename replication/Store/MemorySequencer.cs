@@ -39,11 +39,11 @@ internal sealed class MemorySequencer
 
     public IRowView? OpenHistory(in Moment moment) => Volatile.Read(ref _published).OpenHistory(_snapshots, moment);
 
-    public void StartNextEpoch()
+    public void StartNextEpoch(ulong atLeast = 0)
     {
         lock (_turn)
         {
-            Epoch++;
+            Epoch = Math.Max(Epoch + 1, atLeast);
             _slices.Epoch = Epoch;
             Stopped = false;
         }

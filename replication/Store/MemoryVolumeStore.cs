@@ -60,6 +60,9 @@ public sealed class MemoryVolumeStore : IVolumeStore
     /// <summary>Becomes what a new owner finds: the same rows, a higher epoch, another write verifier.</summary>
     public void StartNextEpoch() => _sequencer.StartNextEpoch();
 
+    /// <summary>The same after a forced recovery that has lost no change.</summary>
+    public void StartNextEra() => _sequencer.StartNextEpoch(Quorum.RecoveryEra.Next(Epoch));
+
     public async ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(mutation);

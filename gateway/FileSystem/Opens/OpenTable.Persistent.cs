@@ -39,11 +39,14 @@ public sealed partial class OpenTable
     internal async ValueTask RestoreAsync()
     {
         var lost = new List<OpenRecord>();
+        bool isRecovered;
         using (var rows = Store.OpenSnapshot())
         {
+            // A client that reconnects would go on as if all its acknowledged writes were there.
+            isRecovered = OpenRows.AreOfEarlierEra(rows, Store.Epoch);
             foreach (var record in OpenRows.List(rows))
             {
-                if (!TryRestore(rows, record)) lost.Add(record);
+                if (isRecovered || !TryRestore(rows, record)) lost.Add(record);
             }
         }
 
@@ -51,7 +54,10 @@ public sealed partial class OpenTable
         await Task.WhenAll(_files.Values.Where(file => file.IsChanged).Select(file => RecordAsync(file).AsTask()));
 
         // These are durable opens that no client can reconnect, or belong to files that no longer exist in a damaged volume.
-        await Task.WhenAll(lost.Select(record => Store.ExecuteAsync(new ForgetMutation(this, record)).AsTask()));
+        var outcomes = await Task.WhenAll(lost.Select(record => Store.ExecuteAsync(new ForgetMutation(this, record)).AsTask()));
+
+        // If a step fails, the next owner restores no open either.
+        if (isRecovered && outcomes.All(outcome => outcome == StoreOutcome.Ok)) await Store.ExecuteAsync(new EraMutation());
     }
 
     /// <summary>Stops waiting for disconnected clients, because the volume is being closed.</summary>
@@ -118,6 +124,13 @@ public sealed partial class OpenTable
         _leases[(lease.Client, lease.Key)] = lease;
         lease.Content.Leases.Add(lease);
         return lease;
+    }
+
+    private sealed class EraMutation : Mutation
+    {
+        public override bool FreesSpace => true;
+
+        public override void Execute(MutationContext context) => OpenRows.BeginEra(context);
     }
 
     /// <summary>Removes the rows of an open that cannot be restored.</summary>

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 
@@ -20,6 +21,7 @@ internal static class OpenRows
     public const int LocksPerOpenMax = 1024;
 
     private const byte Version = 1;
+    private const int EraBlockBits = 28;
     private const int LockBytes = 1 + 1 + 8 + 8;
     private const int LeaseKeyBytes = 1 + 16 + 16;
 
@@ -136,11 +138,30 @@ internal static class OpenRows
     /// <summary>Takes the next block of open ids.</summary>
     public static ulong TakeBlock(MutationContext rows)
     {
-        var block = rows.TryGet(RowKeys.OpenBlock, out var row) ? BinaryPrimitives.ReadUInt64LittleEndian(row) : 0;
-        Span<byte> next = stackalloc byte[sizeof(ulong)];
-        BinaryPrimitives.WriteUInt64LittleEndian(next, block + 1);
-        rows.Put(RowKeys.OpenBlock, next);
+        var block = NextBlock(rows);
+        PutNextBlock(rows, block + 1);
         return block;
+    }
+
+    /// <summary>
+    /// True if the opens are from before a forced recovery, which may have given up their later writes. Each <see cref="RecoveryEra"/>
+    /// has blocks of its own, so that no id of the lost changes is issued again.
+    /// </summary>
+    public static bool AreOfEarlierEra(IRowReader rows, ulong epoch) => NextBlock(rows) < FirstBlockOf(epoch);
+
+    /// <summary>To be called when no open of an earlier era is left.</summary>
+    public static void BeginEra(MutationContext rows) => PutNextBlock(rows, Math.Max(NextBlock(rows), FirstBlockOf(rows.Epoch)));
+
+    private static ulong FirstBlockOf(ulong epoch) => epoch / RecoveryEra.Step << EraBlockBits;
+
+    private static ulong NextBlock(IRowReader rows) =>
+        rows.TryGet(RowKeys.OpenBlock, out var row) ? BinaryPrimitives.ReadUInt64LittleEndian(row) : 0;
+
+    private static void PutNextBlock(MutationContext rows, ulong block)
+    {
+        Span<byte> row = stackalloc byte[sizeof(ulong)];
+        BinaryPrimitives.WriteUInt64LittleEndian(row, block);
+        rows.Put(RowKeys.OpenBlock, row);
     }
 
     private static LockRecord ReadLock(ulong id, ReadOnlySpan<byte> row) => new(
