@@ -36,6 +36,12 @@ public abstract class RecordedReply
     /// <summary>What <see cref="Request"/> may have been at the previous owner, if the client has had to renumber it (ADR 50).</summary>
     public IReadOnlyList<byte[]> EarlierRequests { get; protected init; } = [];
 
+    /// <summary>
+    /// The client may have sent the request before, under another number. <see cref="Request"/> then begins with that number and the
+    /// procedure, four bytes each (ADR 50).
+    /// </summary>
+    public bool MayBeRenumbered { get; protected init; }
+
     /// <summary>The bytes of the reply, once the operation succeeded; empty when it failed.</summary>
     public ReadOnlyMemory<byte> Bytes { get; private set; }
 

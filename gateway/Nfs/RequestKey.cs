@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Runtime.InteropServices;
 using Gateway.FileSystem;
+using Gateway.Nfs.Exports;
 using Gateway.Nfs.Rpc;
 
 namespace Gateway.Nfs;
@@ -43,6 +44,21 @@ internal readonly struct RequestKey
         var requests = new byte[ids.Count][];
         for (var at = 0; at < ids.Count; at++) BinaryPrimitives.WriteUInt32LittleEndian(requests[at] = request.ToArray(), ids[at]);
         return requests;
+    }
+
+    /// <inheritdoc cref="IRpcProgram.KeepReplyAsync"/>
+    public async ValueTask<bool> KeepReplyAsync(ExportTable exports)
+    {
+        var client = new byte[ClientBytes];
+        WriteClient(client);
+
+        // The handle may be encrypted, so the volume is unknown.
+        foreach (var tree in exports.VolumesOf(_call.Peer))
+        {
+            if (!await tree.Renumbered.KeepAsync(client, (ulong)_call.Procedure << 32 | _call.Xid, _call.Aborted)) return false;
+        }
+
+        return true;
     }
 
     private void WriteClient(Span<byte> client)

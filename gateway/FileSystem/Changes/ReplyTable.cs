@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Binary;
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Tables;
+using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Changes;
@@ -15,6 +16,7 @@ namespace Gateway.FileSystem.Changes;
 /// key   'R' | client bytes (1) | client | sequence BE
 /// row   0x01 | clock LE (8) | request bytes (1) | request | reply
 /// </code>
+/// A reply that waits for its renumbered request has a second row, whose request lacks the number (ADR 50).
 /// Used only inside mutations, hence by one thread at a time.
 /// </remarks>
 internal sealed class ReplyTable(SipHash hash)
@@ -23,6 +25,7 @@ internal sealed class ReplyTable(SipHash hash)
     private const int HeadBytes = 1 + 8 + 1;
     private const int KeyBytesMax = 1 + 1 + RecordedReply.ClientBytesMax + 8;
     private const int EvictionsPerRecordMax = 4;
+    private const int NumberBytes = 4;
 
     private static readonly ChangeResult DoneBefore = new() { Status = FileStatus.Ok };
 
@@ -53,7 +56,7 @@ internal sealed class ReplyTable(SipHash hash)
         FollowClock(rows.ClockNanoseconds);
         var hash = HashOf(reply.Client, reply.Request);
         if ((_byRequest.TryGetValue(hash, out var node) && TryReplay(rows, reply, reply.Request, node.Value))
-            || TryReplayEarlier(rows, reply, hash))
+            || reply.MayBeRenumbered && TryReplayRenumbered(rows, reply, hash))
         {
             answer = DoneBefore;
             return true;
@@ -71,6 +74,63 @@ internal sealed class ReplyTable(SipHash hash)
 
         _refusals.Add(HashOf(reply.Client, reply.Request), rows.ClockNanoseconds, status);
     }
+
+    /// <summary>True if a reply of this client is in the rows.</summary>
+    public static bool HasAny(IRowReader rows, ReadOnlySpan<byte> client)
+    {
+        ReadOnlySpan<byte> prefix = [RowKeys.ReplyPrefix, (byte)client.Length, .. client];
+        using var cursor = rows.OpenCursor();
+        return cursor.Seek(prefix) && cursor.Key.StartsWith(prefix);
+    }
+
+    /// <summary>
+    /// The client is about to be told to renumber a request. Lets its reply from an earlier owner wait for that, also at later owners.
+    /// </summary>
+    /// <param name="head">The first eight bytes of the request.</param>
+    /// <returns>False if there is no such reply.</returns>
+    public bool KeepForRenumbering(MutationContext rows, ReadOnlySpan<byte> client, ulong head)
+    {
+        Load(rows);
+        FollowClock(rows.ClockNanoseconds);
+        var entry = _byClient.GetValueOrDefault(HashOf(client, default))?.LastOrDefault(one => one.Head == head);
+        if (entry is null || entry.Sequence >= _firstOwnSequence || _heirs.ContainsKey(entry.Sequence)) return false;
+
+        Span<byte> key = stackalloc byte[KeyBytesMax];
+        if (RecordedReply.IsExpired(entry.Clock, rows.ClockNanoseconds) || !client.SequenceEqual(entry.Client)) return false;
+        if (!rows.TryGet(KeyOf(key, entry.Client, entry.Sequence), out var row)) return false;
+        if (!TryParse(row, out _, out var request, out var bytes)) return false;
+
+        if (FindWaiting(rows, client, request) is null) Append(rows, client, request[NumberBytes..].ToArray(), bytes.ToArray());
+        return true;
+    }
+
+    // The reply is recorded under the new number, because the client may have to renumber the request again.
+    private bool TryReplayRenumbered(MutationContext rows, RecordedReply reply, UInt128 hash)
+    {
+        var waiting = FindWaiting(rows, reply.Client, reply.Request);
+        var isFound = TryReplayEarlier(rows, reply, hash)
+            || waiting?.Sequence < _firstOwnSequence && TryReplay(rows, reply, reply.Request[NumberBytes..], waiting!);
+        if (!isFound) return false;
+
+        if (waiting is null)
+        {
+            Append(rows, reply.Client, reply.Request, reply.Bytes.Span);
+            return true;
+        }
+
+        // Its row is taken over, so that the next equal request is a new one.
+        _byRequest.Remove(waiting.Hash);
+        (waiting.Hash, waiting.Head) = (hash, HeadOf(reply.Request));
+        _byRequest[hash] = waiting.Node!;
+        Put(rows, waiting, reply.Request, reply.Bytes.Span);
+        return true;
+    }
+
+    private Entry? FindWaiting(MutationContext rows, ReadOnlySpan<byte> client, ReadOnlySpan<byte> request) =>
+        _byRequest.GetValueOrDefault(HashOf(client, request[NumberBytes..]))?.Value is { } entry
+        && !RecordedReply.IsExpired(entry.Clock, rows.ClockNanoseconds)
+            ? entry
+            : null;
 
     // A reply of an earlier owner passes to one renumbered request. The next equal one is a new request.
     private bool TryReplayEarlier(MutationContext rows, RecordedReply reply, UInt128 hash)
@@ -112,23 +172,34 @@ internal sealed class ReplyTable(SipHash hash)
         if (_encoder.WrittenCount > RecordedReply.ReplyBytesMax)
             throw new InvalidOperationException($"A recorded reply of {_encoder.WrittenCount} bytes is too long.");
 
-        var bytes = _encoder.WrittenSpan;
-        var request = reply.Request;
+        Append(rows, reply.Client, reply.Request, _encoder.WrittenSpan);
+        reply.Keep(_encoder.WrittenSpan.ToArray(), replayed: false);
+    }
+
+    private void Append(MutationContext rows, ReadOnlySpan<byte> client, ReadOnlySpan<byte> request, ReadOnlySpan<byte> bytes)
+    {
+        var entry = new Entry(client.ToArray(), _nextSequence++, rows.ClockNanoseconds, HashOf(client, request), HeadOf(request));
+        Put(rows, entry, request, bytes);
+        Add(entry);
+        Evict(rows, entry.Client);
+    }
+
+    private static void Put(MutationContext rows, Entry entry, ReadOnlySpan<byte> request, ReadOnlySpan<byte> bytes)
+    {
         Span<byte> row = stackalloc byte[HeadBytes + request.Length + bytes.Length];
         row[0] = Version;
-        BinaryPrimitives.WriteInt64LittleEndian(row[1..], rows.ClockNanoseconds);
+        BinaryPrimitives.WriteInt64LittleEndian(row[1..], entry.Clock);
         row[9] = (byte)request.Length;
         request.CopyTo(row[HeadBytes..]);
         bytes.CopyTo(row[(HeadBytes + request.Length)..]);
 
-        var entry = new Entry(
-            reply.Client.ToArray(), _nextSequence++, rows.ClockNanoseconds, HashOf(reply.Client, request));
         Span<byte> key = stackalloc byte[KeyBytesMax];
         rows.Put(KeyOf(key, entry.Client, entry.Sequence), row);
-        Add(entry);
-        reply.Keep(bytes.ToArray(), replayed: false);
-        Evict(rows, entry.Client);
     }
+
+    // Null for a request that is too short to have a number, a procedure and more.
+    private static ulong? HeadOf(ReadOnlySpan<byte> request) =>
+        request.Length > sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(request) : null;
 
     private static void Check(RecordedReply reply)
     {
@@ -205,7 +276,7 @@ internal sealed class ReplyTable(SipHash hash)
                 var client = cursor.Key.Slice(2, cursor.Key[1]).ToArray();
                 var sequence = BinaryPrimitives.ReadUInt64BigEndian(cursor.Key[(2 + client.Length)..]);
                 if (TryParse(cursor.Value, out var clock, out var request, out _))
-                    found.Add(new Entry(client, sequence, clock, HashOf(client, request)));
+                    found.Add(new Entry(client, sequence, clock, HashOf(client, request), HeadOf(request)));
             }
         }
 
@@ -246,8 +317,12 @@ internal sealed class ReplyTable(SipHash hash)
         return true;
     }
 
-    private sealed record Entry(byte[] Client, ulong Sequence, long Clock, UInt128 Hash)
+    private sealed record Entry(byte[] Client, ulong Sequence, long Clock, UInt128 Hash, ulong? Head)
     {
+        public UInt128 Hash { get; set; } = Hash;
+
+        public ulong? Head { get; set; } = Head;
+
         public long Clock { get; set; } = Clock;
 
         public LinkedListNode<Entry>? Node { get; set; }

@@ -33,6 +33,7 @@ public abstract class TreeServices : IFileTree
         Locks = locks;
         Monitors = new MonitorList(store);
         Connections = new ConnectionList(store);
+        Renumbered = new RenumberedReplies(store, volume.Replies);
         Quotas = new QuotaTable(store, volume.Quotas, clock);
         Content = new FileContent(store, volume, options, clock, logger);
         Mutations = new MutationRunner(store, volume, Content.WriteBack.Forget, TryRedirectAsync);
@@ -114,6 +115,8 @@ public abstract class TreeServices : IFileTree
     internal UploadTable Uploads { get; }
 
     /// <summary>Builds the attributes of inodes.</summary>
+    internal RenumberedReplies Renumbered { get; }
+
     internal InodeView View => Mutations.Volume.View;
 
     /// <summary>True for a historical tree, which is read-only.</summary>

@@ -30,6 +30,8 @@ internal sealed class NfsAclProgram(ExportTable exports, Nfs3Changes changes, Ti
     public int ReplyBytesMax(uint version, uint procedure, ReadOnlySpan<byte> arguments) =>
         (NfsAclProcedure)procedure == NfsAclProcedure.GetAcl ? SmallReplyBytes + ListBytesMax : SmallReplyBytes;
 
+    public ValueTask<bool> KeepReplyAsync(RpcContext call) => new RequestKey(call).KeepReplyAsync(exports);
+
     public ValueTask<RpcAcceptStatus> DispatchAsync(RpcContext call)
     {
         call.Peer.NoteCall(clock.GetTimestamp());

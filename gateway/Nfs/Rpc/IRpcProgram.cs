@@ -33,6 +33,12 @@ internal interface IRpcProgram
     int ReplyBytesMax(uint version, uint procedure, ReadOnlySpan<byte> arguments) => 4096;
 
     /// <summary>
+    /// The call is about to be refused, and its client will repeat it under another transaction id. Keeps a reply that an earlier owner
+    /// has recorded for it. Its arguments are unknown. False if that has failed.
+    /// </summary>
+    ValueTask<bool> KeepReplyAsync(RpcContext call) => new(true);
+
+    /// <summary>
     /// Runs one call: parses <see cref="RpcContext.Arguments"/>, writes the results to <see cref="RpcContext.Output"/>
     /// when the outcome is <see cref="RpcAcceptStatus.Success"/>. With any other outcome what was written is discarded.
     /// </summary>

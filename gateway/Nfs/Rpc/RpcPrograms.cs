@@ -1,3 +1,4 @@
+using Gateway.Nfs.Rpc.Gss;
 using Gateway.Protocol.Wire;
 using Gateway.Telemetry;
 using Gateway.Users;
@@ -60,9 +61,17 @@ internal sealed class RpcPrograms
             return call.Deny(RpcAuthStatus.RejectedCredential);
 
         var routing = Security.Calls.Open(call, header);
+        if (routing == RpcRouting.UnknownContext) return RouteUnknownContext(call, out program);
         if (routing == RpcRouting.Program) routing = Find(call, out program);
         if (routing == RpcRouting.Program && call.Session is null) program = Security.Logons;
         return routing;
+    }
+
+    private RpcRouting RouteUnknownContext(RpcContext call, out IRpcProgram? program)
+    {
+        var called = Array.Find(_programs, known => known.Program.Number == call.Program).Program;
+        program = called is null ? null : new UnknownContext(called);
+        return program is null ? call.Deny(RpcAuthStatus.GssCredentialProblem) : RpcRouting.Program;
     }
 
     private RpcAuthStatus Authenticate(in RpcCall header, CredentialCache cache, out RpcCredentials caller)
@@ -113,6 +122,9 @@ internal enum RpcRouting
 
     /// <summary>The same, and the TLS handshake follows it.</summary>
     StartsTls,
+
+    /// <summary>Its context of RPCSEC_GSS is unknown. <see cref="RpcPrograms"/> does not return this.</summary>
+    UnknownContext,
 
     /// <summary>A replay, which gets no reply.</summary>
     Dropped,

@@ -20,6 +20,7 @@ internal sealed class Nfs3Program : IRpcProgram
     /// </summary>
     private const int SmallReplyBytes = 512;
 
+    private readonly ExportTable _exports;
     private readonly TimeProvider _clock;
     private readonly Nfs3Inspections _inspections;
     private readonly Nfs3Lookups _lookups;
@@ -31,7 +32,7 @@ internal sealed class Nfs3Program : IRpcProgram
 
     public Nfs3Program(ExportTable exports, TimeProvider clock)
     {
-        _clock = clock;
+        (_exports, _clock) = (exports, clock);
         _inspections = new Nfs3Inspections(exports);
         _lookups = new Nfs3Lookups(exports);
         _content = new Nfs3Content(exports);
@@ -72,6 +73,8 @@ internal sealed class Nfs3Program : IRpcProgram
                 return SmallReplyBytes;
         }
     }
+
+    public ValueTask<bool> KeepReplyAsync(RpcContext call) => new RequestKey(call).KeepReplyAsync(_exports);
 
     public ValueTask<RpcAcceptStatus> DispatchAsync(RpcContext call)
     {

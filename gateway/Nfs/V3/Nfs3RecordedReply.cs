@@ -25,6 +25,7 @@ internal class Nfs3RecordedReply : RecordedReply
         _at = at;
         key.Write(_key);
         _key[^1] = ordinal;
+        MayBeRenumbered = call.Session is not null;
         EarlierRequests = key.ListEarlier(_key.AsSpan(RequestKey.ClientBytes));
     }
 

@@ -31,7 +31,8 @@ internal sealed class GssCalls(GssSessions sessions, RefusedCalls refused, RpcRe
         if ((call.Session = sessions.Hold(credential.Handle)) is not { } session)
         {
             refused.Add(call);
-            return Deny(call, RpcRefusal.UnknownContext, RpcAuthStatus.GssCredentialProblem);
+            reports.Count(RpcRefusal.UnknownContext);
+            return RpcRouting.UnknownContext;
         }
 
         // Only a genuine header may move the window.

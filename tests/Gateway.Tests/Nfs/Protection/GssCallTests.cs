@@ -130,5 +130,35 @@ public sealed class GssCallTests : ProtectionFixture
         Assert.That((await after.MkDirAsync(Root, "d")).Status, Is.EqualTo(Nfs3Status.Exists));
     }
 
+    [Test]
+    public async Task A_change_does_not_run_twice_after_two_failovers([Values("answered", "lost", "not sent")] string renumbered)
+    {
+        var client = await LogOnAsync(RpcGssProtection.Privacy);
+        client.NextXid = 4000;
+        var made = await client.MkDirAsync(Root, "d");
+        await FailOverAndRepeatAsync(4000);
+        if (renumbered != "not sent") client = await LogOnAsync(RpcGssProtection.Privacy);
+        client.NextXid = 5000;
+        if (renumbered == "answered") Assert.That((await client.MkDirAsync(Root, "d")).Handle, Is.EqualTo(made.Handle));
+
+        await (renumbered == "not sent" ? RestartAsync() : FailOverAndRepeatAsync(5000));
+        var last = await LogOnAsync(RpcGssProtection.Privacy);
+        last.NextXid = 6000;
+        Assert.That((await last.MkDirAsync(Root, "d")).Handle, Is.Not.Null.And.EqualTo(made.Handle));
+        Assert.That((await last.MkDirAsync(Root, "d")).Status, Is.EqualTo(Nfs3Status.Exists));
+
+        await RestartAsync();
+        Assert.That((await (await LogOnAsync(RpcGssProtection.Privacy)).MkDirAsync(Root, "d")).Status, Is.EqualTo(Nfs3Status.Exists));
+
+        async Task FailOverAndRepeatAsync(uint xid)
+        {
+            await RestartAsync();
+            var again = await ConnectAsync(client.Gss);
+            again.NextXid = xid;
+            var refused = await again.RawAsync(Nfs3Protocol.Program, 3, (uint)Nfs3Procedure.MkDir, NfsConnection.MkDirArguments(Root, "d"));
+            Assert.That(refused.Header.AuthStatus, Is.EqualTo(RpcAuthStatus.GssCredentialProblem));
+        }
+    }
+
     private static byte[] Echo(NfsConnection client, byte[] text) => client.Gss!.Encode(7, ProbeProgram.ProgramNumber, 2, ProbeProgram.EchoLater, text);
 }
