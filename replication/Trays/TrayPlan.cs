@@ -30,7 +30,8 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
         if (wanted != tray.Protection) return wanted.IsCoded && !tray.Protection.IsCoded ? MoveReason.Code : MoveReason.Protect;
 
         var crowd = tray.Shards.CountBy(shard => map.DomainOf(shard.Node)).Max(domain => domain.Value);
-        return crowd > map.PerDomainMax(wanted) ? MoveReason.Protect : tray.Pending.IsEmpty ? null : MoveReason.Tidy;
+        return crowd > map.PerDomainMax(wanted) || crowd > 1 && CanSeparate(tray) ? MoveReason.Protect
+            : tray.Pending.IsEmpty ? null : MoveReason.Tidy;
     }
 
     /// <summary>Null if nothing can be done now.</summary>
@@ -42,7 +43,7 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
         // Too few nodes for another code: the present one is kept up meanwhile.
         if (target.Count == 0) target = Repair(tray, present.IsCoded ? present : wanted.AsCopies, bytes);
         return target.Count == tray.Shards.Length && target.All(tray.Shards.Contains) && tray.Pending.IsEmpty
-            ? null
+            ? Separate(tray, bytes)
             : Note(new TrayChange(tray, [.. target.OrderBy(shard => shard.Column)], reason, bytes));
     }
 
@@ -84,6 +85,26 @@ internal sealed class TrayPlan(NodeMap map, Protection protection, uint numberMi
     {
         var final = Classes.FirstOrDefault(own => own.Number == tray.Class)?.Protection ?? protection;
         return isCold || tray.Protection.IsCoded ? final : final.AsCopies;
+    }
+
+    // Copies from the time of fewer disks or hosts may share one, within the limit. They part when there is another.
+    private bool CanSeparate(Tray tray) => !tray.Protection.IsCoded && NextNumber(tray) < Shard.NumberMax
+        && tray.Shards.All(shard => map[shard.Node].Presence == Presence.Up) && map.Nodes.Any(node => TakesAlone(node, tray, 0));
+
+    private bool TakesAlone(NodeFacts node, Tray tray, long bytes) =>
+        Takes(node, bytes) && tray.Shards.All(shard => map.DomainOf(shard.Node) != map.DomainOf(node.Name));
+
+    private TrayChange? Separate(Tray tray, long bytes)
+    {
+        var crowd = tray.Shards.GroupBy(shard => map.DomainOf(shard.Node)).FirstOrDefault(domain => domain.Count() > 1);
+        if (crowd is null || !CanSeparate(tray)) return null;
+
+        var leaving = crowd.MinBy(shard => map[shard.Node].FreeBytes);
+        List<string> kept = [.. tray.Shards.Remove(leaving).Select(shard => shard.Node)];
+        if (_choice.Choose(tray.Protection, kept, 1, node => TakesAlone(node, tray, bytes) ? 0 : null) is not [var chosen]) return null;
+
+        var target = tray.Shards.Replace(leaving, leaving with { Node = chosen, Number = NextNumber(tray) });
+        return Note(new TrayChange(tray, target, MoveReason.Protect, bytes));
     }
 
     private int SurvivesOf(Tray tray) => map.Survives(tray.Shards.Select(shard => shard.Node), tray.Protection.DataColumns);

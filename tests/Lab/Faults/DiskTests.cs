@@ -43,7 +43,7 @@ public sealed class DiskTests
         Assert.That(await _machines.RunAsync(1, "disk", "add", disks[0], "--yes"), Does.Contain("needs three"));
         await SaysAsync("add a third");
         await _machines.RunAsync(1, "disk", "add", disks[1]);
-        await SaysAsync(Survives);
+        await SaysAsync("survives 2 disks; its journal 1");
         await _machines.ShellAsync(1, $"nasgate file put /after < {Content}");
 
         Assert.That((await _machines.TryAsync(1, "disk", "remove", disks[1])).Output, Does.Contain("With 2 disks left").And.Contain("nothing was changed"));

@@ -19,6 +19,11 @@ public sealed class TrayPlanTests
     [TestCase("a b c d e f", "2", "a b c d e f", 4, "* *")]
     [TestCase("a b c:down", "2", "a b c", 1, "a b")]
     [TestCase("a1 a2 a3 b", "3", "a1 a2 a3", 1, "a1 a2 b")]
+    [TestCase("a1 a2 a3 b c", "3", "a1 a2 b", 1, "(c a2|a1 c) b")]
+    [TestCase("a1 a2 a3 b", "3", "a1 a2 b", 1, null)]
+    [TestCase("a1 a2 a3 b c:full", "3", "a1 a2 b", 1, null)]
+    [TestCase("a1 a2 a3 b c:down", "3", "a1 a2 b", 1, null)]
+    [TestCase("a1 a2 a3 b:down c", "3", "a1 a2 b", 1, null)]
     [TestCase("a b:gone c d e:down f", "4+2", "a b c", 1, "a c *")]
     public void A_tray_keeps_what_may_stay(string nodes, string protection, string shards, int k, string? target)
     {
