@@ -37,6 +37,12 @@ internal sealed class SegmentSupply : IDisposable
 
     /// <summary>How far the file of the segment after the spare one has its zeros. 0 when there is no such file.</summary>
     private long _aheadBytes;
+
+    /// <summary>The partial file may exist and is of no use. It was left for lack of a descriptor.</summary>
+    private bool _hasLeftover;
+
+    /// <summary>The segment before <see cref="_nextSequence"/> is complete, but could not be opened.</summary>
+    private bool _hasUnopened;
     private Predicate<double>? _pause;
     private volatile bool _isAwaited;
 
@@ -78,6 +84,7 @@ internal sealed class SegmentSupply : IDisposable
     /// Leaves the disk to others for a while. Called between the parts of a new segment, until a writer waits for it. It gets the share
     /// that is done, and returns true to be called again. That is ignored on a disk with little space.
     /// </param>
+    /// <exception cref="DiskException">After <see cref="DiskFault.TooManyFiles"/> the call may be repeated.</exception>
     public bool Prepare(Predicate<double>? pause = null)
     {
         _isAwaited |= pause is null;
@@ -99,6 +106,7 @@ internal sealed class SegmentSupply : IDisposable
         lock (_gate)
         {
             if (!IsAheadDue) return true;
+            if (_hasLeftover) DropPartial();
 
             try
             {
@@ -201,10 +209,25 @@ internal sealed class SegmentSupply : IDisposable
 
     private JournalSegment MakeSpare(long bytes)
     {
+        if (!_hasUnopened) MakeFile(bytes);
+
+        _hasUnopened = true;
+        var name = JournalFormat.SegmentName(_options.Name, _nextSequence - 1);
+        var spare = new JournalSegment(_nextSequence - 1, name, _disk.Open(name));
+        _hasUnopened = false;
+        return spare;
+    }
+
+    private void MakeFile(long bytes)
+    {
+        if (_hasLeftover) DropPartial();
+
         var sequence = _nextSequence;
         if (_aheadBytes == 0 && TakeRetired(bytes) is { } old)
         {
+            _hasLeftover = true;
             using var file = _disk.Open(_partial);
+            _hasLeftover = false;
             _fill.Recycle(file, old, sequence);
         }
         else
@@ -213,12 +236,10 @@ internal sealed class SegmentSupply : IDisposable
             _fill.Fill(file, sequence, bytes, _aheadBytes);
         }
 
-        var name = JournalFormat.SegmentName(_options.Name, sequence);
-        _disk.Rename(_partial, name);
+        _disk.Rename(_partial, JournalFormat.SegmentName(_options.Name, sequence));
         _disk.SyncDirectory();
         Volatile.Write(ref _aheadBytes, 0);
         _nextSequence++;
-        return new JournalSegment(sequence, name, _disk.Open(name));
     }
 
     /// <summary>A retired segment keeps its place on the disk: on a full disk a new file might not get one.</summary>
@@ -246,7 +267,12 @@ internal sealed class SegmentSupply : IDisposable
     private void DropPartial()
     {
         Volatile.Write(ref _aheadBytes, 0);
-        if (!_disk.List().Contains(_partial)) return;
+
+        // The listing needs a descriptor too.
+        _hasLeftover = true;
+        var exists = _disk.List().Contains(_partial);
+        _hasLeftover = false;
+        if (!exists) return;
         _disk.Delete(_partial);
         _disk.SyncDirectory();
     }

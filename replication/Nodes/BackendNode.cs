@@ -122,22 +122,38 @@ public sealed class BackendNode : IDisposable
     {
         try
         {
-            var wasFull = false;
+            var (isFull, lackedFiles) = (false, false);
             while (!_stopping.WaitOne(TimeSpan.Zero))
             {
-                var isFull = !_pace.PrepareSpare(_directory.Journal);
-                if (isFull && !wasFull) Log.Full(_logger, _options.Node);
-                wasFull = isFull;
-                _pace.DropSurplus(_directory.Journal);
-                FlushCommitMark();
-                if (_pace.FillAhead(_directory.Journal)) _spareWanted.WaitOne(FillPace.IdleAfter);
-                else _spareWanted.WaitOne(isFull || !_directory.Journal.HasAmpleSpace ? SpareTick : AmpleSpareTick);
+                try
+                {
+                    (isFull, lackedFiles) = (PrepareAndWait(isFull), false);
+                }
+                catch (DiskException e) when (e.Fault == DiskFault.TooManyFiles)
+                {
+                    // The journal has the rest of its present segment.
+                    if (!lackedFiles) Log.LacksFiles(_logger, _options.Node, e.Message);
+                    lackedFiles = true;
+                    _stopping.WaitOne(SpareTick);
+                }
             }
         }
         catch (DiskException e)
         {
             Fail(e);
         }
+    }
+
+    // True if the disk is full.
+    private bool PrepareAndWait(bool wasFull)
+    {
+        var isFull = !_pace.PrepareSpare(_directory.Journal);
+        if (isFull && !wasFull) Log.Full(_logger, _options.Node);
+        _pace.DropSurplus(_directory.Journal);
+        FlushCommitMark();
+        if (_pace.FillAhead(_directory.Journal)) _spareWanted.WaitOne(FillPace.IdleAfter);
+        else _spareWanted.WaitOne(isFull || !_directory.Journal.HasAmpleSpace ? SpareTick : AmpleSpareTick);
+        return isFull;
     }
 
     // Rarely, because a flush of this file would compete with those of the journal.

@@ -25,6 +25,9 @@ internal static partial class Log
     [LoggerMessage(4006, LogLevel.Warning, "Node {Node} starts with a suspect disk: a flush failed in the previous run.")]
     public static partial void Suspect(ILogger logger, string node);
 
+    [LoggerMessage(4019, LogLevel.Warning, "Node {Node} cannot prepare a journal segment, and will try again: {Reason}")]
+    public static partial void LacksFiles(ILogger logger, string node, string reason);
+
     [LoggerMessage(4008, LogLevel.Error, "Node {Node} cannot reopen its copy: {Reason}")]
     public static partial void ReopenFailed(ILogger logger, string node, string reason);
 

@@ -19,6 +19,9 @@ internal sealed class CountingDisk(IDisk disk) : IDisk
         set => _hasTooManyFiles = value;
     }
 
+    /// <summary>Asked before each opening. True refuses it.</summary>
+    public Func<bool> Refuses { get; set; } = () => false;
+
     public DiskSpace Space => disk.Space;
 
     public IReadOnlyList<string> List() => disk.List();
@@ -35,7 +38,7 @@ internal sealed class CountingDisk(IDisk disk) : IDisk
 
     private CountedFile Count(Func<IDiskFile> open)
     {
-        if (HasTooManyFiles) throw new DiskException(DiskFault.TooManyFiles, "Too many open files");
+        if (HasTooManyFiles || Refuses()) throw new DiskException(DiskFault.TooManyFiles, "Too many open files");
         var file = new CountedFile(this, open());
         lock (_gate) OpenMax = Math.Max(OpenMax, ++_open);
         return file;
