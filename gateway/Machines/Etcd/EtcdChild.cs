@@ -127,13 +127,14 @@ internal sealed class EtcdChild(EtcdSite site, ILogger logger) : IAsyncDisposabl
             await process.StopAsync(site.Time);
             if (stop.IsCancellationRequested) break;
 
+            var before = _lastFailure;
             _lastFailure = EtcdVersions.Explain(await process.Ended);
             _failures = site.Time.GetElapsedTime(_began) < StableRun ? _failures + 1 : 1;
             var pause = TimeSpan.FromTicks(Math.Min(PauseMax.Ticks, PauseMin.Ticks << Math.Min(_failures - 1, 8)));
             await Task.Delay(pause, site.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
             // Logged after the pause: a member that was removed ends too, and is stopped meanwhile.
-            if (!stop.IsCancellationRequested) Log.Ended(logger, _lastFailure);
+            if (!stop.IsCancellationRequested && (_failures == 1 || _lastFailure != before)) Log.Ended(logger, _lastFailure);
             initial = Existing;
         }
         while (!stop.IsCancellationRequested && site.Files.HasData);

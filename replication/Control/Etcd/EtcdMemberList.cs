@@ -8,10 +8,13 @@ namespace Gateway.Replication.Control.Etcd;
 /// <remarks>Any thread.</remarks>
 internal sealed class EtcdMemberList : IDisposable
 {
+    private static readonly TimeSpan RefreshPeriod = TimeSpan.FromHours(1);
+
     private readonly EtcdOptions _options;
     private readonly TimeProvider _time;
     private readonly EtcdToken? _token;
     private readonly Func<Uri, EtcdMember> _open;
+    private readonly ITimer? _refresh;
     private readonly Lock _changing = new();
     private volatile EtcdMember[] _members;
 
@@ -26,7 +29,12 @@ internal sealed class EtcdMemberList : IDisposable
         var tls = EtcdTransport.ReadCertificates(options);
         _token = options.Credentials is null ? null : new EtcdToken(options.Credentials);
         var skips = options.LogsSkippedMembers ? logger : NullLogger.Instance;
-        _open = address => new EtcdMember(EtcdTransport.Open(address, tls, options), address, _token, options.AttemptTimeout, time, skips);
+        var own = options.RereadsCertificate ? new EtcdCertificate(options) : null;
+        own?.Refresh();
+
+        // Not on the thread of the timers, because the disk may hang.
+        if (own is not null) _refresh = time.CreateTimer(_ => Task.Run(own.Refresh), null, RefreshPeriod, RefreshPeriod);
+        _open = address => new(EtcdTransport.Open(address, tls, options, own), address, _token, options.AttemptTimeout, time, skips);
         _members = [.. options.Endpoints.Select(_open)];
         _preferred = _members[0];
     }
@@ -68,5 +76,6 @@ internal sealed class EtcdMemberList : IDisposable
     {
         foreach (var member in _members) member.Dispose();
         _token?.Dispose();
+        _refresh?.Dispose();
     }
 }

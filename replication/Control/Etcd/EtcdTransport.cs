@@ -32,9 +32,10 @@ internal static class EtcdTransport
 
     /// <summary>Makes a channel to one member. It connects when there is something to send.</summary>
     /// <param name="tls">From <see cref="ReadCertificates"/>.</param>
-    public static GrpcChannel Open(Uri address, SslClientAuthenticationOptions tls, EtcdOptions options)
+    /// <param name="own">Shared with other channels; null for one of its own.</param>
+    public static GrpcChannel Open(Uri address, SslClientAuthenticationOptions tls, EtcdOptions options, EtcdCertificate? own = null)
     {
-        var handler = Connect(options.RereadsCertificate ? Rereading(tls, options) : tls, options.ConnectTimeout);
+        var handler = Connect(options.RereadsCertificate ? Rereading(tls, own ?? new(options)) : tls, options.ConnectTimeout);
         return GrpcChannel.ForAddress(
             address,
             new GrpcChannelOptions
@@ -63,11 +64,10 @@ internal static class EtcdTransport
     };
 
     // An exception from the callback fails the connection, like any other error of the handshake.
-    private static SslClientAuthenticationOptions Rereading(SslClientAuthenticationOptions tls, EtcdOptions options) => new()
+    private static SslClientAuthenticationOptions Rereading(SslClientAuthenticationOptions tls, EtcdCertificate own) => new()
     {
         CertificateChainPolicy = tls.CertificateChainPolicy,
-        LocalCertificateSelectionCallback = (_, _, _, _, _) =>
-            X509Certificate2.CreateFromPemFile(options.CertificateFile!, options.KeyFile),
+        LocalCertificateSelectionCallback = (_, _, _, _, _) => own.Read(),
         AllowTlsResume = false,
     };
 

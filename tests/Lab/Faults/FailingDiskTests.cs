@@ -81,7 +81,6 @@ public sealed class FailingDiskTests
         HostCommand.Run(
             "perl", "-e", "open(my $d, '<', $ARGV[0]) or die; my $how = pack('L', 2); ioctl($d, 0x8004587d, $how) or die $!", _machines.DataOf(owner));
         await WriteAsync();
-        await AwaitAlertAsync((owner % 3) + 1, $"{_machines.DataOf(owner)} cannot be written: Input/output error");
         Assert.That(await Poll.UntilAsync(async () => await _machines.OwnerAsync() != owner, LabMachines.StepMax), Is.True, () => _machines.Tails);
         for (var file = 0; file < 15; file++)
         {
@@ -89,10 +88,11 @@ public sealed class FailingDiskTests
             await Task.Delay(TimeSpan.FromSeconds(1));
         }
 
+        // By now its own etcd is gone, and it has had to connect to another without the file of its certificate.
+        await AwaitAlertAsync((owner % 3) + 1, $"{_machines.DataOf(owner)} cannot be written: Input/output error");
         AssertNothingIsLost();
         var errors = _machines[owner].Lines.Select(line => line.Split(' ', 2)).Where(line => line is [_, ['E', 'R', 'R', ..] or ['F', 'T', 'L', ..]]);
         Assert.That(errors.CountBy(line => line[1]).Where(error => error.Value > 2), Is.Empty);
-        TestContext.Out.WriteLine(string.Join('\n', _machines[owner].Lines.Where(line => line.StartsWith('2'))));
     }
 
     // Large enough for a slice.
