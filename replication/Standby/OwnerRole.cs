@@ -97,7 +97,7 @@ internal sealed class OwnerRole(
 
         served();
         Task<ServerStop> ending;
-        await using (Announce(owned.Epoch))
+        await using (OwnerPresence.Announce(control, options, owned.Epoch, site.Time))
         {
             var reason = await HoldAsync(owned, stop);
             if (reason != ServerStop.Stalled) return await EndAsync(owned, reason);
@@ -108,13 +108,6 @@ internal sealed class OwnerRole(
 
         return await ending;
     }
-
-    private Announcement Announce(ulong epoch) => new(
-        control, VolumeKeys.OwnerOf(site.Options.Volume),
-        ControlJson.Write(new OwnerPresence(options.Gateway, epoch, options.Addresses)),
-        options.PresenceTimeToLive,
-        json => ControlJson.Read<OwnerPresence>(json) is not { } found || found.Epoch < epoch,
-        site.Time);
 
     private async Task<ServerStop?> EndOfAsync(OwnedVolume owned)
     {

@@ -1,10 +1,21 @@
+using Gateway.Replication.Control;
+
 namespace Gateway.Replication.Standby;
 
 /// <summary>The gateway that is wanted to own a volume. While it is not there, other gateways serve the volume.</summary>
 internal sealed record Placement(string Gateway);
 
 /// <summary>The gateway that serves a volume, and where clients find it.</summary>
-internal sealed record OwnerPresence(string Gateway, ulong Epoch, IReadOnlyList<string> Addresses);
+internal sealed record OwnerPresence(string Gateway, ulong Epoch, IReadOnlyList<string> Addresses)
+{
+    /// <summary>Replaces the presence of an earlier epoch.</summary>
+    public static Announcement Announce(IControlPlane control, VolumeLifecycleOptions options, ulong epoch, TimeProvider time) => new(
+        control, VolumeKeys.OwnerOf(options.Replication.Volume),
+        ControlJson.Write(new OwnerPresence(options.Gateway, epoch, options.Addresses)),
+        options.PresenceTimeToLive,
+        json => ControlJson.Read<OwnerPresence>(json) is not { } found || found.Epoch < epoch,
+        time);
+}
 
 /// <summary>A gateway that stands by for a volume.</summary>
 /// <param name="Gateway">Name of the gateway.</param>

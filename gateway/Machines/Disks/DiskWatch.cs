@@ -4,7 +4,7 @@ namespace Gateway.Machines.Disks;
 
 /// <summary>Finds the disks of this machine that hang, fail or are missing, by small durable writes (ADR 53).</summary>
 /// <remarks>Any thread. It works on the thread of the timers and on its own, because a disk that hangs can hold up the pool.</remarks>
-internal sealed partial class DiskWatch : IAsyncDisposable
+internal sealed class DiskWatch : IAsyncDisposable
 {
     public static readonly TimeSpan TickPeriod = TimeSpan.FromSeconds(2);
 
@@ -76,12 +76,6 @@ internal sealed partial class DiskWatch : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(5014, LogLevel.Error, "The {Fault}.")]
-    private static partial void LogFailed(ILogger logger, FailedDisk fault);
-
-    [LoggerMessage(5015, LogLevel.Information, "The disk {Path} works again.")]
-    private static partial void LogWorks(ILogger logger, string path);
-
     private void Tick()
     {
         lock (_gate)
@@ -124,7 +118,7 @@ internal sealed partial class DiskWatch : IAsyncDisposable
         }
 
         Changed?.Invoke();
-        foreach (var disk in begun) LogFailed(_logger, disk);
-        foreach (var path in ended) LogWorks(_logger, path);
+        foreach (var disk in begun) Log.DiskFailed(_logger, disk);
+        foreach (var path in ended) Log.DiskWorks(_logger, path);
     }
 }
