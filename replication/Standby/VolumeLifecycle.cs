@@ -245,8 +245,8 @@ public sealed class VolumeLifecycle : IAsyncDisposable
         {
             var ownership = _ownership = new Ownership(owned);
 
-            // Shows only if the volume is left because of a stall.
-            _state = "waiting";
+            // These show only if the volume is left because of a stall.
+            (_state, _awaited) = ("waiting", "another gateway to take over, because this one hangs");
             try
             {
                 if (_gaveUpEpoch != 0 && owned.Epoch == _gaveUpEpoch + 1) _ownerRole!.TookBack();
