@@ -71,7 +71,7 @@ internal sealed class CheckpointSchedule(
         var isDue = KeepsDoubted || ++_quietTicks switch
         {
             PauseTicks => IsNearlyDue || IsMostlyDeleted(_last) || IsMostlyDeleted(_beforeLast),
-            LongPauseTicks => KeptJournalBytes >= Math.Max(options.JournalRestBytes, _last?.Bytes ?? 0),
+            LongPauseTicks => KeptJournalBytes >= RestBytes,
             _ => false,
         };
         if (!isDue || _failed) return false;
@@ -103,6 +103,12 @@ internal sealed class CheckpointSchedule(
         if (_failed) _ = RunAsync();
     }
 
+    /// <summary>Begins a checkpoint if the journal takes more than this, without waiting for a pause. Two make it shrink.</summary>
+    public void ShrinkTo(long bytes)
+    {
+        if (!_failed && slices.HasEnoughNodes && KeptJournalBytes >= Math.Max(bytes, RestBytes)) _ = RunAsync();
+    }
+
     /// <summary>Has checkpoints written until both that are kept are later than this entry. Any thread.</summary>
     public void Doubt(ulong index)
     {
@@ -123,6 +129,9 @@ internal sealed class CheckpointSchedule(
 
     private long DistanceBytes =>
         Math.Min(options.CheckpointBytesMin, Math.Max(DistanceBytesMin, slices.Space.TotalBytes / DiskShare));
+
+    /// <summary>A smaller journal is not worth a checkpoint.</summary>
+    private long RestBytes => Math.Max(options.JournalRestBytes, _last?.Bytes ?? 0);
 
     private bool KeepsDoubted => Volatile.Read(ref _doubtedThrough) is > 0 and var doubted && (_beforeLast?.Position.Index ?? 0) <= doubted;
 

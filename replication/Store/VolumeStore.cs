@@ -132,6 +132,9 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
     /// <inheritdoc cref="CheckpointSchedule.Retry"/>
     internal void RetryCheckpoint() => _checkpoints.Retry();
 
+    /// <inheritdoc cref="CheckpointSchedule.ShrinkTo"/>
+    internal void ShrinkJournalTo(long bytes) => _checkpoints.ShrinkTo(bytes);
+
     /// <inheritdoc cref="CheckpointSchedule.Doubt"/>
     internal void DoubtCheckpoints(ulong index) => _checkpoints.Doubt(index);
 

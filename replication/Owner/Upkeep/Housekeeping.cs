@@ -7,7 +7,7 @@ namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>
 /// Once a second, asks the nodes for their condition, updates the free space of the volume, and sends the discards that are
-/// due. Also tries a checkpoint again that found no space.
+/// due. Also tries a checkpoint again that found no space, and begins one when a witness runs short.
 /// </summary>
 internal sealed class Housekeeping(
     VolumeEpoch volume, VolumePeers peers, SliceClient slices, VolumeStore store, TimeProvider time)
@@ -24,7 +24,7 @@ internal sealed class Housekeeping(
         for (var period = 1; ; period++)
         {
             await AskAllAsync(cancellation);
-            if (period % PeriodsPerCheckpoint == 0) store.RetryCheckpoint();
+            if (period % PeriodsPerCheckpoint == 0) TryCheckpoint();
             await slices.SendDiscardsAsync(cancellation);
             await timer.WaitForNextTickAsync(cancellation);
         }
@@ -35,6 +35,14 @@ internal sealed class Housekeeping(
         using var timeout = new CancellationTokenSource(AskTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         await slices.KnownSpace.UpdateAsync(() => Task.WhenAll(peers.Select(peer => AskAsync(peer, either.Token))));
+    }
+
+    // What was spilled during an outage stays in the journal for two more checkpoints. A light writer causes none, and allows no pause.
+    private void TryCheckpoint()
+    {
+        store.RetryCheckpoint();
+        var freeBytes = peers.Where(peer => peer is { IsWitness: true, Condition: not null }).Min(peer => (long?)peer.AvailableBytes);
+        if (freeBytes is { } bytes && slices.Spilled.Slices == 0) store.ShrinkJournalTo(bytes / 2);
     }
 
     private async Task AskAsync(NodePeer peer, CancellationToken cancellation)

@@ -21,6 +21,9 @@ internal sealed class SpillDrain(
 
     private static readonly TimeSpan PauseMin = TimeSpan.FromSeconds(1);
 
+    /// <summary>A check also takes long when it waits for a node. The witness stays full until the next one.</summary>
+    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(10);
+
     private readonly SpilledSlices _spilled = recovered.Slices.Spilled;
 
     public async Task RunAsync(CancellationToken cancellation)
@@ -34,7 +37,7 @@ internal sealed class SpillDrain(
             {
                 had = true;
                 var rest = time.GetElapsedTime(began) * RestFactor;
-                await Task.Delay(rest > PauseMin ? rest : PauseMin, time, cancellation);
+                await Task.Delay(rest < PauseMin ? PauseMin : rest > PauseMax ? PauseMax : rest, time, cancellation);
                 continue;
             }
 
