@@ -5,7 +5,7 @@ namespace Gateway.Replication.Store;
 /// <param name="AvailableBytes">Negative if the node that decides is owed more than fits on it.</param>
 public readonly record struct ContentSpace(long TotalBytes, long AvailableBytes)
 {
-    /// <summary>What the journal still has space for, as on a witness. Deleting content does not raise it.</summary>
+    /// <summary>What fits until a node is back: in the journal of a witness, or on the other nodes. No history goes for it.</summary>
     public long LimitBytes { get; init; } = long.MaxValue;
 
     /// <summary>A node is away, so there may be more space when it is back.</summary>

@@ -55,7 +55,8 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
 
         // A node that is down gets its copies later, so it counts with its last report. Without one, nothing is known of it.
         var known = new NodeMap([.. map.Nodes.Where(node => peers.Find(node.Name)?.FreeSpace is not null)]);
-        if (known.Nodes.Count < TrayOpening.CopiesNeeded(peers.Record, layout.Protection)) return null;
+        var needed = TrayOpening.CopiesNeeded(peers.Record, layout.Protection);
+        if (known.Nodes.Count < needed) return null;
 
         var used = (long)(map.Nodes.Sum(node => node.UsedBytes) / (DiskPerByte > 0 ? DiskPerByte : layout.Protection.AsCopies.Width));
         var fits = known.Fits(layout.Protection);
@@ -65,7 +66,18 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
         return new ContentSpace(used + fits, fits - (lacking ?? 0))
         {
             IsPartial = map.Nodes.Any(node => node.Node.State != StorageState.Lost && !node.Answers),
+            LimitBytes = FindLimit(known, needed),
         };
+    }
+
+    // Until a node is back, the copies that a write waits for must fit on the others. If those are too few, writes wait and do not fail.
+    private static long FindLimit(NodeMap map, int copies)
+    {
+        var staying = map.Nodes.Where(node => node.Stays).ToList();
+        var answering = staying.FindAll(node => node.Answers);
+        return answering.Count == staying.Count || answering.Count < copies
+            ? long.MaxValue
+            : new NodeMap(answering).Fits(Protection.Copies(copies));
     }
 
     private bool IsLongAway(NodeFacts node) =>
