@@ -59,7 +59,7 @@ internal sealed record LayoutReport
         [
             .. status.Nodes.Select(node => new StorageReport(
                 node.Facts.Name, node.Facts.Node.Location, node.Facts.Node.Weight, NameOf(node.Facts.Node.State), node.Votes, node.Trays,
-                node.Facts.UsedBytes, node.Facts.FreeBytes)),
+                node.Facts.UsedBytes, node.Facts.FreeBytes, node.IsLacking)),
         ],
     };
 
@@ -71,5 +71,6 @@ internal sealed record LayoutWorkReport(
     string Reason, long BytesLeft, long BytesTotal, double BytesPerSecond, double? SecondsLeft, string Waits);
 
 /// <param name="State">"active", "draining", "leaving" or "lost".</param>
+/// <param name="IsLacking">It was away or owed slices, so <see cref="LayoutReport.Survives"/> was counted without it.</param>
 internal sealed record StorageReport(
-    string Id, string Location, double Weight, string State, bool Votes, int Trays, long UsedBytes, long FreeBytes);
+    string Id, string Location, double Weight, string State, bool Votes, int Trays, long UsedBytes, long FreeBytes, bool IsLacking = false);

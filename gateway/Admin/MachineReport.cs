@@ -4,7 +4,11 @@ namespace Gateway.Admin;
 /// <param name="Summary">What the cluster tolerates, and the next step, in a sentence or two.</param>
 /// <param name="Tolerates">How many more machines may fail, whichever they are, before the drive stops.</param>
 /// <param name="IsJoined">The cluster was built with <c>invite</c> and <c>join</c>.</param>
-internal sealed record MachineList(string Summary, int Tolerates, bool IsJoined, IReadOnlyList<MachineReport> Machines);
+internal sealed record MachineList(string Summary, int Tolerates, bool IsJoined, IReadOnlyList<MachineReport> Machines)
+{
+    /// <summary>The machines of which the loss of any one stops the drive. Null from an earlier version, and unless joined.</summary>
+    public IReadOnlyList<string>? Vital { get; init; }
+}
 
 /// <summary>The status of one machine.</summary>
 internal sealed record MachineReport
@@ -36,6 +40,9 @@ internal sealed record MachineReport
 
     /// <summary>What a machine that joins or leaves is waiting for; otherwise empty.</summary>
     public string Waits { get; init; } = "";
+
+    /// <summary>What is wrong with a machine besides being switched off, as a sentence; otherwise empty.</summary>
+    public string Problem { get; init; } = "";
 }
 
 /// <summary>The copy of a volume on a node of a machine.</summary>

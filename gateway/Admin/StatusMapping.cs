@@ -25,6 +25,7 @@ internal static partial class StatusMapping
     [MapperIgnoreTarget(nameof(VolumeReport.Exports))]
     [MapperIgnoreTarget(nameof(VolumeReport.ProtectedExports))]
     [MapperIgnoreTarget(nameof(VolumeReport.IsStopped))]
+    [MapperIgnoreTarget(nameof(VolumeReport.Obstacle))]
     public static partial VolumeReport ToReport(this VolumeStatus status);
 
     [MapProperty(nameof(NodeStanding.Node), nameof(NodeReport.Id))]

@@ -8,6 +8,9 @@ namespace Gateway.Admin;
 /// </summary>
 internal sealed record VolumeReport
 {
+    /// <summary>While clients write, a standby and a node outside the fastest majority always lack some entries.</summary>
+    public const int BehindEntriesMax = 2000;
+
     public required string Name { get; init; }
 
     public required ulong Epoch { get; init; }
@@ -41,6 +44,10 @@ internal sealed record VolumeReport
 
     /// <summary>How long a standby has been behind; 0 when it is caught up.</summary>
     public long BehindMilliseconds { get; init; }
+
+    /// <summary>Why clients could not use the volume at this gateway now, as a text that follows its name. Missing if they could.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Obstacle { get; init; }
 
     /// <summary>How this gateway last became the owner; null when it never was.</summary>
     public TakeoverReport? LastTakeover { get; init; }
@@ -105,6 +112,9 @@ internal sealed record VolumeReport
     /// <summary>Missing unless the volume is spread and this gateway serves it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LayoutReport? Layout { get; init; }
+
+    /// <summary>Whether a voter must get earlier entries before it can acknowledge a new one.</summary>
+    public bool Lags(NodeReport node) => node.Votes() && (node.IsBehind || node.MatchIndex + BehindEntriesMax < CommittedIndex);
 }
 
 /// <summary>The clock of the gateway that serves a volume went back.</summary>
@@ -171,6 +181,14 @@ internal sealed record NodeReport
     /// <summary>Index of the last journal entry that this node is known to have on disk.</summary>
     public required ulong MatchIndex { get; init; }
 
+    /// <inheritdoc cref="NodeStanding.IsBehind"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsBehind { get; init; }
+
+    /// <inheritdoc cref="NodeStanding.IsUnchecked"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsUnchecked { get; init; }
+
     public required ulong CommittedIndex { get; init; }
 
     public required long OwedSlices { get; init; }
@@ -185,6 +203,9 @@ internal sealed record NodeReport
     public required long DamageFound { get; init; }
 
     public required long DamageRepaired { get; init; }
+
+    /// <summary>Whether the gateway that reports this gets replies from it, whatever they are.</summary>
+    public bool IsReached() => State is not ("down" or "silent");
 
     public bool Votes() => Role is "member" or "witness";
 }

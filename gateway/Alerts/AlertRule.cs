@@ -14,6 +14,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule EtcdRefusesWrites = new(nameof(EtcdRefusesWrites), Severity.Warning, TimeSpan.Zero, true);
     public static readonly AlertRule EtcdMemberFails = new(nameof(EtcdMemberFails), Severity.Warning, TimeSpan.FromMinutes(1), true);
     public static readonly AlertRule Unreachable = new(nameof(Unreachable), Severity.Warning, TimeSpan.FromMinutes(1), true);
+    public static readonly AlertRule LinkCut = new(nameof(LinkCut), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule Damage = new(nameof(Damage), Severity.Warning, TimeSpan.Zero);
     public static readonly AlertRule RowsDamaged = new(nameof(RowsDamaged), Severity.Warning, TimeSpan.Zero);
     public static readonly AlertRule LittleRoom = new(nameof(LittleRoom), Severity.Warning, TimeSpan.FromMinutes(5));
@@ -33,7 +34,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule[] All =
     [
         NobodyServes, MachineCopied, TwoHistories, DiskFails, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, EtcdMemberFails,
-        Unreachable, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed,
+        Unreachable, LinkCut, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed,
         AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, BackgroundWorkFails,
         ClockWentBack, OverQuota,
     ];

@@ -20,6 +20,7 @@ internal static class DiskAlerts
     public static Alert Restate(Alert alert, IReadOnlyList<MachineNode> own, IReadOnlyList<FailedDisk>? failed = null)
     {
         if (alert.Rule != AlertRule.NodeAway.Name && alert.Rule != AlertRule.Damage.Name) return alert;
+        if (alert.Advice.EndsWith(StatusAlerts.FullAdvice, StringComparison.Ordinal)) return alert;
         if (own.FirstOrDefault(node => node.Name == alert.Subject.Split('/')[^1])?.Disk is not { } disk) return alert;
 
         return alert with

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Gateway.Admin;
 using Gateway.Machines.Certificates;
+using Gateway.Machines.Failures;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Alerts;
@@ -8,6 +9,8 @@ namespace Gateway.Alerts;
 /// <summary>Finds the alerts in the status of a gateway. For one thread.</summary>
 internal sealed class StatusAlerts
 {
+    public const string FullAdvice = "Free space on its disk, or give it a larger one.";
+
     private static readonly TimeSpan DamageShown = TimeSpan.FromHours(1);
     private static readonly TimeSpan CertificateWarning = TimeSpan.FromDays(14);
 
@@ -29,14 +32,6 @@ internal sealed class StatusAlerts
                 _ => "Renew it: nasgate cluster renew --out DIR",
             });
 
-    /// <summary>How many more nodes may fail before the volume stops.</summary>
-    public static int CountSpareNodes(VolumeReport volume)
-    {
-        var members = volume.Nodes.Where(node => node.Votes()).ToList();
-        var spare = members.Count(node => node.State is "up" or "full") - (members.Count / 2 + 1);
-        return volume.Layout is { IsCurrent: true } layout ? Math.Min(spare, layout.Survives) : spare;
-    }
-
     public static bool IsUnserved(VolumeReport volume) => volume.Role == "owner" ? volume.State != "serving" : volume.Owner is null;
 
     public static Alert NotServed(VolumeReport volume) => AlertRule.NobodyServes.Raise(
@@ -53,7 +48,7 @@ internal sealed class StatusAlerts
 
         foreach (var alert in volume.Nodes.Where(node => !HasDiverged(node)).SelectMany(node => Find(volume, node, now)))
             yield return alert;
-        if (volume.AvailableBytes < volume.TotalBytes / 10)
+        if (IsNearlyFull(volume))
         {
             yield return AlertRule.LittleRoom.Raise(
                 volume.Name, $"Volume {volume.Name} is more than 90% full",
@@ -79,6 +74,28 @@ internal sealed class StatusAlerts
             : "It is rebuilt automatically from the nodes. ")
         + "Check the memory and the disk of the gateway, then run: nasgate verify");
 
+    private static bool IsNearlyFull(VolumeReport volume) => volume.AvailableBytes < volume.TotalBytes / 10;
+
+    // The other nodes may hide it: the volume has space until one of them fails.
+    private static bool IsNearlyFull(VolumeReport volume, NodeReport node)
+    {
+        var usedBytes = volume.Layout?.Nodes.FirstOrDefault(stored => stored.Id == node.Id)?.UsedBytes ?? 0;
+        var lowBytes = Math.Max((usedBytes + node.AvailableBytes) / 10, Math.Min(volume.AvailableBytes, VolumeFacts.RoomBytesMin));
+        return node is { State: "up", IsUnchecked: false } && node.AvailableBytes < lowBytes && !IsNearlyFull(volume);
+    }
+
+    private static string RiskOf(VolumeReport volume) => volume.Layout is { IsCurrent: true, Survives: < 0 } ? "Some files cannot be read. "
+        : volume.State == "serving" && NodeFailures.Count(volume, countMax: 1) == 0 ? "The volume cannot tolerate another node failure. "
+        : "";
+
+    private static Alert Away(VolumeReport volume, NodeReport node)
+    {
+        var remedy = volume.Layout is null ? $"replace it: nasgate node replace {node.Id} NEW" : $"rebuild it: nasgate node lost {node.Id}";
+        return AlertRule.NodeAway.Raise(
+            $"{volume.Name}/{node.Id}", $"Node {node.Id} of volume {volume.Name} is {node.State}",
+            RiskOf(volume) + (node.State == "full" ? FullAdvice : $"Bring the node back online, or {remedy} --volume {volume.Name}"));
+    }
+
     private static bool HasDiverged(NodeReport node) => node.Problem.StartsWith($"{LinkRefusal.Diverged}:", StringComparison.Ordinal);
 
     private static Alert Diverged(VolumeReport volume, NodeReport node) => AlertRule.TwoHistories.Raise(
@@ -91,21 +108,25 @@ internal sealed class StatusAlerts
         var subject = $"{volume.Name}/{node.Id}";
         if (node.State != "up")
         {
-            var risk = volume.Layout is { IsCurrent: true, Survives: < 0 } ? "Some files cannot be read. "
-                : CountSpareNodes(volume) == 0 ? "The volume cannot tolerate another node failure. "
-                : "";
-            var remedy = volume.Layout is null
-                ? $"replace it: nasgate node replace {node.Id} NEW"
-                : $"rebuild it: nasgate node lost {node.Id}";
-            yield return AlertRule.NodeAway.Raise(
-                subject, $"Node {node.Id} of volume {volume.Name} is {node.State}",
-                $"{risk}Bring the node back online, or {remedy} --volume {volume.Name}");
+            yield return Away(volume, node);
         }
         else if (node.OwedSlices > 0 && volume.Change is null)
         {
             yield return AlertRule.Owed.Raise(
                 subject, $"Node {node.Id} of volume {volume.Name} needs healing",
                 "Missing data is copied in the background. To speed this up: nasgate heal --now");
+        }
+        else if (volume.Lags(node))
+        {
+            yield return AlertRule.Owed.Raise(
+                subject, $"Node {node.Id} of volume {volume.Name} is behind with its journal",
+                $"{RiskOf(volume)}It catches up by itself. If it does not, restart it.");
+        }
+
+        if (IsNearlyFull(volume, node))
+        {
+            yield return AlertRule.LittleRoom.Raise(
+                subject, $"Node {node.Id} of volume {volume.Name} is nearly full", $"{RiskOf(volume)}{FullAdvice}");
         }
 
         if (node.DamageFound == 0) _damage.Remove(subject);

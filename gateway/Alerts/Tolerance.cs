@@ -1,5 +1,6 @@
 using System.Net;
 using Gateway.Admin;
+using Gateway.Machines.Failures;
 using Gateway.Settings;
 using Gateway.Sockets;
 
@@ -14,7 +15,7 @@ internal static class Tolerance
     public static string Describe(IReadOnlyList<VolumeReport> volumes, IReadOnlyList<string?> gateways)
     {
         var copies = volumes.Min(volume => volume.Nodes.Count(node => node.Role == "member"));
-        var spare = volumes.Min(StatusAlerts.CountSpareNodes);
+        var spare = volumes.Min(volume => NodeFailures.Count(volume));
         var tolerance = spare > 0 ? $"Tolerates {spare} failure{(spare == 1 ? "" : "s")}." : "Cannot tolerate a node failure.";
         var nodes = volumes.Any(volume => volume.Layout is not null)
             ? $"The files are spread over the nodes. {tolerance}"
@@ -43,9 +44,8 @@ internal static class Tolerance
             : " The files do not survive the loss of a disk yet: see nasgate volume show";
     }
 
-    private static bool DependsOnOneMachine(VolumeReport volume) => volume.Layout is { IsCurrent: true } layout
-        ? layout.Domain != "host" || layout.JournalSurvives < 1
-        : volume.Nodes.Where(node => node.Votes()).CountBy(MachineOf).Max(machine => machine.Value) > StatusAlerts.CountSpareNodes(volume);
+    private static bool DependsOnOneMachine(VolumeReport volume) => !NodeFailures.SurvivesHost(
+        volume, node => volume.Layout?.Nodes.FirstOrDefault(stored => stored.Id == node.Id)?.Location ?? MachineOf(node));
 
     private static string MachineOf(NodeReport node) => node.Address == NodeReport.InProcess
         ? ThisMachine

@@ -9,6 +9,7 @@ namespace Gateway.Hosting;
 internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<CertificateReport>> certificates)
 {
     private const int QuotasMax = 100;
+    private const string NoFailover = "A volume that is served goes on, but cannot fail over.";
 
     /// <summary>For checks that cost more than reading memory.</summary>
     private static readonly TimeSpan SlowPeriod = TimeSpan.FromSeconds(10);
@@ -23,7 +24,7 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
 
     public List<Alert> Find(IReadOnlyList<VolumeReport> volumes)
     {
-        var survey = gateway.Machines.Survey([.. volumes.Where(volume => volume.Role == "owner")]);
+        var survey = gateway.Machines.Survey(volumes);
         var own = gateway.Disks?.Nodes ?? [];
         var domain = gateway.Domain.Health.FindAlerts(gateway.Options.Name);
         var loops = LoopAlerts.Find(gateway.Loops.Reports, gateway.Options.Name, _control.Length > 0, gateway.Time.GetUtcNow());
@@ -103,13 +104,11 @@ internal sealed class GatewayAlerts(GatewayParts gateway, Func<IEnumerable<Certi
         }
         catch (ControlPlaneException error) when (error.IsRefusal)
         {
-            var advice = $"Volumes are served, but cannot fail over. {error.Message}";
-            return [AlertRule.EtcdRefusesWrites.Raise("etcd", "etcd refuses writes", advice)];
+            return [AlertRule.EtcdRefusesWrites.Raise("etcd", "etcd refuses writes", $"{NoFailover} {error.Message}")];
         }
         catch (ControlPlaneException)
         {
-            const string advice = "Volumes are served, but cannot fail over. Start a majority of etcd's members.";
-            return [AlertRule.EtcdHasNoLeader.Raise("etcd", "etcd does not answer", advice)];
+            return [AlertRule.EtcdHasNoLeader.Raise("etcd", "etcd does not answer", $"{NoFailover} Start a majority of etcd's members.")];
         }
     }
 }

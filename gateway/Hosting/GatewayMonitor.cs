@@ -105,7 +105,7 @@ internal sealed class GatewayMonitor : IAsyncDisposable
 
     private void Look(DateTimeOffset now)
     {
-        var volumes = _gateway.Volumes.Statuses.Select(status => status.ToReport()).ToList();
+        var volumes = _gateway.Statuses.Select(status => status.ToReport()).ToList();
         _owned = [.. volumes.Where(volume => volume.Role == "owner").Select(volume => volume.Name)];
         var facts = volumes.Where(volume => volume is { Role: "owner", State: "serving" }).Select(Describe).ToHashSet();
         foreach (var fact in facts.Except(_facts)) Events.Add(Severity.Notice, fact);

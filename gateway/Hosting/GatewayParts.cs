@@ -8,6 +8,7 @@ using Gateway.Machines.Members;
 using Gateway.Realms;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
+using Gateway.Replication.Owner;
 using Gateway.Settings;
 using Gateway.Users;
 
@@ -41,6 +42,9 @@ internal sealed record GatewayParts(
 
     /// <summary>The end of the authority that renews the certificates of joined machines; null on other gateways.</summary>
     public DateTimeOffset? AuthorityEnds { get; init; }
+
+    /// <summary>The volumes, as this gateway sees them.</summary>
+    public IEnumerable<VolumeStatus> Statuses => Volumes.Statuses.Select(Machines.Correct);
 
     /// <summary>The volumes that are served here.</summary>
     public IEnumerable<(string Volume, FileTree Tree)> Trees =>

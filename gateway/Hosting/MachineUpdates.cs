@@ -50,6 +50,11 @@ internal sealed class MachineUpdates(
         }
 
         if (await _certificates.Issued(_key).FindAsync(cancellation) is { } issued) _files.Install(issued, _key, time.GetUtcNow());
+        if (!_identity.Own.Witness) return;
+
+        var end = _files.ReadEnd();
+        await _machines.ChangeAsync(
+            _identity.Name, own => own.Key != _key || own.CertificatesEnd == end ? own : own with { CertificatesEnd = end }, cancellation);
     }
 
     private static MachineRecord Started(MachineRecord record) =>

@@ -36,6 +36,10 @@ internal sealed record MachineRecord
 
     public DateTimeOffset Joined { get; init; }
 
+    /// <summary>Of a witness: when the certificates that it has installed expire. After that it cannot fetch renewed ones.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? CertificatesEnd { get; init; }
+
     [JsonIgnore]
     public MachinePorts Ports => new(Port);
 

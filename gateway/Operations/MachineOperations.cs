@@ -7,36 +7,47 @@ namespace Gateway.Operations;
 
 /// <summary>Lists and removes machines, and puts them into maintenance.</summary>
 /// <remarks>
-/// The operations only change a machine's record; volumes and etcd follow in the background. Each takes the volumes as their owners see
-/// them.
+/// The operations only change a machine's record; volumes and etcd follow in the background. Each takes what the gateways have
+/// reported.
 /// </remarks>
 internal sealed class MachineOperations(GatewayParts gateway)
 {
     private readonly MachineRecords _records = new(gateway.Control);
 
     /// <summary>From memory, so that it works while the control plane is unreachable.</summary>
-    public MachineList List(IReadOnlyList<VolumeReport> volumes)
+    public MachineList List(GatewayReports reports)
     {
-        var survey = gateway.Machines.Survey(volumes);
+        var survey = gateway.Machines.Survey(reports.Volumes) with { Gateways = reports.Statuses };
         if (survey.View.Machines.Count > 0) return new MachineListing(survey).List(gateway.Options.Name);
 
         // Only nasgate up has a gateway that is given no nodes and no etcd.
         return gateway.Options is { Nodes.Count: 0, UsesEtcd: false }
-            ? MachineListing.ListAlone(Environment.MachineName, OwnAddress.Of(gateway.Options).Host, volumes)
+            ? MachineListing.ListAlone(Environment.MachineName, OwnAddress.Of(gateway.Options).Host, reports.Volumes)
             : new MachineList("This cluster was not built with nasgate join. See nasgate gateway list and node list.", 0, false, []);
     }
 
-    /// <summary>Says what <see cref="RemoveAsync"/> would do, or fails as that would.</summary>
-    public async Task<RemovalPlan> PlanRemovalAsync(string name, IReadOnlyList<VolumeReport> volumes, CancellationToken cancellation)
+    /// <summary>The same, but it asks the members of etcd before it promises anything. Their state in memory is seconds old.</summary>
+    public async Task<MachineList> ListAsync(GatewayReports reports, CancellationToken cancellation)
     {
-        var (machine, checks) = await SurveyAsync(name, volumes, cancellation);
+        var list = List(reports);
+        if (list.Tolerates == 0) return list;
+
+        var etcd = await gateway.Machines.Etcd.ReadAsync(cancellation);
+        var survey = gateway.Machines.Survey(reports.Volumes) with { Etcd = etcd, Gateways = reports.Statuses };
+        return new MachineListing(survey).List(gateway.Options.Name);
+    }
+
+    /// <summary>Says what <see cref="RemoveAsync"/> would do, or fails as that would.</summary>
+    public async Task<RemovalPlan> PlanRemovalAsync(string name, GatewayReports reports, CancellationToken cancellation)
+    {
+        var (machine, checks) = await SurveyAsync(name, reports, cancellation);
         return checks.PlanRemoval(machine);
     }
 
     /// <summary>Begins the removal. The machine stays in the list until its copies and its vote have moved.</summary>
-    public async Task RemoveAsync(string name, IReadOnlyList<VolumeReport> volumes, CancellationToken cancellation)
+    public async Task RemoveAsync(string name, GatewayReports reports, CancellationToken cancellation)
     {
-        var (machine, checks) = await SurveyAsync(name, volumes, cancellation);
+        var (machine, checks) = await SurveyAsync(name, reports, cancellation);
         if (machine.State == MachineState.Leaving) return;
 
         checks.PlanRemoval(machine);
@@ -50,9 +61,9 @@ internal sealed class MachineOperations(GatewayParts gateway)
         throw OperationException.Conflict($"cannot remove {name}: the other machines are being removed");
     }
 
-    public async Task SetMaintenanceAsync(string name, bool on, IReadOnlyList<VolumeReport> volumes, CancellationToken cancellation)
+    public async Task SetMaintenanceAsync(string name, bool on, GatewayReports reports, CancellationToken cancellation)
     {
-        var (machine, checks) = await SurveyAsync(name, volumes, cancellation);
+        var (machine, checks) = await SurveyAsync(name, reports, cancellation);
         if (on && machine.State != MachineState.Member)
             throw OperationException.Conflict($"{name} is {(machine.State == MachineState.Joining ? "still joining" : "being removed")}");
 
@@ -63,7 +74,7 @@ internal sealed class MachineOperations(GatewayParts gateway)
         // As above: the other request may have been written in between.
         try
         {
-            (await SurveyAsync(name, volumes, CancellationToken.None)).Checks.RequireSurvivalWithout(machine);
+            (await SurveyAsync(name, reports, CancellationToken.None)).Checks.RequireSurvivalWithout(machine);
         }
         catch (OperationException)
         {
@@ -80,13 +91,18 @@ internal sealed class MachineOperations(GatewayParts gateway)
     }
 
     private async Task<(MachineRecord Machine, MachineChecks Checks)> SurveyAsync(
-        string name, IReadOnlyList<VolumeReport> volumes, CancellationToken cancellation)
+        string name, GatewayReports reports, CancellationToken cancellation)
     {
         var view = await MachineView.ReadAsync(gateway.Control, cancellation);
         if (view.Machines.Count == 0)
             throw OperationException.Conflict("no machine has joined this one", "machines are added with nasgate invite");
 
         var machine = view.Find(name) ?? throw OperationException.NotFound("machine", name);
-        return (machine, new MachineChecks(new MachineSurvey(view, volumes, await gateway.Machines.Etcd.ReadAsync(cancellation))));
+        var etcd = await gateway.Machines.Etcd.ReadAsync(cancellation);
+        return (machine, new MachineChecks(new MachineSurvey(view, reports.Volumes, etcd) { Gateways = reports.Statuses }));
     }
 }
+
+/// <param name="Volumes">As their owners see them.</param>
+/// <param name="Statuses">Of the gateways that have answered, by name.</param>
+internal sealed record GatewayReports(IReadOnlyList<VolumeReport> Volumes, IReadOnlyDictionary<string, StatusReport> Statuses);

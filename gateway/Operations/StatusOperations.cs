@@ -15,13 +15,7 @@ internal sealed class StatusOperations(LinkTrust trust, GatewayParts gateway) : 
     {
         ClusterId = gateway.Secret.Cluster.ToString(),
         UptimeSeconds = Math.Round(gateway.Time.GetElapsedTime(_began).TotalSeconds, 1),
-        Volumes = [.. gateway.Volumes.Statuses.Select(status => status.ToReport() with
-        {
-            Address = gateway.Volumes.Places.Of(status)?.ToString(),
-            Exports = gateway.Server.PathsOf(status.Volume),
-            ProtectedExports = MountCommand.ListProtected(gateway.Server, status.Volume),
-            IsStopped = gateway.Server.IsStopped(status.Volume),
-        })],
+        Volumes = new VolumeReports(gateway).List(),
         Clients = _load.Clients(),
         Rates = _load.Rates(),
         ResidentBytes = Environment.WorkingSet,

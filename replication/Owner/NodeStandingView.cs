@@ -9,7 +9,7 @@ namespace Gateway.Replication.Owner;
 internal static class NodeStandingView
 {
     // A node that works answers every heartbeat.
-    private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(2);
 
     /// <summary>Used for a node that has not reported its condition yet.</summary>
     private static readonly NodeCondition NotAsked = new() { Outcome = NodeOutcome.Ok };
@@ -28,6 +28,7 @@ internal static class NodeStandingView
             State = StateOf(peer, progress, sinceReply),
             Problem = peer.Problem ?? "",
             MatchIndex = progress.MatchIndex,
+            IsBehind = progress.IsBehind,
             CommitHint = condition.CommitHint,
 
             // In this order, so that a slice which is refused just now counts in at least one of them.

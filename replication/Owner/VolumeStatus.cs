@@ -67,6 +67,9 @@ public sealed record VolumeStatus
     /// <summary>The gateway that serves the volume, according to the control plane; null when none is known.</summary>
     public string? Owner { get; init; }
 
+    /// <summary>Of a standby: a node that it reaches has heard an owner lately.</summary>
+    public bool HearsOwner { get; init; }
+
     /// <summary>The address that this gateway gives for clients: host and port. Null when it is unknown.</summary>
     public string? OwnerAddress { get; init; }
 
@@ -159,6 +162,12 @@ public sealed record NodeStanding
 
     /// <summary>Up to this entry, the node's journal is durable and equal to the owner's.</summary>
     public required ulong MatchIndex { get; init; }
+
+    /// <inheritdoc cref="Quorum.MemberProgress.IsBehind"/>
+    public bool IsBehind { get; init; }
+
+    /// <summary>The owner has not compared its slices since it came back, so it may lack more than <see cref="OwedSlices"/>.</summary>
+    public bool IsUnchecked { get; init; }
 
     public required ulong CommitHint { get; init; }
 

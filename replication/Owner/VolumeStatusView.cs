@@ -68,8 +68,17 @@ internal sealed class VolumeStatusView(
             SpilledSlices = work.Slices.Spilled.Slices,
             SpilledBytes = work.Slices.Spilled.Bytes,
             SpillReason = work.Slices.Spilled.Slices == 0 ? "" : SpillReason.Of(peers, work.Owed),
-            Nodes = [.. peers.Select(peer =>
-                NodeStandingView.Of(peer, owner.ProgressOf(peer.Node), work.Owed, owner.SinceReply(peer.Node)))],
+            Nodes = [.. peers.Select(StandingOf)],
+        };
+    }
+
+    private NodeStanding StandingOf(NodePeer peer)
+    {
+        // Before the owed slices are counted: a comparison adds them before it ends.
+        var isUnchecked = peer.Condition is null || !peer.IsWitness && !work.Heal.IsChecked(peer);
+        return NodeStandingView.Of(peer, owner.ProgressOf(peer.Node), work.Owed, owner.SinceReply(peer.Node)) with
+        {
+            IsUnchecked = isUnchecked,
         };
     }
 

@@ -16,6 +16,9 @@ public readonly record struct MemberProgress
     /// <summary>Of a learner: it is complete and within <see cref="OwnerOptions.LearnerBehindBytesMax"/>.</summary>
     public required bool CaughtUp { get; init; }
 
+    /// <summary>It is unknown where its log ends, or it is being sent entries that the owner no longer has in memory.</summary>
+    public bool IsBehind { get; init; }
+
     public required ulong Nonce { get; init; }
 
     public required LimboReason Limbo { get; init; }

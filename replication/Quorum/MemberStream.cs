@@ -185,6 +185,7 @@ internal sealed class MemberStream(int slot, VolumeMember member)
         Nonce = Nonce,
         Counts = Counts,
         CaughtUp = CaughtUp,
+        IsBehind = Probing || CatchUp is not null,
         Limbo = Limbo,
         Full = Full || !HasRoom,
         Stalled = Stalled,

@@ -321,7 +321,9 @@ public sealed class VolumeLifecycle : IAsyncDisposable
             Nodes = [.. status.Nodes.Select(node => node with
             {
                 CommitHint = accounts.FirstOrDefault(account => account?.Node == node.Node)?.CommitHint ?? 0,
+                State = node.State != "down" && standby.Tail.SinceAnswer(node.Node) > NodeStandingView.SilentAfter ? "silent" : node.State,
             })],
+            HearsOwner = accounts.Any(account => account is not null && !TakeoverRule.ReportsSilence(account, _news!.Record)),
             Epoch = _news!.Record.Epoch,
             CommitIndex = standby.Tail.AppliedIndex + standby.Tail.BehindEntries,
             AppliedIndex = standby.Tail.AppliedIndex,

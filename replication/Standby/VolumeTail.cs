@@ -39,6 +39,8 @@ internal sealed class VolumeTail : IAsyncDisposable
     private readonly TailSource _source;
     private readonly NodeAccount?[] _accounts;
     private readonly TimeSpan[] _roundTrips;
+    private readonly IReadOnlyList<NodePeer> _nodes;
+    private readonly long[] _answeredAt;
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _closing = new();
     private readonly Task _running;
@@ -52,9 +54,11 @@ internal sealed class VolumeTail : IAsyncDisposable
         (_site, _news, _heard) = (site, news, heard);
         _copy = new StandbyCopy(site, news, site.Loggers.CreateLogger<VolumeTail>());
         _source = new TailSource(site.Time);
-        var nodes = site.Nodes;
+        var nodes = _nodes = site.Nodes;
         _accounts = new NodeAccount?[nodes.Count];
         _roundTrips = new TimeSpan[nodes.Count];
+        _answeredAt = new long[nodes.Count];
+        for (var place = 0; place < nodes.Count; place++) _answeredAt[place] = site.Time.GetTimestamp();
         _running = Task.WhenAll(nodes.Select(FollowAsync));
     }
 
@@ -93,6 +97,18 @@ internal sealed class VolumeTail : IAsyncDisposable
             foreach (var account in Accounts) known = Math.Max(known, account?.CommitHint ?? 0);
             return known;
         }
+    }
+
+    /// <summary>How long a member has not answered, although its link may still be open. Zero for other nodes.</summary>
+    public TimeSpan SinceAnswer(string node)
+    {
+        for (var place = 0; place < _nodes.Count; place++)
+        {
+            if (_nodes[place].Node != node) continue;
+            lock (_gate) return _site.Time.GetElapsedTime(_answeredAt[place]);
+        }
+
+        return TimeSpan.Zero;
     }
 
     /// <summary>Stops writing. The rows are complete up to an entry, and may be written by another object.</summary>
@@ -189,6 +205,7 @@ internal sealed class VolumeTail : IAsyncDisposable
             var account = reply is null ? null : NodeAccount.Of(peer.Node, reply, now, _news.Record.LeaseMilliseconds);
             if (_accounts[place] is { } before) account = account?.After(before, _site.Time.GetElapsedTime(before.ReceivedAt, now));
             _accounts[place] = account;
+            if (account is not null) _answeredAt[place] = now;
             if (roundTrip is { } measured) _roundTrips[place] = measured;
             _source.Choose(_accounts, _roundTrips, peer.IsLocal ? place : TailSource.None);
         }

@@ -31,6 +31,9 @@ public readonly record struct Protection(int DataColumns, int Spares)
 
     public static Protection Copies(int count) => new(1, count - 1);
 
+    /// <summary>W: new content is to survive as many losses as a journal with these voters, as far as the protection goes.</summary>
+    public int CopiesNeeded(int voters) => 1 + Math.Min(Spares, (voters - 1) / 2);
+
     public static bool TryParse(string text, out Protection protection)
     {
         var numbers = Array.ConvertAll(

@@ -1,7 +1,8 @@
 import { Plus } from "lucide";
 import type { ComponentChildren } from "preact";
 import { type Api, ask, url } from "../api";
-import { command, count, duration, size } from "../text";
+import { useResource } from "../polling";
+import { command, count, duration, plain, size } from "../text";
 import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Badge, Card, Meter } from "../ui/parts";
@@ -92,6 +93,12 @@ const Work = ({ of }: { of: Api["LayoutWorkReport"] }) => (
   </>
 );
 
+// The drive also needs etcd and a gateway, so the machines may tolerate less than the layout does.
+function Tolerance() {
+  const list = useResource<Api["MachineList"]>("machines", 5).value;
+  return list?.isJoined ? <p class={`note ${list.tolerates > 0 ? "good" : "warning"}`}>{plain(list.summary)}</p> : null;
+}
+
 const Summary = ({ volume, of }: { volume: Volume; of: Report }) => (
   <Card title={`Space of ${volume.name}`} tools={<Do needs="administrator" label="Change protection" action={protect(volume)} />}>
     <p>
@@ -103,6 +110,7 @@ const Summary = ({ volume, of }: { volume: Volume; of: Report }) => (
         ? "Some content cannot be read until nodes return."
         : `Content survives the loss of ${count(of.survives, of.domain)}, the journal that of ${Math.max(0, of.journalSurvives)}.`}
     </p>
+    <Tolerance />
     {of.work && <Work of={of.work} />}
     {of.warnings.map((warning) => (
       <p class="note warning" key={warning}>

@@ -140,6 +140,7 @@ export function Machines({ cluster }: PageProps) {
             }
           />
         )}
+        {machines.map(({ problem }) => problem && !list?.summary.includes(problem) && <p class="note warning">{plain(problem)}</p>)}
         {machines.map(({ name, state, waits }) => waits && <p>{plain(`${name} is ${state}: ${waits}.`)}</p>)}
       </Card>
       {may("administrator") && list?.isJoined && <Invitations />}

@@ -31,20 +31,25 @@ internal static class ClusterRoutes
     public static async Task<Overview> SurveyAsync(ApiCall call)
     {
         var (gateways, silent) = await ListAsync(call);
-        List<VolumeReport> volumes =
-        [
-            .. gateways.SelectMany(gateway => gateway.Status.Volumes).GroupBy(volume => volume.Name)
-                .Select(views => views.MaxBy(view => (view.Role == "owner", view.Epoch))!)
-                .OrderBy(volume => volume.Name, StringComparer.Ordinal),
-        ];
-        List<Alert> alerts = [.. gateways.SelectMany(gateway => gateway.Alerts).DistinctBy(alert => alert.Id).OrderBy(AlertRule.RankOf)];
+        var reports = Merge(gateways);
+        var volumes = reports.Volumes;
+        var alerts = AlertOrder.Merge(gateways.SelectMany(gateway => gateway.Alerts));
         var running = call.Gateway.Gateways.Others.Where(other => other.GoneSince is null).Select(other => other.Record.Console);
         List<string?> hosts = [.. running.Append(call.Api.SharedAddress).Select(console => console is null ? null : new Uri(console).Host)];
-        var tolerance = call.Gateway.Machines.View.Machines.Count > 0 ? call.Operations.Machines.List(volumes).Summary : null;
+        var tolerance = call.Gateway.Machines.View.Machines.Count > 0 ? call.Operations.Machines.List(reports).Summary : null;
         var warning = NfsExposure.Describe(call.Gateway.Options, volumes.Select(volume => volume.Name))
             ?? NfsExposure.DescribeMissing(call.Gateway);
         return new Overview(Health.Of(volumes, alerts, hosts, tolerance) with { Warning = warning }, volumes, alerts, gateways, silent);
     }
+
+    /// <summary>Chooses the owner's view of each volume, if the owner has answered.</summary>
+    public static GatewayReports Merge(IReadOnlyList<GatewayReport> gateways) => new(
+        [
+            .. gateways.SelectMany(gateway => gateway.Status.Volumes).GroupBy(volume => volume.Name)
+                .Select(views => views.MaxBy(view => (view.Role == "owner", view.Epoch))!)
+                .OrderBy(volume => volume.Name, StringComparer.Ordinal),
+        ],
+        gateways.DistinctBy(gateway => gateway.Name).ToDictionary(gateway => gateway.Name, gateway => gateway.Status));
 
     private static async Task<StatusReport> GetStatusAsync(ApiCall call) =>
         call.Operations.Status.Get() with { Machines = call.Read("machines", false) ? await MachineRoutes.ListAsync(call) : null };
@@ -67,7 +72,7 @@ internal static class ClusterRoutes
             : new ApiException(503, health.Summary, health.Reason);
     }
 
-    private static async Task<Gathered<GatewayReport>> ListAsync(ApiCall call)
+    public static async Task<Gathered<GatewayReport>> ListAsync(ApiCall call)
     {
         var api = call.Api;
         var status = call.Operations.Status.Get() with { Certificates = [.. api.ListCertificates()] };

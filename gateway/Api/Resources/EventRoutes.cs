@@ -14,8 +14,7 @@ internal static class EventRoutes
     [
         new Route("GET events?limit", Role.Viewer, "event list", "List the events, newest first").Answers(ListAsync),
         new Route("GET alerts", Role.Viewer, "alert list", "List the active alerts").Answers(async call =>
-            (await call.GatherAsync(await AlertMask.ListAlertsAsync(call)))
-                .Arrange(all => all.DistinctBy(one => one.Id).OrderBy(AlertRule.RankOf))),
+            (await call.GatherAsync(await AlertMask.ListAlertsAsync(call))).Arrange(AlertOrder.Merge)),
         new Route("POST alerts/silence", Role.Operator, "alert silence", "Silence an alert for some hours. 0 cancels the silence")
             .Does<Silence>(SilenceAsync),
         new Route("POST alerts/test", Role.Administrator, "alert test", "Send a test notification").Does(TestAsync),

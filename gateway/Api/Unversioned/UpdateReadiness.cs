@@ -9,17 +9,13 @@ namespace Gateway.Api.Unversioned;
 /// <summary>Tells a rolling update when it may stop the next gateway or node. Any thread.</summary>
 internal sealed class UpdateReadiness(ApiParts api)
 {
-    /// <summary>While clients write, a node outside the fastest majority always lacks some entries.</summary>
-    private const ulong BehindEntriesMax = 2000;
-
     private volatile bool _hasCaughtUp;
 
     /// <summary>A node that no volume uses has caught up. None has while a volume is without an owner, who alone would know.</summary>
     /// <param name="volumes">As their owners see them.</param>
     public static bool IsCaughtUp(string node, IReadOnlyList<VolumeReport> volumes) => volumes.Count > 0 && volumes.All(volume =>
         volume is { Role: "owner", State: "serving" } && volume.Nodes.Where(one => one.Id == node).All(one =>
-            one is { State: "up" or "full", OwedSlices: 0 }
-            && (!one.Votes() || one.MatchIndex + BehindEntriesMax >= volume.CommittedIndex)));
+            one is { State: "up" or "full", OwedSlices: 0, IsUnchecked: false } && !volume.Lags(one)));
 
     /// <inheritdoc cref="Addresses.ReadinessEndpoint.IsCaughtUp"/>
     public async Task<bool> IsCaughtUpAsync(string? node, HttpContext http)

@@ -23,6 +23,14 @@ internal static class Reports
         var status => status with { Machines = (await run.AskAsync<StatusReport>($"GET status?machines=true")).Machines },
     };
 
+    /// <summary>The owners' views of the volumes that the status shows as a standby. None for a caller without credentials.</summary>
+    public static async Task<IReadOnlyList<VolumeReport>> GetOwnedAsync(Invocation run, StatusReport status)
+    {
+        if (status.Volumes.All(volume => volume.Role == "owner") || await TryGetStatusAsync(run) is null) return [];
+
+        return (await run.AskAsync<List<VolumeReport>>($"GET volumes")).FindAll(volume => volume.Role == "owner");
+    }
+
     public static async Task<VerifyReport> VerifyAsync(Invocation run, string? path)
     {
         if (await TryGetStatusAsync(run) is not { } status)

@@ -4,7 +4,6 @@ using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.Settings;
-using Spectre.Console;
 
 namespace Gateway.Cli.Deployment;
 
@@ -23,7 +22,7 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
     {
         new VolumeAddCommand(verbs, common, environment).Add(), new VolumeEnsureCommand(verbs).Ensure(),
         verbs.Make("list", "List the volumes with their gateways, space and mount addresses", [verbs.Json], ListAsync),
-        verbs.Make("show", "Show a volume and its nodes", [_volume, verbs.Json], ShowAsync),
+        verbs.Make("show", "Show a volume and its nodes", [_volume, verbs.Json], run => VolumeDisplay.ShowAsync(run, run.Get(_volume))),
         new LayoutCommands(verbs).Set(),
         verbs.Make("remove", "Delete a volume and all its files, on all nodes", [_volume, _yes, _force, verbs.Json], RemoveAsync),
         verbs.Make("move", "Move a volume to another gateway while clients keep working", [_volume, _to, verbs.Json], MoveAsync),
@@ -37,18 +36,6 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
     {
         var volumes = (await Reports.GetStatusAsync(run)).Volumes;
         run.Show(volumes, console => VolumeTables.Write(console, volumes));
-    }
-
-    private async Task ShowAsync(Invocation run)
-    {
-        var volume = (await Reports.GetStatusAsync(run)).Volumes.FirstOrDefault(one => one.Name == run.Get(_volume))
-            ?? throw OperationException.NotFound("volume", run.Get(_volume));
-        var directories = run.IsJson ? [] : await LayoutCommands.DescribeDirectoriesAsync(run, volume);
-        run.Show(volume, console =>
-        {
-            StatusTables.Write(console, volume);
-            foreach (var line in directories) console.WriteLine(line);
-        });
     }
 
     private async Task MoveAsync(Invocation run)

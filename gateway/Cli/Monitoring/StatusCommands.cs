@@ -18,7 +18,8 @@ internal sealed class StatusCommands(Verbs verbs)
     public Command Status() => verbs.Make("status", "Show the state of volumes and nodes, clients and rates", [verbs.Json], async run =>
     {
         var report = await Reports.GetWholeStatusAsync(run);
-        run.Show(report, console => StatusTables.Write(console, report));
+        var owned = run.IsJson ? [] : await Reports.GetOwnedAsync(run, report);
+        run.Show(report, console => StatusTables.Write(console, report, owned));
     });
 
     public Command Verify() =>

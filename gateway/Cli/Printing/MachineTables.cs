@@ -25,6 +25,9 @@ internal static class MachineTables
     {
         foreach (var machine in list.Machines.Where(machine => machine.Waits.Length > 0))
             console.WriteLine(PlainText.Of($"{machine.Name} is {machine.State}: {machine.Waits}"));
+        var problems = list.Machines.Select(machine => machine.Problem);
+        foreach (var problem in problems.Where(problem => !list.Summary.Contains(problem, StringComparison.Ordinal)))
+            console.WriteLine(PlainText.Of(problem));
         console.WriteLine(PlainText.Of(list.Summary));
     }
 

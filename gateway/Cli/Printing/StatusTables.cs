@@ -10,13 +10,14 @@ namespace Gateway.Cli.Printing;
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the reports that it prints.")]
 internal static class StatusTables
 {
-    public static void Write(IAnsiConsole console, StatusReport report)
+    /// <param name="owned">The volumes as their owners see them, as far as those have answered.</param>
+    public static void Write(IAnsiConsole console, StatusReport report, IReadOnlyList<VolumeReport>? owned = null)
     {
         console.MarkupLineInterpolated($"cluster {report.ClusterId}, up {TimeSpan.FromSeconds((long)report.UptimeSeconds):g}");
         foreach (var line in VersionText.Lines(report.Processes ?? [])) console.WriteLine(line);
         if (report.Machines is { } machines) MachineTables.WriteSummary(console, machines);
         foreach (var certificate in report.Certificates) Write(console, certificate);
-        foreach (var volume in report.Volumes) Write(console, volume);
+        foreach (var volume in report.Volumes) Write(console, volume, owned?.FirstOrDefault(one => one.Name == volume.Name));
         console.MarkupLineInterpolated(
             $"clients: {report.Clients.Connections} connections, {report.Clients.Mounts.Count} mounts");
         console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
@@ -50,13 +51,15 @@ internal static class StatusTables
         }
     }
 
-    public static void Write(IAnsiConsole console, VolumeReport volume)
+    /// <param name="own">The volume as the gateway that was asked sees it.</param>
+    /// <param name="owned">The view of its owner, if that is another gateway and has answered.</param>
+    public static void Write(IAnsiConsole console, VolumeReport own, VolumeReport? owned = null)
     {
+        var volume = own.Role == "owner" ? own : owned ?? own;
         console.MarkupLineInterpolated(
             $"volume {volume.Name}: {(volume.IsStopped ? "stopped" : volume.State)}, epoch {volume.Epoch}");
         var isHere = volume.Role == "owner";
-        if (!isHere && volume.Owner is { } owner)
-            console.MarkupLineInterpolated($"  gateway {owner} serves it; this one is a standby, {volume.BehindEntries} entries behind");
+        WriteRole(console, own, owned);
         if (volume.Waits.Length > 0) console.MarkupLineInterpolated($"  [red]not served[/], waiting for {volume.Waits}");
         var access = volume.IsStopped
             ? [$"closed to clients; to open it: nasgate volume start {volume.Name}"]
@@ -72,6 +75,17 @@ internal static class StatusTables
         if (!LayoutTables.TryWriteNodes(console, volume)) WriteNodes(console, volume, isHere);
         foreach (var node in volume.Nodes.Where(node => !volume.Waits.Contains(node.Problem, StringComparison.Ordinal)))
             console.MarkupLineInterpolated($"{node.Id} is unreachable ({node.Problem})");
+    }
+
+    private static void WriteRole(IAnsiConsole console, VolumeReport own, VolumeReport? owned)
+    {
+        if (own.Obstacle is { } obstacle) console.MarkupLineInterpolated($"  [yellow]this gateway {obstacle}[/]");
+        if (own.Role == "owner" || (owned?.Gateway ?? own.Owner) is not { } owner) return;
+
+        console.MarkupLineInterpolated($"  gateway {owner} serves it; this one is a standby, {own.BehindEntries} entries behind");
+        if (owned is null) console.WriteLine("  no report from that gateway: the nodes are shown as this one sees them");
+        var unreached = own.Nodes.Where(node => !node.IsReached() && owned?.Nodes.Any(one => one.Id == node.Id && one.IsReached()) == true);
+        foreach (var node in unreached) console.MarkupLineInterpolated($"  [yellow]this gateway cannot reach node {node.Id}[/]");
     }
 
     private static string DescribeCause(string cause) => cause switch

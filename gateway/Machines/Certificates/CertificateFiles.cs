@@ -79,6 +79,9 @@ internal sealed class CertificateFiles(MachineDirectory directory)
         }
     }
 
+    /// <summary>When the certificate expires with which the machine reaches etcd.</summary>
+    public DateTimeOffset ReadEnd() => Judge(Machine, CertificateDates.TermOf).Ends;
+
     /// <summary>Saves the list unless the files have a later one.</summary>
     public void Install(RevocationRecord revoked)
     {

@@ -10,6 +10,12 @@ internal sealed record EtcdReport(bool HasQuorum, IReadOnlyList<EtcdPlace> Place
     /// <summary>By machine, why its member does not work. Empty without a quorum.</summary>
     public IReadOnlyDictionary<string, string> Faults { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
+    /// <summary>It has reached its quota and refuses writes, so no gateway can take a volume over.</summary>
+    public bool IsFull { get; init; }
+
+    /// <summary>The machines whose members respond, but are still being sent earlier changes.</summary>
+    public IReadOnlyList<string> Behind { get; init; } = [];
+
     public string? Leader => Places.FirstOrDefault(place => place.IsLeader)?.Machine;
 
     public EtcdRole RoleOf(string machine) => Places.FirstOrDefault(place => place.Machine == machine)?.Role ?? EtcdRole.Client;

@@ -6,6 +6,9 @@ namespace Gateway.Machines.Etcd;
 /// <param name="Source">The client URL of the voter that was asked.</param>
 internal sealed record EtcdSurvey(string Source, IReadOnlyList<EtcdSeat> Seats, IReadOnlyList<MachineRecord> Machines, EtcdNotes Notes)
 {
+    /// <summary>The members are not asked at exactly the same moment.</summary>
+    private const int BehindRevisionsMax = 100;
+
     public IReadOnlyList<EtcdSeat> Voters => [.. Seats.Where(seat => !seat.Peer.IsLearner)];
 
     public EtcdSeat? Learner => Seats.FirstOrDefault(seat => seat.Peer.IsLearner);
@@ -13,7 +16,12 @@ internal sealed record EtcdSurvey(string Source, IReadOnlyList<EtcdSeat> Seats, 
     public EtcdSeat? SeatAt(string peerUrl) => Seats.FirstOrDefault(seat => seat.Peer.Url == peerUrl);
 
     public EtcdReport ToReport() =>
-        new(true, [.. Seats.Select(seat => new EtcdPlace(seat.Name, seat.Role, seat.IsLeader, seat.IsHealthy))]) { Faults = Notes.Faults };
+        new(true, [.. Seats.Select(seat => new EtcdPlace(seat.Name, seat.Role, seat.IsLeader, seat.IsHealthy))])
+        {
+            Faults = Notes.Faults,
+            IsFull = Seats.Any(seat => seat.Status is { IsFull: true }),
+            Behind = [.. Seats.Where(IsBehind).Select(seat => seat.Name)],
+        };
 
     /// <summary>Includes the members without a record: they may be needed for the quorum that removes them.</summary>
     public EtcdMemory ToMemory() => new(
@@ -24,6 +32,8 @@ internal sealed record EtcdSurvey(string Source, IReadOnlyList<EtcdSeat> Seats, 
             .. Machines.Where(machine => SeatAt(EtcdSite.PeerUrlOf(machine)) is null)
                 .Select(machine => new KnownMachine(machine.Name, EtcdSite.ClientUrlOf(machine), EtcdRole.Client)),
         ]);
+
+    private bool IsBehind(EtcdSeat seat) => Seats.Any(other => other.Status?.Revision > seat.Status?.Revision + BehindRevisionsMax);
 }
 
 /// <summary>A member of etcd and its machine.</summary>

@@ -1,6 +1,7 @@
 using Gateway.Admin;
 using Gateway.Cluster;
 using Gateway.Replication.Control;
+using Gateway.Replication.Owner;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -11,11 +12,13 @@ internal sealed class KnownMachines : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly ControlWatch[] _watches;
+    private readonly TimeProvider _time;
     private volatile MachineView _view = MachineView.Empty;
 
     /// <param name="logger">Gets one warning when the machines cannot be followed. Others report the same about the volumes.</param>
     public KnownMachines(IControlPlane control, BackgroundLoops loops, ILogger logger)
     {
+        _time = loops.Time;
         _watches =
         [
             Watch(MachineRecord.Prefix, (known, view) => known with { Machines = MachineView.ReadMachines(view) }, logger),
@@ -35,7 +38,18 @@ internal sealed class KnownMachines : IAsyncDisposable
     public EtcdSource Etcd { get; init; } = EtcdSource.None;
 
     /// <summary>From memory.</summary>
-    public MachineSurvey Survey(IReadOnlyList<VolumeReport> volumes) => new(_view, volumes, Etcd.Last());
+    public MachineSurvey Survey(IReadOnlyList<VolumeReport> volumes) => new(_view, volumes, Etcd.Last()) { Now = _time.GetUtcNow() };
+
+    /// <summary>Without a majority, etcd keeps naming the last owner. That is believed only while a node hears an owner.</summary>
+    public VolumeStatus Correct(VolumeStatus status) =>
+        status is { Role: not "owner", Owner: { } owner, HearsOwner: false } && _view.Machines.Count > 0 && !Etcd.Last().HasQuorum
+            ? status with
+            {
+                Owner = null,
+                OwnerAddress = null,
+                Waits = $"a majority of the machines: {owner} served it last, and may still do so if this machine is only cut off",
+            }
+            : status;
 
     /// <summary>True if the cluster has machines, and none with a gateway of this name.</summary>
     public bool IsRemoved(string gateway) => _view is { Machines.Count: > 0 } view && view.Find(gateway) is null;

@@ -17,7 +17,7 @@ internal sealed class MachineChecks(MachineSurvey survey)
             throw OperationException.Conflict($"the state of volume {volume} is unknown, because no owner reports it", "try again");
 
         var resting = View.Machines.Where(other => other.Maintenance && other.Name != machine.Name).Select(other => other.Name).ToList();
-        if (survey.FindStopWithout([machine.Name, .. resting]) is not { } stop) return;
+        if (new MachineTolerance(survey).FindStopWithout([machine.Name, .. resting]) is not { } stop) return;
 
         throw OperationException.Conflict(
             $"the drive would stop without {machine.Name}: {stop}",

@@ -11,7 +11,10 @@ internal sealed class MachineListing(MachineSurvey survey)
         var tolerance = new MachineTolerance(survey);
         return new MachineList(
             tolerance.Describe(), tolerance.Failures, IsJoined: true,
-            [.. survey.View.Machines.Select(machine => Describe(machine) with { IsReporting = machine.Name == own })]);
+            [.. survey.View.Machines.Select(machine => Describe(machine) with { IsReporting = machine.Name == own })])
+        {
+            Vital = tolerance.Vital,
+        };
     }
 
     /// <summary>The list for <c>nasgate up</c> before its first <c>invite</c>.</summary>
@@ -37,7 +40,7 @@ internal sealed class MachineListing(MachineSurvey survey)
         volume.Role != "owner" ? "unknown"
         : node.State != "up" ? node.State
         : IsLeaving(volume, node) ? "leaving"
-        : joins || node.OwedSlices > 0 ? "copying"
+        : joins || node.OwedSlices > 0 || node.IsUnchecked || volume.Lags(node) ? "copying"
         : "caughtUp");
 
     private static bool IsLeaving(VolumeReport volume, NodeReport node) => volume.Layout is { } layout
@@ -64,6 +67,7 @@ internal sealed class MachineListing(MachineSurvey survey)
                let record = survey.View.Volumes.GetValueOrDefault(volume.Name)
                select CopyOf(volume, node, record?.Layout is null && record?.Members.Any(member => member.NodeId == node.Id) != true),
         ],
+        Problem = MachineProblem.Of(survey, machine) ?? "",
         Waits = machine.State switch
         {
             MachineState.Joining => "it has not started: run nasgate join on it again, or remove it",

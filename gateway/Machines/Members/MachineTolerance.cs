@@ -1,4 +1,4 @@
-using Gateway.Machines.Etcd;
+using Gateway.Machines.Failures;
 using Gateway.Settings;
 
 namespace Gateway.Machines.Members;
@@ -9,67 +9,67 @@ internal sealed class MachineTolerance
     public const string Alone = "1 machine: its loss stops the drive. Add another: nasgate invite";
 
     private readonly MachineSurvey _survey;
+    private readonly ClusterFacts _facts;
+    private readonly FailureRule _rule;
     private readonly List<MachineRecord> _machines;
-    private readonly List<string> _offline;
-    private readonly List<string> _vital;
+    private int? _failures;
 
     public MachineTolerance(MachineSurvey survey)
     {
         _survey = survey;
+        _facts = new MachineFacts(survey).Read();
+        _rule = new FailureRule(_facts);
         _machines = [.. survey.View.Machines.Where(machine => machine.State != MachineState.Joining)];
-        _offline = [.. _machines.Where(machine => !survey.IsUp(machine)).Select(machine => machine.Name)];
-        _vital = [.. _machines.Select(machine => machine.Name).Except(_offline).Where(name => survey.FindStopWithout(name) is not null)];
     }
 
-    /// <summary>How many more machines may fail, whichever they are. Never above 1, because etcd has three voters.</summary>
-    public int Failures => _vital.Count == 0 && _offline.Count < _machines.Count && _survey.Unreported is null ? 1 : 0;
+    /// <summary>How many more machines may fail, whichever they are.</summary>
+    public int Failures => _failures ??= _survey.Unreported is null ? _rule.CountFailures() : 0;
+
+    /// <summary>The machines of which the loss of any one stops the drive. All that run, if nothing can be promised.</summary>
+    public IReadOnlyList<string> Vital => field ??= _survey.Unreported is null ? _rule.FindVital() : _facts.Machines;
+
+    public static string List(IReadOnlyList<string> names, string word) =>
+        names.Count < 2 ? string.Concat(names) : $"{string.Join(", ", names.SkipLast(1))} {word} {names[^1]}";
+
+    /// <summary>Returns why the drive would stop without these machines and those that are offline; null if it would not.</summary>
+    /// <remarks>Space is left out if it is short anyway: a full cluster must be able to get larger disks, one machine at a time.</remarks>
+    public string? FindStopWithout(IReadOnlyCollection<string> lost) =>
+        (_rule.FindStop() is { Cause: StopCause.Space } ? new FailureRule(_facts.WithRoom()) : _rule).FindStop(lost)?.ToString();
 
     public string Describe()
     {
         if (_machines.Count <= 1) return Alone;
 
-        var count = CountText.Format(_machines.Count, "machine") + (_offline.Count > 0 ? $", {List(_offline, "and")} offline" : "");
-        if (Failures > 0) return $"{count}: tolerates 1 failure.";
+        List<string> offline = [.. _machines.Select(machine => machine.Name).Except(_facts.Machines)];
+        var count = CountText.Format(_machines.Count, "machine") + (offline.Count > 0 ? $", {List(offline, "and")} offline" : "");
+        if (Failures > 0) return $"{count}: tolerates {CountText.Format(Failures, "failure")}.";
 
-        if (_survey.Unreported is { } volume && _survey.FindStopWithout() is null)
-            return $"{count}: the state of volume {volume} is unknown, because no owner reports it.";
+        var advice = new ToleranceAdvice(_survey, _facts);
+        if (_survey.Unreported is { } volume) return $"{count}: {DescribeUnreported(volume, advice, offline)}";
 
-        var risk = _survey.FindStopWithout() is null ? $"the loss of {List(_vital, "or")} stops the drive"
-            : _survey.Etcd.HasQuorum ? "the drive is stopped"
-            : "etcd has no majority, so no volume can fail over";
-        return $"{count}: {risk}. {Advise()}";
+        return _rule.FindStop() is { } stop
+            ? $"{count}: {Describe(stop)}. {advice.For(stop)}"
+            : $"{count}: the loss of {List(Vital, "or")} stops the drive. {advice.For(Vital.Count == 0 ? null : _rule.FindStop(Vital[0]))}";
     }
 
-    private static string List(List<string> names, string word) =>
-        names.Count < 2 ? string.Concat(names) : $"{string.Join(", ", names[..^1])} {word} {names[^1]}";
-
-    private string Advise()
+    private string DescribeUnreported(string volume, ToleranceAdvice advice, List<string> offline)
     {
-        if (_machines.Find(machine => machine.State == MachineState.Leaving) is { } leaving) return $"{leaving.Name} is being removed.";
-        if (_offline.Count > 0) return $"Start {List(_offline, "and")} again.";
-        if (_machines.Count(machine => !machine.Witness) < 2) return "Add a machine that is not a witness.";
-        if (_machines.Count == 2) return "Add a third; a small one will do.";
-
-        return _survey.View.Volumes.Keys.Order(StringComparer.Ordinal).Select(AdviseOn).FirstOrDefault(advice => advice is not null)
-            ?? (_survey.Etcd.Places.Count(place => place is { Role: EtcdRole.Voter, IsHealthy: true }) < 3
-                ? "etcd does not have three working voters yet."
-                : "See nasgate status.");
+        var next = offline.Count > 0 ? $" {advice.For(null)}" : "";
+        var isUnserved = _survey.Reports.Any(report => report is { Role: not "owner", Owner: null });
+        return isUnserved && !_survey.Etcd.HasQuorum ? $"the drive is stopped, unless this machine is only cut off from the others.{next}"
+            : isUnserved && _rule.FindStop() is { Cause: StopCause.Majority } ? $"the drive is stopped.{next}"
+            : $"the state of volume {volume} is unknown, because no owner reports it.{next}";
     }
 
-    private string? AdviseOn(string volume)
+    // The drive may work although nothing can be promised, as in the seconds after a takeover.
+    private string Describe(Stop stop) => (stop.Cause, _survey.OwnerReportOf(stop.Volume)) switch
     {
-        var (record, step, report) = (_survey.View.Volumes[volume], _survey.NextStepOf(volume), _survey.OwnerReportOf(volume));
-        if (step.Action == PlacementAction.Wait) return $"Volume {volume} waits: {step.Reason}.";
-        if (report?.Nodes.FirstOrDefault(node => node.Role != "learner" && !VolumePlacement.IsUp(node.State)) is { } bad)
-            return $"Node {bad.Id} of volume {volume} is {bad.State}.";
-        if (record.Layout is not null) return $"See nasgate volume show {volume}.";
-        if (step.Action != PlacementAction.None || record.IsAutomatic || report?.OwedSlices > 0) return $"Volume {volume} is being copied.";
-
-        var hosts = record.Members.Select(member => _survey.View.MachineOf(member.NodeId)).ToList();
-        if (hosts.Distinct().Count() >= 3 && hosts.Distinct().Count() == hosts.Count) return null;
-
-        return _machines.Except(hosts).FirstOrDefault() is { Maintenance: true } resting
-            ? $"Volume {volume} gets a copy on {resting.Name} after its maintenance."
-            : $"The nodes of volume {volume} were set manually; give it one on each of three machines.";
-    }
+        (StopCause.Etcd, _) when _survey.Etcd.IsFull => "etcd is full, so no volume can fail over",
+        (StopCause.Etcd, _) when !_survey.Etcd.HasQuorum => "etcd has no majority, so no volume can fail over",
+        (StopCause.Majority or StopCause.Gateway, _) => "the drive is stopped",
+        (StopCause.Nodes, _) => $"volume {stop.Volume} takes no new content",
+        (StopCause.Content, { Layout: { IsCurrent: true, Survives: < 0 } }) => $"some files of volume {stop.Volume} may be unreadable",
+        (StopCause.Space, { AvailableBytes: < VolumeFacts.RoomBytesMin }) => $"volume {stop.Volume} is full or nearly full",
+        _ => "no failure is tolerated at the moment",
+    };
 }

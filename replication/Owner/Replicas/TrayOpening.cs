@@ -15,9 +15,8 @@ internal sealed class TrayOpening(VolumePeers peers, StorageSurvey survey, long 
     /// <summary>A tray takes at most this part of its smallest node, so that small disks fill evenly.</summary>
     private const int NodeShare = 64;
 
-    /// <summary>W: content is to survive as many losses as the journal, as far as the protection goes.</summary>
-    public static int CopiesNeeded(VolumeRecord record, Protection protection) =>
-        1 + Math.Min(protection.Spares, record.Members.Count - QuorumRule.Majority(record.Members.Count));
+    /// <inheritdoc cref="Protection.CopiesNeeded"/>
+    public static int CopiesNeeded(VolumeRecord record, Protection protection) => protection.CopiesNeeded(record.Members.Count);
 
     /// <summary>True if a new tray could do without the nodes of this one that are slow.</summary>
     public bool HasAlternative(OpenTray tray) => peers.Record.Layout is { } layout && survey.Read(layout).Nodes

@@ -13,11 +13,10 @@ internal sealed class LayoutProgress(TimeProvider time)
     private readonly Queue<(long At, long Bytes)> _moved = new();
     private LayoutWork? _work;
 
-    /// <param name="isWhole">Whether a node answers and lacks nothing.</param>
-    public static LayoutStatus Describe(VolumeRecord record, NodeMap map, TrayCensus census, Predicate<string> isWhole)
+    public static LayoutStatus Describe(VolumeRecord record, NodeMap map, TrayCensus census)
     {
         var (layout, voters) = (record.Layout!, record.Members.Select(member => member.NodeId).ToList());
-        var places = map.Nodes.Where(node => node.Stays && isWhole(node.Name)).GroupBy(node => map.DomainOf(node.Name))
+        var places = map.Nodes.Where(node => node.Stays && census.IsWhole(node.Name)).GroupBy(node => map.DomainOf(node.Name))
             .SelectMany(domain => domain.Take(map.PerDomainMax(layout.Protection.AsCopies)).Select((node, at) => (node.Name, at)));
         return new LayoutStatus
         {
@@ -30,7 +29,11 @@ internal sealed class LayoutProgress(TimeProvider time)
                 ?? map.Survives(places.OrderBy(place => place.at).Take(layout.Protection.AsCopies.Width).Select(place => place.Name), 1),
             JournalSurvives = map.Survives(voters.Where(node => map[node].Answers), QuorumRule.Majority(voters.Count)),
             Warnings = [.. Warn(layout, map)],
-            Nodes = [.. map.Nodes.Select(node => new StorageStanding(node, voters.Contains(node.Name), census.TraysOn(node.Name)))],
+            Nodes =
+            [
+                .. map.Nodes.Select(node => new StorageStanding(
+                    node, voters.Contains(node.Name), census.TraysOn(node.Name), !census.IsWhole(node.Name))),
+            ],
         };
     }
 

@@ -46,4 +46,5 @@ public sealed record LayoutWork(MoveReason Reason, long BytesLeft, long BytesTot
 }
 
 /// <param name="Trays">The number of trays that name the node.</param>
-public sealed record StorageStanding(NodeFacts Facts, bool Votes, int Trays);
+/// <param name="IsLacking">It was away or owed slices, so <see cref="LayoutStatus.Survives"/> was counted without it.</param>
+public sealed record StorageStanding(NodeFacts Facts, bool Votes, int Trays, bool IsLacking = false);

@@ -31,6 +31,9 @@ internal sealed class TrayCensus(NodeMap map, TrayPlan plan, Predicate<string> i
     /// <summary>The most urgent first.</summary>
     public IEnumerable<DueTray> Due => _due.UnorderedItems.OrderByDescending(item => item.Priority).Select(item => item.Element);
 
+    /// <summary>Whether the node answered and lacked nothing when the count began.</summary>
+    public bool IsWhole(string node) => _whole.Contains(node);
+
     public int TraysOn(string node) => _trays.GetValueOrDefault(node);
 
     /// <summary>Counts a tray.</summary>

@@ -78,7 +78,7 @@ internal sealed class TrayRound
         var running = _moves.Running.Where(move => move.Bytes != 0).ToList();
         var waits = _moves.HasFailed ? _fill.Problem : isStuck && running.Count == 0 ? "too few nodes answer and have the space" : "";
         var due = census.Work ?? (running.Count == 0 ? null : (running[0].Reason, running.Sum(move => move.Bytes)));
-        var status = LayoutProgress.Describe(record, map, census, node => IsWhole(map, node));
+        var status = LayoutProgress.Describe(record, map, census);
         Counted = new CountedLayout(record.ConfigGeneration, status with
         {
             Work = _progress.Follow(due, _fill.MovedBytes, waits),

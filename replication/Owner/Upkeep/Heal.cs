@@ -72,6 +72,9 @@ internal sealed class Heal
     /// </summary>
     public void Compare(NodePeer peer) => Of(peer).Compare();
 
+    /// <inheritdoc cref="NodeHeal.IsChecked"/>
+    public bool IsChecked(NodePeer peer) => _nodes.TryGetValue(peer, out var heal) && heal.IsChecked;
+
     /// <summary>Heals one node until cancelled.</summary>
     public Task RunAsync(NodePeer peer, CancellationToken cancellation) => Of(peer).RunAsync(cancellation);
 

@@ -36,9 +36,14 @@ internal sealed class NodeHeal(
     private long _copied;
     private long _begun;
     private long _ended;
+    private long _doubts;
+    private long _checkedDoubts = -1;
 
     /// <inheritdoc cref="Heal.ComparisonsOf"/>
     public (long Begun, long Ended) Comparisons => (Interlocked.Read(ref _begun), Interlocked.Read(ref _ended));
+
+    /// <summary>A comparison that began after the last call of <see cref="Compare"/> has ended.</summary>
+    public bool IsChecked => Interlocked.Read(ref _checkedDoubts) == Interlocked.Read(ref _doubts);
 
     public void Wake() => _wake.Writer.TryWrite(true);
 
@@ -47,14 +52,14 @@ internal sealed class NodeHeal(
     /// </summary>
     public void Compare()
     {
-        Volatile.Write(ref _compare, true);
-        Wake();
+        Interlocked.Increment(ref _doubts);
+        Schedule();
     }
 
     public async Task RunAsync(CancellationToken cancellation)
     {
         var pause = PauseMin;
-        await using var again = time.CreateTimer(_ => Compare(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        await using var again = time.CreateTimer(_ => Schedule(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         while (!cancellation.IsCancellationRequested)
         {
             var before = _copied;
@@ -69,6 +74,12 @@ internal sealed class NodeHeal(
             else await _wake.Reader.ReadAsync(cancellation);
             await Task.Delay(Gather, time, cancellation);
         }
+    }
+
+    private void Schedule()
+    {
+        Volatile.Write(ref _compare, true);
+        Wake();
     }
 
     // Returns true while the node still lacks something.
@@ -97,10 +108,17 @@ internal sealed class NodeHeal(
 
     private async Task CompareAsync(ITimer again, CancellationToken cancellation)
     {
-        Volatile.Write(ref _compare, false);
-        var (number, keepsStrays) = (Interlocked.Increment(ref _begun), false);
-        if (await inventory.CompareAsync(peer, () => keepsStrays = true, cancellation)) Interlocked.Exchange(ref _ended, number);
-        else Volatile.Write(ref _compare, true);
+        Interlocked.Exchange(ref _compare, false);
+        var (number, doubts, keepsStrays) = (Interlocked.Increment(ref _begun), Interlocked.Read(ref _doubts), false);
+        if (await inventory.CompareAsync(peer, () => keepsStrays = true, cancellation))
+        {
+            Interlocked.Exchange(ref _checkedDoubts, doubts);
+            Interlocked.Exchange(ref _ended, number);
+        }
+        else
+        {
+            Volatile.Write(ref _compare, true);
+        }
 
         if (keepsStrays) again.Change(_strayPause, Timeout.InfiniteTimeSpan);
         _strayPause = !keepsStrays ? PauseMin : _strayPause * 2 < StrayPauseMax ? _strayPause * 2 : StrayPauseMax;

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Gateway.Admin;
 using Gateway.Alerts;
+using Gateway.Machines.Failures;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Trays;
@@ -21,7 +22,7 @@ public sealed class StatusAlertsTests
         CommittedIndex = 1,
         OwedSlices = 0,
         LastAnswerSeconds = 0,
-        AvailableBytes = 0,
+        AvailableBytes = 1L << 30,
         DamageFound = 0,
         DamageRepaired = 0,
     };
@@ -63,7 +64,7 @@ public sealed class StatusAlertsTests
     [TestCase("127.0.0.1 127.0.0.2 localhost", "a b", "Tolerates 1 failure. All nodes are on this machine.")]
     public void The_tolerance_counts_machines_and_gateways(string nodes, string gateways, string expected)
     {
-        var volume = With(Up) with { Nodes = [.. nodes.Split(' ').Select((host, at) => Up with { Address = $"{host}:{7001 + at}" })] };
+        var volume = With(Up) with { Nodes = [.. nodes.Split(' ').Select((host, at) => Up with { Id = $"n{at}", Address = $"{host}:{7001 + at}" })] };
         Assert.That(Health.Of([volume], [], gateways.Split(' ')).Reason, Is.EqualTo($"Every file is on {volume.Nodes.Count} nodes. {expected}"));
     }
 
@@ -76,11 +77,22 @@ public sealed class StatusAlertsTests
         var status = new LayoutStatus { Layout = layout, IsCurrent = true, Domain = FailureDomain.Disk, Survives = 2, JournalSurvives = journalSurvives ?? 0 };
         var volume = With(Up) with
         {
-            Nodes = [.. Enumerable.Repeat(Up with { Address = NodeReport.InProcess }, 3)],
+            Nodes = [.. Enumerable.Range(0, 3).Select(at => Up with { Id = $"n{at}", Address = NodeReport.InProcess })],
             Disks = disks,
             Layout = journalSurvives is null ? null : LayoutReport.Of(status),
         };
         Assert.That(Health.Of([volume], [], [null]).Reason, Does.EndWith($"All nodes are on this machine. {expected}"));
+    }
+
+    [Test]
+    public void A_voter_that_is_behind_or_full_is_no_spare([Values] bool isFull)
+    {
+        var layout = new VolumeLayout { Protection = Protection.Copies(3), Voters = 3, Nodes = [] };
+        var volume = With(isFull ? Up with { State = "full" } : Up with { IsBehind = true });
+        var spread = volume with { Layout = LayoutReport.Of(new LayoutStatus { Layout = layout, IsCurrent = true, JournalSurvives = 1 }) };
+        Assert.That(Health.Of([volume], [], [null]).Reason, Does.Contain("Cannot tolerate a node failure"));
+        Assert.That(NodeFailures.LimitJournal(spread).Layout!.JournalSurvives, Is.Zero);
+        Assert.That(NodeFailures.LimitJournal(spread with { Nodes = With(Up).Nodes }).Layout!.JournalSurvives, Is.EqualTo(1));
     }
 
     [Test]
@@ -105,8 +117,8 @@ public sealed class StatusAlertsTests
     {
         Role = "owner",
         State = "serving",
-        TotalBytes = 100,
-        AvailableBytes = 10,
+        TotalBytes = 10L << 30,
+        AvailableBytes = 1L << 30,
         Nodes = [node, Up with { Id = "b" }, Up with { Id = "c" }],
     };
 

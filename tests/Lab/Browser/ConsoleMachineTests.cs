@@ -47,6 +47,23 @@ public sealed partial class ConsoleMachineTests
         ILocator RowOf(int machine) => page.Row(List, LabMachines.AddressOf(machine));
     }
 
+    [Test]
+    public async Task The_page_of_a_spread_volume_says_what_the_machines_tolerate()
+    {
+        using var machines = new LabMachines();
+        await machines.UpAsync(1, "--listen", "0.0.0.0");
+        await machines.GrowAsync();
+        await machines.RunAsync(1, "volume", "set", "files", "--protect", "3", "--yes");
+        await using var browser = await LabBrowser.StartAsync(machines.Network, machines.Directory);
+        await using var page = await browser.OpenAsync(Link().Match(await machines.RunAsync(2, "console")).Value);
+        await page.GoAsync("Nodes");
+        await Expect(page.Card("Space of files")).ToContainTextAsync("3 machines: tolerates 1 failure.");
+
+        machines.PowerOff(3);
+        await Expect(page.Card("Space of files")).ToContainTextAsync("3 machines, m3 offline: the loss of m1 or m2 stops the drive.");
+        await page.InspectAsync("Nodes-machine-offline");
+    }
+
     [GeneratedRegex(@"https://\S+")]
     private static partial Regex Link();
 

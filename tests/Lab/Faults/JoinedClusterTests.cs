@@ -84,8 +84,8 @@ public sealed partial class JoinedClusterTests
         // Less than a ninth of the files.
         var nodes = (await _machines.AskAsync(1, "history"))[0].GetProperty("nodes").EnumerateArray();
         var available = nodes.Single(node => node.GetProperty("role").GetString() == "witness").GetProperty("availableBytes").GetInt64();
-        HostCommand.Run("fallocate", "-l", $"{available - (8 << 20)}", Path.Combine(witness, "filler"));
         await _machines.RunAsync(1, "machine", "maintenance", "m2", "on");
+        HostCommand.Run("fallocate", "-l", $"{available - (8 << 20)}", Path.Combine(witness, "filler"));
         _machines.PowerOff(2);
         await _machines.AwaitAsync(1, ["history"], volumes => volumes[0].GetProperty("availableBytes").GetInt64() <= 8 << 20);
 

@@ -1,0 +1,27 @@
+using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
+using Spectre.Console;
+
+namespace Gateway.Cli.Deployment;
+
+/// <summary>The command <c>volume show</c>.</summary>
+internal static class VolumeDisplay
+{
+    public static async Task ShowAsync(Invocation run, string name)
+    {
+        var status = run.IsJson ? await Reports.GetStatusAsync(run) : await Reports.GetWholeStatusAsync(run);
+        var volume = status.Volumes.FirstOrDefault(one => one.Name == name) ?? throw OperationException.NotFound("volume", name);
+        var owned = (await Reports.GetOwnedAsync(run, status with { Volumes = [volume] })).FirstOrDefault(one => one.Name == name);
+        var directories = run.IsJson ? [] : await LayoutCommands.DescribeDirectoriesAsync(run, owned ?? volume);
+
+        // Scripts find the owner by the role, so the other fields stay those of this gateway.
+        run.Show(owned is null ? volume : volume with { Layout = owned.Layout, Change = owned.Change }, console =>
+        {
+            StatusTables.Write(console, volume, owned);
+            foreach (var line in directories) console.WriteLine(line);
+
+            // The layout says what content and journal survive. The drive also needs etcd and a gateway.
+            if (status.Machines is { } machines) MachineTables.WriteSummary(console, machines);
+        });
+    }
+}
