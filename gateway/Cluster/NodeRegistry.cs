@@ -43,6 +43,37 @@ internal sealed class NodeRegistry(IControlPlane control, ILogger logger)
         }
     }
 
+    /// <summary>Registers an address for a request that needs it. The registration is taken back if the request is refused.</summary>
+    /// <param name="isDryRun">It is taken back in any case.</param>
+    /// <param name="ask">Refuses with an <see cref="OperationException"/>. After another failure, it may have been accepted.</param>
+    /// <exception cref="ControlPlaneException">It is unknown whether the node is registered.</exception>
+    public async Task RegisterForAsync(string node, HostPort address, bool isDryRun, Func<Task> ask, CancellationToken cancellation)
+    {
+        var key = NodeRecord.Prefix + node;
+        var before = await control.ReadAsync(key, cancellation);
+        await RegisterAsync(node, address, witness: null, cancellation);
+        var written = await control.ReadAsync(key, cancellation);
+        var stays = !isDryRun;
+        try
+        {
+            await ask();
+        }
+        catch (OperationException)
+        {
+            stays = false;
+            throw;
+        }
+        finally
+        {
+            // By the version, so that a later registration stays.
+            if (!stays && written is not null && written.Version != before?.Version)
+            {
+                if (before is null) await control.DeleteAsync(key, written.Version, CancellationToken.None);
+                else await control.CompareAndSetAsync(key, written.Version, before.Json, CancellationToken.None);
+            }
+        }
+    }
+
     /// <summary>Fills in the location and the weight that the node was started with.</summary>
     /// <exception cref="ControlPlaneException">The control plane is unreachable.</exception>
     public async Task<JoiningNode> CompleteAsync(JoiningNode node, CancellationToken cancellation)

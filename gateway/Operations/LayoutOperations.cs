@@ -18,6 +18,13 @@ internal sealed class LayoutOperations(GatewayParts gateway, NodeRegistry regist
     {
         var lifecycle = await gateway.Volumes.RequireAsync(volume, cancellation);
         var owned = lifecycle.Owned ?? throw OtherOwner.Of(volume, lifecycle.Status);
+        await NodeOperations.WithAddressAsync(
+            registry, change.Joins, change.Address, change.DryRun, () => AskAsync(volume, owned, directory, change, cancellation),
+            cancellation);
+    }
+
+    private async Task AskAsync(string volume, OwnedVolume owned, string? directory, LayoutChange change, CancellationToken cancellation)
+    {
         var request = await new LayoutRequests(gateway, registry).ReadAsync(owned, change, cancellation);
         if (directory is not null) request = await Directories.AimAsync(volume, directory, request, change.Inherits, cancellation);
         else if (change.Inherits) throw OperationException.Invalid("only a directory can inherit its protection");

@@ -7,14 +7,12 @@ using Gateway.Replication.Owner.Spreading;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Trays;
 using Gateway.Settings;
-using Gateway.Sockets;
 
 namespace Gateway.Operations;
 
 /// <summary>Checks the values of a <see cref="LayoutChange"/>, and adds what the cluster knows of its machines and nodes.</summary>
 internal sealed class LayoutRequests(GatewayParts gateway, NodeRegistry registry)
 {
-    /// <summary>Registers the address of the joining node.</summary>
     public async Task<LayoutRequest> ReadAsync(OwnedVolume owned, LayoutChange change, CancellationToken cancellation)
     {
         if (change.ColdAfterSeconds is < 0 or > VolumeLayout.ColdAfterSecondsMax)
@@ -71,13 +69,6 @@ internal sealed class LayoutRequests(GatewayParts gateway, NodeRegistry registry
         if (!SettingParsers.NodeId(node, out _)) throw OperationException.Invalid($"'{node}' is not a valid node name");
         if (await registry.FindAsync(node, cancellation) is { Witness: true } || view.MachineOf(node) is { Witness: true })
             throw OperationException.Conflict($"{node} is a witness, which stores no content");
-        if (change.Address is not null)
-        {
-            if (!HostPort.TryParse(change.Address, out var address))
-                throw OperationException.Invalid($"'{change.Address}' is not a valid address");
-
-            await registry.RegisterAsync(node, address, witness: null, cancellation);
-        }
 
         return new JoiningNode(node, change.Location, change.Weight);
     }

@@ -1,8 +1,10 @@
 using Gateway.Cluster;
 using Gateway.Hosting;
 using Gateway.Machines.Members;
+using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Members;
 using Gateway.Replication.Owner.Spreading;
+using Gateway.Settings;
 using Gateway.Sockets;
 
 namespace Gateway.Operations;
@@ -17,6 +19,23 @@ internal sealed class NodeOperations(NodeRegistry registry, GatewayVolumes volum
     {
         var lifecycle = await volumes.RequireAsync(volume, cancellation);
         var owned = lifecycle.Owned ?? throw OtherOwner.Of(volume, lifecycle.Status);
+        await WithAddressAsync(
+            registry, change.Joins, change.Address, isDryRun: false, () => AskAsync(owned, change, cancellation), cancellation);
+    }
+
+    /// <inheritdoc cref="NodeRegistry.RegisterForAsync"/>
+    /// <param name="address">Of the joining node; null if it has registered itself.</param>
+    public static Task WithAddressAsync(
+        NodeRegistry registry, string? node, string? address, bool isDryRun, Func<Task> ask, CancellationToken cancellation) =>
+        address is null || node is null ? ask()
+        : !SettingParsers.NodeId(node, out _) ? throw OperationException.Invalid($"'{node}' is not a valid node name")
+        : !HostPort.TryParse(address, out var place) ? throw OperationException.Invalid($"'{address}' is not a valid address")
+        : registry.RegisterForAsync(node, place, isDryRun, ask, cancellation);
+
+    public static OperationException ErrorOf(MemberRefusal refusal) => new(CodeOf(refusal.Kind), refusal.Message);
+
+    private async Task AskAsync(OwnedVolume owned, MemberChange change, CancellationToken cancellation)
+    {
         var request = await PrepareAsync(change, cancellation);
         var refusal = owned.Record.Layout is null || request.Witness || machines is null
             ? await owned.ChangeMembersAsync(request, cancellation)
@@ -25,18 +44,8 @@ internal sealed class NodeOperations(NodeRegistry registry, GatewayVolumes volum
         if (refusal is not null) throw ErrorOf(refusal);
     }
 
-    public static OperationException ErrorOf(MemberRefusal refusal) => new(CodeOf(refusal.Kind), refusal.Message);
-
-    /// <summary>Registers the address of the joining node, and looks up its role.</summary>
-    internal async Task<MemberRequest> PrepareAsync(MemberChange change, CancellationToken cancellation)
+    private async Task<MemberRequest> PrepareAsync(MemberChange change, CancellationToken cancellation)
     {
-        if (change.Address is not null)
-        {
-            if (!HostPort.TryParse(change.Address, out var address))
-                throw OperationException.Invalid($"'{change.Address}' is not a valid address");
-            await registry.RegisterAsync(change.Joins, address, witness: null, cancellation);
-        }
-
         // A node that was started as a witness has no space for content.
         var joins = change.Joins.Length > 0 ? await registry.FindAsync(change.Joins, cancellation) : null;
         var view = machines?.View ?? MachineView.Empty;

@@ -1,5 +1,6 @@
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Salvage;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Recovery;
 
@@ -15,7 +16,8 @@ internal sealed class VolumeDecision(string name, FoundVolume found, VolumeRecor
     {
         if (found.Copies.Any(copy => copy.Head.HasOwner))
             return PlannedVolume.Refused(name, found, "a gateway is still serving it: stop all gateways first");
-        if (!request.IsMachine && _current is { } record && record.IsHeldByMajorities(Intact().Contains)) return WithMajority(record);
+        if (!request.IsMachine && _current is { } record && record.IsHeldByMajorities(Intact().Contains))
+            return WithMajority(record) with { Warnings = NameMissingDisks(request) is { } missing ? [$"{missing}."] : [] };
 
         var isChosen = request.Volume is null || request.Volume == name || RecoveryRequest.IsIdOf(found.Id, request.Volume);
         return request.From.Count > 0 && isChosen
@@ -44,6 +46,16 @@ internal sealed class VolumeDecision(string name, FoundVolume found, VolumeRecor
         return new PlannedVolume(name, found, action, next) { LastChange = found.Scan.LastChange };
     }
 
+    // Null unless a single machine lacks nodes of a spread volume.
+    private string? NameMissingDisks(RecoveryRequest request)
+    {
+        var missing = (newest?.Layout?.Nodes ?? []).Where(node => node.State != StorageState.Lost).Select(node => node.Name)
+            .Except(found.Copies.Select(copy => copy.Head.Node)).ToList();
+        return request.OwnsNodes && missing.Count > 0
+            ? $"Missing nodes: {Names(missing)}. Name all added disks with --disk; each has a directory nasgate-nodeN"
+            : null;
+    }
+
     private string Advice(RecoveryRequest request)
     {
         var latest = found.Copies.Where(copy => copy.Head.Generation == found.Generation).Select(copy => copy.Head.Node).ToList();
@@ -55,9 +67,12 @@ internal sealed class VolumeDecision(string name, FoundVolume found, VolumeRecor
         }
 
         if (_current is null)
-            return $"its nodes have no record of its members. If it has no other nodes than {Names(latest)}, or those are lost: {option}";
+        {
+            return $"its nodes have no record of its members. {(NameMissingDisks(request) is { } missing ? $"{missing}. " : "")}"
+                + $"If it has no other nodes than {Names(latest)}, or those are lost: {option}";
+        }
 
-        var remedy = request.OwnsNodes && _current.Layout is not null ? "Name all added disks with --disk" : "Start the other nodes";
+        var remedy = NameMissingDisks(request) ?? "Start the other nodes";
         return $"it needs intact copies on a majority of {Names(_current.AllMembers().Select(member => member.NodeId))}, "
             + $"but has them on {Names(Intact())}. {remedy}. If they are lost for good: {option}";
     }

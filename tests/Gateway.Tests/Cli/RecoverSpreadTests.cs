@@ -53,6 +53,7 @@ public sealed class RecoverSpreadTests : DisasterFixture
         }
 
         Move("node3", "elsewhere");
+        Assert.That(await RunAsync(ExitCode.Success, "recover --dry-run"), Does.Contain("Missing nodes: node3."));
         LeaveOnly("node2");
         BecomeMachine("node2");
         var files = ListFiles();

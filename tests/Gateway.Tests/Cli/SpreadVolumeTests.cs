@@ -16,6 +16,8 @@ public sealed class SpreadVolumeTests : DisasterFixture
         Assert.That(await RefuseAsync(ExitCode.Failure, "volume set files --protect 4+2"), Does.Contain("4+2 needs 6 nodes, and the volume has 3").And.Not.Contain("confirm"));
         Assert.That(await RefuseAsync(ExitCode.Usage, "volume set files --protect 2+1", "yes\n"), Does.Contain("1 node instead of 2").And.Contain("cannot be undone"));
         Assert.That(await RefuseAsync(ExitCode.Failure, "node drain node1"), Does.Contain("is not spread"));
+        await RefuseAsync(ExitCode.Failure, "node replace none nowhere=127.0.0.1:1");
+        await RefuseAsync(ExitCode.Usage, "node add nowhere=127.0.0.1:1 --for space", "no\n");
         Assert.That(await RefuseAsync(ExitCode.Failure, "node add nowhere --for space --yes"), Does.Contain("the address of nowhere is unknown"));
         Assert.That((await AwaitStatusAsync(_ => true)).Layout, Is.Null);
 

@@ -89,10 +89,17 @@ public sealed class VolumeOperationsTests
     public async Task A_joining_node_is_registered_before_the_change_is_requested()
     {
         var registry = new NodeRegistry(_control.Control, NullLogger.Instance);
-        var change = new MemberChange("n4", "10.0.0.4:7001", Leaves: "n1", BytesPerSecond: 5);
-        Assert.That(
-            await new NodeOperations(registry, _volumes).PrepareAsync(change, default),
-            Is.EqualTo(new MemberRequest { Joins = "n4", Leaves = "n1", BytesPerSecond = 5 }));
+        await NodeOperations.WithAddressAsync(
+            registry, "n4", "10.0.0.4:7001", isDryRun: false, async () => Assert.That(await registry.FindAsync("n4", default), Is.Not.Null), default);
+
+        // Neither a refusal nor a dry run leaves anything.
+        foreach (var node in (string[])["n4", "n5"])
+        {
+            await NodeOperations.WithAddressAsync(registry, node, "10.0.0.5:7001", isDryRun: true, () => Task.CompletedTask, default);
+            await Assert.ThatAsync(
+                () => NodeOperations.WithAddressAsync(registry, node, "10.0.0.5:7001", isDryRun: false, () => throw OperationException.Conflict("no"), default),
+                Fails.With(ErrorCode.Conflict, "no"));
+        }
 
         await using var places = new NodePlaces(_control.Control, new BackgroundLoops(TimeProvider.System), NullLogger.Instance);
         var nodes = new KnownNodes([], registry, places);
