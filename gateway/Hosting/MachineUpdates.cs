@@ -16,9 +16,17 @@ internal sealed class MachineUpdates(
     private readonly CertificateRecords _certificates = new(control.Plane);
     private readonly CertificateFiles _files = new(directory);
     private readonly string _key = first.Own.Key;
+    private readonly TaskCompletionSource _confirmed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<Exception> _displaced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile MachineIdentity _identity = first;
 
     public MachineIdentity Identity => _identity;
+
+    /// <summary>Completes when the record has been read, and does not say that a copy of this machine has taken its place.</summary>
+    public Task Confirmed => _confirmed.Task;
+
+    /// <summary>Completes if the record has another address. The process must then end.</summary>
+    public Task<Exception> Displaced => _displaced.Task;
 
     public async Task FollowRecordAsync(CancellationToken cancellation)
     {
@@ -27,9 +35,19 @@ internal sealed class MachineUpdates(
         {
             // Without any machine, the control plane is being restored.
             if (all.Count > 0) removed();
+            else _confirmed.TrySetResult();
             return;
         }
 
+        if (own.Address != _identity.Own.Address)
+        {
+            _displaced.TrySetResult(new StartException(
+                $"the machine {own.Name} has moved to {own.Address}, and this is an older copy of it. Switch it off, or join it as a new "
+                + "machine with an empty data directory"));
+            return;
+        }
+
+        _confirmed.TrySetResult();
         var kept = await DropNodesAsync(own, cancellation);
 
         // The link shows that the disk was added here. Any machine could have written the record.
@@ -49,6 +67,8 @@ internal sealed class MachineUpdates(
             _files.Install(revoked);
         }
 
+        // Those of a machine that has moved name its new address.
+        await Confirmed.WaitAsync(cancellation);
         if (await _certificates.Issued(_key).FindAsync(cancellation) is { } issued) _files.Install(issued, _key, time.GetUtcNow());
         if (!_identity.Own.Witness) return;
 

@@ -59,7 +59,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
             {
                 nodes.Value.Revoke(keys);
                 revoke(keys);
-            }, Leave, time));
+            }, Leave, time)).FailsBy(updates => updates.Displaced, Machines.Twins.Log.Held);
         host.Add("machine watch", () => new Reconciler(
             "follow the record of this machine", control.Value.Plane, MachineRecord.Prefix, UpdateInterval,
             updates.Value.FollowRecordAsync, host.Loops, logger));
@@ -79,11 +79,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
     {
         if (File.Exists(directory.RemovedFile)) throw new StartException(RemovalNote);
         if (!MachinePlace.IsOwn(Identity.Address))
-        {
-            throw new StartException(
-                $"this machine no longer has the address {Identity.Address}, at which the others expect it: give it that address again, "
-                + $"or run nasgate machine remove {Identity.Name} on another machine and join again");
-        }
+            throw new StartException($"this machine has lost the address {Identity.Address} during its start: start it again");
 
         await ControlMove.RetireAsync(directory.DataDirectory, Identity.Cluster, stop);
         revoke(_files.ReadRevoked().Keys);

@@ -65,13 +65,19 @@ internal static class MemberProcess
             Inviter = new InvitingMember(identity.Own, files.ReadAuthority()),
             IsWarm = isWarm,
             ControlAdvice = () => etcd.Value.Problem is { } cause ? $". Its own etcd does not run: {cause}" : AdviseOnControl(identity),
-            AddParts = gateway => host.Add("join port", _ => JoinEndpoint.ListenAsync(
-                identity.Own.EndPoint(identity.Ports.Join), parts.Directory,
-                new Admission(control.Value.Plane, identity, key, authority.Value, time)
-                {
-                    ReadEtcdVersionAsync = etcd.Value.ClusterVersionAsync,
-                },
-                gateway.Value.Audit, loggers)),
+            AddParts = gateway =>
+            {
+                // Otherwise the gateway could serve with nodes that a copy of this machine has replaced.
+                host.AddStep("own record", stopping => host.Lifetime.WaitForAsync(
+                    "the record of this machine", updates.Value.Confirmed.WaitAsync(stopping)));
+                host.Add("join port", _ => JoinEndpoint.ListenAsync(
+                    identity.Own.EndPoint(identity.Ports.Join), parts.Directory,
+                    new Admission(control.Value.Plane, identity, key, authority.Value, time)
+                    {
+                        ReadEtcdVersionAsync = etcd.Value.ClusterVersionAsync,
+                    },
+                    gateway.Value.Audit, loggers));
+            },
         };
         return GatewayProcess.RunAsync(host, AsMember(options, identity), setup, stop);
     }

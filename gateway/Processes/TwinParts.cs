@@ -11,11 +11,13 @@ internal sealed class TwinParts(ProcessHost host, MachineDirectory directory, Ma
 {
     private const string Yielded = "another copy of this machine was running before this one";
 
+    /// <summary>A second process in this directory is no twin, and must not mark the directory of the first.</summary>
+    public void AddLock() => host.Add("machine lock", Lock);
+
     /// <summary>Must come before the nodes and etcd. In the later copy, no further part starts.</summary>
     public Part<TwinWatch> AddSearch()
     {
-        // A second process in this directory is no twin, and must not mark the directory of the first.
-        host.Add("machine lock", Lock);
+        AddLock();
         var watch = host.Add("twin watch", () => new TwinWatch(
             new TwinRule(MachineRun.Begin(time), TwinMark.Describe(directory) is not null, time), identity.Address, ReadKey(),
             host.Loops, host.Logger));

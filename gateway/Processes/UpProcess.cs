@@ -28,7 +28,7 @@ internal static class UpProcess
 
         using var log = ProcessLog.Open(options.Process);
         using var first = new ProcessHost(GatewayProcess.LogCategory, log.Factory, options.Process.Time);
-        if (directory.IsMember) return await MemberProcess.RunAsync(first, options, directory, null, stop);
+        if (directory.IsMember) return await RunMemberAsync(first, options, directory, stop);
 
         var secret = ClusterSecret.FromKey(
             LostSecret.LoadUnlessLost(options.Process.SecretFile, LostSecret.FindUpData(options.Process.DataDirectory)));
@@ -49,6 +49,20 @@ internal static class UpProcess
         // The console may have opened the gateway to the network since the start.
         if (options.MayChooseNetwork) options = options with { Listen = NetworkChoice.Read(directory.DataDirectory) };
         return await MemberProcess.RunAsync(second, options, directory, etcd, stop);
+    }
+
+    private static async Task<int> RunMemberAsync(
+        ProcessHost host, GatewayOptions options, MachineDirectory directory, CancellationToken stop)
+    {
+        if (directory.ReadIdentity() is not { } before || !MovedProcess.IsNeeded(directory, before))
+            return await MemberProcess.RunAsync(host, options, directory, null, stop);
+
+        var code = await new MovedProcess(host, options.Process, directory, before).RunAsync(stop);
+        if (!host.Lifetime.Restarts || code != ExitCode.Success || stop.IsCancellationRequested) return code;
+
+        using var next = host.CreateSuccessor();
+        if (options.Listen.Equals(before.Address)) options = options with { Listen = directory.ReadIdentity()!.Address };
+        return await MemberProcess.RunAsync(next, options, directory, null, stop);
     }
 
     private static Task<int> RunAloneAsync(

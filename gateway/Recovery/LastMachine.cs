@@ -26,11 +26,11 @@ internal static class LastMachine
         {
             throw OperationException.Conflict(
                 $"machine {name} is running, and the cluster could go on without this one. If most machines are left, start them all "
-                + $"instead. Otherwise stop nasgate on {name} for good, and try again");
+                + $"instead. Otherwise name {name} in --from too, or stop nasgate there for good");
         }
     }
 
-    private static async Task<bool> RespondsAsync(MachineRecord peer, TimeProvider time, CancellationToken cancellation)
+    public static async Task<bool> RespondsAsync(MachineRecord peer, TimeProvider time, CancellationToken cancellation)
     {
         var ports = peer.Nodes.Select(node => peer.Ports.Node(node.Slot)).Append(peer.Ports.EtcdPeer);
         return (await PortProbe.FindOpenAsync(IPAddress.Parse(peer.Address), ports, time, cancellation)).Count > 0;

@@ -26,6 +26,16 @@ internal sealed class NodeSurvey : IAsyncDisposable
         foreach (var directory in LostSecret.FindOwnNodes(data)) _own.Add(Lock(directory));
     }
 
+    /// <summary>Gives the locked nodes the names under which they were written. One that has none of these is left out.</summary>
+    public void NameOwn(IReadOnlyList<string> names)
+    {
+        foreach (var node in _own.FindAll(node => !node.TakeWrittenName(names)))
+        {
+            _own.Remove(node);
+            node.Dispose();
+        }
+    }
+
     /// <param name="acceptsPartial">Records that the secret does not authenticate may be used.</param>
     public async Task<IReadOnlyList<FoundVolume>> ReadAsync(
         IEnumerable<RunningNode> others, RecordsSeal seal, bool acceptsPartial, CancellationToken cancellation)
@@ -50,6 +60,13 @@ internal sealed class NodeSurvey : IAsyncDisposable
         foreach (var copies in _copies.GroupBy(copy => copy.Head.Volume))
             volumes.Add(await FoundVolume.ReadAsync(copies, seal, acceptsPartial, cancellation));
         return volumes;
+    }
+
+    /// <summary>Keeps the stopped survivors of a forced volume from taking damage for an interrupted write.</summary>
+    public void KeepLastFlush(PlannedVolume volume)
+    {
+        foreach (var node in _own.Where(node => volume.Survivors.Any(copy => copy.Head.Node == node.Name)))
+            node.KeepLastFlush(volume.Found.Id);
     }
 
     public async ValueTask DisposeAsync()

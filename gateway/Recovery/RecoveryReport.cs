@@ -31,6 +31,12 @@ internal sealed record RecoveryReport
     /// <summary>The machine leaves its cluster, and runs alone.</summary>
     public bool LeavesCluster { get; init; }
 
+    /// <summary>The machines with which the cluster continues; empty if there is no cluster afterwards.</summary>
+    public IReadOnlyList<string> Machines { get; init; } = [];
+
+    /// <summary>The machines that a cluster which continues gives up.</summary>
+    public IReadOnlyList<string> Abandoned { get; init; } = [];
+
     /// <summary>The directory with what was replaced; null if nothing was.</summary>
     public string? SetAside { get; init; }
 

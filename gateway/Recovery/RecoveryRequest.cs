@@ -1,3 +1,4 @@
+using System.Net;
 using Gateway.Machines;
 
 namespace Gateway.Recovery;
@@ -7,6 +8,9 @@ internal sealed record RecoveryRequest
 {
     /// <summary>The nodes with which volumes continue if they have no majority; empty to leave such volumes as they are.</summary>
     public IReadOnlyList<string> From { get; init; } = [];
+
+    /// <summary>The new addresses of machines in <see cref="From"/>.</summary>
+    public IReadOnlyDictionary<string, IPAddress> Addresses { get; init; } = new Dictionary<string, IPAddress>();
 
     /// <summary>The name, or the beginning of the id, of the only volume that <see cref="From"/> applies to; null for all.</summary>
     public string? Volume { get; init; }

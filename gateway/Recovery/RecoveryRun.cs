@@ -5,19 +5,18 @@ using Gateway.Replication.Salvage;
 
 namespace Gateway.Recovery;
 
-/// <summary>One run of <c>nasgate recover</c>: <see cref="PlanAsync"/> only reads, and <see cref="ApplyAsync"/> writes.</summary>
-/// <remarks>The nodes of the data directory cannot start until this is disposed.</remarks>
-internal sealed class RecoveryRun(string data, RecoveryControl control, RemoteNodes remote, TimeProvider time) : IAsyncDisposable
+/// <summary>The recovery of a gateway and its nodes, or of a machine that continues alone.</summary>
+internal sealed class RecoveryRun(string data, RecoveryControl control, RemoteNodes remote, TimeProvider time) : IRecovery
 {
     private readonly NodeSurvey _nodes = new();
     private readonly MachineDirectory _machine = new(data);
     private RecoveryPlan? _plan;
     private Guid? _formerCluster;
 
-    /// <param name="secret">The cluster's secret. Any other will do in place of a new one that does not exist yet.</param>
-    /// <exception cref="OperationException">Something is running, or the data belongs to another secret.</exception>
     public async Task<RecoveryReport> PlanAsync(RecoveryRequest request, ClusterSecret secret, CancellationToken cancellation)
     {
+        if (request.Addresses.Count > 0) throw OperationException.Invalid("--from: only the machines of a cluster take an address here");
+
         _nodes.LockOwn(data);
         var identity = _machine.ReadIdentity();
         request = request with
@@ -44,9 +43,6 @@ internal sealed class RecoveryRun(string data, RecoveryControl control, RemoteNo
         return RecoveryReport.Of(_plan, secret.Cluster, _formerCluster, _nodes);
     }
 
-    /// <summary>Carries out the plan.</summary>
-    /// <param name="cluster">The id that follows from the secret, which exists by now.</param>
-    /// <returns>Where the replaced things are kept; null if there were none.</returns>
     public Task<string?> ApplyAsync(Guid cluster, CancellationToken cancellation) =>
         new RecoveryWriter(data, control, remote, _nodes, time).WriteAsync(_plan!, cluster, _formerCluster, cancellation);
 

@@ -14,10 +14,7 @@ internal sealed class RecoveryWriter(string data, RecoveryControl control, Remot
     public async Task<string?> WriteAsync(RecoveryPlan plan, Guid cluster, Guid? formerCluster, CancellationToken cancellation)
     {
         var aside = new SetAside(data, time.GetUtcNow());
-        foreach (var volume in plan.Forced)
-        {
-            foreach (var node in nodes.Own.Where(node => Survives(node, volume))) node.KeepLastFlush(volume.Found.Id);
-        }
+        foreach (var volume in plan.Forced) nodes.KeepLastFlush(volume);
 
         KeptNodes.Write(data, plan.Request.KeptNodes);
         var values = new RecoveredValues(plan, cluster, formerCluster);

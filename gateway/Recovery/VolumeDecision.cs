@@ -63,7 +63,7 @@ internal sealed class VolumeDecision(string name, FoundVolume found, VolumeRecor
         if (request.IsMachine)
         {
             return "this is one machine of a cluster. While the others work, remove it there and join again instead. "
-                + $"Only if they are lost for good, continue alone: {option}";
+                + $"Only if they are lost for good, continue alone: {option}. If more machines are left, name them all";
         }
 
         if (_current is null)

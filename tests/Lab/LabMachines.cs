@@ -98,6 +98,13 @@ internal sealed class LabMachines : IDisposable
         _originals[copy] = original;
     }
 
+    /// <summary>Gives a machine that was just switched on another address, in a /24 of its own if it is not in the usual one.</summary>
+    public void Renumber(int machine, string address)
+    {
+        Ip(NetworkOf(machine), "-4", "address", "flush", "dev", "eth0");
+        Ip(NetworkOf(machine), "address", "add", address + "/24", "dev", "eth0");
+    }
+
     /// <summary>Puts machines that are switched off on a second switch, where they reach only each other. Once for a cluster.</summary>
     public void Separate(params int[] machines)
     {

@@ -4,6 +4,7 @@ using Gateway.Recovery;
 using Gateway.Replication.Control;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Links;
+using Gateway.Replication.Links.Tls;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Deployment;
@@ -39,14 +40,14 @@ internal sealed class RecoverCommand(CommonSettings common, Func<string, string?
 
             var secret = RecoveryFiles.ReadSecret(secretFile, request.NewSecret);
             await using var tls = _place.OpenTls(parse, sources, secret);
-            await using var run = _place.Open(parse, sources, data, tls is null ? new LinkTrust(secret) : new LinkTrust(tls));
+            await using var run = _place.Open(parse, sources, data, request, tls is null ? new LinkTrust(secret) : new LinkTrust(tls));
             var report = await run.PlanAsync(request, secret, stop);
             if (dialog.Confirm(report)) report = report with { SetAside = await run.ApplyAsync(CreateCluster(secretFile), stop) };
             if (!parse.GetValue(_options.DryRun)) disks.Keep();
             dialog.Finish(report);
             return report.IsComplete() ? ExitCode.Success : ExitCode.Failure;
         }
-        catch (Exception error) when (error is ControlPlaneException or DiskException or InvalidDataException)
+        catch (Exception error) when (error is ControlPlaneException or DiskException or InvalidDataException or CertificateException)
         {
             throw new StartException(error.Message, error);
         }

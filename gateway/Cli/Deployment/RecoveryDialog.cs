@@ -23,7 +23,7 @@ internal sealed class RecoveryDialog(bool isJson, bool isDryRun, bool isConfirme
     {
         var forced = plan.Volumes.Where(volume => volume.Action == RecoveryAction.Force).ToList();
         var applies = plan.Changes && !isDryRun;
-        if (!isJson || applies && !isConfirmed && (forced.Count > 0 || plan.NewSecret))
+        if (!isJson || applies && !isConfirmed && (forced.Count > 0 || plan.NewSecret || plan.Abandoned.Count > 0))
         {
             foreach (var line in RecoveryText.Plan(plan)) Questions.WriteLine(PlainText.Of(line));
         }
@@ -31,6 +31,7 @@ internal sealed class RecoveryDialog(bool isJson, bool isDryRun, bool isConfirme
         if (!applies) return false;
 
         foreach (var volume in forced) Require($"Volume {volume.Name} gives up its other nodes for good. Type its name", volume.Name);
+        foreach (var machine in plan.Abandoned) Require($"Machine {machine} can never return. Type its name", machine);
         if (plan.NewSecret) Require($"All passwords and tokens stop working. Type \"{NewSecretAnswer}\"", NewSecretAnswer);
         return true;
     }

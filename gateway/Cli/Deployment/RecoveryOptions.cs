@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using Gateway.Cli.Calls;
 using Gateway.Cluster;
 using Gateway.Recovery;
@@ -10,7 +11,8 @@ namespace Gateway.Cli.Deployment;
 internal sealed class RecoveryOptions
 {
     private readonly Option<string?> _from = Verbs.Option<string?>(
-        "--from", "continue with only these nodes, or this machine, if the others are lost for good", "NODE,…");
+        "--from", "continue with only these nodes or machines, if the others are lost for good; NAME=ADDRESS for a machine that has moved",
+        "NODE,…");
 
     private readonly Option<string?> _volume = Verbs.Option<string?>("--volume", "apply --from only to this volume", "NAME");
 
@@ -34,7 +36,8 @@ internal sealed class RecoveryOptions
     /// <exception cref="SettingException">A value is invalid.</exception>
     public RecoveryRequest Read(ParseResult parse, SettingSources sources)
     {
-        var from = parse.GetValue(_from)?.Split(',', StringSplitOptions.TrimEntries) ?? [];
+        var named = Array.ConvertAll(parse.GetValue(_from)?.Split(',', StringSplitOptions.TrimEntries) ?? [], one => one.Split('=', 2));
+        var from = Array.ConvertAll(named, pair => pair[0]);
         if (Array.Find(from, node => !SettingParsers.NodeId(node, out _)) is { } wrong)
             throw new SettingException($"--from: '{wrong}' is not a valid node name");
         if (parse.GetValue(_volume) is not null && from.Length == 0) throw new SettingException("--volume needs --from");
@@ -43,11 +46,24 @@ internal sealed class RecoveryOptions
         return new RecoveryRequest
         {
             From = from,
+            Addresses = ReadAddresses(named),
             Volume = parse.GetValue(_volume),
             Names = ReadNames(parse.GetValue(_names)),
             NewSecret = parse.GetValue(NewSecret),
             ConfiguredKeys = [.. sections.Where(section => SettingSection.Find(sources.File, section) is not null)],
         };
+    }
+
+    private static Dictionary<string, IPAddress> ReadAddresses(string[][] named)
+    {
+        var addresses = new Dictionary<string, IPAddress>();
+        foreach (var pair in named.Where(pair => pair.Length == 2))
+        {
+            if (!SettingParsers.Address(pair[1], out var address) || !addresses.TryAdd(pair[0], address))
+                throw new SettingException($"--from: {pair[0]} needs one IP address, without a port");
+        }
+
+        return addresses;
     }
 
     private static Dictionary<string, string> ReadNames(string? text)

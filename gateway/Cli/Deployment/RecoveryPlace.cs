@@ -27,8 +27,10 @@ internal sealed class RecoveryPlace(CommonSettings common)
         ? LinkCredentials.Open(files, LinkRole.Gateway, null, secret.Cluster, BootTimeProvider.Instance, NullLoggerFactory.Instance)
         : null;
 
-    public RecoveryRun Open(ParseResult parse, SettingSources sources, string data, LinkTrust trust)
+    public IRecovery Open(ParseResult parse, SettingSources sources, string data, RecoveryRequest request, LinkTrust trust)
     {
+        if (RemainingMachines.Find(data, request) is { } remaining) return new ClusterRecovery(remaining, BootTimeProvider.Instance);
+
         // In the settings of `up`, "nodes" is a number.
         var named = _nodes.ReadElsewhere(parse, LostSecret.FindOwnNodes(data).Any() ? SettingSources.Open(null, _ => null) : sources);
         var (control, time) = (new RecoveryControl(_control.Read(parse, sources), data), BootTimeProvider.Instance);

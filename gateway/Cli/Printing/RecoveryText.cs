@@ -20,7 +20,7 @@ internal static class RecoveryText
             yield return $"The exports and shares of {string.Join(", ", plan.Closed)} are unknown, so no client is admitted there yet.";
         if (plan.NewSecret)
             yield return "The data gets a new secret. Passwords, tokens, mail, webhook, syslog and any domain must be set again.";
-        if (plan.LeavesCluster) yield return "This machine leaves its cluster, and runs alone. The other machines cannot return.";
+        foreach (var line in DescribeMachines(plan)) yield return line;
     }
 
     /// <summary>What has happened, and what to do next.</summary>
@@ -35,8 +35,19 @@ internal static class RecoveryText
         return lines;
     }
 
+    private static IEnumerable<string> DescribeMachines(RecoveryReport plan)
+    {
+        if (plan.LeavesCluster) yield return "This machine leaves its cluster, and runs alone. The other machines cannot return.";
+        if (plan.Machines.Count > 0) yield return $"The cluster continues with {string.Join(", ", plan.Machines)}, and a new etcd.";
+        if (plan.Abandoned.Count == 0) yield break;
+
+        yield return $"It gives up {string.Join(", ", plan.Abandoned)} for good. Such a machine stops when it reaches the cluster.";
+        yield return "Until then, several of them could serve the old state together: keep them off the network.";
+    }
+
     private static IEnumerable<string> NextSteps(RecoveryReport report)
     {
+        if (report.Machines.Count > 1) yield return "start nasgate again on each other machine on which it has ended";
         yield return "nasgate verify";
         if (report.NewSecret) yield return "nasgate user passwd NAME   (for each user of nasgate user list)";
         foreach (var name in report.Closed)
@@ -46,6 +57,7 @@ internal static class RecoveryText
         }
 
         if (report.LeavesCluster) yield return "nasgate invite   (there is only one copy until other machines have joined)";
+        else if (report.Abandoned.Count > 0) yield return "nasgate invite   (to replace the lost machines)";
         else if (report.Volumes.Any(volume => volume is { Action: RecoveryAction.Force, Members.Count: < 3, Refilled.Count: 0 }))
             yield return "nasgate node add NAME   (until there are three nodes again)";
     }
@@ -56,6 +68,8 @@ internal static class RecoveryText
         yield return volume.Action switch
         {
             RecoveryAction.Keep => $"{title}: its record is current, and a majority of {members} is intact",
+            RecoveryAction.Rebuild when volume.MissingBytes > 0 =>
+                $"{title}: its journal is whole, but {StatusTables.Size(volume.MissingBytes)} of file content needs the other machines",
             RecoveryAction.Rebuild => $"{title}: its record is rebuilt, with the nodes {members}. No acknowledged write is lost",
             RecoveryAction.Force => $"{title}: continues with only {members}",
             _ => $"{title}: not recovered, because {volume.Reason}",

@@ -82,6 +82,14 @@ internal sealed class CertificateFiles(MachineDirectory directory)
     /// <summary>When the certificate expires with which the machine reaches etcd.</summary>
     public DateTimeOffset ReadEnd() => Judge(Machine, CertificateDates.TermOf).Ends;
 
+    /// <summary>Saves certificates for a new address. The one that names it is saved even if it ends earlier.</summary>
+    /// <inheritdoc cref="Install(IssuedRecord, string, DateTimeOffset?)" path="/exception"/>
+    public void InstallReaddressed(IssuedRecord issued, string key, DateTimeOffset now)
+    {
+        Install(issued, key, now);
+        directory.Replace(FileOf(Machine), issued.Certificates[Machine]);
+    }
+
     /// <summary>Saves the list unless the files have a later one.</summary>
     public void Install(RevocationRecord revoked)
     {

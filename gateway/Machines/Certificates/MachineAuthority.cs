@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Gateway.Replication.Links;
 using Gateway.Replication.Links.Tls;
@@ -71,6 +72,16 @@ internal sealed class MachineAuthority : IDisposable
         issued.Machine, issued.Certificates.ToDictionary(named => named.Key, named => Renew(named.Value, key, now, life)), issued.Serials,
         now);
 
+    /// <summary>As <see cref="Renew(IssuedRecord, string, DateTimeOffset, TimeSpan)"/>, for a machine that has another address.</summary>
+    /// <exception cref="CertificateException">This authority has not issued one of them for that key.</exception>
+    public IssuedRecord Readdress(IssuedRecord issued, string key, IPAddress address, DateTimeOffset now) => Export(
+        issued.Machine,
+        issued.Certificates.ToDictionary(
+            named => named.Key,
+            named => Renew(named.Value, key, now, CertificateLife, named.Key == CertificateFiles.Machine ? address : null)),
+        issued.Serials,
+        now);
+
     /// <param name="earlier">The present list; null to create the first.</param>
     /// <param name="added">The machines to add to it.</param>
     public RevocationRecord Revoke(RevocationRecord? earlier, IEnumerable<RevokedMachine> added, DateTimeOffset now)
@@ -102,13 +113,13 @@ internal sealed class MachineAuthority : IDisposable
         return record;
     }
 
-    private X509Certificate2 Renew(string pem, string key, DateTimeOffset now, TimeSpan life)
+    private X509Certificate2 Renew(string pem, string key, DateTimeOffset now, TimeSpan life, IPAddress? address = null)
     {
         if (!_authority.HasIssued(pem)) throw new CertificateException($"the cluster has not issued a certificate of the key {key}");
 
         using var old = X509Certificate2.CreateFromPem(pem);
         if (KeyHash.Of(old.PublicKey) != key) throw new CertificateException($"a certificate of the key {key} is for another key");
 
-        return _authority.Sign(MachineCertificate.RequestLike(old), now, life);
+        return _authority.Sign(MachineCertificate.RequestLike(old, address), now, life);
     }
 }

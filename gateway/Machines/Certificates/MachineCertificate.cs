@@ -19,11 +19,9 @@ internal static class MachineCertificate
         subject.AddOrganizationName($"Nasgate cluster {cluster:D}");
         subject.AddOrganizationalUnitName(machine.Witness ? "Witness machine" : GatewayUnit);
         subject.AddCommonName(machine.Name);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddIpAddress(IPAddress.Parse(machine.Address));
         var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(key, false));
-        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(NameOf(IPAddress.Parse(machine.Address)));
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")], true));
@@ -36,11 +34,23 @@ internal static class MachineCertificate
             && part.GetSingleElementValue() == GatewayUnit);
 
     /// <summary>A request for the same subject, key and extensions, except the one that the signature adds.</summary>
-    public static CertificateRequest RequestLike(X509Certificate2 old)
+    /// <param name="address">Takes the place of the one that it names; null to keep that.</param>
+    public static CertificateRequest RequestLike(X509Certificate2 old, IPAddress? address = null)
     {
         var request = new CertificateRequest(old.SubjectName, old.PublicKey, HashAlgorithmName.SHA256);
         foreach (var extension in old.Extensions.Where(extension => extension is not X509AuthorityKeyIdentifierExtension))
-            request.CertificateExtensions.Add(extension);
+        {
+            var changes = address is not null && extension is X509SubjectAlternativeNameExtension;
+            request.CertificateExtensions.Add(changes ? NameOf(address!) : extension);
+        }
+
         return request;
+    }
+
+    private static X509Extension NameOf(IPAddress address)
+    {
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(address);
+        return names.Build();
     }
 }

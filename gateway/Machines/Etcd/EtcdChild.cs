@@ -148,7 +148,7 @@ internal sealed class EtcdChild(EtcdSite site, ILogger logger) : IAsyncDisposabl
         return
         [
             $"--name={site.Name}", $"--data-dir={site.Files.Data}",
-            $"--listen-client-urls={site.ClientUrl}", $"--advertise-client-urls={site.ClientUrl}",
+            $"--listen-client-urls={site.ListenUrl}", $"--advertise-client-urls={site.ClientUrl}",
             $"--listen-peer-urls={site.PeerUrl}", $"--initial-advertise-peer-urls={site.PeerUrl}",
             $"--cert-file={directory.CertificateFile}", $"--key-file={directory.KeyFile}",
             $"--trusted-ca-file={directory.AuthorityFile}", $"--client-crl-file={directory.RevocationFile}", "--client-cert-auth",

@@ -1,6 +1,7 @@
 using Gateway.Cluster;
 using Gateway.Replication.Control;
 using Gateway.Replication.Control.Etcd;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Machines.Etcd;
 
@@ -9,6 +10,18 @@ internal static class EtcdFounding
 {
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>
+    /// Founds etcd while other machines run and look for it, and stops it again. They must not see it half filled: one that missed its
+    /// record there would take itself for removed.
+    /// </summary>
+    /// <exception cref="StartException">etcd is not installed or does not start, or the disk fails.</exception>
+    public static async Task RunHiddenAsync(EtcdSite site, Func<IControlPlane, CancellationToken, Task> fill, CancellationToken stop)
+    {
+        var hidden = site with { IsHidden = true };
+        await using var child = new EtcdChild(hidden, NullLogger.Instance);
+        await RunAsync(hidden, child, fill, stop);
+    }
 
     /// <summary>Leaves the child running, also after a failure.</summary>
     /// <exception cref="StartException">etcd does not start, or the disk fails.</exception>
@@ -29,7 +42,7 @@ internal static class EtcdFounding
                 Math.Max(before.Generation + 1, site.Time.GetUtcNow().ToUnixTimeSeconds()),
                 [.. former.Where(url => url != site.ClientUrl)]);
             var options = site.ClientOptions([]) with { ConnectTimeout = StartTimeout, AttemptTimeout = StartTimeout };
-            using var member = new EtcdAdministration(new Uri(site.ClientUrl), options, site.Time);
+            using var member = new EtcdAdministration(new Uri(site.ListenUrl), options, site.Time);
             await fill(member.ValuesOf(site.Identity.Cluster), stop);
             await member.ValuesOf(EtcdSite.NotesId)
                 .CompareAndSetAsync(EtcdNotes.FoundingKey, 0, ClusterJson.Write(founding, EtcdJson.Default.EtcdOrigin), stop);
@@ -49,13 +62,13 @@ internal static class EtcdFounding
     {
         using var surveyor = new EtcdSurveyor(site);
         var began = site.Time.GetTimestamp();
-        while (!site.Files.HasData || await surveyor.StatusAsync(site.ClientUrl, stop) is null)
+        while (!site.Files.HasData || await surveyor.StatusAsync(site.ListenUrl, stop) is null)
         {
             if ((child.Refusal ?? child.LastFailure) is { } cause) throw new StartException($"etcd failed to start: {cause}");
             if (site.Time.GetElapsedTime(began) > StartTimeout)
             {
                 // Throws with the cause, unless etcd responds after all.
-                await surveyor.At(site.ClientUrl).StatusAsync(stop);
+                await surveyor.At(site.ListenUrl).StatusAsync(stop);
                 return;
             }
 

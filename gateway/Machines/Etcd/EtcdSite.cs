@@ -21,18 +21,26 @@ internal sealed record EtcdSite(MachineDirectory Directory, MachineIdentity Iden
 
     public string ClientUrl => ClientUrlOf(Identity.Own);
 
+    /// <summary>The member serves clients on the join port, where no other machine looks for it.</summary>
+    public bool IsHidden { get; init; }
+
+    public string ListenUrl => IsHidden ? $"https://{Identity.Own.EndPoint(Identity.Ports.Join)}" : ClientUrl;
+
     public string PeerUrl => PeerUrlOf(Identity.Own);
 
     public static string ClientUrlOf(MachineRecord machine) => $"https://{machine.EndPoint(machine.Ports.EtcdClient)}";
 
     public static string PeerUrlOf(MachineRecord machine) => $"https://{machine.EndPoint(machine.Ports.EtcdPeer)}";
 
-    /// <summary>What was last saved. Without that, any machine of the identity may be a voter.</summary>
-    /// <exception cref="StartException">The file cannot be read.</exception>
-    public EtcdMemory Recall() => Files.ReadMemory() ?? new EtcdMemory(
+    /// <summary>Any machine of the identity may be a voter.</summary>
+    public static EtcdMemory FirstMemoryOf(MachineIdentity identity) => new(
         0,
-        [.. Identity.Peers.Append(Identity.Own)
+        [.. identity.Peers.Append(identity.Own)
             .Select(machine => new KnownMachine(machine.Name, ClientUrlOf(machine), EtcdRole.Client))]);
+
+    /// <summary>What was last saved, if anything was.</summary>
+    /// <exception cref="StartException">The file cannot be read.</exception>
+    public EtcdMemory Recall() => Files.ReadMemory() ?? FirstMemoryOf(Identity);
 
     /// <summary>The endpoints of the voters, with that of this machine first. All machines, if no voter is known.</summary>
     public Uri[] EndpointsOf(IReadOnlyList<KnownMachine> machines)

@@ -29,6 +29,8 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
 
     public TimeProvider Time => time;
 
+    public Readdressing Readdressing => new(control, authority, PresencePatience, time);
+
     public string AuthorityCertificate => authority.Record.Certificate;
 
     public async Task<bool> IsRevokedAsync(string key, CancellationToken cancellation) =>

@@ -62,10 +62,16 @@ internal sealed class JoinClient : IDisposable
     }
 
     public Task<JoinCheck> CheckAsync(JoinRequest request, CancellationToken cancellation) =>
-        AskAsync(JoinEndpoint.CheckPath, request, JoinJson.Default.JoinCheck, cancellation);
+        AskAsync(JoinEndpoint.CheckPath, BodyOf(request), JoinJson.Default.JoinCheck, cancellation);
 
     public Task<JoinGrant> JoinAsync(JoinRequest request, CancellationToken cancellation) =>
-        AskAsync(JoinEndpoint.JoinPath, request, JoinJson.Default.JoinGrant, cancellation);
+        AskAsync(JoinEndpoint.JoinPath, BodyOf(request), JoinJson.Default.JoinGrant, cancellation);
+
+    public async Task<MoveGrant> MoveAsync(MoveRequest request, CancellationToken cancellation)
+    {
+        using var body = JsonContent.Create(request, JoinJson.Default.MoveRequest);
+        return await AskAsync(JoinEndpoint.MovePath, body, JoinJson.Default.MoveGrant, cancellation);
+    }
 
     /// <param name="key">A <see cref="MachineRecord.Key"/>.</param>
     public Task<bool> IsRevokedAsync(string key, CancellationToken cancellation) =>
@@ -73,9 +79,11 @@ internal sealed class JoinClient : IDisposable
 
     public void Dispose() => _http.Dispose();
 
-    private async Task<T> AskAsync<T>(string path, JoinRequest? request, JsonTypeInfo<T> type, CancellationToken cancellation)
+    private static JsonContent BodyOf(JoinRequest request) => JsonContent.Create(request, JoinJson.Default.JoinRequest);
+
+    private async Task<T> AskAsync<T>(string path, HttpContent? body, JsonTypeInfo<T> type, CancellationToken cancellation)
     {
-        using var response = await SendAsync(path, request, cancellation);
+        using var response = await SendAsync(path, body, cancellation);
         try
         {
             if (response.IsSuccessStatusCode)
@@ -90,10 +98,9 @@ internal sealed class JoinClient : IDisposable
         }
     }
 
-    private async Task<HttpResponseMessage> SendAsync(string path, JoinRequest? request, CancellationToken cancellation)
+    private async Task<HttpResponseMessage> SendAsync(string path, HttpContent? body, CancellationToken cancellation)
     {
-        using var message = new HttpRequestMessage(request is null ? HttpMethod.Get : HttpMethod.Post, path);
-        if (request is not null) message.Content = JsonContent.Create(request, JoinJson.Default.JoinRequest);
+        using var message = new HttpRequestMessage(body is null ? HttpMethod.Get : HttpMethod.Post, path) { Content = body };
         try
         {
             return await _http.SendAsync(message, cancellation);

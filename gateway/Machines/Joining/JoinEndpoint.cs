@@ -22,6 +22,7 @@ internal static class JoinEndpoint
     public const string AuthorityPath = "/v1/authority";
     public const string CheckPath = "/v1/check";
     public const string JoinPath = "/v1/join";
+    public const string MovePath = "/v1/move";
     public const string RevokedPath = "/v1/revoked/";
 
     /// <returns>Disposing it closes the port.</returns>

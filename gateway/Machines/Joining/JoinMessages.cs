@@ -55,6 +55,14 @@ internal sealed record JoinGrant(MachineIdentity Identity, IssuedRecord Issued, 
     public override string ToString() => $"the admission of {Identity.Name}";
 }
 
+/// <summary>A member asks for a new address.</summary>
+/// <param name="SigningRequest">As in a <see cref="JoinRequest"/>. The key says which machine it is.</param>
+/// <param name="Address">It must connect from there.</param>
+internal sealed record MoveRequest(ReadOnlyMemory<byte> SigningRequest, string Address);
+
+/// <param name="Machines">All of them, with the new address.</param>
+internal sealed record MoveGrant(IReadOnlyList<MachineRecord> Machines, IssuedRecord Issued, RevocationRecord? Revoked);
+
 internal sealed record JoinRefusal(ErrorCode Code, string Detail);
 
 /// <summary>The invitations that are open, or have expired within the last day.</summary>
@@ -68,6 +76,8 @@ internal sealed record InvitationRecord(ReadOnlyMemory<byte> Id, DateTimeOffset 
 [JsonSerializable(typeof(JoinRequest))]
 [JsonSerializable(typeof(JoinCheck))]
 [JsonSerializable(typeof(JoinGrant))]
+[JsonSerializable(typeof(MoveRequest))]
+[JsonSerializable(typeof(MoveGrant))]
 [JsonSerializable(typeof(JoinRefusal))]
 [JsonSerializable(typeof(InvitationsRecord))]
 [JsonSerializable(typeof(bool))]

@@ -69,10 +69,23 @@ internal sealed class JoinReplies(Admission admission, AuditTrail audit, ILogger
                 Audit(address, "ok", $"join {grant.Identity.Name}{(grant.Identity.Own.Witness ? ", witness" : "")}");
                 await http.Response.WriteAsJsonAsync(grant, JoinJson.Default.JoinGrant, null, aborted);
                 break;
+            case ("POST", JoinEndpoint.MovePath):
+                await MoveAsync(http, address, aborted);
+                break;
             default:
                 await RefuseAsync(http, ErrorCode.Unsupported, "unknown request: use the same version of nasgate on both machines");
                 break;
         }
+    }
+
+    private async Task MoveAsync(HttpContext http, IPAddress address, CancellationToken aborted)
+    {
+        var request = await JsonSerializer.DeserializeAsync(http.Request.Body, JoinJson.Default.MoveRequest, aborted)
+            ?? throw new JsonException();
+        var grant = await admission.Readdressing.GrantAsync(request, address, aborted);
+        Log.Moved(logger, grant.Issued.Machine, request.Address);
+        Audit(address, "ok", $"new address of {grant.Issued.Machine}");
+        await http.Response.WriteAsJsonAsync(grant, JoinJson.Default.MoveGrant, null, aborted);
     }
 
     private void NoteRefusal(IPAddress address, OperationException error)

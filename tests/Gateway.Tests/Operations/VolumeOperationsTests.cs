@@ -5,7 +5,6 @@ using Gateway.Replication;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
-using Gateway.Replication.Owner.Members;
 using Gateway.Tests.Hosting;
 using Gateway.Tests.Nfs.Rpc;
 using Gateway.Tests.Users;

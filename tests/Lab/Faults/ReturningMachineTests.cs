@@ -2,7 +2,7 @@ using System.Text.Json;
 
 namespace Gateway.Lab.Faults;
 
-/// <summary>The machines of a spread volume die, are installed again, and become more and fewer.</summary>
+/// <summary>The machines of a spread volume die, are installed again, move, and become more and fewer.</summary>
 [TestFixture, Category("Faults")]
 public sealed class ReturningMachineTests
 {
@@ -77,6 +77,81 @@ public sealed class ReturningMachineTests
             await machines.AwaitAsync(5, ["machine", "remove", LabMachines.NameOf(machine), "--yes", "--no-wait"], _ => true);
             await machines.AwaitAsync(5, ["machine", "list"], list => list.GetProperty("machines").GetArrayLength() == 5 - machine);
         }
+    }
+
+    [Test]
+    public async Task A_machine_gets_a_new_address_and_then_all_do()
+    {
+        using var machines = new LabMachines();
+        await machines.UpAsync(1, "--listen", "0.0.0.0");
+        await machines.GrowAsync();
+        await machines.RunAsync(1, "address", "add", LabMachines.ServiceAddress);
+        await machines.ShellAsync(1, $"{Content} | nasgate file put /before; nasgate group add sales; nasgate snapshot add kept");
+        await machines.RunAsync(1, "volume", "set", "files", "--protect", "2+1", "--cold-after", "1s", "--yes");
+        await AwaitWholeAsync(machines, 1, 2, 3);
+
+        // One copy starts beside its original. The other stands for the machine as it was before its move.
+        machines.PowerOff(3);
+        machines.Clone(3, 4);
+        machines.Clone(3, 5);
+        await machines.UpAsync(3);
+        await machines.SettleAsync(1, 2, 3);
+        machines.Renumber(4, "10.77.0.24");
+        Assert.That((await machines.TryAsync(4, "up")).Output, Does.Contain("is a copy of one that was running"));
+        machines.PowerOff(4);
+
+        machines.PowerOff(3);
+        machines.Renumber(3, "10.77.0.23");
+        await machines.UpAsync(3);
+        await AwaitWholeAsync(machines, 3, 1, 2);
+        machines.PowerOff(3);
+        Assert.That((await machines.TryAsync(5, "up")).Output, Does.Contain("has moved to 10.77.0.23"));
+        machines.PowerOff(5);
+
+        foreach (var machine in (int[])[1, 2]) machines.PowerOff(machine);
+        foreach (var machine in (int[])[1, 2, 3]) machines.Renumber(machine, $"10.88.0.{machine}");
+        foreach (var machine in (int[])[1, 3]) await machines.PowerOn(machine).LineAsync("nasgate: waiting for the cluster", LabMachines.StepMax);
+        var report = await machines.RunAsync(2, "recover", "--from", "m1=10.88.0.1,m2=10.88.0.2,m3=10.88.0.3");
+        Assert.That(report, Does.Contain("No acknowledged write is lost").And.Not.Contain("gives up"));
+        await machines.UpAsync(2);
+        await machines.AwaitAsync(2, ["address", "remove", LabMachines.ServiceAddress], _ => true);
+        await AwaitWholeAsync(machines, 2, 1, 3);
+        machines.PowerOff(2);
+        await CompareAsync(machines, 3, "before");
+        await machines.ShellAsync(3, "nasgate group list | grep sales; nasgate snapshot list | grep kept");
+    }
+
+    [TestCase(false, TestName = "Two_of_four_machines_continue_with_most_voters_of_the_volume")]
+    [TestCase(true, TestName = "Two_of_four_machines_continue_with_one_voter_of_the_volume")]
+    public async Task Two_of_four_machines_continue(bool isForced)
+    {
+        using var machines = new LabMachines();
+        await machines.UpAsync(1, "--listen", "0.0.0.0");
+        await machines.GrowAsync();
+        await machines.RunAsync(1, "volume", "set", "files", "--protect", "3", "--yes");
+        await machines.JoinAsync(4, await InviteAsync(machines, 1));
+        await AwaitLayoutAsync(machines, 1, survives: 2, nodes: 4, isCoded: false);
+        await machines.ShellAsync(1, $"for file in a b c d; do {Content} | nasgate file put /$file; done");
+        await machines.AwaitAsync(1, ["verify"], verified => verified.GetProperty("clean").GetBoolean());
+        foreach (var machine in (int[])[1, 2, 3, 4]) machines.PowerOff(machine);
+
+        var other = isForced ? 4 : 2;
+        string[] recover = ["recover", "--from", $"m3,m{other}", "--yes"];
+        Assert.That((await machines.TryAsync(3, recover)).Output, Does.Contain($"machine m{other} does not answer"));
+        machines.PowerOn(other);
+        await machines.AwaitAsync(3, [.. recover, "--dry-run"], _ => true);
+        Assert.That(await machines.RunAsync(3, recover), Does.Contain(isForced ? "All file content" : "No acknowledged write").And.Contain("gives up m1"));
+        await machines.UpAsync(3);
+        Assert.That(await machines[other].EndAsync(LabMachines.StepMax), Is.EqualTo(1), () => machines.Tails);
+        await machines.UpAsync(other);
+        await CompareAsync(machines, other, "a b c d");
+        await machines.AwaitAsync(3, ["machine", "list"], list => list.GetProperty("machines").GetArrayLength() == 2);
+        Assert.That((await machines.TryAsync(1, "up")).Output, Does.Contain("was removed from its cluster"));
+
+        Erase(machines, 1);
+        await machines.JoinAsync(1, await InviteAsync(machines, 3), inviter: 3);
+        await machines.SettleAsync(3, other, 1);
+        await machines.AwaitAsync(3, ["verify"], verified => verified.GetProperty("clean").GetBoolean());
     }
 
     private static void Erase(LabMachines machines, int machine)

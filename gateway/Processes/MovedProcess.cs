@@ -1,0 +1,73 @@
+using System.Net;
+using System.Net.Sockets;
+using Gateway.Cluster;
+using Gateway.Hosting;
+using Gateway.Machines;
+using Gateway.Machines.Certificates;
+using Gateway.Machines.Joining;
+using Gateway.Machines.Twins;
+using Gateway.Replication.Links;
+using Gateway.Settings;
+
+namespace Gateway.Processes;
+
+/// <summary>
+/// <c>nasgate up</c> on a member that no longer has its address (ADR 55). It runs only the nodes, which a recovery on another machine
+/// needs, and restarts the process when the cluster has accepted a new address, or the old one is back.
+/// </summary>
+internal sealed class MovedProcess(ProcessHost host, ProcessOptions options, MachineDirectory directory, MachineIdentity identity)
+{
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    private readonly CertificateFiles _files = new(directory);
+
+    public static bool IsNeeded(MachineDirectory directory, MachineIdentity identity) =>
+        !MachinePlace.IsOwn(identity.Address) && !File.Exists(directory.RemovedFile);
+
+    public Task<int> RunAsync(CancellationToken stop)
+    {
+        if (TwinMark.Describe(directory) is { } mark) throw new StartException($"{mark}: {TwinMark.Advice}");
+
+        var any = identity.Address.AddressFamily == AddressFamily.InterNetwork ? IPAddress.Any : IPAddress.IPv6Any;
+        var anywhere = identity with { Own = identity.Own with { Address = any.ToString() } };
+        new TwinParts(host, directory, identity, options.Time).AddLock();
+        if (!identity.Own.Witness) host.AddStep("renew certificates", RenewIfExpired);
+        var nodes = host.Add("nodes", () => new MachineNodes(directory, anywhere, host.Loops, host.Loggers));
+        host.AddStep("open nodes", _ => nodes.Value.OpenAsync(_files.ReadRevoked().Keys));
+        var callers = host.Add("callers", () => new Callers(anywhere.Own.EndPoint(identity.Ports.EtcdClient), host.Loops, host.Logger));
+        host.AddStep("change address", async stopping =>
+        {
+            await Console.Out.WriteLineAsync($"nasgate: waiting for {Reason}");
+            await host.Lifetime.WaitForAsync(Reason, ChangeAsync(callers.Value, stopping));
+            host.Lifetime.Restart();
+        });
+        return host.RunAsync(stopping => Task.Delay(Timeout.Infinite, stopping), stop);
+    }
+
+    private string Reason =>
+        $"the cluster to accept a new address, because this machine no longer has {identity.Address}. If most machines have a new one, "
+        + "stop nasgate on one of them, and run there: nasgate recover --from "
+        + string.Join(',', identity.Peers.Append(identity.Own).Select(one => $"{one.Name}=ADDRESS").Order(StringComparer.Ordinal));
+
+    private void RenewIfExpired()
+    {
+        var secret = ClusterSecret.FromKey(LostSecret.LoadUnlessLost(options.SecretFile, directory.Root));
+        if (_files.RenewIfExpired(identity.Own, secret, options.Time.GetUtcNow())) Machines.Log.RenewedLocally(host.Logger);
+    }
+
+    private async Task ChangeAsync(Callers callers, CancellationToken stop)
+    {
+        var (change, logged) = (new AddressChange(directory, identity, options.Time), "");
+        while (!MachinePlace.IsOwn(identity.Address))
+        {
+            if (await change.TryAsync(callers.Addresses, stop) is { } address)
+            {
+                Machines.Log.Moved(host.Logger, identity.Name, address);
+                return;
+            }
+
+            if (change.Problem != logged) Machines.Log.NotMoved(host.Logger, logged = change.Problem);
+            await Task.Delay(Pause, options.Time, stop);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using Gateway.Machines;
+using Gateway.Replication.Links;
+using Gateway.Replication.Salvage;
+
+namespace Gateway.Recovery;
+
+/// <summary>The machines with which a cluster continues, at the addresses that they have now.</summary>
+/// <param name="Identity">As it was before.</param>
+/// <param name="Named">This machine is among them.</param>
+internal sealed record RemainingMachines(MachineDirectory Directory, MachineIdentity Identity, IReadOnlyList<MachineRecord> Named)
+{
+    public MachineRecord Own => Named.First(machine => machine.Name == Identity.Name);
+
+    public IEnumerable<MachineRecord> Others => Named.Where(machine => machine.Name != Identity.Name);
+
+    /// <summary>Null unless the request names this machine and another, or gives an address.</summary>
+    /// <exception cref="OperationException">The names or addresses do not fit the cluster.</exception>
+    public static RemainingMachines? Find(string data, RecoveryRequest request)
+    {
+        var directory = new MachineDirectory(data);
+        if (directory.ReadIdentity() is not { } identity) return null;
+
+        var namesOwn = request.From.Contains(identity.Name);
+        if (request.Addresses.Count == 0 && !(namesOwn && identity.Peers.Any(peer => request.From.Contains(peer.Name)))) return null;
+        if (!namesOwn) throw OperationException.Invalid($"--from: name this machine too, which is {identity.Name}");
+        if (request.NewSecret) throw OperationException.Invalid("--new-secret works only for a machine that continues alone");
+
+        var all = identity.Peers.Append(identity.Own).ToList();
+        var remaining = new RemainingMachines(directory, identity, [.. request.From.Distinct().Select(Resolve)]);
+        remaining.RequireAddresses();
+        return remaining;
+
+        MachineRecord Resolve(string name) => all.Find(machine => machine.Name == name) is { } known
+            ? known with { Address = request.Addresses.GetValueOrDefault(name)?.ToString() ?? known.Address }
+            : throw OperationException.Invalid($"--from: the machines are {VolumeDecision.Names(all.Select(one => one.Name))}, not {name}");
+    }
+
+    public List<RunningNode> ListNodes(LinkTrust trust, TimeProvider time) =>
+    [
+        .. from machine in Others
+           from node in machine.Nodes
+           select new RunningNode(node.Name, new TcpNodeConnector(machine.Address, machine.Ports.Node(node.Slot)), trust, time),
+    ];
+
+    /// <summary>Checks that the named machines run, and no others.</summary>
+    /// <param name="unreachable">Why nodes have not responded.</param>
+    /// <exception cref="OperationException">That is not so.</exception>
+    public async Task RequireAsync(IReadOnlyDictionary<string, string> unreachable, TimeProvider time, CancellationToken cancellation)
+    {
+        if (Others.FirstOrDefault(machine => machine.Nodes.All(node => unreachable.ContainsKey(node.Name))) is { } silent)
+        {
+            throw OperationException.Conflict(
+                $"machine {silent.Name} does not answer at {silent.Address} ({unreachable[silent.Nodes[0].Name]}): start nasgate there, "
+                + $"or give its address as {silent.Name}=ADDRESS");
+        }
+
+        var unnamed = Identity.Peers.Where(peer => Named.All(one => one.Name != peer.Name && !HaveOnePlace(one, peer))).ToList();
+        var responses = await Task.WhenAll(unnamed.Select(peer => LastMachine.RespondsAsync(peer, time, cancellation)));
+        if (unnamed.Where((_, at) => responses[at]).FirstOrDefault() is { } running)
+            throw OperationException.Conflict($"machine {running.Name} is running: name it in --from too, or stop nasgate there for good");
+    }
+
+    private static bool HaveOnePlace(MachineRecord one, MachineRecord other) => (one.Address, one.Port) == (other.Address, other.Port);
+
+    private void RequireAddresses()
+    {
+        if (!MachinePlace.IsOwn(Own.EndPoint(0).Address))
+            throw OperationException.Invalid($"--from: this machine does not have {Own.Address}. Give its address as {Own.Name}=ADDRESS");
+        if (Named.FirstOrDefault(one => Named.Any(other => other != one && HaveOnePlace(one, other))) is { } twice)
+            throw OperationException.Invalid($"--from: {twice.Address} is given to two machines");
+
+        // Only a machine that has lost its address waits to be told where the cluster is.
+        if (Own.Address != Identity.Own.Address && Others.FirstOrDefault(IsInPlace) is { } staying)
+            throw OperationException.Invalid($"{staying.Name} has kept its address, and would not find this machine: run this there");
+
+        bool IsInPlace(MachineRecord machine) => Identity.Peers.Any(peer => peer.Name == machine.Name && HaveOnePlace(peer, machine));
+    }
+}

@@ -1,0 +1,77 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using Gateway.Machines;
+using Gateway.Machines.Certificates;
+using Gateway.Machines.Joining;
+using Gateway.Machines.Members;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Gateway.Tests.Machines.Joining;
+
+/// <summary>The cluster's side of a change of address. The witness <c>w</c> asks for it.</summary>
+public sealed class AddressChangeTests
+{
+    private InvitingCluster _cluster = null!;
+    private MachineIdentity _before = null!;
+
+    private IPAddress Address => _cluster.PlaceOf("new").Address;
+
+    [SetUp]
+    public async Task StartAsync()
+    {
+        _cluster = new InvitingCluster();
+        await _cluster.StartAsync();
+        _before = await _cluster.JoinAsync("w", await _cluster.InviteAsync(), isWitness: true);
+    }
+
+    [TearDown]
+    public async Task StopAsync() => await _cluster.DisposeAsync();
+
+    [Test]
+    public async Task The_record_and_the_certificate_get_the_address_and_nothing_else()
+    {
+        await new MachineRecords(_cluster.Control).ChangeAsync("w", found => found with { Witness = false }, default);
+        await AskAsync(Address);
+        var grant = await AskAsync(Address);
+
+        using var certificate = X509Certificate2.CreateFromPem(grant.Issued.Certificates[CertificateFiles.Machine]);
+        Assert.That(certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().Single().EnumerateIPAddresses(), Is.EqualTo([Address]));
+        Assert.That(grant.Machines.Single(machine => machine.Name == "w").Address, Is.EqualTo(Address.ToString()));
+        Assert.That(MachineCertificate.IsOfGateway(certificate), Is.False);
+        Assert.That(grant.Issued.Certificates.Keys, Does.Not.Contain(CertificateFiles.Gateway));
+    }
+
+    [Test]
+    public async Task A_copy_does_not_take_the_place_of_a_running_machine()
+    {
+        await _cluster.Control.CompareAndSetAsync(MachinePresence.Prefix + "w", 0, "{}", default);
+        await AssertRefusedAsync(Address, ErrorCode.AlreadyExists);
+    }
+
+    [Test]
+    public async Task A_removed_machine_does_not_return_at_another_address()
+    {
+        await new MachineRecords(_cluster.Control).DeleteAsync("w", default);
+        await new CertificateUpkeep(_cluster.Control, _cluster.Authority, _cluster.Time, NullLogger.Instance).RunAsync(default);
+        await AssertRefusedAsync(Address, ErrorCode.PermissionDenied);
+    }
+
+    [Test]
+    public Task The_address_of_another_machine_is_refused() => AssertRefusedAsync(_cluster.Server.Address, ErrorCode.Conflict);
+
+    private async Task<MoveGrant> AskAsync(IPAddress address)
+    {
+        await using var callers = new Callers(new IPEndPoint(address, _before.Ports.EtcdClient), new BackgroundLoops(_cluster.Time), NullLogger.Instance);
+        using var key = _cluster.FilesOf("w").LoadOrCreateKey();
+        using var authority = X509Certificate2.CreateFromPem(_cluster.Authority.Record.Certificate);
+        using var client = new JoinClient(_cluster.Server, address, authority);
+        return await client.MoveAsync(new MoveRequest(SigningRequests.Create(key), address.ToString()), default);
+    }
+
+    private async Task AssertRefusedAsync(IPAddress address, ErrorCode code)
+    {
+        var before = await _cluster.DumpAsync();
+        await Assert.ThatAsync(() => AskAsync(address), Throws.TypeOf<OperationException>().With.Property(nameof(OperationException.Code)).EqualTo(code));
+        Assert.That(await _cluster.DumpAsync(), Is.EqualTo(before));
+    }
+}
