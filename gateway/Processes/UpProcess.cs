@@ -3,6 +3,7 @@ using Gateway.Hosting;
 using Gateway.Machines;
 using Gateway.Machines.Etcd;
 using Gateway.Machines.Joining;
+using Gateway.Recovery;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Owner;
@@ -28,6 +29,7 @@ internal static class UpProcess
 
         using var log = ProcessLog.Open(options.Process);
         using var first = new ProcessHost(GatewayProcess.LogCategory, log.Factory, options.Process.Time);
+        await using var abandoned = SetAside.WatchAbandoned(directory.DataDirectory, first.Loops);
         if (directory.IsMember) return await RunMemberAsync(first, options, directory, stop);
 
         var secret = ClusterSecret.FromKey(

@@ -1,5 +1,7 @@
 using System.Globalization;
 using Gateway.Cluster;
+using Gateway.Machines;
+using Gateway.Machines.Etcd;
 using Gateway.Replication.Disks;
 
 namespace Gateway.Recovery;
@@ -7,10 +9,18 @@ namespace Gateway.Recovery;
 /// <summary>The directory in which a recovery keeps what it replaces. It is created when it is first needed.</summary>
 internal sealed class SetAside(string data, DateTimeOffset now)
 {
+    private const string Prefix = "before-recovery-";
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>Null while nothing is kept.</summary>
     public string? Place { get; private set; }
+
+    /// <summary>Looks for the cluster that the machine has last left by a recovery. Null if it has left none.</summary>
+    public static AbandonedEtcd? WatchAbandoned(string data, BackgroundLoops loops) =>
+        Directory.Exists(data) && Directory.EnumerateDirectories(data, Prefix + "*").Order(StringComparer.Ordinal)
+            .LastOrDefault(place => new MachineDirectory(place).IsMember) is { } latest
+            ? AbandonedEtcd.Watch(latest, loops)
+            : null;
 
     public void Write(string name, string text)
     {
@@ -38,7 +48,7 @@ internal sealed class SetAside(string data, DateTimeOffset now)
     {
         if (Place is not null) return Place;
 
-        var first = Path.Combine(data, string.Create(CultureInfo.InvariantCulture, $"before-recovery-{now:yyyyMMdd-HHmmss}"));
+        var first = Path.Combine(data, string.Create(CultureInfo.InvariantCulture, $"{Prefix}{now:yyyyMMdd-HHmmss}"));
         var place = Enumerable.Range(1, int.MaxValue - 1).Select(number => number == 1 ? first : $"{first}-{number}")
             .First(path => !Path.Exists(path));
         Directory.CreateDirectory(place, OwnerOnly | UnixFileMode.UserExecute);

@@ -21,7 +21,7 @@ internal sealed class EtcdUpkeep(EtcdSite site, EtcdSurveyor surveyor, IControlP
     private static readonly TimeSpan DefragmentTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>How long after a recovery the machines of the replaced etcd are looked for.</summary>
-    private static readonly TimeSpan FormerWatch = TimeSpan.FromDays(90);
+    public static readonly TimeSpan FormerWatch = TimeSpan.FromDays(90);
 
     private readonly Dictionary<string, (DateTimeOffset Time, TimeSpan Wait)> _done = [];
 
