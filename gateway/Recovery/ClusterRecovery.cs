@@ -58,7 +58,9 @@ internal sealed class ClusterRecovery(RemainingMachines remaining, TimeProvider 
         using var authority = _files.OpenAuthority(secret);
         foreach (var volume in plan.Forced) _nodes.KeepLastFlush(volume);
 
-        var identity = machines.SaveIdentity(authority, time.GetUtcNow());
+        var certificates = new RecoveredCertificates(remaining, authority, time.GetUtcNow());
+        certificates.SaveOwn();
+        var identity = machines.SaveIdentity();
         await EtcdFounding.RunHiddenAsync(new EtcdSite(remaining.Directory, identity, new BackgroundLoops(time)), FillAsync, cancellation);
         return null;
 
@@ -72,7 +74,8 @@ internal sealed class ClusterRecovery(RemainingMachines remaining, TimeProvider 
                 foreach (var copy in volume.Survivors) await copy.FenceAsync(volume.Record!, stop);
             }
 
-            await machines.WriteAsync(control, authority, time.GetUtcNow(), stop);
+            await machines.WriteAsync(control, stop);
+            await certificates.WriteAsync(control, machines.Abandoned, stop);
         }
     }
 

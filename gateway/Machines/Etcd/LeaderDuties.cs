@@ -31,7 +31,7 @@ internal sealed class LeaderDuties(EtcdSite site, EtcdSurveyor surveyor, IContro
         var owners = await ListOwnersAsync(cancellation);
         if (!owners.SequenceEqual(_owners)) (_owners, _ownersSince) = (owners, site.Time.GetTimestamp());
 
-        var selfSufficient = survey.Voters.Count == 2 ? await FindSelfSufficientAsync(survey, cancellation) : null;
+        var selfSufficient = survey.Voters.Count == 2 ? await SelfSufficiency.FindAsync(control, survey, cancellation) : null;
         var step = MembershipRule.Next(survey, isLearnerLost, selfSufficient);
         if (step is not null && step.Seat != own)
         {
@@ -87,14 +87,4 @@ internal sealed class LeaderDuties(EtcdSite site, EtcdSurveyor surveyor, IContro
         .. (await control.ListAsync(OwnersPrefix, cancellation)).Values
             .Select(owner => (ClusterDocument.ParseValue(owner.Key, owner.Value.Json) as JsonObject)?["gateway"]?.ToString() ?? ""),
     ];
-
-    private async Task<string?> FindSelfSufficientAsync(EtcdSurvey survey, CancellationToken cancellation)
-    {
-        var volumes = (await control.ListAsync(VolumeRecords.Prefix, cancellation)).Values
-            .Select(volume => VolumeRecords.Read(volume.Key, volume.Value)).ToList();
-        if (volumes.Count == 0 || volumes.Exists(volume => (volume.NewMembers ?? volume.WantedMembers) is not null)) return null;
-
-        return survey.Machines.FirstOrDefault(machine => !machine.Witness && volumes.TrueForAll(volume =>
-            volume.Members.Count(member => machine.Nodes.Any(node => node.Name == member.NodeId)) > volume.Members.Count / 2))?.Name;
-    }
 }

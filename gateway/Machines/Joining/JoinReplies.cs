@@ -70,7 +70,7 @@ internal sealed class JoinReplies(Admission admission, AuditTrail audit, ILogger
                 await http.Response.WriteAsJsonAsync(grant, JoinJson.Default.JoinGrant, null, aborted);
                 break;
             case ("POST", JoinEndpoint.MovePath):
-                await MoveAsync(http, address, aborted);
+                NoteMove(await MoveReply.WriteAsync(http, admission), address);
                 break;
             default:
                 await RefuseAsync(http, ErrorCode.Unsupported, "unknown request: use the same version of nasgate on both machines");
@@ -78,14 +78,10 @@ internal sealed class JoinReplies(Admission admission, AuditTrail audit, ILogger
         }
     }
 
-    private async Task MoveAsync(HttpContext http, IPAddress address, CancellationToken aborted)
+    private void NoteMove(string machine, IPAddress address)
     {
-        var request = await JsonSerializer.DeserializeAsync(http.Request.Body, JoinJson.Default.MoveRequest, aborted)
-            ?? throw new JsonException();
-        var grant = await admission.Readdressing.GrantAsync(request, address, aborted);
-        Log.Moved(logger, grant.Issued.Machine, request.Address);
-        Audit(address, "ok", $"new address of {grant.Issued.Machine}");
-        await http.Response.WriteAsJsonAsync(grant, JoinJson.Default.MoveGrant, null, aborted);
+        Log.Moved(logger, machine, address.ToString());
+        Audit(address, "ok", $"new address of {machine}");
     }
 
     private void NoteRefusal(IPAddress address, OperationException error)
