@@ -54,10 +54,14 @@ internal sealed record RemainingMachines(MachineDirectory Directory, MachineIden
                 + $"or give its address as {silent.Name}=ADDRESS");
         }
 
-        var unnamed = Identity.Peers.Where(peer => Named.All(one => one.Name != peer.Name && !HaveOnePlace(one, peer))).ToList();
-        var responses = await Task.WhenAll(unnamed.Select(peer => LastMachine.RespondsAsync(peer, time, cancellation)));
-        if (unnamed.Where((_, at) => responses[at]).FirstOrDefault() is { } running)
-            throw OperationException.Conflict($"machine {running.Name} is running: name it in --from too, or stop nasgate there for good");
+        // Also at the old addresses: the recovery of a copy of the cluster would stop its original.
+        var absent = Identity.Peers.Append(Identity.Own).Where(machine => !Named.Any(one => HaveOnePlace(one, machine))).ToList();
+        var responses = await Task.WhenAll(absent.Select(machine => LastMachine.RespondsAsync(machine, time, cancellation)));
+        if (absent.Where((_, at) => responses[at]).FirstOrDefault() is not { } running) return;
+
+        throw OperationException.Conflict(Named.Any(one => one.Name == running.Name)
+            ? $"machine {running.Name} still answers at its old address {running.Address}: switch off that copy of it for good"
+            : $"machine {running.Name} is running: name it in --from too, or stop nasgate there for good");
     }
 
     private static bool HaveOnePlace(MachineRecord one, MachineRecord other) => (one.Address, one.Port) == (other.Address, other.Port);
