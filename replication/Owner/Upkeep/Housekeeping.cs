@@ -55,6 +55,9 @@ internal sealed class Housekeeping(
         // New trays avoid an overdue node, so no later write would show that it is back.
         if (peer.IsStorage && (condition is null || peer.Stragglers.Taken == 0)) peer.IsOverdue = condition is null && peer.IsUp;
         if (condition is null) return;
+
+        // Nor do small files, which have no slices. In a volume with a witness, no checkpoint is written while a data node is overdue.
+        if (peer.Stragglers.Taken == 0) peer.IsOverdue = false;
         peer.FreeSpace = reported ?? NodeFreeSpace.Of(condition);
         peer.Condition = condition;
     }
