@@ -42,6 +42,9 @@ internal sealed class ClusterRecovery(RemainingMachines remaining, TimeProvider 
 
         var machines = new RecoveredMachines(remaining, plan.Restored?.Values ?? ControlValues.None);
         machines.RequireKnown();
+
+        // The records also have the machines that have joined or moved while this one was off.
+        await remaining.RequireSilentAsync(machines.Abandoned, time, cancellation);
         _planned = (plan, machines, secret);
         return report with
         {

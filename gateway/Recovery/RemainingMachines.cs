@@ -55,13 +55,31 @@ internal sealed record RemainingMachines(MachineDirectory Directory, MachineIden
         }
 
         // Also at the old addresses: the recovery of a copy of the cluster would stop its original.
-        var absent = Identity.Peers.Append(Identity.Own).Where(machine => !Named.Any(one => HaveOnePlace(one, machine))).ToList();
-        var responses = await Task.WhenAll(absent.Select(machine => LastMachine.RespondsAsync(machine, time, cancellation)));
-        if (absent.Where((_, at) => responses[at]).FirstOrDefault() is not { } running) return;
+        await RequireSilentAsync(Identity.Peers.Append(Identity.Own), time, cancellation);
+    }
 
-        throw OperationException.Conflict(Named.Any(one => one.Name == running.Name)
-            ? $"machine {running.Name} still answers at its old address {running.Address}: switch off that copy of it for good"
-            : $"machine {running.Name} is running: name it in --from too, or stop nasgate there for good");
+    /// <summary>Checks that nothing runs where these records say, unless a named machine is there now.</summary>
+    /// <exception cref="OperationException">That is not so.</exception>
+    public async Task RequireSilentAsync(IEnumerable<MachineRecord> machines, TimeProvider time, CancellationToken cancellation)
+    {
+        var absent = machines.Where(machine => !Named.Any(one => HaveOnePlace(one, machine))).ToList();
+        var responses = await Task.WhenAll(absent.Select(machine => LastMachine.RespondsAsync(machine, time, cancellation)));
+        if (absent.Where((_, at) => responses[at]).FirstOrDefault() is { } running) throw OperationException.Conflict(AdviseOn(running));
+    }
+
+    private string AdviseOn(MachineRecord running)
+    {
+        var name = running.Name;
+        if (Named.Any(one => one.Key == running.Key))
+            return $"machine {name} still answers at its old address {running.Address}: switch off that copy of it for good";
+
+        var advice = Identity.Peers.FirstOrDefault(peer => peer.Key == running.Key) switch
+        {
+            null => "run the command on a machine that has seen it join, which this one has not",
+            { } known when HaveOnePlace(known, running) => "name it in --from too",
+            _ => $"name it in --from too, as {name}={running.Address}",
+        };
+        return $"machine {name} is running: {advice}, or stop nasgate there for good";
     }
 
     private static bool HaveOnePlace(MachineRecord one, MachineRecord other) => (one.Address, one.Port) == (other.Address, other.Port);
@@ -74,8 +92,13 @@ internal sealed record RemainingMachines(MachineDirectory Directory, MachineIden
             throw OperationException.Invalid($"--from: {twice.Address} is given to two machines");
 
         // Only a machine that has lost its address waits to be told where the cluster is.
-        if (Own.Address != Identity.Own.Address && Others.FirstOrDefault(IsInPlace) is { } staying)
-            throw OperationException.Invalid($"{staying.Name} has kept its address, and would not find this machine: run this there");
+        if (Own.Address != Identity.Own.Address && Others.Where(IsInPlace).OrderBy(one => one.Witness).FirstOrDefault() is { } staying)
+        {
+            throw OperationException.Invalid($"{staying.Name} has kept its address, and would not find this machine" + (staying.Witness
+                ? $". A witness cannot run this command. Give it a new address too, restart it, and write {staying.Name}=ADDRESS; or stop "
+                    + "it, leave it out, and let it join again afterwards; or give this machine its old address back"
+                : ": run this there"));
+        }
 
         bool IsInPlace(MachineRecord machine) => Identity.Peers.Any(peer => peer.Name == machine.Name && HaveOnePlace(peer, machine));
     }
