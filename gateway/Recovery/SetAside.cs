@@ -19,7 +19,7 @@ internal sealed class SetAside(string data, DateTimeOffset now)
     public static AbandonedEtcd? WatchAbandoned(string data, BackgroundLoops loops) =>
         Directory.Exists(data) && Directory.EnumerateDirectories(data, Prefix + "*").Order(StringComparer.Ordinal)
             .LastOrDefault(place => new MachineDirectory(place).IsMember) is { } latest
-            ? AbandonedEtcd.Watch(latest, loops)
+            ? AbandonedEtcd.Watch(latest, new MachineDirectory(data), loops)
             : null;
 
     public void Write(string name, string text)

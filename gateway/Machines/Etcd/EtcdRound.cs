@@ -89,7 +89,10 @@ internal sealed class EtcdRound(
     {
         await own.LeaveAsync();
         site.Files.Save(successor);
-        fail(new StartException("the cluster was recovered on another machine; start this machine again to follow it"));
+        fail(new StartException(
+            "the cluster was recovered on another machine; start this machine again to follow it. Its nodes are unchanged. If that "
+            + "recovery was a mistake, switch off the machine that ran it, start all others, stop one that is not a witness, and name "
+            + "them all there in nasgate recover --from"));
     }
 
     private bool IsLost(EtcdSeat? learner)

@@ -46,4 +46,10 @@ internal static partial class Log
 
     [LoggerMessage(3533, LogLevel.Error, "etcd is not started: {Cause}")]
     public static partial void NotStarted(ILogger logger, string cause);
+
+    [LoggerMessage(3534, LogLevel.Warning, "The cluster from before the recovery is no longer looked for: {Outcome}.")]
+    public static partial void WatchEnded(ILogger logger, string outcome);
+
+    [LoggerMessage(3535, LogLevel.Error, "Move {Directory} away, or the next start may stop the cluster from before the recovery: {Cause}")]
+    public static partial void WatchEndNotSaved(ILogger logger, string directory, string cause);
 }
