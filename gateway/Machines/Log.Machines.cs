@@ -11,11 +11,14 @@ internal static partial class Log
     [LoggerMessage(5001, LogLevel.Warning, "A machine at {Address} was not allowed to join: {Cause}")]
     public static partial void JoinRefused(ILogger logger, string address, string cause);
 
-    [LoggerMessage(5020, LogLevel.Information, "Machine {Machine} has the new address {Address}.")]
+    [LoggerMessage(5020, LogLevel.Information, "Machine {Machine} now has the address {Address}.")]
     public static partial void Moved(ILogger logger, string machine, string address);
 
     [LoggerMessage(5021, LogLevel.Warning, "The cluster has not accepted a new address of this machine yet: {Cause}")]
     public static partial void NotMoved(ILogger logger, string cause);
+
+    [LoggerMessage(5022, LogLevel.Warning, "This machine lacks its address. It waits {Seconds} s for it before it asks for a new one.")]
+    public static partial void AwaitingAddress(ILogger logger, double seconds);
 
     [LoggerMessage(5002, LogLevel.Information, "Renewed the certificates of machine {Machine}.")]
     public static partial void Renewed(ILogger logger, string machine);

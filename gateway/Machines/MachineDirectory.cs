@@ -41,6 +41,11 @@ internal sealed class MachineDirectory(string data)
     /// <summary>Exists while <c>join</c> has changed the cluster, or may have, and has not finished.</summary>
     public string JoiningFile => Path.Combine(Root, "joining");
 
+    /// <summary>Exists from the first request for another address until a grant is saved. The cluster may have recorded one.</summary>
+    public string MovingFile => Path.Combine(Root, "moving");
+
+    public bool IsMoving => File.Exists(MovingFile);
+
     /// <summary>Exists after the machine has learned that it was removed from its cluster.</summary>
     public string RemovedFile => Path.Combine(Root, "removed");
 
@@ -68,6 +73,15 @@ internal sealed class MachineDirectory(string data)
     /// <inheritdoc cref="Replace(string, string)" path="/exception"/>
     public void WriteIdentity(MachineIdentity identity) =>
         Replace(IdentityFile, ClusterJson.Write(identity, MachineJson.Default.MachineIdentity) + "\n");
+
+    /// <summary>Writes an identity whose address the cluster has too, which ends a move.</summary>
+    /// <exception cref="IOException">The disk is full or broken.</exception>
+    public void WriteMoved(MachineIdentity identity)
+    {
+        WriteIdentity(identity);
+        File.Delete(MovingFile);
+        Sync(Root);
+    }
 
     /// <summary>Writes a file below <see cref="Root"/> atomically and durably, with mode 0600, unless it has that text already.</summary>
     /// <exception cref="IOException">The disk is full or broken. The file is unchanged.</exception>

@@ -12,17 +12,15 @@ using Gateway.Settings;
 namespace Gateway.Processes;
 
 /// <summary>
-/// <c>nasgate up</c> on a member that no longer has its address (ADR 55). It runs only the nodes, which a recovery on another machine
-/// needs, and restarts the process when the cluster has accepted a new address, or the old one is back.
+/// <c>nasgate up</c> on a member that no longer has its address, or has asked for another (ADR 55). It runs only the nodes, which a
+/// recovery on another machine needs, and restarts the process when the cluster has accepted a new address, or the old one is back.
 /// </summary>
 internal sealed class MovedProcess(ProcessHost host, ProcessOptions options, MachineDirectory directory, MachineIdentity identity)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
-
     private readonly CertificateFiles _files = new(directory);
 
     public static bool IsNeeded(MachineDirectory directory, MachineIdentity identity) =>
-        !MachinePlace.IsOwn(identity.Address) && !File.Exists(directory.RemovedFile);
+        (directory.IsMoving || !MachinePlace.IsOwn(identity.Address)) && !File.Exists(directory.RemovedFile);
 
     public Task<int> RunAsync(CancellationToken stop)
     {
@@ -44,10 +42,11 @@ internal sealed class MovedProcess(ProcessHost host, ProcessOptions options, Mac
         return host.RunAsync(stopping => Task.Delay(Timeout.Infinite, stopping), stop);
     }
 
-    private string Reason =>
-        $"the cluster to accept a new address, because this machine no longer has {identity.Address}. If most machines have a new one, "
-        + "stop nasgate on one of them, and run there: nasgate recover --from "
-        + string.Join(',', identity.Peers.Append(identity.Own).Select(one => $"{one.Name}=ADDRESS").Order(StringComparer.Ordinal));
+    private string Reason => MachinePlace.IsOwn(identity.Address)
+        ? $"the cluster to confirm the address {identity.Address}, because this machine has asked for another"
+        : $"the cluster to accept a new address, because this machine no longer has {identity.Address}. If most machines have a new one, "
+            + "stop nasgate on one of them, and run there: nasgate recover --from "
+            + string.Join(',', identity.Peers.Append(identity.Own).Select(one => $"{one.Name}=ADDRESS").Order(StringComparer.Ordinal));
 
     private void RenewIfExpired()
     {
@@ -55,19 +54,17 @@ internal sealed class MovedProcess(ProcessHost host, ProcessOptions options, Mac
         if (_files.RenewIfExpired(identity.Own, secret, options.Time.GetUtcNow())) Machines.Log.RenewedLocally(host.Logger);
     }
 
-    private async Task ChangeAsync(Callers callers, CancellationToken stop)
+    private Task ChangeAsync(Callers callers, CancellationToken stop)
     {
         var (change, logged) = (new AddressChange(directory, identity, options.Time), "");
-        while (!MachinePlace.IsOwn(identity.Address))
-        {
-            if (await change.TryAsync(callers.Addresses, stop) is { } address)
-            {
-                Machines.Log.Moved(host.Logger, identity.Name, address);
-                return;
-            }
+        return new AddressWait(directory, () => MachinePlace.IsOwn(identity.Address), options.Time, host.Logger).RunAsync(AskAsync, stop);
 
-            if (change.Problem != logged) Machines.Log.NotMoved(host.Logger, logged = change.Problem);
-            await Task.Delay(Pause, options.Time, stop);
+        async Task<bool> AskAsync()
+        {
+            var address = await change.TryAsync(callers.Addresses, stop);
+            if (address is not null) Machines.Log.Moved(host.Logger, identity.Name, address);
+            else if (change.Problem != logged) Machines.Log.NotMoved(host.Logger, logged = change.Problem);
+            return address is not null;
         }
     }
 }

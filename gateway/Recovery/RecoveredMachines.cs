@@ -31,7 +31,7 @@ internal sealed class RecoveredMachines(RemainingMachines remaining, ControlValu
     {
         var own = remaining.Own;
         var identity = remaining.Identity with { Own = own, Peers = [.. _before.Where(machine => machine.Key != own.Key).Select(After)] };
-        remaining.Directory.WriteIdentity(identity);
+        remaining.Directory.WriteMoved(identity);
         return identity;
     }
 

@@ -52,10 +52,13 @@ internal sealed class AddressChange(MachineDirectory directory, MachineIdentity 
 
     private async Task<MoveGrant> AskAsync(IPEndPoint server, CancellationToken cancellation)
     {
-        var address = JoinAddresses.ChooseOwn(null, server);
+        var address = JoinAddresses.ChooseOwn(MachinePlace.IsOwn(identity.Address) ? identity.Own.Address : null, server);
         using var authority = X509Certificate2.CreateFromPem(_files.ReadAuthority());
         using var key = _files.LoadOrCreateKey();
         using var client = new JoinClient(server, address, authority);
+
+        // The cluster may record the address although its reply is never saved here.
+        directory.Replace(directory.MovingFile, "This machine has asked its cluster for another address.\n");
         return await client.MoveAsync(new MoveRequest(SigningRequests.Create(key), address.ToString()), cancellation);
     }
 
@@ -69,10 +72,14 @@ internal sealed class AddressChange(MachineDirectory directory, MachineIdentity 
         if (grant.Revoked is { } revoked) _files.Install(revoked);
 
         // The cluster has answered, so etcd has a majority without this member. The machine adds a new one, as after a join.
-        var etcd = new EtcdFiles(directory);
-        etcd.SetAside();
-        etcd.Save(EtcdSite.FirstMemoryOf(moved));
-        directory.WriteIdentity(moved);
+        if (address != identity.Own.Address)
+        {
+            var etcd = new EtcdFiles(directory);
+            etcd.SetAside();
+            etcd.Save(EtcdSite.FirstMemoryOf(moved));
+        }
+
+        directory.WriteMoved(moved);
         return address;
     }
 }

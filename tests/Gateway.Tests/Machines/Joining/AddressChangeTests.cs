@@ -1,9 +1,12 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Gateway.Cluster;
+using Gateway.Hosting;
 using Gateway.Machines;
 using Gateway.Machines.Certificates;
 using Gateway.Machines.Joining;
 using Gateway.Machines.Members;
+using Gateway.Processes;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Machines.Joining;
@@ -58,6 +61,31 @@ public sealed class AddressChangeTests
 
     [Test]
     public Task The_address_of_another_machine_is_refused() => AssertRefusedAsync(_cluster.Server.Address, ErrorCode.Conflict);
+
+    [Test]
+    public async Task A_machine_that_has_missed_its_grant_gets_its_old_address_back()
+    {
+        var directory = _cluster.DirectoryOf("w");
+        var change = new AddressChange(directory, _before, _cluster.Time);
+        Assert.That(MovedProcess.IsNeeded(directory, _before), Is.False);
+
+        // The first request fails, because nothing listens. The second is recorded, and only its certificates are saved.
+        Assert.That(await change.TryAsync([], default), Is.Null);
+        _cluster.FilesOf("w").InstallReaddressed((await AskAsync(Address)).Issued, _before.Own.Key, _cluster.Time.GetUtcNow());
+        Assert.That(MovedProcess.IsNeeded(directory, _before));
+
+        using var control = ClusterControl.Borrow(_cluster.Control, _before.Cluster, _cluster.Time, NullLoggerFactory.Instance);
+        var updates = new MachineUpdates(directory, _before, control, null!, _ => { }, () => { }, _cluster.Time);
+        await updates.FollowRecordAsync(default);
+        Assert.That((await updates.Displaced).Message, Does.Contain("Start it again").And.Not.Contain("empty data directory"));
+
+        await using var callers = new Callers(_before.Own.EndPoint(_before.Ports.EtcdClient), new BackgroundLoops(_cluster.Time), NullLogger.Instance);
+        Assert.That(await change.TryAsync([], default), Is.EqualTo(_before.Own.Address), () => change.Problem);
+        Assert.That((await new MachineRecords(_cluster.Control).FindAsync("w", default))!.Address, Is.EqualTo(_before.Own.Address));
+        using var certificate = X509Certificate2.CreateFromPem(await File.ReadAllTextAsync(directory.CertificateFile));
+        Assert.That(certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().Single().EnumerateIPAddresses(), Is.EqualTo([_before.Address]));
+        Assert.That(MovedProcess.IsNeeded(directory, _before), Is.False);
+    }
 
     private async Task<MoveGrant> AskAsync(IPAddress address)
     {
