@@ -9,7 +9,9 @@ internal static class VoteRule
     /// <summary>The next members; null to keep the present ones.</summary>
     public static List<VolumeMember>? Decide(IReadOnlyList<VolumeMember> members, int wanted, NodeMap map)
     {
+        // Fewer members may have no majority unless those that are away go first.
         var worst = members.MaxBy(member => (
+            members.Count > wanted && !map[member.NodeId].Answers,
             !map[member.NodeId].Stays, map[member.NodeId].Presence == Presence.Gone, map[member.NodeId].Node.State == StorageState.Lost,
             Beside(member.NodeId, members)));
         var others = members.Where(member => member != worst).ToList();
