@@ -9,9 +9,11 @@ internal sealed class RenumberedReplies(IVolumeStore store, ReplyTable replies)
     /// <param name="head">The first eight bytes of <see cref="RecordedReply.Request"/>.</param>
     public async ValueTask<bool> KeepAsync(byte[] client, ulong head, CancellationToken cancellation)
     {
+        // Every volume is asked, and one without a majority must not delay the calls for the others. Only replies of earlier owners are
+        // kept, and those are committed before the volume opens. So a call that is still running here needs no mutation.
         using (var rows = store.OpenSnapshot())
         {
-            if (!ReplyTable.HasAny(rows, client)) return true;
+            if (!ReplyTable.Has(rows, client, head)) return true;
         }
 
         var mutation = new KeepMutation(replies, client, head);

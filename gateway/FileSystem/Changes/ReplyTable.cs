@@ -75,12 +75,17 @@ internal sealed class ReplyTable(SipHash hash)
         _refusals.Add(HashOf(reply.Client, reply.Request), rows.ClockNanoseconds, status);
     }
 
-    /// <summary>True if a reply of this client is in the rows.</summary>
-    public static bool HasAny(IRowReader rows, ReadOnlySpan<byte> client)
+    /// <summary>True if the rows have a reply to a request of this client that begins with these eight bytes. Any thread.</summary>
+    public static bool Has(IRowReader rows, ReadOnlySpan<byte> client, ulong head)
     {
         ReadOnlySpan<byte> prefix = [RowKeys.ReplyPrefix, (byte)client.Length, .. client];
         using var cursor = rows.OpenCursor();
-        return cursor.Seek(prefix) && cursor.Key.StartsWith(prefix);
+        for (var more = cursor.Seek(prefix); more && cursor.Key.StartsWith(prefix); more = cursor.MoveNext())
+        {
+            if (TryParse(cursor.Value, out _, out var request, out _) && HeadOf(request) == head) return true;
+        }
+
+        return false;
     }
 
     /// <summary>

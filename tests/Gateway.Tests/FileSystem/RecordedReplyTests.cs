@@ -1,5 +1,6 @@
 using System.Buffers;
 using Gateway.FileSystem;
+using Gateway.Replication.Store;
 
 namespace Gateway.Tests.FileSystem;
 
@@ -27,6 +28,27 @@ public sealed class RecordedReplyTests : TreeFixture
             (await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, fresh)).Status,
             Is.EqualTo(FileStatus.Exists));
         Assert.That(fresh.Bytes.IsEmpty, Is.True);
+    }
+
+    [Test]
+    public async Task AVolumeWithoutAMajorityDelaysOnlyTheRenumberingOfItsOwnRequests()
+    {
+        await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "d"u8, default, Root, Request("xid1proc-d"));
+        await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "e"u8, default, Root, Request("xid2proc-e"));
+        await Tree.Inodes.MakeDirectoryAsync(Tree.Root, "f"u8, default, Root, Request("xid3proc-f", client: "nearby"));
+        Store.StartNextEpoch();
+        await ReopenAsync();
+
+        Store.Interfere = call => call == StoreCall.Execute ? new StoreInterference(StoreOutcome.Unavailable) : null;
+        Assert.That(await KeepAsync("xid3proc"), Is.True);
+        Assert.That(await KeepAsync("xid2proc"), Is.False);
+
+        Store.Interfere = null;
+        var committed = Store.Committed;
+        Assert.That(await KeepAsync("xid2proc"), Is.True);
+        Assert.That(Store.Committed, Is.EqualTo(committed + 1));
+
+        ValueTask<bool> KeepAsync(string head) => Tree.Renumbered.KeepAsync(Bytes("client"), BitConverter.ToUInt64(Bytes(head)), default);
     }
 
     [Test]
