@@ -18,16 +18,20 @@ namespace Gateway.Hosting;
 /// Serves the volumes that this gateway owns, over all protocols. The ports are open only while there is such a volume. So a
 /// gateway that owns nothing refuses connections, which clients and load balancers understand best.
 /// </summary>
-/// <remarks>Any thread. Opens or closes one volume at a time.</remarks>
+/// <remarks>Any thread. Opens or closes one volume at a time, but does not wait for the end of one that is stuck.</remarks>
 internal sealed class FileServer(
     GatewayOptions options, ClusterSecret secret, UserDirectory users, TimeProvider time, ILoggerFactory loggers)
         : IAsyncDisposable
 {
     private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long the other volumes wait while one closes its opens and is flushed.</summary>
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(3);
+
     private readonly ILogger _logger = loggers.CreateLogger<FileServer>();
     private readonly SemaphoreSlim _gate = new(1);
     private readonly ConcurrentDictionary<string, FileTree> _volumes = new();
+    private readonly ConcurrentDictionary<string, Task> _closing = new();
     private readonly ConcurrentDictionary<string, Func<IPAddress, bool>> _declared = new();
     private readonly ConcurrentDictionary<string, bool> _withdrawn = new();
     private volatile IReadOnlyList<Guid> _expired = [];
@@ -243,7 +247,7 @@ internal sealed class FileServer(
     /// <exception cref="StartException">A port is in use, or the volume refuses a change that the server needs.</exception>
     public async Task OpenAsync(string volume, IVolumeStore store, CancellationToken cancellation)
     {
-        await _gate.WaitAsync(cancellation);
+        await EnterAsync(volume, cancellation);
         FileTree? tree = null;
         try
         {
@@ -285,24 +289,39 @@ internal sealed class FileServer(
     /// <returns>True if everything written is durable.</returns>
     public async Task<bool> CloseAsync(string volume, bool inGoodOrder, Func<Task>? beforeClosing = null)
     {
-        await _gate.WaitAsync();
+        var closed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await EnterAsync(volume, CancellationToken.None);
+        if (!_volumes.TryRemove(volume, out var tree))
+        {
+            _gate.Release();
+            return true;
+        }
+
+        _closing[volume] = closed.Task;
         try
         {
-            if (!_volumes.TryRemove(volume, out var tree)) return true;
+            Task<FileStatus> ending;
+            try
+            {
+                tree.Opens.Saver.IsHandingOver = inGoodOrder;
+                if (inGoodOrder && _volumes.IsEmpty) await _protocols!.DrainAsync();
+                if (beforeClosing is not null) await beforeClosing();
+                ending = EndAsync(_protocols!.CloseAsync(volume, tree), tree, inGoodOrder);
+                await ((Task)ending).WaitAsync(EndTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await CloseIfIdleAsync();
+            }
+            finally
+            {
+                _gate.Release();
+            }
 
-            tree.Opens.Saver.IsHandingOver = inGoodOrder;
-            if (inGoodOrder && _volumes.IsEmpty) await _protocols!.DrainAsync();
-            if (beforeClosing is not null) await beforeClosing();
-            await _protocols!.CloseAsync(volume, tree);
-            var status = inGoodOrder ? await FlushAsync(tree) : FileStatus.Unavailable;
-            if (inGoodOrder && status != FileStatus.Ok) Log.FlushIncomplete(_logger, status.ToString());
-            await CloseIfIdleAsync();
-            await tree.DisposeAsync();
-            return status == FileStatus.Ok;
+            // Both last as long as the volume's sequencer is stuck. The other volumes must not wait for that.
+            await using (tree) return await ending == FileStatus.Ok;
         }
         finally
         {
-            _gate.Release();
+            _closing.TryRemove(volume, out _);
+            closed.SetResult();
         }
     }
 
@@ -310,6 +329,7 @@ internal sealed class FileServer(
     public async Task StopAsync()
     {
         foreach (var volume in _volumes.Keys) await CloseAsync(volume, inGoodOrder: true);
+        await Task.WhenAll(_closing.Values);
     }
 
     public async ValueTask DisposeAsync()
@@ -322,6 +342,28 @@ internal sealed class FileServer(
     private List<string> PathsOf(string volume, Func<ExportClientOptions, bool> isWanted) =>
         [.. ExportTable.WithDefaults(_options.Exports, _declared.Keys)
             .Where(export => export.Volume == volume && export.Clients.Any(isWanted)).Select(export => export.Path)];
+
+    // Takes the gate once the volume has finished closing, so that it never has two trees.
+    private async Task EnterAsync(string volume, CancellationToken cancellation)
+    {
+        await _gate.WaitAsync(cancellation);
+        while (_closing.TryGetValue(volume, out var closing))
+        {
+            _gate.Release();
+            await closing.WaitAsync(cancellation);
+            await _gate.WaitAsync(cancellation);
+        }
+    }
+
+    private async Task<FileStatus> EndAsync(Task closingOpens, FileTree tree, bool inGoodOrder)
+    {
+        await closingOpens;
+        if (!inGoodOrder) return FileStatus.Unavailable;
+
+        var status = await FlushAsync(tree);
+        if (status != FileStatus.Ok) Log.FlushIncomplete(_logger, status.ToString());
+        return status;
+    }
 
     private static async Task<FileStatus> FlushAsync(FileTree tree)
     {

@@ -158,6 +158,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
     }
 
     /// <summary>Ends the access to a volume, and the connections of the clients that have used it.</summary>
+    /// <remarks>That is done when the call returns. The task closes the volume's opens, and other calls need not wait for it.</remarks>
     public async Task CloseAsync(string volume, FileTree tree)
     {
         _endpoint?.CloseDrained();

@@ -65,12 +65,11 @@ internal sealed partial class SmbServer
     public async ValueTask EndVolumeAsync(FileTree volume)
     {
         Shares.Remove(volume);
-        foreach (var session in Sessions.All.Where(session => session.Trees.HasAny(volume)).ToList())
-        {
-            // Stop responding first, then close the opens, whatever the outcome of that.
-            foreach (var channel in session.Channels) channel.Connection.Abort();
-            await EndSessionAsync(session, keepsDurable: true);
-        }
+        var sessions = Sessions.All.Where(session => session.Trees.HasAny(volume)).ToList();
+
+        // Stop responding first, then close the opens, whatever the outcome of that, and however long it takes.
+        foreach (var channel in sessions.SelectMany(session => session.Channels)) channel.Connection.Abort();
+        foreach (var session in sessions) await EndSessionAsync(session, keepsDurable: true);
 
         if (volume.Opens.Saver.IsHandingOver) await SaveOpensAsync(volume);
         await Opens.EndAsync(volume);

@@ -8,6 +8,7 @@ using Gateway.NfsClient;
 using Gateway.Protocol.Nfs3;
 using Gateway.Protocol.Smb2;
 using Gateway.Replication.Store;
+using Gateway.Replication.Tests.Store;
 using Gateway.Settings;
 using Gateway.SmbClient;
 using Gateway.Tests.Users;
@@ -170,6 +171,47 @@ public sealed class FileServerTests
         await OpenAsync("files");
         using var again = Mount("/files");
         Assert.That(again.GetAttributes(handle).Attributes!.Value.Size, Is.EqualTo(inGoodOrder ? 200_000 : 0));
+    }
+
+    [Test]
+    public async Task A_volume_that_is_stuck_while_it_closes_delays_only_its_own_reopening()
+    {
+        var time = new ManualTime();
+        await _server.DisposeAsync();
+        _server = new FileServer(_server.Options, ControlDirectory.Secret(), _control.Users(), time, NullLoggerFactory.Instance);
+        await OpenAsync("files");
+        await OpenAsync("more");
+
+        // The first round of background work takes a snapshot, and is stuck in the store.
+        await _server.Find("files")!.History!.Snapshots.SetScheduleAsync(new(Hourly: 1, Daily: 0, Weekly: 0, Monthly: 0));
+        var (stuck, freed) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        _stores["files"].Interfere = call =>
+        {
+            if (call == StoreCall.Execute && stuck.TrySetResult()) freed.Task.Wait();
+            return null;
+        };
+        var ticking = Task.Run(() => time.Advance(TimeSpan.FromSeconds(1)));
+        Task closing, reopening;
+        try
+        {
+            await stuck.Task.WaitAsync(TimeSpan.FromMinutes(1));
+            closing = _server.CloseAsync("files", inGoodOrder: false);
+            reopening = OpenAsync("files");
+            Assert.That(await _server.CloseAsync("more", inGoodOrder: true).WaitAsync(TimeSpan.FromMinutes(1)));
+            await OpenAsync("more").WaitAsync(TimeSpan.FromMinutes(1));
+
+            using var other = Mount("/more");
+            Assert.That(other.GetAttributes(other.Root).Status, Is.EqualTo(Nfs3Status.Ok));
+            Assert.That((closing.IsCompleted, reopening.IsCompleted), Is.EqualTo((false, false)));
+        }
+        finally
+        {
+            _stores["files"].Interfere = null;
+            freed.SetResult();
+        }
+
+        await Task.WhenAll(ticking, closing, reopening);
+        Assert.That(_server.Find("files"), Is.Not.Null);
     }
 
     [Test]
