@@ -215,7 +215,7 @@ internal sealed class GatewayProcess
         if (_options.Id is not null && !_setup.IsWarm)
             _host.AddStep("warm-up", stop => Rehearsal.RunAsync(gateway.Value.Options, _secret, gateway.Value.Users, _time, _logger, stop));
         _host.AddStep("check client ports", () => ClientPorts.Try(gateway.Value.Options, _logger));
-        _setup.AddParts(gateway);
+        _setup.AddParts(gateway, api);
         _host.AddStep("HTTPS port", _ => api.Value.ListenAsync());
         if (_options.Id is { } id)
         {

@@ -1,3 +1,4 @@
+using Gateway.Api;
 using Gateway.Cluster;
 using Gateway.Hosting;
 using Gateway.Machines.Disks;
@@ -40,7 +41,7 @@ internal sealed record GatewaySetup(ClusterSecret Secret, Part<LinkTrust> Trust)
     public IInvitingMachine? Inviter { get; init; }
 
     /// <summary>Adds parts that need the gateway. They start before it serves volumes.</summary>
-    public Action<Part<GatewayParts>> AddParts { get; init; } = _ => { };
+    public Action<Part<GatewayParts>, Part<ApiParts>> AddParts { get; init; } = (_, _) => { };
 
     /// <summary>The process has served clients before, so it needs no warm-up.</summary>
     public bool IsWarm { get; init; }

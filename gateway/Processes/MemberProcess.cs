@@ -1,4 +1,5 @@
 using System.Net;
+using Gateway.Api.Resources;
 using Gateway.Cluster;
 using Gateway.Hosting;
 using Gateway.Machines;
@@ -65,7 +66,7 @@ internal static class MemberProcess
             Inviter = new InvitingMember(identity.Own, files.ReadAuthority()),
             IsWarm = isWarm,
             ControlAdvice = () => etcd.Value.Problem is { } cause ? $". Its own etcd does not run: {cause}" : AdviseOnControl(identity),
-            AddParts = gateway =>
+            AddParts = (gateway, api) =>
             {
                 // Otherwise the gateway could serve with nodes that a copy of this machine has replaced.
                 host.AddStep("own record", stopping => host.Lifetime.WaitForAsync(
@@ -75,6 +76,7 @@ internal static class MemberProcess
                     new Admission(control.Value.Plane, identity, key, authority.Value, time)
                     {
                         ReadEtcdVersionAsync = etcd.Value.ClusterVersionAsync,
+                        ReadVolumesAsync = cancellation => MachineRoutes.ReadVolumesAsync(api.Value, cancellation),
                     },
                     gateway.Value.Audit, loggers));
             },

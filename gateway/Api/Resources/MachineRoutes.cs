@@ -1,6 +1,8 @@
 using Gateway.Admin;
+using Gateway.Api.Access;
 using Gateway.Operations;
 using Gateway.Users;
+using Microsoft.AspNetCore.Http;
 
 namespace Gateway.Api.Resources;
 
@@ -28,6 +30,13 @@ internal static class MachineRoutes
         var reports = await GatherAsync(new ApiCall(call.Http, call.Identity with { IsForwarded = false }, call.Api));
         return (call.Identity.IsForwarded ? null : await AskOwnerAsync(call, reports))
             ?? await call.Operations.Machines.ListAsync(reports, call.Aborted);
+    }
+
+    /// <summary>The volumes as their owners see them, for a <c>join</c>, which is no request of the API.</summary>
+    public static async Task<IReadOnlyList<VolumeReport>> ReadVolumesAsync(ApiParts api, CancellationToken cancellation)
+    {
+        var http = new DefaultHttpContext { RequestAborted = cancellation };
+        return (await GatherAsync(new ApiCall(http, new(IdentityKind.Machine, "join", Role.Viewer), api))).Volumes;
     }
 
     /// <summary>A gateway that cannot reach a running one knows less than an owner may, and shows the owner's answer.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
+using Gateway.Admin;
 using Gateway.Machines.Certificates;
 using Gateway.Machines.Etcd;
 using Gateway.Machines.Members;
@@ -23,6 +24,12 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
 
     /// <summary>Reads the version of the cluster's etcd.</summary>
     public required Func<CancellationToken, Task<Version?>> ReadEtcdVersionAsync { private get; init; }
+
+    /// <summary>Gets the volumes as their owners see them.</summary>
+    public required Func<CancellationToken, Task<IReadOnlyList<VolumeReport>>> ReadVolumesAsync { private get; init; }
+
+    /// <summary>How long a takeover and its first count may take. With the other patience, less than a joining machine waits.</summary>
+    public TimeSpan OwnerPatience { private get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>How long the presence of a dead machine may stay.</summary>
     public TimeSpan PresencePatience { private get; init; } = MachinePresence.ExpiryMax;
@@ -101,7 +108,8 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
         if (former is not null)
         {
             var isOnline = await MachinePresence.OutlastsAsync(control, former.Name, PresencePatience, time, cancellation);
-            await new Reinstallation(control).RequireAsync(former, request, isOnline, cancellation);
+            Reinstallation.RequireVacant(former, request, isOnline);
+            await new Reinstallation(control).RequireDispensableAsync(former, ReadVolumesAsync, OwnerPatience, time, cancellation);
         }
 
         return (JoinRules.RequirePlace(request, key, address, [.. all.Where(machine => machine != former)]), former);

@@ -1,3 +1,5 @@
+using Gateway.Admin;
+using Gateway.Machines.Etcd;
 using Gateway.Machines.Members;
 using Gateway.Replication.Control;
 
@@ -10,15 +12,16 @@ namespace Gateway.Machines.Joining;
 /// <remarks>Refusals are <see cref="OperationException"/>s.</remarks>
 internal sealed class Reinstallation(IControlPlane control)
 {
+    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(500);
+
     /// <summary>The machine whose place the request asks for; null if there is none.</summary>
     public static MachineRecord? FindFormer(JoinRequest request, string key, string address, IReadOnlyList<MachineRecord> all) =>
         all.Any(machine => machine.Key == key)
             ? null
             : all.FirstOrDefault(machine => (machine.Name, machine.Address, machine.Port) == (request.Name, address, request.Port));
 
-    /// <summary>Changes nothing.</summary>
     /// <param name="isOnline">Whether the former machine runs.</param>
-    public async Task RequireAsync(MachineRecord former, JoinRequest request, bool isOnline, CancellationToken cancellation)
+    public static void RequireVacant(MachineRecord former, JoinRequest request, bool isOnline)
     {
         var name = former.Name;
         if (isOnline) throw OperationException.Conflict($"the machine {name} is running: run join on another machine, or stop that one");
@@ -30,19 +33,24 @@ internal sealed class Reinstallation(IControlPlane control)
                 $"{name} is {(former.Witness ? "a witness: add --witness" : "not a witness: leave out --witness")}, "
                 + $"or first run nasgate machine remove {name} on another machine");
         }
+    }
 
-        // An empty node cannot vote. Its old disk may still exist, and would then be the way to a majority.
-        var view = await MachineView.ReadAsync(control, cancellation);
-        foreach (var (volume, record) in view.Volumes.Where(one => former.Nodes.Any(node => MachineView.Uses(one.Value, node.Name))))
+    /// <summary>Requires that no volume needs the old disk, and waits a while for what is about to pass. Changes nothing.</summary>
+    /// <param name="readVolumesAsync">Gets the volumes as their owners see them.</param>
+    public async Task RequireDispensableAsync(
+        MachineRecord former, Func<CancellationToken, Task<IReadOnlyList<VolumeReport>>> readVolumesAsync, TimeSpan patience,
+        TimeProvider time, CancellationToken cancellation)
+    {
+        var began = time.GetTimestamp();
+        while (true)
         {
-            if (record.Unchanged().IsHeldByMajorities(IsUp)) continue;
+            var view = await MachineView.ReadAsync(control, cancellation);
+            var survey = new MachineSurvey(view, await readVolumesAsync(cancellation), new EtcdReport(true, []));
+            if (OldDiskRule.FindNeed(survey, former) is not { } need) return;
+            if (!need.IsTemporary || time.GetElapsedTime(began) >= patience) throw OperationException.Conflict(need.Message);
 
-            throw OperationException.Conflict(
-                $"volume {volume} has no majority without the old disk of {name}: start the machines that are offline; "
-                + "if they are lost for good, see nasgate recover");
+            await Task.Delay(LookAgain, time, cancellation);
         }
-
-        bool IsUp(string node) => view.MachineOf(node) is { } machine && machine.Name != name && view.Online.Contains(machine.Name);
     }
 
     /// <summary>Does nothing if the record was taken or is being removed meanwhile.</summary>

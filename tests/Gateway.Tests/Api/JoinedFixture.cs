@@ -39,7 +39,7 @@ public abstract class JoinedFixture : CommandFixture
         {
             Nodes = () => [.. nodes.Value.Nodes.Select(node => new NodeAddress(node.Name, nodes.Value.Find(node.Name)!))],
             FindOwnNode = node => nodes.Value.Find(node),
-            AddParts = gateway => _gateway = gateway,
+            AddParts = (gateway, _) => _gateway = gateway,
         };
         await GatewayProcess.RunAsync(host, Options with { MakesFirstUser = true, KeepsHistory = true }, setup, stopping);
     }

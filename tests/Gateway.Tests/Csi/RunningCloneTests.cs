@@ -55,7 +55,7 @@ public sealed class RunningCloneTests : CsiFixture
         var setup = new GatewaySetup(Secret, trust)
         {
             Nodes = () => [.. nodes.Value.Nodes.Select(node => new NodeAddress(node.Name, nodes.Value.Find(node.Name)!))],
-            AddParts = gateway => _gateway = gateway,
+            AddParts = (gateway, _) => _gateway = gateway,
         };
         await GatewayProcess.RunAsync(host, Options with { MakesFirstUser = true }, setup, stopping);
     }

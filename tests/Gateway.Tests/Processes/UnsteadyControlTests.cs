@@ -26,7 +26,7 @@ public sealed class UnsteadyControlTests
             var setup = new GatewaySetup(secret, host.Add("trust", () => new LinkTrust(secret)))
             {
                 Control = host.Add("control", () => ClusterControl.Borrow(plane, secret.Cluster, TimeProvider.System, host.Loggers)),
-                AddParts = _ => host.AddStep("end", () =>
+                AddParts = (_, _) => host.AddStep("end", () =>
                 {
                     hasStarted = true;
                     host.Lifetime.Stop();

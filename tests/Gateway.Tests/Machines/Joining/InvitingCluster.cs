@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using Gateway.Admin;
 using Gateway.Audit;
 using Gateway.EtcdServer;
 using Gateway.Machines;
@@ -60,7 +61,9 @@ internal sealed class InvitingCluster : IAsyncDisposable
     public Admission Admission => new(Control, new MachineIdentity { Cluster = Secret.Cluster, Own = _own, Peers = [] }, Key, Authority, Time)
     {
         ReadEtcdVersionAsync = _ => Task.FromResult<Version?>(new Version(3, 5, 0)),
+        ReadVolumesAsync = _ => Task.FromResult<IReadOnlyList<VolumeReport>>([]),
         PresencePatience = TimeSpan.Zero,
+        OwnerPatience = TimeSpan.Zero,
     };
 
     public async Task StartAsync()

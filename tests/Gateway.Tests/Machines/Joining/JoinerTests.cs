@@ -199,6 +199,7 @@ public sealed class JoinerTests
     [TestCase("leaves", "b is being removed")]
     [TestCase("witness", "b is not a witness")]
     [TestCase("needed", "volume files has no majority without the old disk of b")]
+    [TestCase("unreported", "no owner reports the state of volume files: this is usually temporary")]
     [TestCase("elsewhere", "already has a machine named 'b'")]
     public async Task The_place_of_a_machine_is_not_taken(string circumstance, string message)
     {
@@ -207,6 +208,13 @@ public sealed class JoinerTests
         if (circumstance == "runs") await _cluster.Control.CompareAndSetAsync(MachinePresence.Prefix + "b", 0, "{}", default);
         if (circumstance == "leaves") await new MachineRecords(_cluster.Control).ChangeAsync("b", found => found with { State = MachineState.Leaving }, default);
         if (circumstance == "needed") await new VolumeRecords(_cluster.Control).CompareAndSetAsync("files", 0, Sketch.Volume("b"), default);
+        if (circumstance == "unreported")
+        {
+            await new MachineRecords(_cluster.Control).ChangeAsync("a", found => found with { Nodes = [new("n1", 0), new("n2", 1)] }, default);
+            await _cluster.Control.CompareAndSetAsync(MachinePresence.Prefix + "a", 0, "{}", default);
+            await new VolumeRecords(_cluster.Control).CompareAndSetAsync("files", 0, Sketch.Volume("n1 n2 b"), default);
+        }
+
         await AssertRefusedAsync(() => _cluster.JoinAsync("x", _token, isWitness: circumstance == "witness", name: "b"), message);
     }
 
