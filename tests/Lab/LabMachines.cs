@@ -18,7 +18,6 @@ internal sealed class LabMachines : IDisposable
 
     private readonly Dictionary<int, LabNetwork> _networks = [];
     private readonly Dictionary<int, HostProcess> _processes = [];
-    private readonly Dictionary<int, int> _originals = [];
     private readonly Dictionary<int, string> _cableOf = [];
     private readonly HashSet<int> _separated = [];
     private int _cables;
@@ -30,6 +29,15 @@ internal sealed class LabMachines : IDisposable
     /// <summary>Variables for the processes that are started on a machine from now on.</summary>
     public Dictionary<int, IReadOnlyDictionary<string, string>> Environments { get; } = [];
 
+    /// <summary>The program of each machine that has not the one under test.</summary>
+    public Dictionary<int, string> Programs { get; } = [];
+
+    /// <summary>The data directory of each machine that has a disk of its own.</summary>
+    public Dictionary<int, string> DataDirectories { get; } = [];
+
+    /// <summary>The address with which a machine is switched on, if that is not <see cref="AddressOf"/>.</summary>
+    public Dictionary<int, string> Addresses { get; } = [];
+
     /// <summary>The running <c>up</c> or <c>join</c> of a machine.</summary>
     public HostProcess this[int machine] => _processes[machine];
 
@@ -40,7 +48,7 @@ internal sealed class LabMachines : IDisposable
 
     public static string AddressOf(int machine) => string.Create(CultureInfo.InvariantCulture, $"10.77.0.{10 + machine}");
 
-    public string DataOf(int machine) => Directory[NameOf(machine)];
+    public string DataOf(int machine) => DataDirectories.GetValueOrDefault(machine) ?? Directory[NameOf(machine)];
 
     /// <summary>Command and leading arguments that run a program on a machine. Switches the machine on.</summary>
     public IReadOnlyList<string> PrefixOf(int machine) => NetworkOf(machine).Prefix;
@@ -77,7 +85,7 @@ internal sealed class LabMachines : IDisposable
 
     /// <summary>Starts <c>join</c>, and does not wait.</summary>
     public HostProcess StartJoin(int machine, string token, int inviter = 1, params string[] more) =>
-        Keep(machine, Start(machine, ["join", AddressOf(inviter), token, "--name", NameOf(machine), .. more]));
+        Keep(machine, Start(machine, ["join", CurrentAddressOf(inviter), token, "--name", NameOf(machine), .. more]));
 
     public Task JoinAsync(int machine, string token, int inviter = 1, params string[] more) =>
         StartJoin(machine, token, inviter, more).LineAsync("nasgate: ready", StepMax);
@@ -95,7 +103,7 @@ internal sealed class LabMachines : IDisposable
     public void Clone(int original, int copy)
     {
         HostCommand.Run("cp", "-a", "--sparse=always", DataOf(original), DataOf(copy));
-        _originals[copy] = original;
+        Addresses[copy] = AddressOf(original);
     }
 
     /// <summary>Gives a machine that was just switched on another address, in a /24 of its own if it is not in the usual one.</summary>
@@ -104,6 +112,9 @@ internal sealed class LabMachines : IDisposable
         Ip(NetworkOf(machine), "-4", "address", "flush", "dev", "eth0");
         Ip(NetworkOf(machine), "address", "add", address + "/24", "dev", "eth0");
     }
+
+    /// <summary>The name of a running machine's cable at the switch.</summary>
+    public string CableOf(int machine) => _cableOf[machine];
 
     /// <summary>Puts machines that are switched off on a second switch, where they reach only each other. Once for a cluster.</summary>
     public void Separate(params int[] machines)
@@ -121,7 +132,7 @@ internal sealed class LabMachines : IDisposable
 
     /// <summary>Starts a command with the machine's <c>--data</c>.</summary>
     public HostProcess Start(int machine, params string[] arguments) => new(
-        [.. PrefixOf(machine), LabRun.Program, .. arguments, "--data", DataOf(machine)],
+        [.. PrefixOf(machine), ProgramOf(machine), .. arguments, "--data", DataOf(machine)],
         new Dictionary<string, string>(Environments.GetValueOrDefault(machine) ?? new Dictionary<string, string>()) { ["NASGATE_LOGIN"] = Directory["login.json"] });
 
     public async Task<(int Code, string Output)> TryAsync(int machine, params string[] arguments)
@@ -142,7 +153,7 @@ internal sealed class LabMachines : IDisposable
     public async Task ShellAsync(int machine, string script)
     {
         using var shell = new HostProcess(
-            [.. PrefixOf(machine), "bash", "-ec", $"data=$1; nasgate() {{ \"$0\" \"$@\" --data \"$data\"; }}\n{script}", LabRun.Program, DataOf(machine)],
+            [.. PrefixOf(machine), "bash", "-ec", $"data=$1; nasgate() {{ \"$0\" \"$@\" --data \"$data\"; }}\n{script}", ProgramOf(machine), DataOf(machine)],
             new Dictionary<string, string> { ["NASGATE_LOGIN"] = Directory["login.json"] });
         Assert.That(await shell.EndAsync(StepMax), Is.Zero, () => $"{script}\n{shell.Tail}\n{Tails}");
     }
@@ -190,13 +201,18 @@ internal sealed class LabMachines : IDisposable
         Directory.Dispose();
     }
 
-    private static JsonElement Parse(string output)
+    /// <summary>The JSON in the output of a command.</summary>
+    public static JsonElement Parse(string output)
     {
         var reader = new Utf8JsonReader(System.Text.Encoding.UTF8.GetBytes(output[output.IndexOfAny(['{', '['])..]));
         return JsonElement.ParseValue(ref reader);
     }
 
     private static string Ip(LabNetwork network, params ReadOnlySpan<string> arguments) => HostCommand.Run("ip", ["-n", network.Prefix[^1], .. arguments]);
+
+    private string CurrentAddressOf(int machine) => Addresses.GetValueOrDefault(machine) ?? AddressOf(machine);
+
+    private string ProgramOf(int machine) => Programs.GetValueOrDefault(machine) ?? LabRun.Program;
 
     private HostProcess Keep(int machine, HostProcess process)
     {
@@ -219,7 +235,7 @@ internal sealed class LabMachines : IDisposable
         var (network, cable) = (new LabNetwork(), string.Create(CultureInfo.InvariantCulture, $"cable{++_cables}"));
         _networks[machine] = network;
         _cableOf[machine] = cable;
-        Network.Plug(network, cable, AddressOf(_originals.GetValueOrDefault(machine, machine)), string.Create(CultureInfo.InvariantCulture, $"02:00:00:00:00:{machine:x2}"));
+        Network.Plug(network, cable, CurrentAddressOf(machine), string.Create(CultureInfo.InvariantCulture, $"02:00:00:00:00:{machine:x2}"));
         if (_separated.Contains(machine)) Ip(Network, "link", "set", cable, "master", OtherBridge);
         return network;
     }

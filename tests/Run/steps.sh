@@ -17,6 +17,8 @@ clean_up() {
   [ -z "$child" ] || kill -TERM -- "-$child" 2>/dev/null
   for pid in "${beside[@]%%:*}"; do kill -TERM "$pid" 2>/dev/null && wait "$pid"; done
   if [ "$(id -u)" = 0 ] && command -v ip >/dev/null; then
+    # A process that waits for a frozen file system cannot be killed.
+    awk -v d="/var/tmp/nasgate-lab-$LAB_RUN-" 'index($2, d) == 1 { print $2 }' /proc/mounts | xargs -rn1 fsfreeze --unfreeze 2>/dev/null
     for namespace in $(ip netns list 2>/dev/null | awk -v p="ngl-$LAB_RUN-" 'index($1, p) == 1 { print $1 }'); do
       for pid in $(ip netns pids "$namespace" 2>/dev/null); do kill -KILL "$pid" 2>/dev/null; done
       ip netns del "$namespace" 2>/dev/null

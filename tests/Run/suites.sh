@@ -109,6 +109,12 @@ fixture() {
   suite Lab "FullyQualifiedName~.$1." "$1"
 }
 
+# The last step may begin just before the minutes are over, and an older version may have to be built first.
+life() {
+  local seconds=$((${NASGATE_LIFE_MINUTES:-15} * 60 + 900))
+  suite_seconds_max=$((seconds + 100)) NASGATE_TEST_SECONDS_MAX=$seconds fixture LifeTests
+}
+
 # domain NAME: one class of the lab that needs LabDomain.
 domain() {
   need_domain || { fail "$1" "Samba's domain controller or MIT's KDC is missing"; return; }

@@ -10,7 +10,6 @@ namespace Gateway.Lab.Faults;
 public sealed class RollingUpgradeTests
 {
     private const string Commit = "f38f6cf";
-    private const int NoSuchCommit = 3;
 
     private static readonly TimeSpan StepMax = TimeSpan.FromMinutes(1);
     private static readonly string[] NeedsFormat3 = ["share", "add", "mac", "--directory", "/", "--options", "macmodes"];
@@ -20,14 +19,7 @@ public sealed class RollingUpgradeTests
     private AppendingNfsClient? _client;
 
     [OneTimeSetUp]
-    public async Task BuildOlderProgram()
-    {
-        using var build = new HostProcess([Path.Combine(LabRun.Repository, "tests/Released/build.sh"), Commit]);
-        var code = await build.EndAsync(TimeSpan.FromMinutes(10));
-        if (code == NoSuchCommit) Assert.Ignore($"The history of this clone does not have commit {Commit}.");
-        Assert.That(code, Is.Zero, build.Tail);
-        _older = build.Lines.Last(File.Exists);
-    }
+    public async Task BuildOlderProgram() => _older = await ReleasedProgram.BuildAsync(Commit);
 
     [TearDown]
     public void TearDown()

@@ -1,0 +1,124 @@
+using System.Text.Json;
+using Gateway.Lab.Life.World;
+
+namespace Gateway.Lab.Life;
+
+/// <summary>Runs the commands of the manual, each on any machine that works.</summary>
+internal sealed class Administrator(Site site, int seed)
+{
+    /// <summary>For copying all content while the machines of the test share busy processors.</summary>
+    private static readonly TimeSpan SettleMax = TimeSpan.FromMinutes(4);
+
+    // Not the random numbers of the steps: how often the status is read depends on timing.
+    private readonly Random _random = new(seed);
+    private StatusApi? _status;
+
+    /// <summary>The machines that have joined, and have not been removed.</summary>
+    public List<Machine> Members { get; } = [];
+
+    public IEnumerable<Machine> DataMachines => Members.Where(machine => !machine.IsWitness);
+
+    /// <summary>Begins with a machine that runs alone.</summary>
+    public async Task AdoptAsync(Machine first)
+    {
+        Members.Add(first);
+        var added = LabMachines.Parse(await RunAsync("token", "add", "monitor", "--role", "viewer", "--days", "30", "--json"));
+        _status = new StatusApi(site, added.GetProperty("token").GetString()!);
+    }
+
+    public Machine AnyMachine()
+    {
+        var working = DataMachines.Where(machine => machine is { IsOn: true, IsFaulty: false }).ToList();
+        return working[_random.Next(working.Count)];
+    }
+
+    /// <exception cref="FindingException">The command fails.</exception>
+    public Task<string> RunAsync(params string[] arguments) => RunOnAsync(AnyMachine(), arguments);
+
+    public async Task<string> RunOnAsync(Machine machine, params string[] arguments)
+    {
+        using var process = site.Lab.Start(machine.Number, arguments);
+        var code = await process.EndAsync(SettleMax);
+        return code == 0
+            ? string.Join('\n', process.Lines)
+            : throw new FindingException($"'{string.Join(' ', arguments)}' on {machine} {(code is null ? "does not end" : "fails")}:\n{process.Tail}");
+    }
+
+    /// <summary>Repeats a command until it succeeds and its JSON is as wanted.</summary>
+    /// <exception cref="FindingException">That does not happen.</exception>
+    public async Task<JsonElement> AwaitAsync(string what, string[] arguments, Func<JsonElement, bool> holds)
+    {
+        var (last, answer) = ("", default(JsonElement));
+        var held = await Poll.UntilAsync(
+            async () =>
+            {
+                var machine = AnyMachine();
+                var (code, output) = await site.Lab.TryAsync(machine.Number, [.. arguments, "--json"]);
+                last = $"'{string.Join(' ', arguments)}' on {machine}: {output}";
+                return code == 0 && holds(answer = LabMachines.Parse(output));
+            },
+            SettleMax);
+        return held ? answer : throw new FindingException($"Waited in vain until {what}. {last}");
+    }
+
+    /// <summary>How many failures the status says are tolerated; 0 if it does not answer.</summary>
+    public async Task<int> ToleranceAsync() => ToleranceOf(await _status!.MachinesAsync(AnyMachine()));
+
+    /// <summary>Returns as soon as the status says that so many failures are tolerated, with the number that it names.</summary>
+    public async Task<int> AwaitToleranceAsync(int least = 1) =>
+        ToleranceOf(await AwaitListAsync($"the cluster tolerates {least}", list => ToleranceOf(list) >= least));
+
+    /// <summary>Waits until the members and no others are up, a failure is tolerated, and nothing is being copied.</summary>
+    public Task SettleAsync() => AwaitListAsync("all machines are up and caught up", list =>
+    {
+        var machines = MachinesOf(list);
+        return ToleranceOf(list) > 0
+            && machines.Keys.ToHashSet().SetEquals(Members.Select(member => member.Name))
+            && machines.Values.All(one => one.GetProperty("isUp").GetBoolean() && one.GetProperty("state").GetString() == "member")
+            && machines.Values.SelectMany(one => one.GetProperty("copies").EnumerateArray()).All(copy => copy.GetProperty("state").GetString() == "caughtUp");
+    });
+
+    public Task AwaitOfflineAsync(Machine machine) =>
+        AwaitListAsync($"{machine} is offline", list => !MachinesOf(list)[machine.Name].GetProperty("isUp").GetBoolean());
+
+    public Task VerifyAsync() => AwaitAsync("verify is clean", ["verify"], verified => verified.GetProperty("clean").GetBoolean());
+
+    /// <summary>Waits until the content of a spread volume is where its protection wants it.</summary>
+    public Task<JsonElement> AwaitLayoutAsync(string what, Func<JsonElement, bool> holds) => AwaitAsync(
+        what, ["volume", "show", "files"], volume => volume.TryGetProperty("layout", out var layout) && layout.ValueKind == JsonValueKind.Object
+            && layout.GetProperty("isCurrent").GetBoolean() && holds(layout));
+
+    /// <summary>The machine that has the service address; waits until exactly one has.</summary>
+    public async Task<Machine> OwnerAsync() =>
+        await Poll.UntilAsync(() => site.AddressHolders.ToList() is [var one] ? one : null, SettleMax)
+        ?? throw new FindingException($"The service address is on [{string.Join(", ", site.AddressHolders)}].");
+
+    public async Task JoinAsync(Machine machine)
+    {
+        var inviter = AnyMachine();
+        string[] name = Members.Count == 1 ? ["--name", inviter.Name] : [];
+        var token = LabMachines.Parse(await RunOnAsync(inviter, ["invite", "--machines", "1", .. name, "--json"])).GetProperty("token").GetString()!;
+        site.Boot(machine);
+        await site.Lab.JoinAsync(machine.Number, token, inviter.Number, machine.IsWitness ? ["--witness"] : []);
+        if (!Members.Contains(machine)) Members.Add(machine);
+    }
+
+    public async Task RemoveAsync(Machine machine)
+    {
+        Members.Remove(machine);
+        await RunAsync("machine", "remove", machine.Name, "--yes");
+    }
+
+    private static int ToleranceOf(JsonElement list) => list.ValueKind == JsonValueKind.Object ? list.GetProperty("tolerates").GetInt32() : 0;
+
+    private static Dictionary<string, JsonElement> MachinesOf(JsonElement list) =>
+        list.GetProperty("machines").EnumerateArray().ToDictionary(one => one.GetProperty("name").GetString()!);
+
+    private async Task<JsonElement> AwaitListAsync(string what, Func<JsonElement, bool> holds)
+    {
+        var (machine, list) = (Members[0], default(JsonElement));
+        var held = await Poll.UntilAsync(
+            async () => (list = await _status!.MachinesAsync(machine = AnyMachine())).ValueKind == JsonValueKind.Object && holds(list), SettleMax);
+        return held ? list : throw new FindingException($"Waited in vain until {what}. {machine} says: {list}");
+    }
+}

@@ -1,0 +1,111 @@
+using Gateway.Lab.Life.World;
+
+namespace Gateway.Lab.Life.Steps;
+
+/// <summary>Disks are added, fill up, hang, fail and rot.</summary>
+internal sealed class DiskSteps(ClusterLife life)
+{
+    /// <summary>More than a node has allocated ahead.</summary>
+    private const int BurstMebibytes = 150;
+
+    private const int AddedDisksMax = 2;
+
+    public IEnumerable<LifeStep> All =>
+    [
+        new("add-disk", () => life.Protection is not null && Members.Sum(machine => machine.AddedDisks.Count) < AddedDisksMax, AddAsync),
+        new("lose-added-disk", () => Members.Exists(machine => machine.AddedDisks.Count > 0), LoseAddedAsync),
+        new("fill-disk", FillAsync),
+        new("freeze-disk", FreezeAsync),
+        new("fail-disk", FailAsync),
+        new("rot-content", RotAsync),
+        new("flip-bit", FlipAsync),
+    ];
+
+    private List<Machine> Members => life.Administrator.Members;
+
+    private async Task AddAsync()
+    {
+        var machine = await life.PickAsync(Duty.Standby);
+        var disk = life.Site.BuyDisk(life.DrawDiskSize());
+        machine.AddedDisks.Add(disk);
+        await life.Administrator.RunOnAsync(machine, "disk", "add", disk.Point, "--yes");
+    }
+
+    private async Task LoseAddedAsync()
+    {
+        var machine = await life.PickAsync(Duty.Owner, one => one.AddedDisks.Count > 0);
+        var disk = life.OneOf(machine.AddedDisks);
+        disk.Fail();
+        await life.Office.GoOnAsync();
+        await life.Administrator.RunOnAsync(machine, "disk", "remove", disk.Point, "--yes");
+        machine.AddedDisks.Remove(disk);
+        disk.Dispose();
+    }
+
+    private async Task FillAsync()
+    {
+        var machine = await life.PickAsync(Duty.Standby);
+        machine.Disk.Fill();
+        machine.IsFaulty = true;
+
+        // The history may give way when a data node is short of space.
+        if (!machine.IsWitness) life.Office.Ledger.ForgetHistory();
+        await life.EndureAsync(async () =>
+        {
+            await life.Office.StoreAsync("burst", BurstMebibytes);
+            await life.Office.RemoveAsync("burst");
+        });
+        machine.Disk.Free();
+        machine.IsFaulty = false;
+    }
+
+    private async Task FreezeAsync()
+    {
+        var machine = await life.PickAsync(Duty.Owner);
+        machine.Disk.Freeze();
+        machine.IsFaulty = true;
+        await life.EndureAsync();
+        machine.Disk.Thaw();
+        machine.IsFaulty = false;
+    }
+
+    // A loose cable: the disk gives errors until the machine is restarted.
+    private async Task FailAsync()
+    {
+        var machine = await life.PickAsync(Duty.Owner);
+        machine.Disk.Fail();
+        machine.IsFaulty = true;
+        await life.EndureAsync();
+        life.Site.PowerOff(machine);
+        life.Site.PowerOn(machine);
+    }
+
+    // Every copy that one running machine has of each file: in rows, journal, checkpoints and slices.
+    private async Task RotAsync()
+    {
+        var machine = await life.PickAsync(Duty.Owner);
+        await life.Office.WhileIdleAsync(async () =>
+        {
+            var contents = life.Office.Ledger.Present.Values.ToList();
+            var flipped = machine.Disks.Sum(disk => BitRot.FlipEach(disk.Point, contents));
+            life.Tell($"  {flipped} bits");
+            await life.Office.CompareAsync();
+            await life.Administrator.VerifyAsync();
+        });
+    }
+
+    private async Task FlipAsync()
+    {
+        var machine = await life.PickAsync(Duty.Standby);
+        life.Site.PowerOff(machine);
+        life.Tell($"  {BitRot.FlipAny(life.Site.Lab.DataOf(machine.Number), life.Random)}");
+        var process = life.Site.PowerOn(machine);
+        await Poll.UntilAsync(() => process.HasExited || process.Lines.Any(line => line.StartsWith("nasgate: ready", StringComparison.Ordinal)), LabMachines.StepMax);
+        if (!process.HasExited) return;
+
+        // A machine may refuse to start without its identity or its keys, if it says so.
+        if (process.ExitCode is not (1 or 2)) throw new FindingException($"{machine} has crashed:\n{process.Tail}");
+        life.Tell($"  {process.Lines[^1]}");
+        await MemberSteps.ReinstallAsync(life, machine);
+    }
+}

@@ -1,0 +1,70 @@
+namespace Gateway.Lab.Life.Steps;
+
+/// <summary>Machines are switched off and on, and their clocks are set.</summary>
+internal sealed class PowerSteps(ClusterLife life)
+{
+    /// <summary>Long enough for the owner's upkeep to act on what it sees.</summary>
+    private static readonly TimeSpan Outage = TimeSpan.FromSeconds(25);
+
+    // A certificate is renewed after 60 days, and ends after 365.
+    private static readonly int[] WrongDays = [90, 400, 1, -1, -4000];
+
+    public IEnumerable<LifeStep> All =>
+    [
+        new("cut-power", CutPowerAsync),
+        new("restart-all", RestartAllAsync),
+        new("maintenance", MaintainAsync),
+        new("move", MoveAsync) { SuitsOlderVersion = true },
+        new("set-clock", () => SetClockAsync(isAtBoot: false)),
+        new("boot-with-wrong-clock", () => SetClockAsync(isAtBoot: true)),
+    ];
+
+    private async Task CutPowerAsync()
+    {
+        var machine = await life.PickAsync(Duty.Owner);
+        life.Site.PowerOff(machine);
+        await life.EndureAsync();
+        life.Site.PowerOn(machine);
+    }
+
+    private Task RestartAllAsync()
+    {
+        life.Site.PowerOff(life.Administrator.Members);
+        foreach (var machine in life.Administrator.Members.OrderBy(_ => life.Random.Next())) life.Site.PowerOn(machine);
+        return life.Office.GoOnAsync();
+    }
+
+    private async Task MaintainAsync()
+    {
+        var machine = await life.PickAsync(Duty.Standby);
+        await life.Administrator.RunAsync("machine", "maintenance", machine.Name, "on");
+        life.Site.PowerOff(machine);
+        await life.Office.WorkAsync(Outage);
+        await life.Site.PowerOn(machine).LineAsync("nasgate: ready", LabMachines.StepMax);
+        await life.Administrator.RunAsync("machine", "maintenance", machine.Name, "off");
+    }
+
+    private async Task MoveAsync()
+    {
+        var owner = await life.Administrator.OwnerAsync();
+        var machine = await life.PickAsync(Duty.Standby, one => one != owner && !one.IsWitness);
+        await life.Administrator.RunAsync("volume", "move", "files", "--to", machine.Name);
+    }
+
+    private async Task SetClockAsync(bool isAtBoot)
+    {
+        var machine = await life.PickAsync(Duty.Standby);
+        var days = life.IsScripted ? WrongDays[0] : life.OneOf(WrongDays);
+        life.Tell($"  by {days} days");
+        if (isAtBoot) life.Site.PowerOff(machine);
+        machine.Clock.Ahead = TimeSpan.FromDays(days);
+        machine.IsFaulty = true;
+        var process = isAtBoot ? life.Site.PowerOn(machine) : null;
+        await life.Office.WorkAsync(Outage);
+        machine.Clock.Ahead = TimeSpan.Zero;
+        machine.IsFaulty = false;
+
+        // As systemd does.
+        if (process is { HasExited: true }) life.Site.PowerOn(machine);
+    }
+}
