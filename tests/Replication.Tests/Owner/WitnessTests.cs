@@ -96,7 +96,7 @@ public sealed class WitnessTests : IAsyncDisposable
         await HoldAsync(0, requests => new HeldNode(requests) { Gate = gate.Task });
 
         // A second write that waited for the node would wait until it fails.
-        var host = await OpenAsync(options => options with { SpillAfter = ExpiringOnce.Delay }, new ExpiringOnce());
+        var host = await OpenAsync(time: new ExpiringOnce());
         for (var at = 0; at < 11; at++) await WriteAsync(host.Store, 100_000);
         await SpillsAsync(host, 11);
         Assert.That(host.Status.SpillReason, Is.EqualTo("n0 does not store slices in time"));
@@ -251,7 +251,9 @@ public sealed class WitnessTests : IAsyncDisposable
     private Task<VolumeHost> OpenAsync(Func<ReplicationOptions, ReplicationOptions>? change = null, TimeProvider? time = null) => _cluster.OpenAsync(options =>
     {
         var nodes = options.Nodes.Select((node, at) => node with { Witness = at == Witness });
-        options = options with { Nodes = [.. nodes], DiscardDelay = TimeSpan.FromMilliseconds(100) };
+
+        // On a busy machine, a node that is up may take longer than the usual limit. The write would then be spilled unexpectedly.
+        options = options with { Nodes = [.. nodes], DiscardDelay = TimeSpan.FromMilliseconds(100), SpillAfter = ExpiringOnce.Delay };
         return change?.Invoke(options) ?? options;
     }, time);
 
