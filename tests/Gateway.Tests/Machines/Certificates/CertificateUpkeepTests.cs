@@ -173,7 +173,9 @@ public sealed class CertificateUpkeepTests
         var (directory, identity) = (_cluster.DirectoryOf(name), _machines[name]);
         using var control = ClusterControl.Borrow(_cluster.Control, identity.Cluster, _cluster.Time, NullLoggerFactory.Instance);
         await using var nodes = new MachineNodes(directory, identity, new BackgroundLoops(_cluster.Time), NullLoggerFactory.Instance);
-        await new MachineUpdates(directory, identity, control, nodes, keys => _revoked = keys, Assert.Fail, _cluster.Time).FollowCertificatesAsync(default);
+        var updates = new MachineUpdates(directory, identity, control, nodes, keys => _revoked = keys, Assert.Fail, _cluster.Time);
+        await updates.FollowRecordAsync(default);
+        await updates.FollowCertificatesAsync(default);
     }
 
     /// <summary>Opens the node's certificate as the node does, which checks its chain, its time and its identity.</summary>
