@@ -61,8 +61,8 @@ internal sealed class Administrator(Site site, int seed)
         return held ? answer : throw new FindingException($"Waited in vain until {what}. {last}");
     }
 
-    /// <summary>How many failures the status says are tolerated; 0 if it does not answer.</summary>
-    public async Task<int> ToleranceAsync() => ToleranceOf(await _status!.MachinesAsync(AnyMachine()));
+    /// <summary>How many failures the status says are tolerated.</summary>
+    public async Task<int> ToleranceAsync() => ToleranceOf(await AwaitListAsync("a machine answers", _ => true));
 
     /// <summary>Returns as soon as the status says that so many failures are tolerated, with the number that it names.</summary>
     public async Task<int> AwaitToleranceAsync(int least = 1) =>
@@ -99,7 +99,19 @@ internal sealed class Administrator(Site site, int seed)
         string[] name = Members.Count == 1 ? ["--name", inviter.Name] : [];
         var token = LabMachines.Parse(await RunOnAsync(inviter, ["invite", "--machines", "1", .. name, "--json"])).GetProperty("token").GetString()!;
         site.Boot(machine);
-        await site.Lab.JoinAsync(machine.Number, token, inviter.Number, machine.IsWitness ? ["--witness"] : []);
+        HostProcess join = null!;
+        var isReady = false;
+
+        // A machine that is installed again is told to try again until the owner has counted the content without it.
+        await Poll.UntilAsync(
+            async () =>
+            {
+                join = site.Lab.StartJoin(machine.Number, token, inviter.Number, machine.IsWitness ? ["--witness"] : []);
+                isReady = await Site.BecomesReadyAsync(join);
+                return isReady || !join.Tail.Contains("usually temporary", StringComparison.Ordinal);
+            },
+            SettleMax);
+        if (!isReady) throw new FindingException($"{machine} cannot join:\n{join.Tail}");
         if (!Members.Contains(machine)) Members.Add(machine);
     }
 
@@ -109,7 +121,7 @@ internal sealed class Administrator(Site site, int seed)
         await RunAsync("machine", "remove", machine.Name, "--yes");
     }
 
-    private static int ToleranceOf(JsonElement list) => list.ValueKind == JsonValueKind.Object ? list.GetProperty("tolerates").GetInt32() : 0;
+    private static int ToleranceOf(JsonElement list) => list.GetProperty("tolerates").GetInt32();
 
     private static Dictionary<string, JsonElement> MachinesOf(JsonElement list) =>
         list.GetProperty("machines").EnumerateArray().ToDictionary(one => one.GetProperty("name").GetString()!);

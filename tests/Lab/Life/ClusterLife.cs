@@ -9,6 +9,9 @@ namespace Gateway.Lab.Life;
 /// <summary>One cluster from its first start on. After each step, it takes the status at its word, and compares the drive with the ledger.</summary>
 internal sealed class ClusterLife : IDisposable
 {
+    /// <summary>So many answers in a row must promise nothing. After a takeover, a few do so whatever the fault.</summary>
+    private const int DenialsMin = 8;
+
     /// <summary>How long the status may take to notice a fault.</summary>
     private static readonly TimeSpan NoticeMax = TimeSpan.FromSeconds(25);
 
@@ -124,7 +127,10 @@ internal sealed class ClusterLife : IDisposable
     public async Task EndureAsync(Func<Task>? load = null)
     {
         await Office.GoOnAsync();
-        if (RunsOlderVersion || await Poll.UntilAsync(async () => await Administrator.ToleranceAsync() == 0, NoticeMax)) return;
+        if (RunsOlderVersion) return;
+
+        var denials = 0;
+        if (await Poll.UntilAsync(async () => (denials = await Administrator.ToleranceAsync() == 0 ? denials + 1 : 0) == DenialsMin, NoticeMax)) return;
         await TryToleranceAsync(Administrator.ToleranceAsync, load);
     }
 

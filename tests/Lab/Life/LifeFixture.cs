@@ -20,7 +20,7 @@ internal static class LifeFixture
                 foreach (var step in steps) await life.TakeAsync(step);
                 life.Tell($"measured: {life.Office.Acknowledged} changes acknowledged");
             }
-            catch (Exception finding) when (finding is FindingException or InvalidOperationException)
+            catch (Exception finding) when (finding is FindingException or InvalidOperationException or IOException)
             {
                 life.Tell(finding.Message);
                 Assert.Fail($"{life.Story}\n{await life.DescribeAsync()}");

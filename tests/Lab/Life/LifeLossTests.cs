@@ -15,7 +15,7 @@ public sealed class LifeLossTests
 
     [Test]
     public Task A_small_witness_does_not_shorten_the_history() =>
-        LifeFixture.FollowAsync("archive maintenance", new Birth(HasWitness: true) { WitnessMebibytes = 240 });
+        LifeFixture.FollowAsync("archive maintenance", new Birth(HasWitness: true) { WitnessMebibytes = 310 });
 
     [Test]
     public Task A_clone_of_the_owner_loses_no_file() => LifeFixture.FollowAsync("clone");

@@ -13,8 +13,8 @@ public sealed class LifeTests
     [Test]
     public async Task A_cluster_keeps_its_promises()
     {
-        var seed = FromEnvironment("NASGATE_LIFE_SEED") ?? RandomNumberGenerator.GetInt32(1_000_000);
         var script = Environment.GetEnvironmentVariable("NASGATE_LIFE_STEPS")?.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries);
+        var seed = FromEnvironment("NASGATE_LIFE_SEED") ?? (script is null ? RandomNumberGenerator.GetInt32(1_000_000) : 0);
         var birth = new Birth(HasWitness: seed % 2 == 1, seed % 3 == 2 ? await ReleasedProgram.BuildAsync(OlderCommit) : null);
         var life = new ClusterLife(seed) { IsScripted = script is not null };
         await LifeFixture.LiveAsync(life, birth, script ?? Draw(life, TimeSpan.FromMinutes(FromEnvironment("NASGATE_LIFE_MINUTES") ?? MinutesFirst)));

@@ -23,7 +23,7 @@ internal sealed class StatusApi(Site site, string token)
         {
             return await client.GetFromJsonAsync<JsonElement>(new Uri($"http://{Console}/api/v1/machines"));
         }
-        catch (Exception failure) when (failure is HttpRequestException or TaskCanceledException)
+        catch (Exception failure) when (failure is HttpRequestException or IOException or TaskCanceledException)
         {
             return JsonSerializer.SerializeToElement(failure.Message);
         }

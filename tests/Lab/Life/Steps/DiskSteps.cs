@@ -100,8 +100,7 @@ internal sealed class DiskSteps(ClusterLife life)
         life.Site.PowerOff(machine);
         life.Tell($"  {BitRot.FlipAny(life.Site.Lab.DataOf(machine.Number), life.Random)}");
         var process = life.Site.PowerOn(machine);
-        await Poll.UntilAsync(() => process.HasExited || process.Lines.Any(line => line.StartsWith("nasgate: ready", StringComparison.Ordinal)), LabMachines.StepMax);
-        if (!process.HasExited) return;
+        if (await Site.BecomesReadyAsync(process)) return;
 
         // A machine may refuse to start without its identity or its keys, if it says so.
         if (process.ExitCode is not (1 or 2)) throw new FindingException($"{machine} has crashed:\n{process.Tail}");

@@ -8,7 +8,7 @@ internal sealed class VolumeSteps(ClusterLife life)
     private const int SnapshotsMax = 3;
 
     /// <summary>More than nine times the free space of a small witness.</summary>
-    private const int ArchiveMebibytes = 1000;
+    private const int ArchiveMebibytes = 1400;
 
     /// <summary>By the manual, the space of a shorter history is free after about ten seconds.</summary>
     private static readonly TimeSpan Freeing = TimeSpan.FromSeconds(15);

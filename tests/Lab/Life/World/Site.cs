@@ -36,6 +36,20 @@ internal sealed class Site : IDisposable
     public IEnumerable<Machine> AddressHolders =>
         _machines.Where(machine => machine.IsOn && At(machine, "address").Contains($" {ServiceAddress}/", StringComparison.Ordinal));
 
+    /// <summary>Waits until <c>up</c> or <c>join</c> is ready. False if it ends instead.</summary>
+    /// <exception cref="FindingException">It does neither.</exception>
+    public static async Task<bool> BecomesReadyAsync(HostProcess process)
+    {
+        if (!await Poll.UntilAsync(() => process.HasExited || IsReady(), LabMachines.StepMax))
+            throw new FindingException($"A machine neither becomes ready nor ends:\n{process.Tail}");
+
+        // Its last lines may still be on their way.
+        if (process.HasExited) await process.EndAsync(LabMachines.StepMax);
+        return !process.HasExited;
+
+        bool IsReady() => process.Lines.Any(line => line.StartsWith("nasgate: ready", StringComparison.Ordinal));
+    }
+
     /// <summary>A new machine, switched off and with an empty disk.</summary>
     public Machine Buy(int mebibytes, bool isWitness = false)
     {
