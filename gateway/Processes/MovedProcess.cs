@@ -12,7 +12,7 @@ using Gateway.Settings;
 namespace Gateway.Processes;
 
 /// <summary>
-/// <c>nasgate up</c> on a member that no longer has its address, or has asked for another (ADR 55). It runs only the nodes, which a
+/// <c>nasgate up</c> on a member that no longer has its address, or has asked for another (ADR 54). It runs only the nodes, which a
 /// recovery on another machine needs, and restarts the process when the cluster has accepted a new address, or the old one is back.
 /// </summary>
 internal sealed class MovedProcess(ProcessHost host, ProcessOptions options, MachineDirectory directory, MachineIdentity identity)

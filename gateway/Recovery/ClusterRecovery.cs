@@ -12,7 +12,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Gateway.Recovery;
 
 /// <summary>
-/// Continues a cluster with some of its machines, or at new addresses (ADR 56). It reads the nodes of all of them, and founds etcd again
+/// Continues a cluster with some of its machines, or at new addresses (ADR 55). It reads the nodes of all of them, and founds etcd again
 /// with the records that the volumes have saved. Authority, names and content stay as they are.
 /// </summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Nodes, records, certificates and etcd meet here.")]

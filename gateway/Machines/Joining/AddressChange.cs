@@ -7,7 +7,7 @@ using Gateway.Replication.Links.Tls;
 
 namespace Gateway.Machines.Joining;
 
-/// <summary>Asks the cluster to accept the address that a member has now, and saves the result (ADR 55). Its etcd must not run.</summary>
+/// <summary>Asks the cluster to accept the address that a member has now, and saves the result (ADR 54). Its etcd must not run.</summary>
 internal sealed class AddressChange(MachineDirectory directory, MachineIdentity identity, TimeProvider time)
 {
     private readonly CertificateFiles _files = new(directory);

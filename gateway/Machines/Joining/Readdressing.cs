@@ -6,7 +6,7 @@ using Gateway.Replication.Links.Tls;
 
 namespace Gateway.Machines.Joining;
 
-/// <summary>The cluster's side of an <see cref="AddressChange"/> (ADR 55).</summary>
+/// <summary>The cluster's side of an <see cref="AddressChange"/> (ADR 54).</summary>
 /// <remarks>Any thread.</remarks>
 /// <param name="patience">How long the presence of a stopped machine may stay.</param>
 internal sealed class Readdressing(IControlPlane control, MachineAuthority authority, TimeSpan patience, TimeProvider time)
