@@ -42,7 +42,7 @@ internal sealed class MachineUpdates(
         if (own.Address != _identity.Own.Address)
         {
             _displaced.TrySetResult(new StartException(directory.IsMoving
-                ? $"this machine has asked for another address, and the cluster has recorded {own.Address}. Start it again to ask anew"
+                ? $"this machine has asked for another address, and the cluster has recorded {own.Address}. Start it again to correct that"
                 : $"the machine {own.Name} has moved to {own.Address}, and this is an older copy of it. Switch it off, or join it as a new "
                     + "machine with an empty data directory"));
             return;

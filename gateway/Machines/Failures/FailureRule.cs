@@ -77,7 +77,7 @@ internal sealed class FailureRule(ClusterFacts facts)
 
     private static StopCause? FindCauseInTrays(VolumeFacts volume, NodeMap map, List<CopyFacts> copies)
     {
-        // The count is some seconds old: a node may have been lost since, and new content has no more than its protection.
+        // The count is some seconds old. A node may have been lost since, and newer content has only the volume's protection.
         var gone = volume.Counted.Except(copies.Where(copy => copy.IsComplete).Select(copy => copy.Node));
         var losses = gone.DistinctBy(map.DomainOf).Count();
         return losses > volume.Survives || losses > ProtectionsOf(volume).Min(protection => protection.Spares) ? StopCause.Content

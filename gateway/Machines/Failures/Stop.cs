@@ -1,6 +1,6 @@
 namespace Gateway.Machines.Failures;
 
-/// <summary>Why the drive would take no more writes.</summary>
+/// <summary>Why the drive would stop accepting writes.</summary>
 /// <param name="Volume">Empty for etcd.</param>
 internal sealed record Stop(StopCause Cause, string Volume = "")
 {

@@ -122,7 +122,7 @@ internal sealed class ClusterLife : IDisposable
         return _subject;
     }
 
-    /// <summary>While one fault lasts: the writers go on, and the status soon promises no more than is true.</summary>
+    /// <summary>Checks that the writers go on during a fault. If the status still tolerates a failure, tries one.</summary>
     /// <param name="load">What else must succeed while further machines are off.</param>
     public async Task EndureAsync(Func<Task>? load = null)
     {

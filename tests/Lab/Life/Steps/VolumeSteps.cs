@@ -47,7 +47,7 @@ internal sealed class VolumeSteps(ClusterLife life)
         await Administrator.RunAsync("volume", "set", "files", "--protect", "2+1", "--cold-after", "1s", "--yes");
         life.Protection = "2+1";
 
-        // Content is cold only when no more is added to its tray.
+        // A tray becomes cold only after writes to it have stopped.
         await life.Office.WhileIdleAsync(() => Administrator.AwaitLayoutAsync("content is coded", layout => CodedBytes(layout) > 0));
     }
 
