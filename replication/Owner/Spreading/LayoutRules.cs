@@ -11,6 +11,8 @@ namespace Gateway.Replication.Owner.Spreading;
 /// <param name="survey">What is known of the nodes of a layout.</param>
 public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, NodeMap> survey)
 {
+    private const int VotersUsual = 3;
+
     private static readonly string[] Units = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 
     /// <summary>The word for one failure domain of the volume.</summary>
@@ -31,7 +33,8 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
         if (request.Cancels && !before.Nodes.Any(IsGoing)) return (null, new("no node is being drained or removed"));
         if (ClassRules.Check(before, request) is { } limit) return (null, new(limit));
 
-        var layout = ClassRules.Apply(ChangeNodes(before, request), request) with { Voters = request.Voters ?? before.Voters };
+        var layout = ClassRules.Apply(ChangeNodes(before, request), request);
+        layout = layout with { Voters = request.Voters ?? FindVoters(layout, request) };
         return CheckResult(layout, request) is { } conflict ? (null, new(conflict)) : (layout, null);
     }
 
@@ -61,13 +64,31 @@ public sealed class LayoutRules(Func<string, string> locate, Func<VolumeLayout, 
             : null;
     }
 
+    private static Protection FindStrongest(VolumeLayout layout) =>
+        layout.Classes.Select(own => own.Protection).Prepend(layout.Protection).MaxBy(protection => protection.Spares);
+
+    // Content that survives a loss is of no use without its journal. The third voter may have to wait for its node.
+    private static int FindVoters(VolumeLayout layout, LayoutRequest request) =>
+        (request.Protection is not null || request.Joins.Count > 0) && FindStrongest(layout).Spares > 0
+            ? Math.Max(layout.Voters, VotersUsual)
+            : layout.Voters;
+
     // Either alone would look safer than it is.
-    private static string? CheckSingle(VolumeLayout layout, LayoutRequest request) =>
-        layout.Voters > 1 && (request.Protection ?? layout.Protection).Spares == 0
-            ? "one copy would not survive the loss of a node: use 2 or more, or also ask for 1 voter"
-        : request.Voters == 1 && layout.Protection.Spares > 0
-            ? "one voter would not survive the loss of its node: use 3 or more, or also ask for protection 1"
-        : null;
+    private static string? CheckSingle(VolumeLayout layout, LayoutRequest request)
+    {
+        var strongest = FindStrongest(layout);
+        if (request.Voters != 1)
+        {
+            return layout.Voters > 1 && (request.Protection?.Spares == 0 || (request.Voters is not null && strongest.Spares == 0))
+                ? "one copy would not survive the loss of a node: use 2 or more, or also ask for 1 voter"
+                : null;
+        }
+
+        const string Risk = "one voter would not survive the loss of its node";
+        return strongest.Spares == 0 ? null
+            : layout.Protection.Spares > 0 || request.Protection?.Spares > 0 ? $"{Risk}: use 3 or more, or also ask for protection 1"
+            : $"{Risk}, and a directory has protection {strongest}: first let it inherit that of the volume";
+    }
 
     private static string? CheckFit(NodeMap map, Protection protection, string count)
     {

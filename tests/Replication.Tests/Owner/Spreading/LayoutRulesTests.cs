@@ -38,6 +38,38 @@ public sealed class LayoutRulesTests
         Assert.That(Five.AllNodes(), Is.EqualTo(new[] { "n1", "n2", "n3", "n4", "n5" }));
     }
 
+    [TestCase("3", false)]
+    [TestCase("2+1", false)]
+    [TestCase("2", true)]
+    public void The_voters_follow_a_protection_that_survives_a_loss(string text, bool isOfDirectory)
+    {
+        Assert.That(Protection.TryParse(text, out var protection));
+        var single = Changed(Five, new LayoutRequest { Protection = Protection.Copies(1), Voters = 1 });
+        Assert.That(Changed(single, new LayoutRequest { Joins = [new("n6")] }).Layout!.Voters, Is.EqualTo(1));
+
+        var request = new LayoutRequest { Protection = protection, Directory = isOfDirectory ? (7, 1) : null };
+        Assert.That(Changed(Changed(single, request), new LayoutRequest { Joins = [new("n6")] }).Layout!.Voters, Is.EqualTo(3));
+        Assert.That(Changed(single, request).Layout!.Voters, Is.EqualTo(3));
+        Assert.That(Changed(Changed(Five, new LayoutRequest { Voters = 5 }), request).Layout!.Voters, Is.EqualTo(5));
+        Assert.That(Apply(single, request with { Voters = 1 }).Refusal, Does.StartWith("one voter would not survive"));
+    }
+
+    [Test]
+    public void A_volume_that_was_spread_on_two_nodes_gets_a_third_voter()
+    {
+        var two = VolumeRecord.Of(Guid.Empty, [new("n1", 1), new("n2", 1)], "", 2000);
+        Assert.That(Changed(Changed(two, new LayoutRequest()), new LayoutRequest { Joins = [new("n3")] }).Layout!.Voters, Is.EqualTo(3));
+    }
+
+    [Test]
+    public void A_protected_directory_keeps_the_voters()
+    {
+        var record = Changed(Five, new LayoutRequest { Protection = new(2, 1), Directory = (7, 1) });
+        Assert.That(
+            Apply(record, new LayoutRequest { Protection = Protection.Copies(1), Voters = 1 }).Refusal,
+            Is.EqualTo("one voter would not survive the loss of its node, and a directory has protection 2+1: first let it inherit that of the volume"));
+    }
+
     [Test]
     public void A_volume_with_a_witness_or_changing_members_is_not_spread()
     {
@@ -52,6 +84,13 @@ public sealed class LayoutRulesTests
         var lost = Five.WithLayout(Apply(Five, new LayoutRequest { Leaves = [("n4", StorageState.Lost)] }).Layout!);
         Assert.That(Apply(lost, new LayoutRequest { Leaves = [("n4", StorageState.Draining)] }).Layout!.Find("n4")!.State, Is.EqualTo(StorageState.Lost));
         Assert.That(Apply(lost, new LayoutRequest { Joins = [new("n4")] }).Layout!.Find("n4")!.State, Is.EqualTo(StorageState.Active));
+    }
+
+    private static VolumeRecord Changed(VolumeRecord record, LayoutRequest request)
+    {
+        var (layout, refusal) = Apply(record, request);
+        Assert.That(refusal, Is.Null);
+        return record.WithLayout(layout!);
     }
 
     private static (VolumeLayout? Layout, string? Refusal) Apply(VolumeRecord record, LayoutRequest request)
