@@ -5,6 +5,7 @@ using Gateway.Cluster;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Trees;
 using Gateway.Nfs.Exports;
+using Gateway.Nfs.Locks;
 using Gateway.Replication.Links;
 using Gateway.Replication.Store;
 using Gateway.Settings;
@@ -18,7 +19,7 @@ namespace Gateway.Hosting;
 /// Serves the volumes that this gateway owns, over all protocols. The ports are open only while there is such a volume. So a
 /// gateway that owns nothing refuses connections, which clients and load balancers understand best.
 /// </summary>
-/// <remarks>Any thread. Opens or closes one volume at a time, but does not wait for the end of one that is stuck.</remarks>
+/// <remarks>Any thread. Adds or removes one volume at a time, but does not wait for one that is stuck while it opens or closes.</remarks>
 internal sealed class FileServer(
     GatewayOptions options, ClusterSecret secret, UserDirectory users, TimeProvider time, ILoggerFactory loggers)
         : IAsyncDisposable
@@ -31,7 +32,7 @@ internal sealed class FileServer(
     private readonly ILogger _logger = loggers.CreateLogger<FileServer>();
     private readonly SemaphoreSlim _gate = new(1);
     private readonly ConcurrentDictionary<string, FileTree> _volumes = new();
-    private readonly ConcurrentDictionary<string, Task> _closing = new();
+    private readonly ConcurrentDictionary<string, Task> _changing = new();
     private readonly ConcurrentDictionary<string, Func<IPAddress, bool>> _declared = new();
     private readonly ConcurrentDictionary<string, bool> _withdrawn = new();
     private volatile IReadOnlyList<Guid> _expired = [];
@@ -191,35 +192,43 @@ internal sealed class FileServer(
     /// <summary>Replaces the SMB shares. Completes when the removed shares are closed.</summary>
     public async Task ShareAsync(IReadOnlyList<ShareOptions> shares)
     {
+        Task ending;
         await _gate.WaitAsync();
         try
         {
             _options = _options with { Smb = _options.Smb with { Shares = shares } };
             foreach (var (volume, tree) in _volumes) GuardRoots(volume, tree);
-            if (_protocols is { } protocols) await protocols.ShareAsync(shares);
+            ending = _protocols?.ShareAsync(shares).AsTask() ?? Task.CompletedTask;
+            await WaitBrieflyAsync(ending);
             SharesChanged?.Invoke();
         }
         finally
         {
             _gate.Release();
         }
+
+        await ending;
     }
 
     /// <summary>Closes these volumes to clients as if they had no exports and shares, and opens all others.</summary>
     public async Task SetStoppedAsync(IReadOnlySet<string> volumes)
     {
+        Task ending;
         await _gate.WaitAsync();
         try
         {
             if (volumes.SetEquals(_options.StoppedVolumes)) return;
 
-            if (_protocols is { } protocols) await protocols.SetStoppedAsync(volumes);
+            ending = _protocols?.SetStoppedAsync(volumes).AsTask() ?? Task.CompletedTask;
+            await WaitBrieflyAsync(ending);
             _options = _options with { StoppedVolumes = volumes };
         }
         finally
         {
             _gate.Release();
         }
+
+        await ending;
     }
 
     /// <summary>Listens on another address. Connections end, and their clients connect again.</summary>
@@ -247,38 +256,33 @@ internal sealed class FileServer(
     /// <exception cref="StartException">A port is in use, or the volume refuses a change that the server needs.</exception>
     public async Task OpenAsync(string volume, IVolumeStore store, CancellationToken cancellation)
     {
+        var opened = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await EnterAsync(volume, cancellation);
+        _changing[volume] = opened.Task;
+        _gate.Release();
+
+        // Only the step that waits for no change of the volume has the gate.
         FileTree? tree = null;
         try
         {
-            var treeOptions = new FileTreeOptions
-            {
-                Allows = Allows,
-                AddLoop = work => Loops.Add($"{work} in volume {volume}", _logger),
-                RootOwner = Roots is not null && FileTree.IsNew(store) ? await Roots.FindOwnerAsync(volume, cancellation) : 0,
-            };
-            tree = await FileTree.OpenAsync(
-                store, treeOptions, time, loggers.CreateLogger<FileTree>(), Audit?.ListenerOf(volume),
-                users.SidsOf(_options.SidAuthority ?? secret.Cluster), cancellation);
+            tree = await OpenTreeAsync(volume, store, cancellation);
             if (_options.KeepsHistory && await tree.History!.KeepFromNowAsync() is var kept and not FileStatus.Ok)
                 Log.NoHistory(_logger, volume, kept);
-            GuardRoots(volume, tree);
-            var protocols = _protocols ?? Create();
-            await protocols.OpenAsync(volume, tree, cancellation);
-            if (protocols.Smb is { } smb) smb.IsShareExpected = IsShareExpected;
-            _volumes[volume] = tree;
-            SharesChanged?.Invoke();
+            await ProtocolServer.PrepareAsync(tree);
+            await OfferAsync(volume, tree, cancellation);
         }
         catch
         {
             if (tree is not null) await tree.DisposeAsync();
-            await CloseIfIdleAsync();
             throw;
         }
         finally
         {
-            _gate.Release();
+            _changing.TryRemove(volume, out _);
+            opened.SetResult();
         }
+
+        await LockServer.TidyAsync(tree);
     }
 
     /// <summary>
@@ -297,7 +301,7 @@ internal sealed class FileServer(
             return true;
         }
 
-        _closing[volume] = closed.Task;
+        _changing[volume] = closed.Task;
         try
         {
             Task<FileStatus> ending;
@@ -307,7 +311,7 @@ internal sealed class FileServer(
                 if (inGoodOrder && _volumes.IsEmpty) await _protocols!.DrainAsync();
                 if (beforeClosing is not null) await beforeClosing();
                 ending = EndAsync(_protocols!.CloseAsync(volume, tree), tree, inGoodOrder);
-                await ((Task)ending).WaitAsync(EndTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await WaitBrieflyAsync(ending);
                 await CloseIfIdleAsync();
             }
             finally
@@ -320,7 +324,7 @@ internal sealed class FileServer(
         }
         finally
         {
-            _closing.TryRemove(volume, out _);
+            _changing.TryRemove(volume, out _);
             closed.SetResult();
         }
     }
@@ -329,7 +333,7 @@ internal sealed class FileServer(
     public async Task StopAsync()
     {
         foreach (var volume in _volumes.Keys) await CloseAsync(volume, inGoodOrder: true);
-        await Task.WhenAll(_closing.Values);
+        await Task.WhenAll(_changing.Values);
     }
 
     public async ValueTask DisposeAsync()
@@ -343,14 +347,50 @@ internal sealed class FileServer(
         [.. ExportTable.WithDefaults(_options.Exports, _declared.Keys)
             .Where(export => export.Volume == volume && export.Clients.Any(isWanted)).Select(export => export.Path)];
 
-    // Takes the gate once the volume has finished closing, so that it never has two trees.
+    private async Task<FileTree> OpenTreeAsync(string volume, IVolumeStore store, CancellationToken cancellation)
+    {
+        var treeOptions = new FileTreeOptions
+        {
+            Allows = Allows,
+            AddLoop = work => Loops.Add($"{work} in volume {volume}", _logger),
+            RootOwner = Roots is not null && FileTree.IsNew(store) ? await Roots.FindOwnerAsync(volume, cancellation) : 0,
+        };
+        return await FileTree.OpenAsync(
+            store, treeOptions, time, loggers.CreateLogger<FileTree>(), Audit?.ListenerOf(volume),
+            users.SidsOf(_options.SidAuthority ?? secret.Cluster), cancellation);
+    }
+
+    private async Task OfferAsync(string volume, FileTree tree, CancellationToken cancellation)
+    {
+        await _gate.WaitAsync(cancellation);
+        try
+        {
+            GuardRoots(volume, tree);
+            var protocols = _protocols ?? Create();
+            await protocols.OpenAsync(volume, tree, cancellation);
+            if (protocols.Smb is { } smb) smb.IsShareExpected = IsShareExpected;
+            _volumes[volume] = tree;
+            SharesChanged?.Invoke();
+        }
+        catch
+        {
+            await CloseIfIdleAsync();
+            throw;
+        }
+        finally
+        {
+            _gate.Release();
+        }
+    }
+
+    // Takes the gate once the volume has finished opening or closing, so that it never has two trees.
     private async Task EnterAsync(string volume, CancellationToken cancellation)
     {
         await _gate.WaitAsync(cancellation);
-        while (_closing.TryGetValue(volume, out var closing))
+        while (_changing.TryGetValue(volume, out var changing))
         {
             _gate.Release();
-            await closing.WaitAsync(cancellation);
+            await changing.WaitAsync(cancellation);
             await _gate.WaitAsync(cancellation);
         }
     }
@@ -364,6 +404,10 @@ internal sealed class FileServer(
         if (status != FileStatus.Ok) Log.FlushIncomplete(_logger, status.ToString());
         return status;
     }
+
+    // Closing opens changes their volume, which may be stuck. The caller awaits the rest without the gate.
+    private static async Task WaitBrieflyAsync(Task ending) =>
+        await ending.WaitAsync(EndTimeout).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     private static async Task<FileStatus> FlushAsync(FileTree tree)
     {

@@ -144,14 +144,20 @@ internal sealed class ProtocolServer : IAsyncDisposable
         return _smb?.SetStoppedAsync(volumes) ?? ValueTask.CompletedTask;
     }
 
-    /// <summary>Gives clients access to a volume.</summary>
-    /// <exception cref="StartException">A port is in use, or the volume refuses the state of the status monitor.</exception>
+    /// <summary>Makes the changes that a volume needs before it is opened.</summary>
+    /// <exception cref="StartException">The volume refuses the state of the status monitor.</exception>
+    public static async Task PrepareAsync(FileTree tree)
+    {
+        var status = await LockServer.PrepareAsync(tree);
+        if (status != FileStatus.Ok) throw new StartException($"cannot store the state of the NFS status monitor in the volume: {status}");
+    }
+
+    /// <summary>Gives clients access to a prepared volume. It waits for no change of the volume.</summary>
+    /// <exception cref="StartException">A port is in use.</exception>
     public async Task OpenAsync(string volume, FileTree tree, CancellationToken cancellation)
     {
-        var status = await _locks.OpenAsync(tree);
-        if (status != FileStatus.Ok) throw new StartException($"cannot store the state of the NFS status monitor in the volume: {status}");
-
         await _groups.LearnAsync(cancellation);
+        _locks.Open(tree);
         _exports.Open(volume, tree, _connections.NewestPeer);
         if (_endpoint is null) await ListenAsync(volume, tree, cancellation);
         else _smb?.Open(volume, tree);

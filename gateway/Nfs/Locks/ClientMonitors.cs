@@ -51,8 +51,16 @@ internal sealed class ClientMonitors
         .Where(client => client.IsKnownByName).ToDictionary(client => client.KeyText, client => TextOf(client.Name));
 
     /// <summary>Adds the host's known state number to locks that were stored without one. Call before the first request.</summary>
-    public ValueTask<FileStatus> NumberLocksAsync() =>
-        Hosts.NumberLocksAsync(client => _clients.GetValueOrDefault(Convert.ToHexString(client))?.State ?? 0);
+    public static ValueTask<FileStatus> NumberLocksAsync(MonitorList hosts)
+    {
+        var states = new Dictionary<string, int>();
+        foreach (var (_, content) in hosts.List())
+        {
+            if (TryRead(content, out var known)) states[known.Client.KeyText] = known.State;
+        }
+
+        return hosts.NumberLocksAsync(client => states.GetValueOrDefault(Convert.ToHexString(client)));
+    }
 
     /// <summary>Ensures that the host is known before it gets a lock. Returns the state number with which the lock is taken.</summary>
     /// <remarks>

@@ -35,8 +35,14 @@ internal sealed class LockServer : IAsyncDisposable
     /// <summary>Granted locks whose clients have not been notified yet.</summary>
     public int PendingGrants => _callbacks.Pending.Count;
 
-    /// <summary>Call before the first request to a volume.</summary>
-    public ValueTask<FileStatus> OpenAsync(FileTree tree) => _volumes.OpenAsync(tree);
+    /// <summary>Makes the changes that a volume needs before <see cref="Open"/>. They last as long as the volume is stuck.</summary>
+    public static ValueTask<FileStatus> PrepareAsync(FileTree tree) => LockVolumes.PrepareAsync(tree);
+
+    /// <summary>Deletes the saved requests that <see cref="Open"/> has found to be over.</summary>
+    public static Task TidyAsync(FileTree tree) => tree.Locks.Saved.DeleteEndedAsync();
+
+    /// <summary>Call before the first request to a volume. It waits for no change.</summary>
+    public void Open(FileTree tree) => _volumes.Open(tree);
 
     /// <summary>Stops serving a volume. Its waiting locks are left to the next owner.</summary>
     public void Close(FileTree tree)

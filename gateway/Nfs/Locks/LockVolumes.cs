@@ -25,22 +25,19 @@ internal sealed class LockVolumes(ExportTable exports, GrantCallbacks callbacks,
     /// <summary>The number of hosts that are known to hold locks, over all volumes.</summary>
     public int ClientCount => _volumes.Sum(volume => volume.Count);
 
-    /// <summary>Adds a volume before its first request, and stores the server's state number in it.</summary>
-    public async ValueTask<FileStatus> OpenAsync(FileTree tree)
+    /// <summary>Stores the server's state number in a volume, and those of the hosts in their locks.</summary>
+    public static async ValueTask<FileStatus> PrepareAsync(FileTree tree)
     {
-        if ((tree.Monitors.State & 1) == 0)
-        {
-            var status = await tree.Monitors.SetStateAsync(1);
-            if (status != FileStatus.Ok) return status;
-        }
+        var status = (tree.Monitors.State & 1) == 0 ? await tree.Monitors.SetStateAsync(1) : FileStatus.Ok;
+        return status == FileStatus.Ok ? await ClientMonitors.NumberLocksAsync(tree.Monitors) : status;
+    }
 
+    /// <summary>Adds a prepared volume before its first request.</summary>
+    public void Open(FileTree tree)
+    {
         var monitors = new ClientMonitors(tree.Monitors, tree.Locks, callbacks, logger);
-        var numbered = await monitors.NumberLocksAsync();
-        if (numbered != FileStatus.Ok) return numbered;
-
-        await SavedWaits.RestoreAsync(tree.Locks, callbacks);
+        SavedWaits.Restore(tree.Locks, callbacks);
         lock (_gate) _volumes = [.. _volumes, monitors];
-        return FileStatus.Ok;
     }
 
     /// <summary>Removes a volume, which is left to its next owner.</summary>

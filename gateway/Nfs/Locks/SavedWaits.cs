@@ -30,7 +30,8 @@ internal static class SavedWaits
     }
 
     /// <summary>Queues the saved requests in their order. Call before the first request to the volume.</summary>
-    public static Task RestoreAsync(ByteRangeLocks locks, GrantCallbacks callbacks)
+    /// <remarks>The caller deletes the rows that have ended.</remarks>
+    public static void Restore(ByteRangeLocks locks, GrantCallbacks callbacks)
     {
         var inodes = new HashSet<ulong>();
         foreach (var (row, content) in locks.Saved.Load(callbacks.Time.GetUtcNow()))
@@ -47,7 +48,6 @@ internal static class SavedWaits
 
         // A lock may have ended with the former owner, as that of an SMB open does.
         foreach (var inode in inodes) locks.Wake(inode);
-        return locks.Saved.DeleteEndedAsync();
     }
 
     private static (LockCall, LockRequest, bool ByMessage)? Read(ReadOnlySpan<byte> content, bool isRelayed)

@@ -215,6 +215,54 @@ public sealed class FileServerTests
     }
 
     [Test]
+    public async Task A_volume_that_is_stuck_at_any_change_while_it_opens_delays_only_its_own_closing()
+    {
+        await _server.DisposeAsync();
+        _server = new FileServer(_server.Options, ControlDirectory.Secret(), _control.Users(), new ManualTime(), NullLoggerFactory.Instance);
+        var stuckAt = 1;
+        while (await IsStuckAsync(stuckAt)) stuckAt++;
+        Assert.That(stuckAt, Is.GreaterThan(3), "the root, the history and the status monitor are stored");
+
+        async Task<bool> IsStuckAsync(int change)
+        {
+            var (stuck, freed) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+            _stores["files"] = new MemoryVolumeStore
+            {
+                Interfere = call =>
+                {
+                    if (call == StoreCall.Execute && Interlocked.Decrement(ref change) == 0 && stuck.TrySetResult()) freed.Task.Wait();
+                    return null;
+                },
+            };
+            var opening = Task.Run(() => OpenAsync("files"));
+            var isStuck = await Task.WhenAny(stuck.Task, opening) == stuck.Task;
+            Task closing;
+            try
+            {
+                closing = Task.Run(() => _server.CloseAsync("files", inGoodOrder: false));
+                if (isStuck) await UseOtherAsync().WaitAsync(TimeSpan.FromMinutes(1));
+                if (isStuck) Assert.That(closing.IsCompleted, Is.False);
+            }
+            finally
+            {
+                freed.SetResult();
+            }
+
+            await Task.WhenAll(opening, closing);
+            Assert.That(_server.Protocols, Is.Null);
+            return isStuck;
+        }
+
+        async Task UseOtherAsync()
+        {
+            await OpenAsync("more");
+            await _server.ExportAsync(_server.Options.Exports);
+            using (var other = Mount("/more")) Assert.That(other.GetAttributes(other.Root).Status, Is.EqualTo(Nfs3Status.Ok));
+            Assert.That(await _server.CloseAsync("more", inGoodOrder: true));
+        }
+    }
+
+    [Test]
     public async Task A_port_that_is_taken_is_an_error_and_leaves_nothing_behind()
     {
         using var taken = new System.Net.Sockets.Socket(System.Net.Sockets.SocketType.Stream, System.Net.Sockets.ProtocolType.Tcp);

@@ -106,7 +106,9 @@ public abstract class LockFixture
             RelayPort = RelayPort,
         };
         Server = new LockServer(exports, callbacks, TimeProvider.System, NullLoggerFactory.Instance);
-        Assert.That(await Server.OpenAsync(Tree), Is.EqualTo(FileStatus.Ok));
+        Assert.That(await LockServer.PrepareAsync(Tree), Is.EqualTo(FileStatus.Ok));
+        Server.Open(Tree);
+        await LockServer.TidyAsync(Tree);
         _host = await RpcHost.StartAsync([.. Server.Programs]);
         _host.Handler.KnowsHostsByName = KnowsHostsByName;
     }

@@ -110,7 +110,8 @@ public abstract class ProtectionFixture
         Tree = await FileTree.OpenAsync(_store, new FileTreeOptions { BackgroundPeriod = TimeSpan.Zero }, time, NullLogger.Instance);
         Table = new ExportTable([Export("sys,krb5,krb5i,krb5p")], new Dictionary<string, FileTree> { ["files"] = Tree });
         _locks = new LockServer(Table, time, NullLoggerFactory.Instance, null);
-        await _locks.OpenAsync(Tree);
+        await LockServer.PrepareAsync(Tree);
+        _locks.Open(Tree);
         var nfs = new Nfs3Program(Table, time);
         Host = RpcHost.StartWithSecurity(
             Users, limits, Clock, [nfs, new NfsAclProgram(Table, nfs.Changes, time), new MountProgram(Table), new RquotaProgram(Table, time), Probe, .. _locks.Programs]);
