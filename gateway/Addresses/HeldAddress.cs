@@ -11,7 +11,7 @@ namespace Gateway.Addresses;
 /// be owned here (quorum-protocol.md §5.1). So a gateway that hangs, is stopped or is cut off loses the address automatically.
 /// </summary>
 /// <remarks><see cref="ServiceAddresses"/> takes and releases it, once each. In between it runs its own loops.</remarks>
-[SuppressMessage("Design", "CA1001", Justification = "Released is disposed.")]
+[SuppressMessage("Design", "CA1001", Justification = "ReleaseAsync disposes them.")]
 internal sealed class HeldAddress
 {
     public static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(6);
@@ -39,16 +39,18 @@ internal sealed class HeldAddress
     private readonly CancellationTokenSource _released = new();
     private readonly HashSet<ClientConnection> _recorded;
     private readonly TaskCompletionSource _leaving = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task _running = Task.CompletedTask;
+    private readonly BackgroundLoop _renewal;
+    private Task _announcing = Task.CompletedTask;
     private Task _recording = Task.CompletedTask;
     private bool _suppressesRefusals;
     private Task<bool>? _confirmation;
     private long _renewed;
     private string _trouble = "";
 
-    private HeldAddress(IHostNetwork network, ServiceAddress address, FileTree tree, TimeProvider time, ILogger logger)
+    private HeldAddress(IHostNetwork network, ServiceAddress address, FileTree tree, BackgroundLoops loops, ILogger logger)
     {
-        (_network, Address, _tree, _time, _logger) = (network, address, tree, time, logger);
+        (_network, Address, _tree, _time, _logger) = (network, address, tree, loops.Time, logger);
+        _renewal = new BackgroundLoop($"renew the service address {address.Address}", loops, logger) { Retries = false };
         _recorded = [.. tree.Connections.List()
             .Select(name => ClientConnection.Read(name))
             .Where(connection => connection.Service.Address.Equals(address.Address))];
@@ -58,16 +60,17 @@ internal sealed class HeldAddress
 
     /// <summary>Adds the address to this host, and notifies the neighbours and the clients of the previous owner.</summary>
     /// <exception cref="IOException">The address cannot be added.</exception>
-    public static HeldAddress Take(IHostNetwork network, ServiceAddress address, FileTree tree, TimeProvider time, ILogger logger)
+    public static HeldAddress Take(IHostNetwork network, ServiceAddress address, FileTree tree, BackgroundLoops loops, ILogger logger)
     {
-        var held = new HeldAddress(network, address, tree, time, logger);
+        var held = new HeldAddress(network, address, tree, loops, logger);
         held.Put();
         Log.AddressTaken(logger, address, held._recorded.Count);
         held.TryDo(() => network.DiscardClosedConnections(address.Address));
         ClientConnection[] before = [.. held._recorded];
         held.NotifyClients(before);
         held._recording = held.LoopAsync(held.RecordAsync);
-        held._running = Task.WhenAll(held.LoopAsync(held.RenewAsync), held.LoopAsync(() => held.AnnounceAsync(before)));
+        held._renewal.Start(RenewalInterval, held.RenewAsync, delay: Timeout.InfiniteTimeSpan);
+        held._announcing = held.LoopAsync(() => held.AnnounceAsync(before));
 
         // Last, because clients need not wait for it, and the kernel may have to load modules.
         held._suppressesRefusals = held.TryDo(() => network.SuppressRefusals(address.Address));
@@ -104,8 +107,9 @@ internal sealed class HeldAddress
     /// <summary>Removes the address. If that fails, the kernel removes it at the end of its lifetime.</summary>
     public async Task ReleaseAsync()
     {
+        await _renewal.DisposeAsync();
         await _released.CancelAsync();
-        await Task.WhenAll(_running, _recording);
+        await Task.WhenAll(_announcing, _recording);
         _released.Dispose();
         if (TryDo(() => _network.Remove(Address)) && _suppressesRefusals) TryDo(() => _network.AllowRefusals(Address.Address));
         Log.AddressReleased(_logger, Address);
@@ -129,38 +133,27 @@ internal sealed class HeldAddress
         }
     }
 
-    private async Task RenewAsync()
+    private async Task RenewAsync(CancellationToken stop)
     {
-        while (true)
-        {
-            await Task.Delay(RenewalInterval, _time, _released.Token);
-            if (!await IsOwnedAsync())
-            {
-                Report("cannot confirm that this gateway owns its volume");
-                continue;
-            }
+        if (!await IsOwnedAsync(stop)) throw new IOException("it is not confirmed that this gateway owns its volume");
 
-            var wasGone = _time.GetElapsedTime(_renewed) >= Lifetime;
-            if (TryDo(Put) && wasGone) NotifyClients([]);
-        }
+        var wasGone = _time.GetElapsedTime(_renewed) >= Lifetime;
+        Put();
+        if (wasGone) NotifyClients([]);
     }
 
     // Runs one check at a time, because checks would pile up while the volume hangs. A late result is ignored: it shows who owned the
     // volume then, not now.
-    private async Task<bool> IsOwnedAsync()
+    private async Task<bool> IsOwnedAsync(CancellationToken stop)
     {
         var isNew = _confirmation is null;
         _confirmation ??= _tree.ConfirmOwnedAsync(_released.Token).AsTask();
-        try
-        {
-            var isOwned = await _confirmation.WaitAsync(ConfirmationTimeout, _time, _released.Token);
-            _confirmation = null;
-            return isOwned && isNew;
-        }
-        catch (TimeoutException)
-        {
-            return false;
-        }
+        await ((Task)_confirmation).WaitAsync(ConfirmationTimeout, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stop.ThrowIfCancellationRequested();
+        if (_confirmation is not { IsCompleted: true } ended) return false;
+
+        _confirmation = null;
+        return await ended && isNew;
     }
 
     private async Task AnnounceAsync(ClientConnection[] before)
@@ -232,14 +225,9 @@ internal sealed class HeldAddress
         }
         catch (IOException error)
         {
-            Report(error.Message);
+            if (error.Message != _trouble) Log.AddressTrouble(_logger, Address, error.Message);
+            _trouble = error.Message;
             return false;
         }
-    }
-
-    private void Report(string trouble)
-    {
-        if (trouble != _trouble) Log.AddressTrouble(_logger, Address, trouble);
-        _trouble = trouble;
     }
 }

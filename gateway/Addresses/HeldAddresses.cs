@@ -7,7 +7,7 @@ namespace Gateway.Addresses;
 
 /// <summary>The service addresses that this gateway has added to its host.</summary>
 /// <remarks>Any thread; one change at a time.</remarks>
-internal sealed class HeldAddresses(IHostNetwork network, TimeProvider time, ILogger logger)
+internal sealed class HeldAddresses(IHostNetwork network, BackgroundLoops loops, ILogger logger)
 {
     private readonly List<HeldAddress> _held = [];
 
@@ -28,7 +28,7 @@ internal sealed class HeldAddresses(IHostNetwork network, TimeProvider time, ILo
     /// <exception cref="IOException">The kernel refused.</exception>
     public void Take(ServiceAddress address, FileTree tree)
     {
-        var held = HeldAddress.Take(network, address, tree, time, logger);
+        var held = HeldAddress.Take(network, address, tree, loops, logger);
         lock (_held) _held.Add(held);
     }
 

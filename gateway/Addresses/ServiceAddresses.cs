@@ -28,20 +28,20 @@ internal sealed class ServiceAddresses : IServiceAddress, IAsyncDisposable
     /// <param name="gateway">The name of this gateway, for the programs.</param>
     /// <param name="own">The address of volumes without a service address, for the programs.</param>
     /// <param name="find">Finds the files of a volume that is served here.</param>
-    /// <param name="time">The boot-time clock.</param>
+    /// <param name="loops">With the boot-time clock.</param>
     public ServiceAddresses(
         ServiceAddressOptions options,
         string gateway,
         IPAddress own,
         IHostNetwork network,
         Func<string, FileTree?> find,
-        TimeProvider time,
+        BackgroundLoops loops,
         ILogger logger)
     {
         (_options, _own, _network, _find) = (options, own, network, find);
         _locator = new AddressLocator(network, logger);
-        _held = new HeldAddresses(network, time, logger);
-        _hooks = new VolumeHooks(options.OnAcquire, options.OnRelease, gateway, time, logger);
+        _held = new HeldAddresses(network, loops, logger);
+        _hooks = new VolumeHooks(options.OnAcquire, options.OnRelease, gateway, loops.Time, logger);
         _plan = AddressPlan.Empty with { Given = options.Addresses, Services = options.Services };
     }
 

@@ -143,7 +143,7 @@ internal sealed class GatewayProcess
         var claims = _host.Add("claim access", stop => ClaimAccess.StartAsync(Control(), server.Value, _loops, _logger, stop));
         _host.Add("personal folders", () => new PersonalFolderUpkeep(server.Value, users.Value, _loops, _logger));
         var addresses = _host.Add("service addresses", () => new ServiceAddresses(
-            _options.Addresses, _options.Name, _options.Listen, new LinuxNetwork { Ports = server.Value.Ports }, server.Value.Find, _time,
+            _options.Addresses, _options.Name, _options.Listen, new LinuxNetwork { Ports = server.Value.Ports }, server.Value.Find, _loops,
             _loggers.CreateLogger("Gateway.Addresses.ServiceAddresses")));
         _host.Add("address watch", stop => AddressWatch.StartAsync(
             Control(), addresses.Value, () => server.Value.Options.Listen, _loops, _logger, stop));

@@ -20,7 +20,7 @@ public sealed class RecordedAddressesTests : TreeFixture
     {
         var time = new ManualTime();
         _network = new MemoryNetwork(time) { Own = [new(IPAddress.Parse("10.0.0.1"), 24, "lan0")] };
-        _addresses = new ServiceAddresses(new(), "gw1", IPAddress.Any, _network, _ => Tree, time, NullLogger.Instance);
+        _addresses = new ServiceAddresses(new(), "gw1", IPAddress.Any, _network, _ => Tree, new BackgroundLoops(time), NullLogger.Instance);
         await _addresses.TakeAsync("files", default);
     }
 

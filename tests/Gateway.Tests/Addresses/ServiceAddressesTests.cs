@@ -24,6 +24,7 @@ public sealed class ServiceAddressesTests : TreeFixture
     private readonly List<ServiceAddresses> _opened = [];
     private ManualTime _time = null!;
     private MemoryNetwork _network = null!;
+    private BackgroundLoops _loops = null!;
     private int _confirmations;
 
     [SetUp]
@@ -31,6 +32,7 @@ public sealed class ServiceAddressesTests : TreeFixture
     {
         _time = new ManualTime();
         _network = new MemoryNetwork(_time);
+        _loops = new BackgroundLoops(_time);
         _confirmations = 0;
     }
 
@@ -101,6 +103,20 @@ public sealed class ServiceAddressesTests : TreeFixture
         await AdvanceUntilAsync(() => _network.Has(Other));
         var told = _network.Announcements;
         Assert.That(told, Is.GreaterThan(0));
+    }
+
+    [Test]
+    public async Task A_renewal_that_fails_is_in_the_status_and_is_repeated()
+    {
+        var addresses = Open();
+        await addresses.TakeAsync("more", default);
+        _network.Refusal = "No such device";
+        await AdvanceUntilAsync(() => _loops.Reports is [{ Name: "renew the service address 10.0.0.51", LastError: "No such device", FailingSince: not null }]);
+
+        _network.Refusal = null;
+        await AdvanceUntilAsync(() => _network.Puts > 1 && _loops.Reports is [{ FailingSince: null }]);
+        await addresses.ReleaseAsync("more", default);
+        Assert.That(_loops.Reports, Is.Empty);
     }
 
     [Test]
@@ -244,7 +260,7 @@ public sealed class ServiceAddressesTests : TreeFixture
     {
         var options = new ServiceAddressOptions { Addresses = [First, Second, Other] };
         var addresses = new ServiceAddresses(
-            options, "gw1", IPAddress.Loopback, _network, _ => tree ?? Tree, _time, NullLogger.Instance);
+            options, "gw1", IPAddress.Loopback, _network, _ => tree ?? Tree, _loops, NullLogger.Instance);
         _opened.Add(addresses);
         return addresses;
     }
