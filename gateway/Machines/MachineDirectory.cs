@@ -41,7 +41,7 @@ internal sealed class MachineDirectory(string data)
     /// <summary>Exists while <c>join</c> has changed the cluster, or may have, and has not finished.</summary>
     public string JoiningFile => Path.Combine(Root, "joining");
 
-    /// <summary>Exists from the first request for another address until a grant is saved. The cluster may have recorded one.</summary>
+    /// <summary>Exists from a request for another address until it is known which address the cluster has recorded.</summary>
     public string MovingFile => Path.Combine(Root, "moving");
 
     public bool IsMoving => File.Exists(MovingFile);
@@ -79,6 +79,12 @@ internal sealed class MachineDirectory(string data)
     public void WriteMoved(MachineIdentity identity)
     {
         WriteIdentity(identity);
+        EndMove();
+    }
+
+    /// <inheritdoc cref="WriteMoved" path="/exception"/>
+    public void EndMove()
+    {
         File.Delete(MovingFile);
         Sync(Root);
     }

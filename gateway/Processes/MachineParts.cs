@@ -67,6 +67,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
             "install certificates", control.Value.Plane, CertificateRecords.Prefix, UpdateInterval,
             updates.Value.FollowCertificatesAsync, host.Loops, logger));
         host.Add("removal inquiry", () => new RemovalInquiry(() => updates.Value.Identity, _files.ReadAuthority(), Leave, host.Loops));
+        host.Add("unfinished move", () => new UnfinishedMove(directory, Identity, control.Value.Plane, host.Loops));
         var disks = Disks = host.Add(
             "disk watch", () => new DiskWatch(directory.DataDirectory, () => updates.Value.Identity.Own.Nodes, time, logger).Start());
         host.Add("machine presence", () => new MachinePresence(control.Value.Plane, Identity.Name, twins.Value, time, disks.Value));

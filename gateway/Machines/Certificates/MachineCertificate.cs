@@ -33,6 +33,14 @@ internal static class MachineCertificate
         .Any(part => !part.HasMultipleElements && part.GetSingleElementType().Value == UnitOid
             && part.GetSingleElementValue() == GatewayUnit);
 
+    /// <summary>Whether a certificate in PEM is for this address.</summary>
+    public static bool Names(string pem, IPAddress address)
+    {
+        using var certificate = X509Certificate2.CreateFromPem(pem);
+        return certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>()
+            .Any(names => names.EnumerateIPAddresses().Contains(address));
+    }
+
     /// <summary>A request for the same subject, key and extensions, except the one that the signature adds.</summary>
     /// <param name="address">Takes the place of the one that it names; null to keep that.</param>
     public static CertificateRequest RequestLike(X509Certificate2 old, IPAddress? address = null)

@@ -59,7 +59,7 @@ internal sealed class AddressChange(MachineDirectory directory, MachineIdentity 
 
         // The cluster may record the address although its reply is never saved here.
         directory.Replace(directory.MovingFile, "This machine has asked its cluster for another address.\n");
-        return await client.MoveAsync(new MoveRequest(SigningRequests.Create(key), address.ToString()), cancellation);
+        return await client.MoveAsync(new MoveRequest(SigningRequests.Create(key, address), address.ToString()), cancellation);
     }
 
     // The identity is last. Until it is written, the next start asks again.

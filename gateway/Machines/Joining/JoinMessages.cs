@@ -56,7 +56,7 @@ internal sealed record JoinGrant(MachineIdentity Identity, IssuedRecord Issued, 
 }
 
 /// <summary>A member asks for a new address.</summary>
-/// <param name="SigningRequest">As in a <see cref="JoinRequest"/>. The key says which machine it is.</param>
+/// <param name="SigningRequest">As in a <see cref="JoinRequest"/>, but it names the address. The key says which machine it is.</param>
 /// <param name="Address">It must connect from there.</param>
 internal sealed record MoveRequest(ReadOnlyMemory<byte> SigningRequest, string Address);
 

@@ -22,10 +22,10 @@ internal sealed class Readdressing(IControlPlane control, MachineAuthority autho
     /// </exception>
     public async Task<MoveGrant> GrantAsync(MoveRequest request, IPAddress address, CancellationToken cancellation)
     {
-        var key = KeyHash.Of(SigningRequests.KeyOf(request.SigningRequest.Span));
         if (request.Address != address.ToString())
             throw OperationException.Conflict($"the cluster sees this machine at {address}: the network must not translate addresses");
 
+        var key = KeyHash.Of(SigningRequests.KeyOf(request.SigningRequest.Span, address));
         var machine = await RequireMovableAsync(key, address, cancellation);
 
         // The record first: a machine that starts at the old address stops at that, before it could install these certificates.

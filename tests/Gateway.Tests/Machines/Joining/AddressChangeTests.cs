@@ -7,6 +7,7 @@ using Gateway.Machines.Certificates;
 using Gateway.Machines.Joining;
 using Gateway.Machines.Members;
 using Gateway.Processes;
+using Gateway.Replication.Tests.Store;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Machines.Joining;
@@ -63,6 +64,40 @@ public sealed class AddressChangeTests
     public Task The_address_of_another_machine_is_refused() => AssertRefusedAsync(_cluster.Server.Address, ErrorCode.Conflict);
 
     [Test]
+    public async Task The_signing_request_of_a_join_or_of_another_move_moves_no_machine()
+    {
+        using var key = _cluster.FilesOf("w").LoadOrCreateKey();
+        await AssertRefusedAsync(Address, ErrorCode.Invalid, SigningRequests.Create(key));
+        await AssertRefusedAsync(Address, ErrorCode.Invalid, SigningRequests.Create(key, _before.Address));
+    }
+
+    [Test]
+    public async Task A_request_that_has_changed_nothing_is_forgotten_while_the_machine_runs()
+    {
+        var (directory, time) = (_cluster.DirectoryOf("w"), new ManualTime());
+        Assert.That(await new AddressChange(directory, _before, _cluster.Time).TryAsync([], default), Is.Null);
+
+        await using var move = new UnfinishedMove(directory, _before, _cluster.Control, new BackgroundLoops(time));
+        Assert.That(MovedProcess.IsNeeded(directory, _before));
+        time.Advance(UnfinishedMove.Delay);
+        await Assert.ThatAsync(() => Task.Run(() => SpinWait.SpinUntil(() => !MovedProcess.IsNeeded(directory, _before), TimeSpan.FromMinutes(1))), Is.True);
+    }
+
+    [Test]
+    public async Task A_request_that_has_left_a_trace_is_kept([Values("record", "issued", "saved")] string trace)
+    {
+        var (directory, machines) = (_cluster.DirectoryOf("w"), new MachineRecords(_cluster.Control));
+        directory.Replace(directory.MovingFile, "");
+        var grant = await AskAsync(Address);
+        if (trace == "saved") _cluster.FilesOf("w").InstallReaddressed(grant.Issued, _before.Own.Key, _cluster.Time.GetUtcNow());
+        if (trace != "issued") await AskAsync(_before.Address);
+        await machines.ChangeAsync("w", found => found with { Address = trace == "record" ? Address.ToString() : _before.Own.Address }, default);
+
+        await UnfinishedMove.ForgetAsync(directory, _before, _cluster.Control, default);
+        Assert.That(directory.IsMoving);
+    }
+
+    [Test]
     public async Task A_machine_that_has_missed_its_grant_gets_its_old_address_back()
     {
         var directory = _cluster.DirectoryOf("w");
@@ -87,19 +122,19 @@ public sealed class AddressChangeTests
         Assert.That(MovedProcess.IsNeeded(directory, _before), Is.False);
     }
 
-    private async Task<MoveGrant> AskAsync(IPAddress address)
+    private async Task<MoveGrant> AskAsync(IPAddress address, byte[]? signed = null)
     {
         await using var callers = new Callers(new IPEndPoint(address, _before.Ports.EtcdClient), new BackgroundLoops(_cluster.Time), NullLogger.Instance);
         using var key = _cluster.FilesOf("w").LoadOrCreateKey();
         using var authority = X509Certificate2.CreateFromPem(_cluster.Authority.Record.Certificate);
         using var client = new JoinClient(_cluster.Server, address, authority);
-        return await client.MoveAsync(new MoveRequest(SigningRequests.Create(key), address.ToString()), default);
+        return await client.MoveAsync(new MoveRequest(signed ?? SigningRequests.Create(key, address), address.ToString()), default);
     }
 
-    private async Task AssertRefusedAsync(IPAddress address, ErrorCode code)
+    private async Task AssertRefusedAsync(IPAddress address, ErrorCode code, byte[]? signed = null)
     {
         var before = await _cluster.DumpAsync();
-        await Assert.ThatAsync(() => AskAsync(address), Throws.TypeOf<OperationException>().With.Property(nameof(OperationException.Code)).EqualTo(code));
+        await Assert.ThatAsync(() => AskAsync(address, signed), Throws.TypeOf<OperationException>().With.Property(nameof(OperationException.Code)).EqualTo(code));
         Assert.That(await _cluster.DumpAsync(), Is.EqualTo(before));
     }
 }
