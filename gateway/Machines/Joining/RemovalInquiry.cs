@@ -10,11 +10,12 @@ internal sealed class RemovalInquiry : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    /// <summary>One answer is enough, and not all of three are usually down.</summary>
-    private const int AskedMax = 3;
+    /// <summary>In one round. The others have their turn in the next.</summary>
+    private const int AskedMax = 8;
 
     private readonly X509Certificate2 _authority;
     private readonly BackgroundLoop _loop;
+    private int _round;
 
     /// <param name="identity">Returns the identity as it is now.</param>
     /// <param name="authority">Its certificate in PEM.</param>
@@ -38,21 +39,30 @@ internal sealed class RemovalInquiry : IAsyncDisposable
         _authority.Dispose();
     }
 
+    // A no proves nothing. It may come from a machine that was removed too, and is as outdated as this one.
     private async Task<bool> IsRemovedAsync(MachineIdentity identity, CancellationToken stop)
     {
-        foreach (var peer in identity.Peers.Where(peer => !peer.Witness).Take(AskedMax))
+        var rounds = identity.Peers.Where(peer => !peer.Witness).Chunk(AskedMax).ToList();
+        if (rounds.Count == 0) return false;
+
+        using var answered = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        return (await Task.WhenAll(rounds[_round++ % rounds.Count].Select(AskAsync))).Contains(true);
+
+        async Task<bool> AskAsync(MachineRecord peer)
         {
             using var client = new JoinClient(peer.EndPoint(peer.Ports.Join), identity.Address, _authority);
             try
             {
-                return await client.IsRevokedAsync(identity.Own.Key, stop);
+                if (!await client.IsRevokedAsync(identity.Own.Key, answered.Token)) return false;
             }
-            catch (OperationException)
+            catch (Exception error) when (error is OperationException or OperationCanceledException)
             {
-                // That machine is offline, which the status reports.
+                // That machine is offline, which the status reports, or its answer is no longer needed.
+                return false;
             }
-        }
 
-        return false;
+            await answered.CancelAsync();
+            return true;
+        }
     }
 }

@@ -58,13 +58,7 @@ internal sealed class InvitingCluster : IAsyncDisposable
 
     public Invitations Invitations => new(Control, Secret, Time);
 
-    public Admission Admission => new(Control, new MachineIdentity { Cluster = Secret.Cluster, Own = _own, Peers = [] }, Key, Authority, Time)
-    {
-        ReadEtcdVersionAsync = _ => Task.FromResult<Version?>(new Version(3, 5, 0)),
-        ReadVolumesAsync = _ => Task.FromResult<IReadOnlyList<VolumeReport>>([]),
-        PresencePatience = TimeSpan.Zero,
-        OwnerPatience = TimeSpan.Zero,
-    };
+    public Admission Admission => AdmissionOf(Control);
 
     public async Task StartAsync()
     {
@@ -73,8 +67,9 @@ internal sealed class InvitingCluster : IAsyncDisposable
     }
 
     /// <summary>A join port that shows the certificate of this machine.</summary>
-    public Task<IAsyncDisposable> ListenAsync(IPEndPoint endPoint, string machine) =>
-        JoinEndpoint.ListenAsync(endPoint, DirectoryOf(machine), Admission, _audit, NullLoggerFactory.Instance);
+    /// <param name="control">Its control plane, if that is not the cluster's.</param>
+    public Task<IAsyncDisposable> ListenAsync(IPEndPoint endPoint, string machine, IControlPlane? control = null) =>
+        JoinEndpoint.ListenAsync(endPoint, DirectoryOf(machine), AdmissionOf(control ?? Control), _audit, NullLoggerFactory.Instance);
 
     public MachineDirectory DirectoryOf(string machine) => new(Path.Combine(_control.Path, machine));
 
@@ -112,6 +107,14 @@ internal sealed class InvitingCluster : IAsyncDisposable
         Authority.Dispose();
         _control.Dispose();
     }
+
+    private Admission AdmissionOf(IControlPlane control) => new(control, new MachineIdentity { Cluster = Secret.Cluster, Own = _own, Peers = [] }, Key, Authority, Time)
+    {
+        ReadEtcdVersionAsync = _ => Task.FromResult<Version?>(new Version(3, 5, 0)),
+        ReadVolumesAsync = _ => Task.FromResult<IReadOnlyList<VolumeReport>>([]),
+        PresencePatience = TimeSpan.Zero,
+        OwnerPatience = TimeSpan.Zero,
+    };
 
     /// <summary>Each machine has a loopback address of its own, which no other test uses.</summary>
     private IPAddress AddressOf(int host) => new([127, (byte)(_network / 256), (byte)(_network % 256), (byte)host]);

@@ -179,6 +179,22 @@ public sealed class JoinerTests
         Assert.That((await _cluster.JoinAsync("reinstalled", _token, name: "b")).Own.Nodes.Single().Name, Is.EqualTo("b-2"));
     }
 
+    [TestCase(1)]
+    [TestCase(5)]
+    public async Task Outdated_and_dead_peers_do_not_hide_a_removal(int peers)
+    {
+        var old = await _cluster.JoinAsync("b", _token);
+        await new MachineRecords(_cluster.Control).DeleteAsync("b", default);
+        await new CertificateUpkeep(_cluster.Control, _cluster.Authority, _cluster.Time, NullLogger.Instance).RunAsync(default);
+
+        var others = Enumerable.Range(0, peers).Select(at => old.Peers[0] with { Name = $"p{at}", Address = _cluster.PlaceOf($"p{at}").Address.ToString() }).ToList();
+        using var outdated = new Users.ControlDirectory();
+        await using var port = await _cluster.ListenAsync(others[0].EndPoint(others[0].Ports.Join), "a", outdated.Control);
+        var removed = new TaskCompletionSource();
+        await using (new RemovalInquiry(() => old with { Peers = [.. others, .. old.Peers] }, _cluster.Authority.Record.Certificate, removed.SetResult, new BackgroundLoops(_cluster.Time)))
+            await removed.Task.WaitAsync(TimeSpan.FromMinutes(1));
+    }
+
     [Test]
     public async Task A_machine_that_was_installed_again_takes_its_place_and_the_old_key_is_revoked()
     {
