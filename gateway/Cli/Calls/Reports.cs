@@ -31,6 +31,14 @@ internal static class Reports
         return (await run.AskAsync<List<VolumeReport>>($"GET volumes")).FindAll(volume => volume.Role == "owner");
     }
 
+    /// <summary>All volumes, each with the view of its owner if that is another gateway and has answered.</summary>
+    public static async Task<IReadOnlyList<VolumeViews>> ListVolumesAsync(Invocation run)
+    {
+        var status = await GetStatusAsync(run);
+        var owned = await GetOwnedAsync(run, status);
+        return [.. status.Volumes.Select(own => new VolumeViews(own, owned.FirstOrDefault(one => one.Name == own.Name)))];
+    }
+
     public static async Task<VerifyReport> VerifyAsync(Invocation run, string? path)
     {
         if (await TryGetStatusAsync(run) is not { } status)
@@ -84,11 +92,8 @@ internal static class Reports
             }
         }
 
-        // A job that runs on every gateway's machine must not read each volume several times.
-        var owned = status.Volumes.Where(volume => volume.Role == "owner").Select(volume => volume.Name).ToList();
         var reports = new List<T>();
-        var asked = run.IsLocal && status.Pod is null && owned.Count > 0 ? owned : all;
-        foreach (var volume in asked) reports.Add(await run.AskAsync<T>(operation(volume, null)));
+        foreach (var volume in all) reports.Add(await run.AskAsync<T>(operation(volume, null)));
         return reports;
     }
 }

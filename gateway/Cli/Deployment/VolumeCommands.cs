@@ -34,8 +34,10 @@ internal sealed class VolumeCommands(Verbs verbs, CommonSettings common, Func<st
 
     private static async Task ListAsync(Invocation run)
     {
-        var volumes = (await Reports.GetStatusAsync(run)).Volumes;
-        run.Show(volumes, console => VolumeTables.Write(console, volumes));
+        var volumes = await Reports.ListVolumesAsync(run);
+        run.Show(
+            volumes.Select(volume => volume.ForJson).ToList(),
+            console => VolumeTables.Write(console, [.. volumes.Select(volume => volume.ForText)]));
     }
 
     private async Task MoveAsync(Invocation run)

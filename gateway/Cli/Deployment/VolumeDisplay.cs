@@ -14,8 +14,7 @@ internal static class VolumeDisplay
         var owned = (await Reports.GetOwnedAsync(run, status with { Volumes = [volume] })).FirstOrDefault(one => one.Name == name);
         var directories = run.IsJson ? [] : await LayoutCommands.DescribeDirectoriesAsync(run, owned ?? volume);
 
-        // Scripts find the owner by the role, so the other fields stay those of this gateway.
-        run.Show(owned is null ? volume : volume with { Layout = owned.Layout, Change = owned.Change }, console =>
+        run.Show(new VolumeViews(volume, owned).ForJson, console =>
         {
             StatusTables.Write(console, volume, owned);
             foreach (var line in directories) console.WriteLine(line);

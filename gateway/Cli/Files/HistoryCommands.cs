@@ -20,10 +20,10 @@ internal sealed class HistoryCommands(Verbs verbs)
 
     private static async Task ShowAsync(Invocation run)
     {
-        var volumes = (await Reports.GetStatusAsync(run)).Volumes;
-        run.Show(volumes, console =>
+        var volumes = await Reports.ListVolumesAsync(run);
+        run.Show(volumes.Select(volume => volume.ForJson).ToList(), console =>
         {
-            foreach (var volume in volumes) Write(console, volume);
+            foreach (var volume in volumes) Write(console, volume.ForText);
         });
     }
 
@@ -31,7 +31,7 @@ internal sealed class HistoryCommands(Verbs verbs)
     {
         if (volume.History is not { } history)
         {
-            var why = volume.Role == "owner" ? "is off" : "is reported by the gateway that serves the volume";
+            var why = volume.Role == "owner" ? "is off" : "is unknown: no report from a gateway that serves the volume";
             console.MarkupLineInterpolated($"{volume.Name}: history {why}");
             return;
         }
