@@ -25,7 +25,12 @@ internal sealed class JoinPlace(UpSettings up)
     private readonly Option<string?> _location = Verbs.Option<string?>(
         "--location", "RACK or ZONE/RACK: spread volumes keep their copies apart by these", "PLACE");
 
-    public IEnumerable<Option> Options => [_witness, _name, _address, _port, _location];
+    private readonly Option<bool> _acceptLoss = Verbs.Option<bool>(
+        "--accept-loss", "take the place of a dead machine although some content was only on its disk; asks first");
+
+    private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
+
+    public IEnumerable<Option> Options => [_witness, _name, _address, _port, _location, _acceptLoss, _yes];
 
     public async Task<MachineIdentity> JoinAsync(
         ParseResult parse, SettingSources sources, string host, JoinToken token, JoinDirectory directory, CancellationToken stop)
@@ -38,13 +43,23 @@ internal sealed class JoinPlace(UpSettings up)
         {
             Location = parse.GetValue(_location),
         };
+        if (parse.GetValue(_acceptLoss) && !parse.GetValue(_yes)) await ConfirmLossAsync(place.Name);
+
         var isWitness = parse.GetValue(_witness);
         var joiner = new Joiner(server, token, place, isWitness, TimeProvider.System)
         {
             Etcd = etcd.Version,
+            AcceptsLoss = parse.GetValue(_acceptLoss),
             RequireUsable = shared =>
                 isWitness ? [] : ClientPorts.TryAll(up.Read(parse, sources.WithDefaults(SharedSettings.For(shared, address)))),
         };
         return await joiner.RunAsync(directory, stop);
+    }
+
+    private static async Task ConfirmLossAsync(string name)
+    {
+        await Console.Error.WriteAsync(
+            $"The old disk of {name} can never return, and files that need it stay unreadable. Type {name} to confirm: ");
+        if (Console.In.ReadLine()?.Trim() != name) throw new SettingException("the name does not match: nothing was changed");
     }
 }

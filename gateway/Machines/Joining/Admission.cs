@@ -109,7 +109,8 @@ internal sealed class Admission(IControlPlane control, MachineIdentity own, byte
         {
             var isOnline = await MachinePresence.OutlastsAsync(control, former.Name, PresencePatience, time, cancellation);
             Reinstallation.RequireVacant(former, request, isOnline);
-            await new Reinstallation(control).RequireDispensableAsync(former, ReadVolumesAsync, OwnerPatience, time, cancellation);
+            await new Reinstallation(control).RequireDispensableAsync(
+                former, request.AcceptsLoss, ReadVolumesAsync, OwnerPatience, time, cancellation);
         }
 
         return (JoinRules.RequirePlace(request, key, address, [.. all.Where(machine => machine != former)]), former);

@@ -20,6 +20,9 @@ internal sealed record JoinRequest
     /// <inheritdoc cref="MachineRecord.Location"/>
     public string? Location { get; init; }
 
+    /// <summary>In a <see cref="Reinstallation"/>, the content that only the old disk has is given up.</summary>
+    public bool AcceptsLoss { get; init; }
+
     /// <summary>The version of its program, for messages.</summary>
     public required string Version { get; init; }
 

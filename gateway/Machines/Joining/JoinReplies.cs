@@ -44,6 +44,9 @@ internal sealed class JoinReplies(Admission admission, AuditTrail audit, ILogger
         return http.Response.WriteAsJsonAsync(new JoinRefusal(code, detail), JoinJson.Default.JoinRefusal);
     }
 
+    private static string Describe(JoinRequest request) =>
+        $"join {request.Name}{(request.Witness ? ", witness" : "")}{(request.AcceptsLoss ? ", accepts loss" : "")}";
+
     private static async Task<JoinRequest> ReadAsync(HttpContext http) =>
         await JsonSerializer.DeserializeAsync(http.Request.Body, JoinJson.Default.JoinRequest, http.RequestAborted)
         ?? throw new JsonException();
@@ -64,9 +67,10 @@ internal sealed class JoinReplies(Admission admission, AuditTrail audit, ILogger
                 await http.Response.WriteAsJsonAsync(check, JoinJson.Default.JoinCheck, null, aborted);
                 break;
             case ("POST", JoinEndpoint.JoinPath):
-                var grant = await admission.AdmitAsync(await ReadAsync(http), address, aborted);
+                var request = await ReadAsync(http);
+                var grant = await admission.AdmitAsync(request, address, aborted);
                 Log.Joined(logger, grant.Identity.Name, grant.Identity.Own.Address);
-                Audit(address, "ok", $"join {grant.Identity.Name}{(grant.Identity.Own.Witness ? ", witness" : "")}");
+                Audit(address, "ok", Describe(request));
                 await http.Response.WriteAsJsonAsync(grant, JoinJson.Default.JoinGrant, null, aborted);
                 break;
             case ("POST", JoinEndpoint.MovePath):

@@ -17,6 +17,9 @@ internal sealed class Joiner(IPEndPoint server, JoinToken token, MachinePlace pl
     /// <summary>The version of this machine's etcd.</summary>
     public Version? Etcd { get; init; }
 
+    /// <inheritdoc cref="JoinRequest.AcceptsLoss"/>
+    public bool AcceptsLoss { get; init; }
+
     /// <summary>Makes the directory that of a member. If it is interrupted, it can be run again.</summary>
     /// <exception cref="OperationException">A check has failed.</exception>
     /// <exception cref="StartException">A port of this machine is in use.</exception>
@@ -78,6 +81,7 @@ internal sealed class Joiner(IPEndPoint server, JoinToken token, MachinePlace pl
         Port = place.Ports.First,
         Witness = isWitness,
         Location = place.Location,
+        AcceptsLoss = AcceptsLoss,
         Version = ProcessVersions.OwnVersion,
         Format = FormatNeed.Newest,
         Etcd = Etcd,

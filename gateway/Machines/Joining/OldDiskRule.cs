@@ -7,9 +7,12 @@ namespace Gateway.Machines.Joining;
 /// </summary>
 internal static class OldDiskRule
 {
+    private const string WayOut = "If that content is lost for good, join again with --accept-loss";
+
     /// <summary>Null if the owners of all volumes on the machine show that they can do without it. A lasting need comes first.</summary>
-    public static OldDiskNeed? FindNeed(MachineSurvey survey, MachineRecord former) => survey.VolumesOn(former)
-        .Select(volume => FindVoteNeed(survey, former, volume) ?? FindContentNeed(survey, former, volume))
+    /// <param name="acceptsLoss">An administrator gives up the content that only the old disk has. That never covers its vote.</param>
+    public static OldDiskNeed? FindNeed(MachineSurvey survey, MachineRecord former, bool acceptsLoss = false) => survey.VolumesOn(former)
+        .Select(volume => FindVoteNeed(survey, former, volume) ?? (acceptsLoss ? null : FindContentNeed(survey, former, volume)))
         .OfType<OldDiskNeed>().MinBy(need => need.IsTemporary);
 
     // Only the owner knows that a node of a running machine cannot vote, because it is empty or its disk has failed.
@@ -42,10 +45,13 @@ internal static class OldDiskRule
         if (layout.Survives >= 0) return null;
 
         return report.Nodes.FirstOrDefault(node => node is { State: not ("down" or "failed"), OwedSlices: > 0 }) is { } behind
-            ? NotYet($"node {behind.Id} still lacks content of volume {volume}, which may be only on the old disk of {former.Name}")
+            ? new OldDiskNeed(
+                $"node {behind.Id} still lacks content of volume {volume}, which may be only on the old disk of {former.Name}: "
+                + $"try again when nasgate heal shows no more progress. {WayOut}",
+                IsTemporary: true)
             : new OldDiskNeed(
                 $"some content of volume {volume} cannot be read without the old disk of {former.Name}: "
-                + "start the machines that are offline, and see nasgate volume show",
+                + $"start the machines that are offline, and see nasgate volume show. {WayOut}",
                 IsTemporary: false);
     }
 

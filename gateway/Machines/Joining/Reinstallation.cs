@@ -36,17 +36,18 @@ internal sealed class Reinstallation(IControlPlane control)
     }
 
     /// <summary>Requires that no volume needs the old disk, and waits a while for what is about to pass. Changes nothing.</summary>
+    /// <param name="acceptsLoss">See <see cref="JoinRequest.AcceptsLoss"/>.</param>
     /// <param name="readVolumesAsync">Gets the volumes as their owners see them.</param>
     public async Task RequireDispensableAsync(
-        MachineRecord former, Func<CancellationToken, Task<IReadOnlyList<VolumeReport>>> readVolumesAsync, TimeSpan patience,
-        TimeProvider time, CancellationToken cancellation)
+        MachineRecord former, bool acceptsLoss, Func<CancellationToken, Task<IReadOnlyList<VolumeReport>>> readVolumesAsync,
+        TimeSpan patience, TimeProvider time, CancellationToken cancellation)
     {
         var began = time.GetTimestamp();
         while (true)
         {
             var view = await MachineView.ReadAsync(control, cancellation);
             var survey = new MachineSurvey(view, await readVolumesAsync(cancellation), new EtcdReport(true, []));
-            if (OldDiskRule.FindNeed(survey, former) is not { } need) return;
+            if (OldDiskRule.FindNeed(survey, former, acceptsLoss) is not { } need) return;
             if (!need.IsTemporary || time.GetElapsedTime(began) >= patience) throw OperationException.Conflict(need.Message);
 
             await Task.Delay(LookAgain, time, cancellation);

@@ -35,7 +35,11 @@ internal static class SpreadRemoval
             }
 
             if (survey.OwnerReportOf(volume)?.Layout is not { IsCurrent: true, Survives: >= 0 })
-                throw MachineChecks.Refuse(machine, $"the machines that run may not have all content of volume {volume}");
+            {
+                throw MachineChecks.Refuse(
+                    machine, $"the machines that run may not have all content of volume {volume}",
+                    "start the machines that are offline; if content is lost for good, install them again, and join with --accept-loss");
+            }
         }
 
         var stored = survey.OwnerReportOf(volume)?.Layout?.Nodes.ToLookup(node => survey.View.MachineOf(node.Id) == machine);

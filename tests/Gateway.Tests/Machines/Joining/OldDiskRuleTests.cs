@@ -49,6 +49,18 @@ public sealed class OldDiskRuleTests
         var unreadable = Spread("a b c! d e!", "a b d", survives: -1);
         AssertNeed(unreadable, "some content of volume files cannot be read without the old disk of c", isTemporary: false);
         AssertNeed(WithNode(unreadable, "b", node => node with { OwedSlices = 1 }), "node b still lacks content", isTemporary: true);
+        Assert.That(FindNeed(unreadable)!.Message, Does.Contain("--accept-loss"));
+    }
+
+    [Test]
+    public void An_administrator_can_give_up_the_content_of_the_old_disk_but_not_its_vote()
+    {
+        var unreadable = Spread("a b c! d e!", "a b d", survives: -1);
+        var (behind, former) = (WithNode(unreadable, "b", node => node with { OwedSlices = 1 }), unreadable.View.Find("c")!);
+        Assert.That(FindNeed(behind)!.Message, Does.Contain("--accept-loss"));
+        Assert.That(OldDiskRule.FindNeed(unreadable, former, acceptsLoss: true), Is.Null);
+        Assert.That(OldDiskRule.FindNeed(behind, former, acceptsLoss: true), Is.Null);
+        Assert.That(OldDiskRule.FindNeed(Spread("a b c! d e!", "a c e", survives: -1), former, acceptsLoss: true)?.Message, Does.Contain("has no majority"));
     }
 
     [Test]
@@ -69,7 +81,7 @@ public sealed class OldDiskRuleTests
 
         var asked = 0;
         await new Reinstallation(directory.Control).RequireDispensableAsync(
-            survey.View.Find("c")!, _ => Task.FromResult(++asked == 1 ? [] : survey.Reports), TimeSpan.FromMinutes(2), TimeProvider.System, default);
+            survey.View.Find("c")!, false, _ => Task.FromResult(++asked == 1 ? [] : survey.Reports), TimeSpan.FromMinutes(2), TimeProvider.System, default);
         Assert.That(asked, Is.EqualTo(2));
     }
 
