@@ -263,6 +263,32 @@ public sealed class FileServerTests
     }
 
     [Test]
+    public async Task A_volume_that_is_stuck_while_its_share_ends_does_not_keep_another_from_opening([Values] bool isStopped)
+    {
+        const uint DeleteAccess = 0x10080, DeleteOnClose = 0x1000;
+        var time = new ManualTime();
+        _stores["files"] = new MemoryVolumeStore(time);
+        await OpenAsync("files");
+        using var smb = OpenSmb("files");
+        smb.Ask(Smb2Command.Create, Bodies.Create("f", DeleteAccess, options: DeleteOnClose)).Require(NtStatus.Success);
+
+        _stores["files"].Interfere = call => call == StoreCall.Execute ? new StoreInterference(Delay: TimeSpan.FromHours(1)) : null;
+        var ending = isStopped ? _server.SetStoppedAsync(new HashSet<string> { "files" }) : _server.ShareAsync([]);
+        try
+        {
+            await OpenAsync("more").WaitAsync(TimeSpan.FromMinutes(1));
+            Assert.That(ending.IsCompleted, Is.False);
+        }
+        finally
+        {
+            _stores["files"].Interfere = null;
+            time.Advance(TimeSpan.FromHours(1));
+        }
+
+        await ending;
+    }
+
+    [Test]
     public async Task A_port_that_is_taken_is_an_error_and_leaves_nothing_behind()
     {
         using var taken = new System.Net.Sockets.Socket(System.Net.Sockets.SocketType.Stream, System.Net.Sockets.ProtocolType.Tcp);
