@@ -124,7 +124,7 @@ copies() {
     >> "$LAB_WORK/measured"
 }
 
-check mount-and-write mount_and_write || exit
+require mount-and-write mount_and_write
 mark written
 await node-stopped
 check goes-on-without-a-node goes_on

@@ -8,6 +8,9 @@ export GIT_CONFIG_GLOBAL=/tmp/home/.gitconfig
 check() {
   local name=$1 started code watch
   shift
+  (set -e; false; true)
+  # shellcheck disable=SC2181 # A condition would switch errexit off.
+  [ $? != 0 ] || { echo "check $name is part of a condition, where errors inside it would be ignored: use require"; exit 1; }
   case ",${LAB_CHECKS:-$name}," in *",$name,"*) ;; *) return 0 ;; esac # to run one alone
   started=$(date +%s%N)
   set -m
@@ -29,6 +32,13 @@ check() {
   wait "$watch" 2>/dev/null
   echo "check $name $code $((($(date +%s%N) - started) / 1000000))"
   return "$code"
+}
+
+# require NAME COMMAND...: a check without which the script cannot go on.
+require() {
+  check "$@"
+  local code=$?
+  [ "$code" = 0 ] || exit "$code"
 }
 
 # Where the processes of the check wait, in the kernel's words.

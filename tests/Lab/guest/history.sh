@@ -126,7 +126,7 @@ held_across_a_failover() {
   diff -r --no-dereference "$copies/12" "$tree/.snapshots/$(at 12)"
 }
 
-check mount mount_ports || exit
+require mount mount_ports
 check changes changed_and_copied
 check equal each_time_is_equal
 check passed-by passed_by

@@ -115,7 +115,7 @@ shown_over_smb() {
   refused as 1236 1236 cat seen
 }
 
-check mount mount_ports actimeo=0 || exit
+require mount mount_ports actimeo=0
 check many-groups many_groups
 check set-and-get set_and_get
 check default-lists default_lists

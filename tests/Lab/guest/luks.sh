@@ -26,4 +26,5 @@ status() {
   grep -x 'encryption at rest: LUKS' /tmp/status
 }
 
-check format format && check status status
+require format format
+check status status

@@ -79,5 +79,5 @@ if [ -n "${LAB_COST:-}" ]; then
   exec grep ^measured "$LAB_WORK/cost.log"
 fi
 check refused refused
-for flavor in $flavors; do check "$flavor" use "$flavor" || exit; done
+for flavor in $flavors; do require "$flavor" use "$flavor"; done
 [ -z "${LAB_FAILOVER:-}" ] || check failover failover
