@@ -41,12 +41,13 @@ internal sealed class RecordsKeeper : IAsyncDisposable
         loop.Wake();
     }
 
-    /// <param name="finishes">Saves the last change first, if that is possible within a second.</param>
+    /// <param name="finishes">Saves the last change first, if that is possible in time.</param>
     public async Task EndAsync(string volume, bool finishes)
     {
         if (!_volumes.TryRemove(volume, out var loop)) return;
 
-        if (finishes) await loop.FinishAsync();
+        if (finishes && !await loop.FinishAsync(_configuration.LastRecordsWaitMax))
+            Log.RecordsNotSaved(_logger, volume, "the gateway is stopping. The next owner saves the last change");
         await loop.DisposeAsync();
     }
 

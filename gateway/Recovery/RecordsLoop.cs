@@ -7,7 +7,6 @@ namespace Gateway.Recovery;
 internal sealed class RecordsLoop : IAsyncDisposable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan FinishMax = TimeSpan.FromSeconds(1);
 
     private readonly BackgroundLoop _loop;
     private volatile TaskCompletionSource? _finished;
@@ -35,12 +34,13 @@ internal sealed class RecordsLoop : IAsyncDisposable
 
     public void Wake() => _loop.Wake();
 
-    /// <summary>Saves once more, because the watch may not have reported the last change yet. Takes a second at most.</summary>
-    public async Task FinishAsync()
+    /// <summary>Saves once more, because the watch may not have reported the last change yet. False if the time is up first.</summary>
+    public async Task<bool> FinishAsync(TimeSpan waitMax)
     {
         _finished = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Wake();
-        await _finished.Task.WaitAsync(FinishMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await _finished.Task.WaitAsync(waitMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _finished.Task.IsCompleted;
     }
 
     public ValueTask DisposeAsync() => _loop.DisposeAsync();

@@ -102,6 +102,9 @@ internal sealed record GatewayOptions
     /// <inheritdoc cref="ReplicationOptions.SpillAfter"/>
     public TimeSpan SpillAfter { get; init; } = ReplicationOptions.DefaultSpillAfter;
 
+    /// <summary>How long a gateway that stops waits until the last change of the cluster's records is saved in a volume.</summary>
+    public TimeSpan LastRecordsWaitMax { get; init; } = TimeSpan.FromSeconds(1);
+
     /// <summary>The uid that owns the root directory of a new volume, unless the command that creates the volume gives another.</summary>
     public uint RootOwner { get; init; }
 

@@ -43,7 +43,9 @@ public abstract class DisasterFixture
     [TearDown]
     public void Remove() => Directory.Delete(Data, recursive: true);
 
-    protected Server Up(bool witness = false) => new(stop => UpProcess.RunAsync(Options, nodeCount: 3, witness, stop));
+    /// <summary>Its stop saves the last change of the cluster's records, however busy the processors are.</summary>
+    protected Server Up(bool witness = false) =>
+        new(stop => UpProcess.RunAsync(Options with { LastRecordsWaitMax = TimeSpan.FromMinutes(1) }, nodeCount: 3, witness, stop));
 
     protected void Lose(string path) => Directory.Delete(Path.Combine(Data, path), recursive: true);
 
@@ -77,6 +79,11 @@ public abstract class DisasterFixture
         });
         return found!;
     }
+
+    /// <summary>Waits until each of the three nodes has everything. A write is acknowledged when two have it.</summary>
+    private protected Task<VolumeReport> AwaitAllCopiesAsync() => AwaitStatusAsync(volume =>
+        volume is { State: "serving", Change: null, Nodes.Count: 3 }
+        && volume.Nodes.All(node => node is { State: "up", IsUnchecked: false, OwedSlices: 0, PendingBytes: 0 } && node.MatchIndex >= volume.CommittedIndex));
 
     /// <summary>Runs a command with <c>--data</c>, and returns all that it prints.</summary>
     protected async Task<string> RunAsync(int exitCode, string command, string input = "", string? data = null)

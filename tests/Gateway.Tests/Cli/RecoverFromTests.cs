@@ -1,4 +1,3 @@
-using Gateway.Admin;
 using Gateway.Protocol.Nfs3;
 using Gateway.Replication.Quorum;
 
@@ -118,15 +117,16 @@ public sealed class RecoverFromTests : DisasterFixture
     [Test]
     public async Task Missing_content_is_reported()
     {
-        await using (Up()) await WriteFilesAsync();
+        await using (Up())
+        {
+            await WriteFilesAsync();
+            await AwaitAllCopiesAsync();
+        }
+
         foreach (var file in Directory.GetFiles(Path.Combine(Data, "node1"), "slices-*", SearchOption.AllDirectories)) File.Delete(file);
         Lose("node2");
         Lose("node3");
 
         Assert.That(await RunAsync(ExitCode.Success, "recover --from node1 --dry-run --json"), Does.Contain("\"missingBytes\": 700000"));
     }
-
-    private Task<VolumeReport> AwaitAllCopiesAsync() => AwaitStatusAsync(volume =>
-        volume is { State: "serving", Change: null, Nodes.Count: 3 }
-        && volume.Nodes.All(node => node is { State: "up", OwedSlices: 0, PendingBytes: 0 } && node.MatchIndex >= volume.CommittedIndex));
 }

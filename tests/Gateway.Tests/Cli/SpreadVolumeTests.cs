@@ -1,3 +1,5 @@
+using Gateway.Tests.Nfs.Rpc;
+
 namespace Gateway.Tests.Cli;
 
 /// <summary>The volume of <c>up</c> is spread and coded by commands, and is then extracted and recovered.</summary>
@@ -23,6 +25,7 @@ public sealed class SpreadVolumeTests : DisasterFixture
 
         Assert.That(await CallAsync("volume set files --protect 3", "files\n"), Does.Contain("with 3 copies"));
         Assert.That(await RefuseAsync(ExitCode.Failure, "node remove node1"), Does.Contain("node1 cannot leave: 3 copies need 3 nodes"));
+        await AwaitStatusAsync(volume => volume.Layout is { IsCurrent: true });
         Assert.That(await CallAsync("status"), Does.Contain("does not survive the loss of that disk"));
         await CompareFilesAsync();
     }
@@ -65,6 +68,7 @@ public sealed class SpreadVolumeTests : DisasterFixture
         await using var again = Up();
         await CompareFilesAsync();
         await AwaitStatusAsync(volume => volume.Layout is { Protection: "2+1", CodedBytes: > 0 });
+        await AwaitAllCopiesAsync();
         await CallAsync("verify");
     }
 
@@ -79,6 +83,7 @@ public sealed class SpreadVolumeTests : DisasterFixture
         await using var again = Up();
         await CompareFilesAsync();
         await AwaitStatusAsync(volume => volume is { OwedSlices: 0, Layout: { Survives: 1, JournalSurvives: 1 } });
+        await AwaitAllCopiesAsync();
         await CallAsync("verify");
     }
 
@@ -89,8 +94,11 @@ public sealed class SpreadVolumeTests : DisasterFixture
         await using var up = Up();
         await WriteFilesAsync();
         await CallAsync("volume set files --protect 2+1 --cold-after 1s --yes --wait");
-        Assert.That(await CallAsync("status"), Does.Contain("survives 1 node; its journal 1 (3 voters)"));
         Assert.That((await AwaitStatusAsync(_ => true)).Layout!.CodedBytes, Is.Positive);
+
+        // A node that is slow for a moment is not counted.
+        await Eventually.HoldsAsync(async () => (await CallAsync("status")).Contains("survives 1 node; its journal 1 (3 voters)", StringComparison.Ordinal));
+        await AwaitAllCopiesAsync();
         Assert.That(ControlText, Does.Match(@"format\W+4"), "Older versions refuse the directory.");
     }
 }

@@ -57,7 +57,9 @@ internal sealed class StoppedCluster : IDisposable
     public async Task RunAsync(Action<NfsShare> client, bool witness = false)
     {
         using var stop = new CancellationTokenSource();
-        var options = LocalGateway.Options(Data) with { NfsPort = FreePort.Find(), HttpPort = FreePort.Find() };
+
+        // Only a failed node makes a slice spill, and not one that is slow.
+        var options = LocalGateway.Options(Data) with { NfsPort = FreePort.Find(), HttpPort = FreePort.Find(), SpillAfter = Timeout.InfiniteTimeSpan };
         var running = UpProcess.RunAsync(options with { Process = options.Process with { SecretFile = this["secret"] } }, 3, witness, stop.Token);
         NfsShare? share = null;
         try

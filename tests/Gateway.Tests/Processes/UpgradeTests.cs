@@ -71,7 +71,7 @@ public sealed class UpgradeTests : IAsyncDisposable
 
         Assert.That(Text("docs/plan") + Text("docs/.snapshots/before/plan") + Text("docs/.snapshots/deleted/removed"), Is.EqualTo("second\nfirst\ngone\n"));
         Assert.That(Text("large"), Is.EqualTo(string.Join('\n', Enumerable.Range(1, 50_000)) + '\n'));
-        Assert.That((await AskAsync("POST volumes/files/verify"))["differences"]!.AsArray(), Is.Empty);
+        await VerifyAsync();
         if (format < 5) return;
 
         Assert.That(Text("claims/one/file"), Is.EqualTo("claimed\n"));
@@ -102,7 +102,7 @@ public sealed class UpgradeTests : IAsyncDisposable
         await LogOnAsync();
         var removal = (await AskAsync("GET audit?path=/docs/removed&did=remove"))["items"]!.AsArray().Single()!;
         Assert.That((string?)removal["time"], Does.StartWith("2026-12-26T21:44:08"));
-        Assert.That((await AskAsync("POST volumes/files/verify"))["differences"]!.AsArray(), Is.Empty);
+        await VerifyAsync();
 
         await AskAsync("POST volumes/files/restore", new { path = "/docs", at = "before" });
         Assert.That(Text("docs/removed"), Is.EqualTo("gone\n"));
@@ -162,6 +162,14 @@ public sealed class UpgradeTests : IAsyncDisposable
     {
         _token = "";
         _token = (string)(await AskAsync("POST session", new { name = "ann", password = "released password" }))["token"]!;
+    }
+
+    // An entry that is still on its way to the third node would be reported as missing.
+    private async Task VerifyAsync()
+    {
+        await ApiFixture.UntilAsync(async () => await AskAsync("GET volumes/files") is var volume
+            && volume["nodes"]!.AsArray().All(node => (ulong)node!["matchIndex"]! >= (ulong)volume["committedIndex"]!));
+        Assert.That((await AskAsync("POST volumes/files/verify"))["differences"]!.AsArray(), Is.Empty);
     }
 
     private async Task<JsonNode> AskAsync(string operation, object? body = null)
