@@ -92,8 +92,14 @@ internal static class Reports
             }
         }
 
+        // A job that runs on every gateway's machine must not read each volume several times.
+        var owned = status.Volumes.Where(volume => volume.Role == "owner").Select(volume => volume.Name).ToList();
+        var asked = run.IsLocal && status.Pod is null && owned.Count > 0 ? owned : all;
+        if (asked.Count < all.Count && !run.IsJson)
+            await Console.Error.WriteLineAsync($"nasgate: left out, as other gateways own them: {string.Join(", ", all.Except(asked))}");
+
         var reports = new List<T>();
-        foreach (var volume in all) reports.Add(await run.AskAsync<T>(operation(volume, null)));
+        foreach (var volume in asked) reports.Add(await run.AskAsync<T>(operation(volume, null)));
         return reports;
     }
 }

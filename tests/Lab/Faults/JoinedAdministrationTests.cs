@@ -18,13 +18,14 @@ public sealed class JoinedAdministrationTests : JoinedClusterFixture
         await Machines.AwaitAsync(1, ["volume", "move", "more", "--to", "m2"], _ => true);
         await Machines.ShellAsync(1, "for volume in files more; do head -c 8M /dev/urandom | nasgate file put /one --volume $volume; done");
         await Machines.AwaitAsync(3, ["verify"], verified => verified.GetProperty("clean").GetBoolean());
+        Assert.That((await Machines.AskAsync(3, "verify")).GetProperty("bytesRead").GetInt64(), Is.AtLeast(2 * 3 * (8 << 20)));
+        Assert.That(await Machines.RunAsync(1, "verify"), Does.Contain("left out, as other gateways own them: more"));
 
         foreach (var machine in (int[])[1, 2, 3])
         {
             await Machines.AwaitAsync(machine, ["history"], volumes => volumes.EnumerateArray().Count(one => one.TryGetProperty("history", out _)) == 2);
             Assert.That(await Machines.RunAsync(machine, "history"), Does.Contain("files: every second").And.Contain("more: every second"));
             Assert.That(await Machines.RunAsync(machine, "volume", "list"), Does.Match(@"files +m1 +serving +\d").And.Match(@"more +m2 +serving +\d"));
-            Assert.That((await Machines.AskAsync(machine, "verify")).GetProperty("bytesRead").GetInt64(), Is.AtLeast(2 * 3 * (8 << 20)));
 
             var shown = await Machines.AskAsync(machine, "volume", "show", "files");
             Assert.That(shown.GetProperty("totalBytes").GetInt64(), Is.Positive);
