@@ -4,8 +4,8 @@ unit_suites=(Repository.Tests Protocol.Tests Replication.Tests Gateway.Tests)
 sim_seeds=${SIM_SEEDS:-30000}
 sim_seeds_short=500
 
-# The tools of the SDK end before profiles of their code pay.
-sdk=(env DOTNET_TieredPGO=0 dotnet)
+# The tools of the SDK end before profiles of their code pay. Without W^X, compiling code at run time is cheaper.
+sdk=(env DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 dotnet)
 
 # build [OPTION...]
 build() {
@@ -33,6 +33,7 @@ scripts() {
 # unit [NAME]: the unit suites, or the tests whose names contain NAME.
 unit() {
   local name=${1:-} project
+  local -x DOTNET_EnableWriteXorExecute=0
   need_packages "${packages_unit[@]}" || failed=$((failed + 1))
   any_name=$name
   for project in "${unit_suites[@]}"; do
@@ -76,6 +77,9 @@ simulate() {
   say "$1: NASGATE_SIM_FIRST_SEED=$NASGATE_SIM_FIRST_SEED"
   simulation "$sim_seeds" "FullyQualifiedName~.$1." "$1"
 }
+
+# simulate_briefly FIXTURE: with the seeds of ./test.
+simulate_briefly() { simulation "$sim_seeds_short" "FullyQualifiedName~.$1." "$1-short"; }
 
 # sim [OPTION...]: the tests of the simulator, or a run of its program.
 sim() {
