@@ -21,8 +21,16 @@ compare() {
   set +x
   umount "$share"
   mount_ports
-  [ "$(ls "$share" | wc -l)" = "$(cat "$LAB_WORK/written")" ]
-  for i in $(ls "$share"); do content "$i" | cmp - "$share/$i"; done
+
+  # One process for all files: to start one is slow in this kernel, and a long test leaves many files.
+  python3 - "$share" "$LAB_WORK" <<'END'
+import pathlib, sys
+share, work = map(pathlib.Path, sys.argv[1:])
+random, numbers = (work / 'random').read_bytes(), range(1, int((work / 'written').read_text()) + 1)
+assert {file.name for file in share.iterdir()} == set(map(str, numbers)), 'files are missing, or too many'
+for i in numbers:
+    assert (share / str(i)).read_bytes() == random[:i % 4 * 70000 + 100] + b'%d\n' % i, f'{i} differs'
+END
 }
 
 check mount mount_ports timeo=50
