@@ -1,6 +1,7 @@
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Replication.Owner.Replicas;
 
@@ -31,9 +32,19 @@ internal sealed class SliceFetch(
 
     /// <summary>Fetches whole blocks. The caller must release the run.</summary>
     /// <param name="except">A node that is not asked, because its copy is to be replaced.</param>
-    public async ValueTask<(StoreOutcome Outcome, CachedRun? Run)> FetchAsync(
-        SliceRef slice, int start, int length, NodePeer? except, CancellationToken cancellation)
+    public ValueTask<(StoreOutcome Outcome, CachedRun? Run)> FetchAsync(
+        SliceRef slice, int start, int length, NodePeer? except, CancellationToken cancellation) =>
+        FetchAsync(new Wanted(slice, start, length, except), cancellation);
+
+    /// <summary>The same for a reader, who gets an error instead of waiting for nodes that are said to be lost.</summary>
+    public ValueTask<(StoreOutcome Outcome, CachedRun? Run)> ReadAsync(
+        SliceRef slice, int start, int length, CancellationToken cancellation) =>
+        FetchAsync(new Wanted(slice, start, length, Except: null, IsForReader: true), cancellation);
+
+    private async ValueTask<(StoreOutcome Outcome, CachedRun? Run)> FetchAsync(Wanted wanted, CancellationToken cancellation)
     {
+        var (slice, start, length, except, _) = wanted;
+
         // Most reads are answered at once, from the memory of the first node. They need no list, no timer and no other thread.
         Task<(Found Found, CachedRun? Run)>? begun = null;
         var nodes = peers.Layout.NodesOf(slice.Id);
@@ -53,7 +64,7 @@ internal sealed class SliceFetch(
             }
         }
 
-        return await FetchSlowlyAsync(new Wanted(slice, start, length, except), nodes, first, begun, cancellation);
+        return await FetchSlowlyAsync(wanted, nodes, first, begun, cancellation);
     }
 
     private async Task<(StoreOutcome Outcome, CachedRun? Run)> FetchSlowlyAsync(
@@ -69,6 +80,7 @@ internal sealed class SliceFetch(
             if (run is not null) return (StoreOutcome.Ok, run);
 
             var isSame = nodes == peers.Layout.NodesOf(wanted.Slice.Id);
+            certain |= wanted.IsForReader && NeedsLostNodes(nodes);
             if (certain && isSame) return (IsOwner() ? StoreOutcome.Damaged : StoreOutcome.Unavailable, null);
             if (time.GetElapsedTime(began) > GiveUpAfter) return (StoreOutcome.Unavailable, null);
 
@@ -76,6 +88,12 @@ internal sealed class SliceFetch(
             (nodes, begun) = (peers.Layout.NodesOf(wanted.Slice.Id), null);
         }
     }
+
+    private bool NeedsLostNodes(SliceNodes nodes) =>
+        nodes.Tray is { } tray && tray.Shards.Count(shard => !IsGone(shard.Node)) < nodes.DataColumns;
+
+    private bool IsGone(string node) =>
+        peers.Record.Layout?.Find(node) is { State: StorageState.Lost } && peers.Find(node) is not { IsUp: true };
 
     // Certain means that every node answered, and none has an intact copy.
     private async Task<(CachedRun? Run, bool Certain)> FetchCopyAsync(
@@ -136,5 +154,5 @@ internal sealed class SliceFetch(
         return Task.FromResult((run is null ? Found.Nothing : Found.Good, run));
     }
 
-    private readonly record struct Wanted(SliceRef Slice, int Start, int Length, NodePeer? Except);
+    private readonly record struct Wanted(SliceRef Slice, int Start, int Length, NodePeer? Except, bool IsForReader = false);
 }

@@ -35,7 +35,7 @@ internal sealed class SliceReads(SliceFetch fetch, SliceCache cache, PageCacheRe
             if (copied == 0)
             {
                 var (start, length) = RangeToFetch(slice, offset, destination.Length);
-                var (outcome, run) = await fetch.FetchAsync(slice, start, length, null, cancellation);
+                var (outcome, run) = await fetch.ReadAsync(slice, start, length, cancellation);
                 if (outcome != StoreOutcome.Ok) return outcome;
 
                 var source = run!.Bytes.Span[(offset - start)..];

@@ -2,6 +2,7 @@ using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
+using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Upkeep;
@@ -55,7 +56,11 @@ internal sealed class SliceVerify(
     private async Task CompareCopiesAsync(SliceNodes nodes, SliceRef[] slices, CancellationToken cancellation)
     {
         foreach (var shard in nodes.Tray?.Shards.Where(shard => peers.Find(shard.Node) is null) ?? [])
-            differences.Note(shard.Node, "node", "has no known address");
+        {
+            var isLost = peers.Record.Layout?.Find(shard.Node) is { State: StorageState.Lost };
+            differences.Note(shard.Node, "node", isLost ? "is lost, and its part is not rebuilt yet" : "has no known address");
+        }
+
         if (nodes == SliceNodes.None)
         {
             foreach (var slice in slices.Where(slice => IsLive(slice.Id))) differences.Note("rows", $"slice {slice.Id}", "has no tray");

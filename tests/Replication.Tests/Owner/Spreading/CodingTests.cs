@@ -80,6 +80,19 @@ public sealed class CodingTests
     }
 
     [Test]
+    public async Task A_read_does_not_wait_for_nodes_that_are_said_to_be_lost()
+    {
+        await using var volume = await StartCodedAsync(6, "4+2");
+        var (slice, bytes) = volume.Written[0];
+        var stopped = volume.Cluster.Nodes.Skip(3).ToList();
+        foreach (var node in stopped) await node.StopAsync();
+        await volume.UntilAsync(() => volume.Status.Survives == -1, "the status says so");
+
+        foreach (var node in stopped) await volume.LeaveAsync(node.Name, StorageState.Lost);
+        await TestCluster.UntilAsync(async () => await volume.Host.Store.ReadSliceAsync(slice, 0, new byte[bytes.Length]) == StoreOutcome.Damaged, "it is lost");
+    }
+
+    [Test]
     public async Task Any_four_stopped_nodes_have_the_content_and_three_do_not()
     {
         await using var volume = await StartCodedAsync(6, "4+2");
