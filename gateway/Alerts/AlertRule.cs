@@ -8,6 +8,7 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     public static readonly AlertRule NobodyServes = new(nameof(NobodyServes), Severity.Critical, TimeSpan.FromSeconds(10), true);
     public static readonly AlertRule MachineCopied = new(nameof(MachineCopied), Severity.Critical, TimeSpan.Zero, true);
     public static readonly AlertRule TwoHistories = new(nameof(TwoHistories), Severity.Critical, TimeSpan.Zero, true);
+    public static readonly AlertRule ContentUnreadable = new(nameof(ContentUnreadable), Severity.Critical, TimeSpan.FromMinutes(1));
     public static readonly AlertRule DiskFails = new(nameof(DiskFails), Severity.Warning, TimeSpan.FromSeconds(30), true);
     public static readonly AlertRule NodeAway = new(nameof(NodeAway), Severity.Warning, TimeSpan.FromMinutes(5));
     public static readonly AlertRule EtcdHasNoLeader = new(nameof(EtcdHasNoLeader), Severity.Warning, TimeSpan.FromMinutes(1), true);
@@ -33,8 +34,8 @@ internal sealed record AlertRule(string Name, Severity Severity, TimeSpan For, b
     /// <summary>Most severe first.</summary>
     public static readonly AlertRule[] All =
     [
-        NobodyServes, MachineCopied, TwoHistories, DiskFails, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites, EtcdMemberFails,
-        Unreachable, LinkCut, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed,
+        NobodyServes, MachineCopied, TwoHistories, ContentUnreadable, DiskFails, NodeAway, EtcdHasNoLeader, EtcdRefusesWrites,
+        EtcdMemberFails, Unreachable, LinkCut, Damage, RowsDamaged, LittleRoom, DirectoryMissing, Owed,
         AddressNotHeld, TicketsRefused, DomainUnreachable, KeysNotRotated, CertificateEnds, AuditNotShipped, BackgroundWorkFails,
         ClockWentBack, OverQuota,
     ];

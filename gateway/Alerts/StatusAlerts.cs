@@ -48,6 +48,7 @@ internal sealed class StatusAlerts
 
         foreach (var alert in volume.Nodes.Where(node => !HasDiverged(node)).SelectMany(node => Find(volume, node, now)))
             yield return alert;
+        if (FindUnreadable(volume) is { } unreadable) yield return unreadable;
         if (IsNearlyFull(volume))
         {
             yield return AlertRule.LittleRoom.Raise(
@@ -74,6 +75,24 @@ internal sealed class StatusAlerts
             : "It is rebuilt automatically from the nodes. ")
         + "Check the memory and the disk of the gateway, then run: nasgate verify");
 
+    // The count leaves out a node that is being healed, although it has most of its content.
+    private static Alert? FindUnreadable(VolumeReport volume)
+    {
+        if (volume.Layout is not { IsCurrent: true, Survives: < 0 } layout) return null;
+
+        var lacking = layout.Nodes.Where(node => node.IsLacking).ToList();
+        var absent = lacking.FindAll(node => !volume.Nodes.Any(one => one.Id == node.Id && one.State is not ("down" or "failed")));
+        if (absent.Count < lacking.Count) return null;
+
+        var away = absent.Where(node => node.State != "lost").Select(node => node.Id).ToList();
+        return AlertRule.ContentUnreadable.Raise(
+            volume.Name, $"Some files of volume {volume.Name} cannot be read",
+            away.Count > 0
+                ? $"Bring these nodes back online: {string.Join(", ", away)}"
+                : "Their content was on nodes that are lost. nasgate verify names the files: restore or delete them. "
+                    + "If the old disks turn up, read them with: nasgate extract NODE-DIR TARGET --with OLD-NODE-DIR");
+    }
+
     private static bool IsNearlyFull(VolumeReport volume) => volume.AvailableBytes < volume.TotalBytes / 10;
 
     // The other nodes may hide it: the volume has space until one of them fails.
@@ -91,9 +110,12 @@ internal sealed class StatusAlerts
     private static Alert Away(VolumeReport volume, NodeReport node)
     {
         var remedy = volume.Layout is null ? $"replace it: nasgate node replace {node.Id} NEW" : $"rebuild it: nasgate node lost {node.Id}";
+        var advice = node.State == "full" ? FullAdvice
+            : volume.Layout?.Nodes.Any(one => one.Id == node.Id && one.State == "lost") == true
+                ? "It is lost. If no other node can take its place, add one, or a machine that is not a witness."
+            : $"Bring the node back online, or {remedy} --volume {volume.Name}";
         return AlertRule.NodeAway.Raise(
-            $"{volume.Name}/{node.Id}", $"Node {node.Id} of volume {volume.Name} is {node.State}",
-            RiskOf(volume) + (node.State == "full" ? FullAdvice : $"Bring the node back online, or {remedy} --volume {volume.Name}"));
+            $"{volume.Name}/{node.Id}", $"Node {node.Id} of volume {volume.Name} is {node.State}", RiskOf(volume) + advice);
     }
 
     private static bool HasDiverged(NodeReport node) => node.Problem.StartsWith($"{LinkRefusal.Diverged}:", StringComparison.Ordinal);

@@ -27,7 +27,7 @@ internal static class LayoutTables
         console.MarkupLineInterpolated($"  {Describe(layout)}: {Size(layout.CodedBytes)} coded, {Size(layout.CopiedBytes)} in copies");
         var voters = CountText.Format(layout.Nodes.Count(node => node.Votes), "voter");
         var journal = $"its journal {Math.Max(0, layout.JournalSurvives)} ({voters})";
-        if (layout.Survives < 0) console.MarkupLine("  [red]some content cannot be read until nodes return[/]");
+        if (layout.Survives < 0) console.MarkupLine("  [red]some content cannot be read: see nasgate alert list[/]");
         else console.MarkupLineInterpolated($"  survives {CountText.Format(layout.Survives, layout.Domain)}; {journal}");
         if (layout.Work is { } work) console.MarkupLineInterpolated($"  {Describe(layout, work)}");
         foreach (var warning in layout.Warnings) console.MarkupLineInterpolated($"  [yellow]{warning}[/]");

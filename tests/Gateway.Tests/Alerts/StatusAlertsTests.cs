@@ -95,6 +95,19 @@ public sealed class StatusAlertsTests
         Assert.That(NodeFailures.LimitJournal(spread with { Nodes = With(Up).Nodes }).Layout!.JournalSurvives, Is.EqualTo(1));
     }
 
+    [TestCase(StorageState.Lost, null, "nasgate extract")]
+    [TestCase(StorageState.Active, "down", "back online: gone")]
+    [TestCase(StorageState.Active, "up", null)]
+    public void Content_that_needs_an_absent_node_is_an_alert(StorageState given, string? state, string? advice)
+    {
+        var alert = FindWithout(given, state, survives: -1).SingleOrDefault(one => one.Rule == "ContentUnreadable");
+        Assert.That(alert?.Advice, advice is null ? Is.Null : Does.Contain(advice));
+    }
+
+    [Test]
+    public void A_lost_node_is_not_to_be_given_up_again() =>
+        Assert.That(FindWithout(StorageState.Lost, "down", survives: 1).Single().Advice, Does.Contain("add one").And.Not.Contain("node lost"));
+
     [Test]
     public void A_clock_that_went_back_is_an_alert() => Assert.That(
         new StatusAlerts().Find(With(Up) with { ClockStep = new(DateTimeOffset.UnixEpoch, 86_460) }, DateTimeOffset.UnixEpoch).Single().Summary,
@@ -112,6 +125,15 @@ public sealed class StatusAlertsTests
     [TestCase(13, ExpectedResult = 1)]
     public int A_certificate_is_an_alert_in_its_last_two_weeks(int days) =>
         StatusAlerts.Find([new CertificateReport { Role = "node", Name = "n", Expires = default, SecondsLeft = days * 86400, State = "" }]).Count();
+
+    /// <param name="state">Null for a node to which the owner has no link.</param>
+    private static IEnumerable<Alert> FindWithout(StorageState given, string? state, int survives)
+    {
+        var gone = new StorageNode("gone", "far") { State = given };
+        var layout = new VolumeLayout { Protection = Protection.Copies(1), Voters = 3, Nodes = [gone] };
+        var status = new LayoutStatus { Layout = layout, IsCurrent = true, Survives = survives, Nodes = [new StorageStanding(new(gone, Presence.Down), false, 1, IsLacking: true)] };
+        return new StatusAlerts().Find(With(state is null ? Up : Up with { Id = "gone", State = state }) with { Layout = LayoutReport.Of(status) }, DateTimeOffset.UnixEpoch);
+    }
 
     private static VolumeReport With(NodeReport node) => VolumeStatus.Starting("files").ToReport() with
     {
