@@ -92,6 +92,7 @@ internal static class MachineAlerts
         return risk + (machine.State == MachineState.Leaving ? $"{machine.Name} is being removed; see nasgate machine list."
             : survey.IsExpired(machine) ? MachineProblem.Of(survey, machine)
             : machine.Maintenance ? $"{machine.Name} is in maintenance."
+            : !survey.Etcd.HasQuorum ? $"{verb} {machine.Name}. {ToleranceAdvice.Recover}"
             : $"{verb} {machine.Name}, or remove it: nasgate machine remove {machine.Name}");
     }
 }

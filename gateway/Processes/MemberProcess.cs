@@ -6,6 +6,7 @@ using Gateway.Machines;
 using Gateway.Machines.Certificates;
 using Gateway.Machines.Etcd;
 using Gateway.Machines.Joining;
+using Gateway.Recovery;
 using Gateway.Replication.Links;
 using Gateway.Replication.Links.Tls;
 using Gateway.Settings;
@@ -107,7 +108,8 @@ internal static class MemberProcess
     private static string AdviseOnControl(MachineIdentity identity) => identity.Peers.Count == 0
         ? ""
         : $". Most machines must run: start {string.Join(", ", identity.Peers.Select(peer => peer.Name))}. "
-            + "If they are lost for good, stop this one and run nasgate recover";
+            + "If they are lost for good, stop this one and run nasgate recover. If that was done on one of them, "
+            + LastMachine.RejoinAdvice;
 
     // History is safe to enable, because every version that can join knows it.
     private static GatewayOptions AsMember(GatewayOptions options, MachineIdentity identity) => options with

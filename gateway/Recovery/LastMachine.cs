@@ -7,6 +7,9 @@ namespace Gateway.Recovery;
 /// <summary>Checks that a machine is really the last one of its cluster, before it continues alone.</summary>
 internal static class LastMachine
 {
+    /// <summary>For a machine that may have been given up. It cannot tell, because it does not trust the new authority.</summary>
+    public const string RejoinAdvice = "this machine is out of the cluster: move its data directory away, and let it join again";
+
     /// <summary>The request may name the machine, or any of its nodes.</summary>
     /// <param name="directories">The names of the directories of its nodes.</param>
     /// <exception cref="OperationException">Another machine of the cluster is running, or the request names another machine.</exception>
@@ -25,8 +28,9 @@ internal static class LastMachine
         if (running.OfType<string>().FirstOrDefault() is { } name)
         {
             throw OperationException.Conflict(
-                $"machine {name} is running, and the cluster could go on without this one. If most machines are left, start them all "
-                + $"instead. Otherwise name {name} in --from too, or stop nasgate there for good");
+                $"machine {name} is running, and the cluster could go on without this one. If nasgate recover was run there, "
+                + $"{RejoinAdvice}. If most machines are left, start them all instead. Otherwise name {name} in --from too, "
+                + "or stop nasgate there for good");
         }
     }
 

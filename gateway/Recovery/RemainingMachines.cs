@@ -51,7 +51,7 @@ internal sealed record RemainingMachines(MachineDirectory Directory, MachineIden
         {
             throw OperationException.Conflict(
                 $"machine {silent.Name} does not answer at {silent.Address} ({unreachable[silent.Nodes[0].Name]}): start nasgate there, "
-                + $"or give its address as {silent.Name}=ADDRESS");
+                + $"or give its address as {silent.Name}=ADDRESS. If nasgate recover was run there, {LastMachine.RejoinAdvice}");
         }
 
         // Also at the old addresses: the recovery of a copy of the cluster would stop its original.

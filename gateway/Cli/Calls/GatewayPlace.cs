@@ -65,8 +65,9 @@ internal sealed record GatewayPlace(string Data, int HttpPort, ClusterSecret Sec
         // Starting the gateway would not help then.
         var loss = LostSecret.Describe(
             common.SecretFile.IsSet(parse, sources) ? file : ownFile, LostSecret.FindOwnNodes(data).FirstOrDefault());
-        throw new StartException(loss is null
-            ? $"no secret found at {file}: start the gateway first, or specify --data or --secret-file"
-            : $"{loss}: {LostSecret.Advice}");
+        var advice = common.Data.IsSet(parse, sources) && !Directory.Exists(data)
+            ? $"the data directory {data} does not exist"
+            : "start the gateway first, or specify --data or --secret-file";
+        throw new StartException(loss is null ? $"no secret found at {file}: {advice}" : $"{loss}: {LostSecret.Advice}");
     }
 }

@@ -25,10 +25,14 @@ internal static class StatusTables
         console.MarkupLineInterpolated(
             $"         read {Size(report.Rates.ReadBytes)}/s, written {Size(report.Rates.WrittenBytes)}/s");
         if (report.EncryptionAtRest is { } disks) console.WriteLine(EncryptionText.Line(disks));
-        foreach (var loop in report.Loops?.Where(loop => loop.FailingSince is not null) ?? [])
+
+        // Without etcd, dozens of loops fail for one reason.
+        foreach (var alike in report.Loops?.Where(loop => loop.FailingSince is not null).GroupBy(loop => loop.LastError ?? "") ?? [])
         {
+            var (first, others) = (alike.MinBy(loop => loop.FailingSince)!, alike.Count() - 1);
+            var more = others == 0 ? "" : $", nor do {CountText.Format(others, "other task")},";
             console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
-                $"[yellow]cannot {loop.Name} since {loop.FailingSince:u}:[/] {PlainText.Of(loop.LastError ?? "")}");
+                $"[yellow]cannot {first.Name}{more} since {first.FailingSince:u}:[/] {PlainText.Of(alike.Key)}");
         }
     }
 

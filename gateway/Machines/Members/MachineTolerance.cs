@@ -56,7 +56,8 @@ internal sealed class MachineTolerance
     {
         var next = offline.Count > 0 ? $" {advice.For(null)}" : "";
         var isUnserved = _survey.Reports.Any(report => report is { Role: not "owner", Owner: null });
-        return isUnserved && !_survey.Etcd.HasQuorum ? $"the drive is stopped, unless this machine is only cut off from the others.{next}"
+        return isUnserved && !_survey.Etcd.HasQuorum
+                ? $"the drive is stopped, unless this machine is only cut off from the others.{next} {ToleranceAdvice.Recover}"
             : isUnserved && _rule.FindStop() is { Cause: StopCause.Majority } ? $"the drive is stopped.{next}"
             : $"the state of volume {volume} is unknown, because no owner reports it.{next}";
     }

@@ -5,6 +5,8 @@ namespace Gateway.Machines.Members;
 /// <summary>The next step for a cluster that tolerates no failure.</summary>
 internal sealed class ToleranceAdvice(MachineSurvey survey, ClusterFacts facts)
 {
+    public const string Recover = "If most machines are lost for good, stop this one and run nasgate recover";
+
     private readonly List<MachineRecord> _machines = [.. survey.View.Machines.Where(machine => machine.State != MachineState.Joining)];
 
     /// <param name="stop">What happens now, or after the loss of the first machine that the drive depends on.</param>
@@ -20,7 +22,10 @@ internal sealed class ToleranceAdvice(MachineSurvey survey, ClusterFacts facts)
         if (offline.Count > 0) return $"Start {MachineTolerance.List(offline, "and")} again.";
         if (_machines.Select(machine => MachineProblem.Of(survey, machine)).FirstOrDefault(one => one is not null) is { } problem)
             return problem;
-        if (_machines.Count(machine => !machine.Witness) < 2) return "Add a machine that is not a witness.";
+
+        // A spread volume cannot use a witness.
+        var dataMachinesMin = survey.View.Volumes.Values.Any(volume => volume.Layout is not null) ? 3 : 2;
+        if (_machines.Count(machine => !machine.Witness) < dataMachinesMin) return "Add a machine that is not a witness.";
         return _machines.Count == 2 ? "Add a third; a small one will do." : null;
     }
 

@@ -9,6 +9,15 @@ public sealed class StatusTablesTests
     private const char Escape = '\u001b';
 
     [Test]
+    public void Loops_that_fail_for_one_reason_share_a_line()
+    {
+        using var output = new StringWriter();
+        LoopReport[] loops = [.. "one two three".Split(' ').Select(name => new LoopReport { Name = $"watch {name}", LastError = "no leader", FailingSince = DateTimeOffset.UnixEpoch })];
+        StatusTables.Write(Terminal.Open(isRedirected: true, output), Report() with { Loops = loops });
+        Assert.That(output.ToString(), Does.Contain("cannot watch one, nor do 2 other tasks, since 1970-01-01 00:00:00Z: no leader").And.Not.Contain("watch two"));
+    }
+
+    [Test]
     public void A_pipe_gets_a_line_a_node_without_colours()
     {
         var output = new StringWriter();

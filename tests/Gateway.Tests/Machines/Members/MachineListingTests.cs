@@ -2,6 +2,7 @@ using Gateway.Admin;
 using Gateway.Alerts;
 using Gateway.Machines.Disks;
 using Gateway.Machines.Members;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Tests.Machines.Members;
 
@@ -31,6 +32,14 @@ public sealed class MachineListingTests
     {
         var list = List(new SketchedCluster(machines, members, voters));
         Assert.That((list.Summary, list.Tolerates), Is.EqualTo((summary, summary.Contains("tolerates", StringComparison.Ordinal) ? 1 : 0)));
+    }
+
+    [Test]
+    public void A_witness_does_not_help_a_spread_volume([Values("a1 b", "a1 b w")] string machines)
+    {
+        var layout = new VolumeLayout { Protection = Protection.Copies(2), Voters = 3, Nodes = [new("n1", "a"), new("b", "b")] };
+        var cluster = new SketchedCluster(machines, "n1 b", "a") { Volume = Sketch.Volume("n1 b") with { Layout = layout } };
+        Assert.That(List(cluster).Summary, Does.EndWith("Add a machine that is not a witness."));
     }
 
     [Test]
@@ -106,9 +115,10 @@ public sealed class MachineListingTests
         var own = Without(before.Reports[0], "n1", "n2") with { Role = "standby", Gateway = "b", Owner = null };
         var survey = before with { Reports = [own], Etcd = before.Etcd with { HasQuorum = false } };
         var list = List(survey with { Gateways = new Dictionary<string, StatusReport> { ["b"] = SketchedCluster.StatusOf([own]) } });
-        Assert.That(list.Summary, Is.EqualTo("2 machines, a offline: the drive is stopped, unless this machine is only cut off from the others. Start a again."));
+        Assert.That(list.Summary, Is.EqualTo($"2 machines, a offline: the drive is stopped, unless this machine is only cut off from the others. Start a again. {ToleranceAdvice.Recover}"));
         Assert.That(AlertsOf(survey).Select(alert => alert.Id), Is.EqualTo(["NobodyServes:files", "Unreachable:a"]));
         Assert.That(AlertsOf(survey)[0].Advice, Does.StartWith("Start a again."));
+        Assert.That(AlertsOf(survey)[1].Advice, Does.Contain("nasgate recover").And.Not.Contain("machine remove"));
     }
 
     [Test]
