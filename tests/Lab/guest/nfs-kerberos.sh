@@ -16,14 +16,19 @@ use() {
   local file=/mnt/$1/$1.file
   mkdir "/mnt/$1"
   mount -t nfs -o "vers=3,sec=$1" files.corp.test:/files "/mnt/$1"
-  as 10001 install -m 600 /tmp/content "$file"
+  as 10001 cp /tmp/content "$file"
+  as 10001 chmod 600 "$file"
   echo 3 > /proc/sys/vm/drop_caches
   as 10001 cmp /tmp/content "$file"
   [ "$(as 10001 stat -c %u "$file")" = "$LAB_ANN" ]
 
   # Root, another user, and ann's number without her ticket.
   for other in 0 10002 "$LAB_ANN"; do if as "$other" head -c 1 "$file"; then return 1; fi; done
-  as 10001 setfacl -m o:r "$file"
+
+  # The client itself lets only the owner's number set an ACL.
+  log_on ann "$LAB_ANN"
+  as "$LAB_ANN" setfacl -m g::r,o::r "$file"
+  rm "/tmp/krb5cc_$LAB_ANN"
   as 10002 cmp /tmp/content "$file"
   as 10001 chmod 600 "$file"
   as 10001 flock "$file" true
