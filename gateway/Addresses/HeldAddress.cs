@@ -146,14 +146,14 @@ internal sealed class HeldAddress
     // volume then, not now.
     private async Task<bool> IsOwnedAsync(CancellationToken stop)
     {
-        var isNew = _confirmation is null;
+        var (isNew, began) = (_confirmation is null, _time.GetTimestamp());
         _confirmation ??= _tree.ConfirmOwnedAsync(_released.Token).AsTask();
         await ((Task)_confirmation).WaitAsync(ConfirmationTimeout, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         stop.ThrowIfCancellationRequested();
         if (_confirmation is not { IsCompleted: true } ended) return false;
 
         _confirmation = null;
-        return await ended && isNew;
+        return await ended && isNew && _time.GetElapsedTime(began) <= ConfirmationTimeout;
     }
 
     private async Task AnnounceAsync(ClientConnection[] before)
