@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Gateway.Replication.Owner.Spreading;
 
 namespace Gateway.Admin;
@@ -30,6 +31,11 @@ internal sealed record LayoutReport
     /// <inheritdoc cref="LayoutStatus.Survives"/>
     public required int Survives { get; init; }
 
+    /// <inheritdoc cref="LayoutStatus.NeedsAbsentNodes"/>
+    /// <remarks>Only for the alert, which the owner raises.</remarks>
+    [JsonIgnore]
+    public bool NeedsAbsentNodes { get; init; }
+
     public required int JournalSurvives { get; init; }
 
     public LayoutWorkReport? Work { get; init; }
@@ -50,6 +56,7 @@ internal sealed record LayoutReport
         DiskBytes = status.DiskBytes,
         Domain = LayoutRules.NameOf(status.Domain),
         Survives = status.Survives,
+        NeedsAbsentNodes = status.NeedsAbsentNodes,
         JournalSurvives = status.JournalSurvives,
         Work = status.Work is not { } work ? null : new LayoutWorkReport(
             NameOf(work.Reason), work.BytesLeft, work.BytesTotal, Math.Round(work.BytesPerSecond),

@@ -48,7 +48,7 @@ internal sealed class StatusAlerts
 
         foreach (var alert in volume.Nodes.Where(node => !HasDiverged(node)).SelectMany(node => Find(volume, node, now)))
             yield return alert;
-        if (FindUnreadable(volume) is { } unreadable) yield return unreadable;
+        if (volume.Layout is { IsCurrent: true, NeedsAbsentNodes: true } layout) yield return Unreadable(volume, layout);
         if (IsNearlyFull(volume))
         {
             yield return AlertRule.LittleRoom.Raise(
@@ -75,16 +75,10 @@ internal sealed class StatusAlerts
             : "It is rebuilt automatically from the nodes. ")
         + "Check the memory and the disk of the gateway, then run: nasgate verify");
 
-    // The count leaves out a node that is being healed, although it has most of its content.
-    private static Alert? FindUnreadable(VolumeReport volume)
+    private static Alert Unreadable(VolumeReport volume, LayoutReport layout)
     {
-        if (volume.Layout is not { IsCurrent: true, Survives: < 0 } layout) return null;
-
-        var lacking = layout.Nodes.Where(node => node.IsLacking).ToList();
-        var absent = lacking.FindAll(node => !volume.Nodes.Any(one => one.Id == node.Id && one.State is not ("down" or "failed")));
-        if (absent.Count < lacking.Count) return null;
-
-        var away = absent.Where(node => node.State != "lost").Select(node => node.Id).ToList();
+        var away = layout.Nodes.Where(node => node.State != "lost").Select(node => node.Id)
+            .Except(volume.Nodes.Where(node => node.State is not ("down" or "failed")).Select(node => node.Id)).ToList();
         return AlertRule.ContentUnreadable.Raise(
             volume.Name, $"Some files of volume {volume.Name} cannot be read",
             away.Count > 0
@@ -136,7 +130,8 @@ internal sealed class StatusAlerts
         {
             yield return AlertRule.Owed.Raise(
                 subject, $"Node {node.Id} of volume {volume.Name} needs healing",
-                "Missing data is copied in the background. To speed this up: nasgate heal --now");
+                "Missing data is copied in the background. To speed this up: nasgate heal --now"
+                + (volume.Layout?.Survives < 0 ? ". If it does not end, nasgate verify names the files that are lost." : ""));
         }
         else if (volume.Lags(node))
         {

@@ -107,7 +107,7 @@ const Summary = ({ volume, of }: { volume: Volume; of: Report }) => (
     </p>
     <p>
       {of.survives < 0
-        ? "Some content cannot be read until nodes return."
+        ? "Some content cannot be read: see the alerts."
         : `Content survives the loss of ${count(of.survives, of.domain)}, the journal that of ${Math.max(0, of.journalSurvives)}.`}
     </p>
     <Tolerance />

@@ -27,6 +27,7 @@ internal sealed class LayoutProgress(TimeProvider time)
             Domain = map.Domain,
             Survives = census.Survives
                 ?? map.Survives(places.OrderBy(place => place.at).Take(layout.Protection.AsCopies.Width).Select(place => place.Name), 1),
+            NeedsAbsentNodes = census.NeedsAbsentNodes,
             JournalSurvives = map.Survives(voters.Where(node => map[node].Answers), QuorumRule.Majority(voters.Count)),
             Warnings = [.. Warn(layout, map)],
             Nodes =

@@ -25,6 +25,9 @@ public sealed record LayoutStatus
     /// <summary>How many more domains may fail before content is lost; -1 if some cannot be read now.</summary>
     public int Survives { get; init; }
 
+    /// <summary>Some content is on too few nodes that answer. Here, a node that is being healed counts.</summary>
+    public bool NeedsAbsentNodes { get; init; }
+
     /// <summary>How many more may fail before the volume stops.</summary>
     public int JournalSurvives { get; init; }
 

@@ -25,6 +25,9 @@ internal sealed class TrayCensus(NodeMap map, TrayPlan plan, Predicate<string> i
     /// <summary>Null without any content.</summary>
     public int? Survives { get; private set; }
 
+    /// <inheritdoc cref="LayoutStatus.NeedsAbsentNodes"/>
+    public bool NeedsAbsentNodes { get; private set; }
+
     /// <summary>The most urgent reason, and the content of the trays that have it.</summary>
     public (MoveReason Reason, long Bytes)? Work => _dueBytes.Count == 0 ? null : (_dueBytes.First().Key, _dueBytes.First().Value);
 
@@ -71,6 +74,7 @@ internal sealed class TrayCensus(NodeMap map, TrayPlan plan, Predicate<string> i
         DiskBytes += bytes * protection.Width / protection.DataColumns;
         var survives = map.Survives(tray.Shards.Select(shard => shard.Node).Where(_whole.Contains), protection.DataColumns);
         Survives = Math.Min(Survives ?? survives, survives);
+        NeedsAbsentNodes |= survives < 0 && tray.Shards.Count(shard => map[shard.Node].Answers) < protection.DataColumns;
         return survives;
     }
 

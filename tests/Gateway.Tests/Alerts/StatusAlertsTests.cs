@@ -131,7 +131,7 @@ public sealed class StatusAlertsTests
     {
         var gone = new StorageNode("gone", "far") { State = given };
         var layout = new VolumeLayout { Protection = Protection.Copies(1), Voters = 3, Nodes = [gone] };
-        var status = new LayoutStatus { Layout = layout, IsCurrent = true, Survives = survives, Nodes = [new StorageStanding(new(gone, Presence.Down), false, 1, IsLacking: true)] };
+        var status = new LayoutStatus { Layout = layout, IsCurrent = true, Survives = survives, NeedsAbsentNodes = survives < 0 && state != "up", Nodes = [new(new(gone, Presence.Down), false, 1)] };
         return new StatusAlerts().Find(With(state is null ? Up : Up with { Id = "gone", State = state }) with { Layout = LayoutReport.Of(status) }, DateTimeOffset.UnixEpoch);
     }
 

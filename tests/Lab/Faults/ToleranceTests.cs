@@ -83,7 +83,7 @@ public sealed class ToleranceTests
         await SaysAsync(machines, 2, "2 machines: the loss of m1 stops the drive.");
 
         machines.PowerOff(1);
-        await SaysAsync(machines, 2, "2 machines, m1 offline: the drive is stopped", "Start m1 again.");
+        await SaysAsync(machines, 2, "2 machines, m1 offline: the drive is stopped", "run nasgate recover");
         await AwaitAlertsAsync(machines, 2, "NobodyServes:files", "Unreachable:m1");
         Assert.That(await machines.RunAsync(2, "status"), Does.Contain("not served").And.Not.Contain("serves it"));
         Assert.That((await machines.AskAsync(2, "machine", "list")).GetProperty("machines")[0].GetProperty("serves").GetArrayLength(), Is.Zero);

@@ -77,6 +77,7 @@ public sealed class CodingTests
 
         foreach (var node in volume.Cluster.Nodes.Skip(3)) await volume.EmptyAsync(node.Name);
         await TestCluster.UntilAsync(async () => await volume.Host.Store.ReadSliceAsync(slice, 0, new byte[bytes.Length]) == StoreOutcome.Damaged, "it is lost");
+        await volume.UntilAsync(() => volume.Status is { Survives: -1, NeedsAbsentNodes: false }, "all nodes answer");
     }
 
     [Test]
@@ -86,7 +87,7 @@ public sealed class CodingTests
         var (slice, bytes) = volume.Written[0];
         var stopped = volume.Cluster.Nodes.Skip(3).ToList();
         foreach (var node in stopped) await node.StopAsync();
-        await volume.UntilAsync(() => volume.Status.Survives == -1, "the status says so");
+        await volume.UntilAsync(() => volume.Status.NeedsAbsentNodes, "the status says so");
 
         foreach (var node in stopped) await volume.LeaveAsync(node.Name, StorageState.Lost);
         await TestCluster.UntilAsync(async () => await volume.Host.Store.ReadSliceAsync(slice, 0, new byte[bytes.Length]) == StoreOutcome.Damaged, "it is lost");
