@@ -1,6 +1,7 @@
 using System.Collections;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Rows;
+using Gateway.Replication.Trays;
 
 namespace Gateway.Replication.Owner.Peers;
 
@@ -55,6 +56,9 @@ internal sealed class VolumePeers : IReadOnlyList<NodePeer>, IAsyncDisposable
     public int NewSlot() => _slots++;
 
     public NodePeer? Find(string node) => _view.All.FirstOrDefault(peer => peer.Node == node);
+
+    /// <summary>Whether an administrator or a recovery has given the node up.</summary>
+    public bool IsLost(string node) => Record.Layout?.Find(node) is { State: StorageState.Lost };
 
     /// <summary>True if a member has lost the copy that the record names, and has another (quorum-protocol.md §9.1).</summary>
     public bool HasOtherCopy(NodePeer peer) => Record is { Epoch: > 0 } record && peer.JournalUp

@@ -1,7 +1,6 @@
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
-using Gateway.Replication.Trays;
 
 namespace Gateway.Replication.Owner.Replicas;
 
@@ -92,8 +91,7 @@ internal sealed class SliceFetch(
     private bool NeedsLostNodes(SliceNodes nodes) =>
         nodes.Tray is { } tray && tray.Shards.Count(shard => !IsGone(shard.Node)) < nodes.DataColumns;
 
-    private bool IsGone(string node) =>
-        peers.Record.Layout?.Find(node) is { State: StorageState.Lost } && peers.Find(node) is not { IsUp: true };
+    private bool IsGone(string node) => peers.IsLost(node) && peers.Find(node) is not { IsUp: true };
 
     // Certain means that every node answered, and none has an intact copy.
     private async Task<(CachedRun? Run, bool Certain)> FetchCopyAsync(

@@ -2,7 +2,6 @@ using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Replicas;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
-using Gateway.Replication.Trays;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Upkeep;
@@ -57,8 +56,8 @@ internal sealed class SliceVerify(
     {
         foreach (var shard in nodes.Tray?.Shards.Where(shard => peers.Find(shard.Node) is null) ?? [])
         {
-            var isLost = peers.Record.Layout?.Find(shard.Node) is { State: StorageState.Lost };
-            differences.Note(shard.Node, "node", isLost ? "is lost, and its part is not rebuilt yet" : "has no known address");
+            var problem = peers.IsLost(shard.Node) ? "is lost, and its part is not rebuilt yet" : "has no known address";
+            differences.Note(shard.Node, "node", problem);
         }
 
         if (nodes == SliceNodes.None)
