@@ -146,7 +146,8 @@ internal sealed class HeldAddress
     // volume then, not now.
     private async Task<bool> IsOwnedAsync(CancellationToken stop)
     {
-        var (isNew, began) = (_confirmation is null, _time.GetTimestamp());
+        var isNew = _confirmation is null;
+        var began = _time.GetTimestamp();
         _confirmation ??= _tree.ConfirmOwnedAsync(_released.Token).AsTask();
         await ((Task)_confirmation).WaitAsync(ConfirmationTimeout, _time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         stop.ThrowIfCancellationRequested();
