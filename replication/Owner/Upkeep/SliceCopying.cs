@@ -36,9 +36,26 @@ internal sealed class SliceCopying(
         }
 
         var began = await pace.BeginAsync(slice.Length, cancellation);
-        var isDone = await DeliverAsync(peer, nodes.ShardOf(peer), one, live, cancellation);
+        var isDone = !HasSource(peer, nodes) && await FindOnNodeAsync(peer, nodes.ShardOf(peer), one, cancellation)
+            || await DeliverAsync(peer, nodes.ShardOf(peer), one, live, cancellation);
         await pace.RestAsync(began, cancellation);
         return isDone;
+    }
+
+    private static bool HasSource(NodePeer peer, SliceNodes nodes) =>
+        nodes.Peers.Count(other => other != peer && other is { IsUp: true, IsOverdue: false }) >= nodes.DataColumns;
+
+    // A slice is also owed when it is only unknown whether the node has it, as at the start of a change of the members.
+    private async Task<bool> FindOnNodeAsync(NodePeer peer, Shard shard, OwedSlice one, CancellationToken cancellation)
+    {
+        if (one.Damaged) return false;
+
+        var stored = shard.Stored(one.Slice);
+        var copies = await peer.VerifySlicesAsync(volume.Volume, [stored.Id], cancellation);
+        if (copies?[0] != new SliceCopy(NodeOutcome.Ok, stored.Length, stored.Crc32C)) return false;
+
+        owed.Remove(peer, one.Slice.Id);
+        return true;
     }
 
     private async Task<bool> DeliverAsync(NodePeer peer, Shard shard, OwedSlice one, bool live, CancellationToken cancellation)

@@ -155,6 +155,25 @@ public sealed class MembershipChangeTests : IAsyncDisposable
         Assert.That(host.Status.Nodes.Single(node => node.Node == "n2").SliceCount, Is.Zero);
     }
 
+    // The change makes the node owe all slices of this epoch, and only the dead one could send them.
+    [Test]
+    public async Task The_last_data_node_goes_on_alone_with_what_it_has()
+    {
+        var host = await _cluster.OpenAsync(options => options with
+        {
+            Nodes = [.. options.Nodes.Take(3).Select((node, at) => node with { Witness = at == 2 })],
+            SpillAfter = Timeout.InfiniteTimeSpan,
+        });
+        await TestCluster.UntilAsync(() => host.Status.Nodes.All(node => node.State == "up"), "the nodes are up");
+        await WriteAsync(host.Store);
+        await StopAsync(host, 1);
+
+        Assert.That(await host.ChangeMembersAsync(Automatic(1, "n0"), default), Is.Null);
+        await TestCluster.UntilAsync(() => host.Status.Change is null, "the change is finished");
+        Assert.That(Members(host), Is.EqualTo(new[] { "n0" }));
+        await CheckAsync(host);
+    }
+
     [Test]
     public async Task What_cannot_be_done_is_refused_and_changes_nothing()
     {
