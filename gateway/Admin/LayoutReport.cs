@@ -1,4 +1,3 @@
-using System.Text.Json.Serialization;
 using Gateway.Replication.Owner.Spreading;
 
 namespace Gateway.Admin;
@@ -32,9 +31,8 @@ internal sealed record LayoutReport
     public required int Survives { get; init; }
 
     /// <inheritdoc cref="LayoutStatus.NeedsAbsentNodes"/>
-    /// <remarks>Only for the alert, which the owner raises.</remarks>
-    [JsonIgnore]
-    public bool NeedsAbsentNodes { get; init; }
+    /// <remarks>Not in the JSON: the owner raises the alert.</remarks>
+    internal bool NeedsAbsentNodes { get; init; }
 
     public required int JournalSurvives { get; init; }
 
