@@ -78,8 +78,8 @@ simulate() {
   simulation "$sim_seeds" "FullyQualifiedName~.$1." "$1"
 }
 
-# simulate_briefly FIXTURE: with the seeds of ./test.
-simulate_briefly() { simulation "$sim_seeds_short" "FullyQualifiedName~.$1." "$1-short"; }
+# What ./test leaves out of the simulator's tests, with its seeds.
+other_simulations() { simulation "$sim_seeds_short" 'FullyQualifiedName!~.SimulationTest.' other-simulations; }
 
 # sim [OPTION...]: the tests of the simulator, or a run of its program.
 sim() {
