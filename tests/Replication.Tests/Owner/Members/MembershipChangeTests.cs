@@ -67,7 +67,8 @@ public sealed class MembershipChangeTests : IAsyncDisposable
     [Test]
     public async Task Another_owner_goes_on_where_the_first_one_was()
     {
-        var first = await OpenAsync(3);
+        // Both new members are needed, so the change cannot end while n3 hangs.
+        var first = await OpenAsync(2);
         for (var slice = 0; slice < 4; slice++) await WriteAsync(first.Store);
         var (hangs, heldUp) = (new TaskCompletionSource(), new TaskCompletionSource());
         await _cluster[3].StopAsync();
@@ -80,11 +81,12 @@ public sealed class MembershipChangeTests : IAsyncDisposable
 
         // The first owner does not notice the second one until it is fenced.
         _cluster.LoseRows();
-        var second = await OpenAsync(3);
-        Assert.That(second.Status.Change?.Members, Is.EqualTo(new[] { "n1", "n2", "n3" }));
+        var second = await OpenAsync(2);
+        await TestCluster.UntilAsync(() => second.Status.Change is not null, "it has read the record");
+        Assert.That(second.Status.Change?.Members, Is.EqualTo(new[] { "n1", "n3" }));
         hangs.SetResult();
         await TestCluster.UntilAsync(() => second.Status.Change is null, "the change is finished");
-        Assert.That(Members(second), Is.EqualTo(new[] { "n1", "n2", "n3" }));
+        Assert.That(Members(second), Is.EqualTo(new[] { "n1", "n3" }));
         await CheckAsync(second);
     }
 
