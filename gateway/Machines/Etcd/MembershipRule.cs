@@ -8,7 +8,7 @@ internal static class MembershipRule
     private const int VotersUsual = 3;
     private const int VotersMax = 5;
 
-    /// <summary>The number of voters for a cluster of this size. Four would survive no more failures than three.</summary>
+    /// <summary>How many machines should vote. It is never four, because four voters tolerate only one failure, like three.</summary>
     public static int VotersFor(int machines) => machines >= VotersMax ? VotersMax : VotersUsual;
 
     /// <summary>Whether a machine without a member should add one, or wait for the place of the learner.</summary>

@@ -47,7 +47,7 @@ internal static class OldDiskRule
         return report.Nodes.FirstOrDefault(node => node is { State: not ("down" or "failed"), OwedSlices: > 0 }) is { } behind
             ? new OldDiskNeed(
                 $"node {behind.Id} still lacks content of volume {volume}, which may be only on the old disk of {former.Name}: "
-                + $"try again when nasgate heal shows no more progress. {WayOut}",
+                + $"wait until nasgate heal stops copying, then try again. {WayOut}",
                 IsTemporary: true)
             : new OldDiskNeed(
                 $"some content of volume {volume} cannot be read without the old disk of {former.Name}: "
