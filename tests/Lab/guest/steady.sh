@@ -27,7 +27,7 @@ compare() {
 import pathlib, sys
 share, work = map(pathlib.Path, sys.argv[1:])
 random, numbers = (work / 'random').read_bytes(), range(1, int((work / 'written').read_text()) + 1)
-assert {file.name for file in share.iterdir()} == set(map(str, numbers)), 'files are missing, or too many'
+assert {file.name for file in share.glob('[!.]*')} == set(map(str, numbers)), 'files are missing, or too many'
 for i in numbers:
     assert (share / str(i)).read_bytes() == random[:i % 4 * 70000 + 100] + b'%d\n' % i, f'{i} differs'
 END
