@@ -7,9 +7,6 @@ namespace Gateway.Replication.Owner.Spreading;
 /// <param name="createRound">Gets the action that starts the next round.</param>
 internal sealed class TrayUpkeep(VolumeSite volume, Func<Action, TrayRound> createRound)
 {
-    /// <summary>A count reads every tray's row, so it rests this many times as long as it has worked.</summary>
-    private const int RestFactor = 10;
-
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PauseMin = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan CountMax = TimeSpan.FromSeconds(3);
@@ -42,13 +39,14 @@ internal sealed class TrayUpkeep(VolumeSite volume, Func<Action, TrayRound> crea
         while (volume.Peers.Record.Layout is null) await _wake.Reader.ReadAsync(cancellation);
 
         var round = _round = createRound(Wake);
+        var pace = new CountPace();
         using var moving = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         await using var timer = volume.Time.CreateTimer(_ => Wake(), null, Period, Period);
         try
         {
             while (true)
             {
-                var rest = await round.RunAsync(volume.Peers.Record, moving.Token) * RestFactor;
+                var rest = pace.RestAfter(await round.RunAsync(volume.Peers.Record, moving.Token));
                 await Task.Delay(rest > PauseMin ? rest : PauseMin, volume.Time, cancellation);
                 await _wake.Reader.ReadAsync(cancellation);
             }

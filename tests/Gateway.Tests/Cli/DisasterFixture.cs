@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text.Json;
 using Gateway.Admin;
 using Gateway.Cli;
 using Gateway.Cli.Calls;
@@ -76,7 +77,7 @@ public abstract class DisasterFixture
             {
                 return false;
             }
-        });
+        }, () => $"the last status: {JsonSerializer.Serialize(found)}");
         return found!;
     }
 
