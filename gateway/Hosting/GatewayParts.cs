@@ -21,6 +21,8 @@ internal sealed record GatewayParts(
 {
     public required BackgroundLoops Loops { get; init; }
 
+    public required SharingWatch Sharing { get; init; }
+
     public required ReadsWatch Reads { get; init; }
 
     public required ClusterFormats Formats { get; init; }

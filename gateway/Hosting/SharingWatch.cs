@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Gateway.Cluster;
 using Gateway.Replication.Control;
 using Gateway.Settings;
@@ -11,9 +12,14 @@ namespace Gateway.Hosting;
 /// </summary>
 internal sealed class SharingWatch : IAsyncDisposable
 {
+    /// <summary>A volume that is stuck must not hold up the answer to a change. The change is stored, and takes effect later.</summary>
+    private static readonly TimeSpan WaitMax = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<string, long> _followed = new();
     private readonly ControlWatch _exports;
     private readonly ControlWatch _shares;
     private readonly ControlWatch _stopped;
+    private TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <param name="configured">The options with the exports and shares of the configuration.</param>
     /// <param name="server">Started with the exports and shares that the control plane had then.</param>
@@ -52,7 +58,23 @@ internal sealed class SharingWatch : IAsyncDisposable
                 {
                     Cluster.Log.RecordNotFollowed(logger, error.Message);
                 }
+
+                _followed[key] = version;
+                Interlocked.Exchange(ref _next, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
             }
+        }
+    }
+
+    /// <summary>Waits a short while until this gateway follows that version of the exports or shares, or a later one.</summary>
+    public async Task WaitForAsync(string key, long version, TimeProvider time, CancellationToken cancellation)
+    {
+        var late = Task.Delay(WaitMax, time, cancellation);
+        while (!late.IsCompleted)
+        {
+            // In this order, a change between the two is not missed.
+            var next = Volatile.Read(ref _next).Task;
+            if (_followed.GetValueOrDefault(key) >= version) return;
+            await Task.WhenAny(next, late);
         }
     }
 

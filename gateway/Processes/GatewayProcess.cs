@@ -139,7 +139,7 @@ internal sealed class GatewayProcess
             GroupNames = () => settings.Value.Known.Groups,
         });
         if (early.Readiness is { } readiness) _host.AddStep("readiness answers", () => readiness.Value.AnswerBy(server.Value.ServesAsync));
-        _host.Add("sharing watch", () => new SharingWatch(Control(), _options, server.Value, _loops, _logger));
+        var sharing = _host.Add("sharing watch", () => new SharingWatch(Control(), _options, server.Value, _loops, _logger));
         var claims = _host.Add("claim access", stop => ClaimAccess.StartAsync(Control(), server.Value, _loops, _logger, stop));
         _host.Add("personal folders", () => new PersonalFolderUpkeep(server.Value, users.Value, _loops, _logger));
         var addresses = _host.Add("service addresses", () => new ServiceAddresses(
@@ -163,6 +163,7 @@ internal sealed class GatewayProcess
             _secret, Control(), users.Value, server.Value, volumes.Value, settings.Value, gateways.Value, audit.Value, _time)
         {
             Loops = _loops,
+            Sharing = sharing.Value,
             Reads = reads.Value,
             Machines = machines.Value,
             Domain = domain.Value,

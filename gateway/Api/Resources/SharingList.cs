@@ -84,7 +84,11 @@ internal sealed class SharingList<T>(string key, string noun)
             var result = change(list);
             var json = Check(call, list);
             await call.Gateway.Formats.RequireAsync(key, value, json, call.Aborted);
-            if (await call.Gateway.Control.CompareAndSetAsync(key, value?.Version ?? 0, json, call.Aborted) is not null) return result;
+            if (await call.Gateway.Control.CompareAndSetAsync(key, value?.Version ?? 0, json, call.Aborted) is not { } stored) continue;
+
+            // A script mounts as soon as it has the answer.
+            await call.Gateway.Sharing.WaitForAsync(key, stored.Version, call.Gateway.Time, call.Aborted);
+            return result;
         }
     }
 

@@ -5,6 +5,7 @@ using Gateway.NfsClient;
 using Gateway.Protocol.Nfs3;
 using Gateway.Replication.Control;
 using Gateway.Replication.Store;
+using Gateway.Replication.Tests.Store;
 using Gateway.Settings;
 using Gateway.Tests.Nfs.Rpc;
 using Gateway.Tests.Smb;
@@ -59,6 +60,30 @@ public sealed class SharingWatchTests
         await _server.CloseAsync("files", inGoodOrder: true);
         await _server.OpenAsync("files", new MemoryVolumeStore(), default);
         Mount("/new").Dispose();
+    }
+
+    [Test]
+    public async Task A_change_is_in_force_when_the_wait_for_its_version_ends()
+    {
+        var stoppedClock = new ManualTime();
+        for (var round = 0; round < 20; round++)
+        {
+            var isReadOnly = round % 2 == 0;
+            await SayAsync(Export("/files", Everybody with { ReadOnly = isReadOnly }));
+            var stored = await _control.Control.ReadAsync(ExportsRecord.Key, default);
+            await _watch.WaitForAsync(ExportsRecord.Key, stored!.Version, stoppedClock, default);
+            Assert.That(CreateStatus($"f{round}"), Is.EqualTo(isReadOnly ? Nfs3Status.ReadOnly : Nfs3Status.Ok));
+        }
+    }
+
+    [Test]
+    public async Task The_wait_for_a_version_that_does_not_come_ends()
+    {
+        var time = new ManualTime();
+        var waiting = _watch.WaitForAsync(ExportsRecord.Key, long.MaxValue, time, default);
+        Assert.That(waiting.IsCompleted, Is.False);
+        time.Advance(TimeSpan.FromSeconds(3));
+        await waiting;
     }
 
     [TestCase("{\"exports\":[{\"path\":\"files\",\"volume\":\"files\",\"clients\":[]}]}")]
