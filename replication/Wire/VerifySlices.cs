@@ -22,6 +22,9 @@ public readonly record struct VerifySlicesRequest(Guid Volume, ReadOnlyMemory<Sl
 public readonly record struct SliceCopy(NodeOutcome Outcome, int Length, uint Crc32C)
 {
     public const int Bytes = 9;
+
+    /// <summary>What a node reports of an undamaged copy.</summary>
+    public static SliceCopy Intact(SliceRef stored) => new(NodeOutcome.Ok, stored.Length, stored.Crc32C);
 }
 
 /// <param name="Outcome">Ok, Failed or UnknownVolume.</param>

@@ -14,7 +14,7 @@ internal sealed class ReplicaCheck(VolumeEpoch volume, VolumePeers peers)
         var nodes = peers.Layout.NodesOf(slice.Id);
         var copies = await Task.WhenAll(nodes.Peers.Select(peer =>
             peer.VerifySlicesAsync(volume.Volume, [slice.Id], cancellation)));
-        var good = new SliceCopy(NodeOutcome.Ok, slice.Length, slice.Crc32C);
+        var good = SliceCopy.Intact(slice);
         var answers = nodes.Peers.Zip(copies).ToDictionary(answer => answer.First.Node, answer => answer.Second);
         if (nodes.IsDurable(node => answers.GetValueOrDefault(node) is [var one] && one == good))
             return StoreOutcome.Ok;

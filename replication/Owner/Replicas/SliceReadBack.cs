@@ -39,7 +39,7 @@ internal sealed class SliceReadBack(VolumeEpoch volume, VolumePeers peers, OwedS
 
     private bool IsDurable(SliceRef slice, SliceNodes nodes, SliceCopy?[] copies)
     {
-        var good = new SliceCopy(NodeOutcome.Ok, slice.Length, slice.Crc32C);
+        var good = SliceCopy.Intact(slice);
         var holders = new HashSet<string>();
         for (var slot = 0; slot < nodes.Peers.Length; slot++)
         {

@@ -52,7 +52,7 @@ internal sealed class SliceCopying(
 
         var stored = shard.Stored(one.Slice);
         var copies = await peer.VerifySlicesAsync(volume.Volume, [stored.Id], cancellation);
-        if (copies?[0] != new SliceCopy(NodeOutcome.Ok, stored.Length, stored.Crc32C)) return false;
+        if (copies?[0] != SliceCopy.Intact(stored)) return false;
 
         owed.Remove(peer, one.Slice.Id);
         return true;

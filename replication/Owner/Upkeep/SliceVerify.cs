@@ -84,8 +84,7 @@ internal sealed class SliceVerify(
 
             for (var at = 0; at < slices.Length; at++)
             {
-                var good = new SliceCopy(NodeOutcome.Ok, stored[at].Length, stored[at].Crc32C);
-                if (copies[at] == good) Interlocked.Increment(ref intact[at]);
+                if (copies[at] == SliceCopy.Intact(stored[at])) Interlocked.Increment(ref intact[at]);
                 Compare(peer, slices[at], stored[at], copies[at]);
             }
         }
