@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Gateway.Cli;
+using Gateway.Protocol.Smb2;
 
 namespace Gateway.Tests.Api;
 
@@ -36,6 +37,20 @@ public sealed class SharingTests : ApiFixture
         var answer = JsonNode.Parse(said[..(said.LastIndexOf('}') + 1)])!;
         Assert.That(((string?)answer["result"]!["directory"], answer["result"]!["clients"]!.AsArray().Count), Is.EqualTo(("media", 0)));
         Assert.That((string?)answer["warnings"]![0], Does.Contain("cannot be mounted"));
+    }
+
+    [Test]
+    public async Task A_change_is_in_force_when_it_is_answered()
+    {
+        await AddPersonAsync("ann", "viewer");
+        using var session = OpenSmb("ann");
+        for (var round = 0; round < 20; round++)
+        {
+            await AskAsync("PUT shares/brief", new { directory = "/" });
+            Assert.That(session.Connect("brief").Status, Is.EqualTo(NtStatus.Success));
+            await AskAsync("DELETE shares/brief");
+            Assert.That(session.Connect("brief").Status, Is.EqualTo(NtStatus.BadNetworkName));
+        }
     }
 
     [Test]
