@@ -2,6 +2,8 @@ using Gateway.Admin;
 using Gateway.Hosting;
 using Gateway.Machines;
 using Gateway.Machines.Members;
+using Gateway.Replication.Control;
+using Gateway.Settings;
 
 namespace Gateway.Operations;
 
@@ -10,19 +12,19 @@ namespace Gateway.Operations;
 /// The operations only change a machine's record; volumes and etcd follow in the background. Each takes what the gateways have
 /// reported.
 /// </remarks>
-internal sealed class MachineOperations(GatewayParts gateway)
+internal sealed class MachineOperations(IControlPlane control, KnownMachines machines, GatewayOptions options)
 {
-    private readonly MachineRecords _records = new(gateway.Control);
+    private readonly MachineRecords _records = new(control);
 
     /// <summary>From memory, so that it works while the control plane is unreachable.</summary>
     public MachineList List(GatewayReports reports)
     {
-        var survey = gateway.Machines.Survey(reports.Volumes) with { Gateways = reports.Statuses };
-        if (survey.View.Machines.Count > 0) return new MachineListing(survey).List(gateway.Options.Name);
+        var survey = machines.Survey(reports.Volumes) with { Gateways = reports.Statuses };
+        if (survey.View.Machines.Count > 0) return new MachineListing(survey).List(options.Name);
 
         // Only nasgate up has a gateway that is given no nodes and no etcd.
-        return gateway.Options is { Nodes.Count: 0, UsesEtcd: false }
-            ? MachineListing.ListAlone(Environment.MachineName, OwnAddress.Of(gateway.Options).Host, reports.Volumes)
+        return options is { Nodes.Count: 0, UsesEtcd: false }
+            ? MachineListing.ListAlone(Environment.MachineName, OwnAddress.Of(options).Host, reports.Volumes)
             : new MachineList("This cluster was not built with nasgate join. See nasgate gateway list and node list.", 0, false, []);
     }
 
@@ -32,25 +34,25 @@ internal sealed class MachineOperations(GatewayParts gateway)
         var list = List(reports);
         if (list.Tolerates == 0) return list;
 
-        var etcd = await gateway.Machines.Etcd.ReadAsync(cancellation);
-        var survey = gateway.Machines.Survey(reports.Volumes) with { Etcd = etcd, Gateways = reports.Statuses };
-        return new MachineListing(survey).List(gateway.Options.Name);
+        var etcd = await machines.Etcd.ReadAsync(cancellation);
+        var survey = machines.Survey(reports.Volumes) with { Etcd = etcd, Gateways = reports.Statuses };
+        return new MachineListing(survey).List(options.Name);
     }
 
     /// <summary>Says what <see cref="RemoveAsync"/> would do, or fails as that would.</summary>
     public async Task<RemovalPlan> PlanRemovalAsync(string name, GatewayReports reports, CancellationToken cancellation)
     {
-        var (machine, checks) = await SurveyAsync(name, reports, cancellation);
-        return checks.PlanRemoval(machine);
+        var (machine, survey) = await SurveyAsync(name, reports, cancellation);
+        return new MachineChecks(survey).PlanRemoval(machine);
     }
 
     /// <summary>Begins the removal. The machine stays in the list until its copies and its vote have moved.</summary>
     public async Task RemoveAsync(string name, GatewayReports reports, CancellationToken cancellation)
     {
-        var (machine, checks) = await SurveyAsync(name, reports, cancellation);
+        var (machine, survey) = await SurveyAsync(name, reports, cancellation);
         if (machine.State == MachineState.Leaving) return;
 
-        checks.PlanRemoval(machine);
+        new MachineChecks(survey).PlanRemoval(machine);
         await ChangeAsync(machine, record => record with { State = MachineState.Leaving }, cancellation);
 
         // Two requests at the same time may each have counted on the machine of the other.
@@ -63,18 +65,19 @@ internal sealed class MachineOperations(GatewayParts gateway)
 
     public async Task SetMaintenanceAsync(string name, bool on, GatewayReports reports, CancellationToken cancellation)
     {
-        var (machine, checks) = await SurveyAsync(name, reports, cancellation);
+        var (machine, survey) = await SurveyAsync(name, reports, cancellation);
         if (on && machine.State != MachineState.Member)
             throw OperationException.Conflict($"{name} is {(machine.State == MachineState.Joining ? "still joining" : "being removed")}");
 
-        if (on) checks.RequireSurvivalWithout(machine);
+        if (on) new MachineChecks(survey).RequireSurvivalWithout(machine);
         await ChangeAsync(machine, record => record with { Maintenance = on }, cancellation);
         if (!on || machine.Maintenance) return;
 
-        // As above: the other request may have been written in between.
+        // As above: the other request may have been written in between. etcd is not asked again, as this change moves its leader.
+        var view = await MachineView.ReadAsync(control, CancellationToken.None);
         try
         {
-            (await SurveyAsync(name, reports, CancellationToken.None)).Checks.RequireSurvivalWithout(machine);
+            new MachineChecks(survey with { View = view }).RequireSurvivalWithout(machine);
         }
         catch (OperationException)
         {
@@ -90,16 +93,16 @@ internal sealed class MachineOperations(GatewayParts gateway)
         if (changed?.Key != machine.Key) throw OperationException.NotFound("machine", machine.Name);
     }
 
-    private async Task<(MachineRecord Machine, MachineChecks Checks)> SurveyAsync(
+    private async Task<(MachineRecord Machine, MachineSurvey Survey)> SurveyAsync(
         string name, GatewayReports reports, CancellationToken cancellation)
     {
-        var view = await MachineView.ReadAsync(gateway.Control, cancellation);
+        var view = await MachineView.ReadAsync(control, cancellation);
         if (view.Machines.Count == 0)
             throw OperationException.Conflict("no machine has joined this one", "machines are added with nasgate invite");
 
         var machine = view.Find(name) ?? throw OperationException.NotFound("machine", name);
-        var etcd = await gateway.Machines.Etcd.ReadAsync(cancellation);
-        return (machine, new MachineChecks(new MachineSurvey(view, reports.Volumes, etcd) { Gateways = reports.Statuses }));
+        var etcd = await machines.Etcd.ReadAsync(cancellation);
+        return (machine, new MachineSurvey(view, reports.Volumes, etcd) { Gateways = reports.Statuses });
     }
 }
 

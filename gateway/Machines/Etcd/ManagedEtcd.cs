@@ -17,6 +17,7 @@ internal sealed class ManagedEtcd : IAsyncDisposable
     /// <summary>How long a start waits for a quorum, so that an ordinary one logs no warning about the control plane.</summary>
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(2);
 
+    private readonly TimeProvider _time;
     private readonly EtcdChild _child;
     private readonly EtcdControlPlane _client;
     private readonly EtcdSurveyor _surveyor;
@@ -26,7 +27,7 @@ internal sealed class ManagedEtcd : IAsyncDisposable
 
     private ManagedEtcd(EtcdSite site, EtcdMemory memory, EtcdChild child, EtcdControlPlane client, ILogger logger)
     {
-        (_child, _client, _surveyor) = (child, client, new EtcdSurveyor(site));
+        (_time, _child, _client, _surveyor) = (site.Time, child, client, new EtcdSurveyor(site));
         _membership = new EtcdMembership(site, memory, child, client, _surveyor, logger);
         _upkeep = new EtcdUpkeep(site, _surveyor, client, logger).RunAsync(_membership, _stopping.Token);
     }
@@ -109,16 +110,15 @@ internal sealed class ManagedEtcd : IAsyncDisposable
         return Open(site, site.Recall(), NullLogger.Instance);
     }
 
-    /// <summary>Asks all members now.</summary>
+    /// <summary>Asks all members now, and waits for an election that is under way.</summary>
     /// <exception cref="StartException">The record of a machine cannot be read.</exception>
-    public async Task<EtcdReport> ReportAsync(CancellationToken cancellation) =>
-        (await _surveyor.TakeAsync(_membership.Memory, cancellation)).Report;
+    public async Task<EtcdReport> ReportAsync(CancellationToken cancellation) => (await SurveyAsync(cancellation)).Report;
 
     /// <inheritdoc cref="EtcdAdministration.ClusterVersionAsync"/>
     /// <exception cref="ControlPlaneException">etcd has no quorum.</exception>
     public async Task<Version?> ClusterVersionAsync(CancellationToken cancellation)
     {
-        var (survey, _) = await _surveyor.TakeAsync(_membership.Memory, cancellation);
+        var (survey, _) = await SurveyAsync(cancellation);
         var source = survey?.Source ?? throw new ControlPlaneException("etcd has no majority");
         return await _surveyor.At(source).ClusterVersionAsync(cancellation);
     }
@@ -154,4 +154,7 @@ internal sealed class ManagedEtcd : IAsyncDisposable
             throw new StartException(error.Message, error);
         }
     }
+
+    private Task<(EtcdSurvey? Survey, EtcdReport Report)> SurveyAsync(CancellationToken cancellation) => Election.WaitOutAsync(
+        () => _surveyor.TakeAsync(_membership.Memory, cancellation), taken => taken.Report, _time, cancellation);
 }
