@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Gateway.Replication.Links.Tls;
 
 namespace Gateway.Machines.Certificates;
 
@@ -20,6 +21,8 @@ internal static class CertificateDates
     /// <param name="now">Null for the first certificates of a machine.</param>
     public static bool IsBetter(X509Certificate2 offered, X509Certificate2 present, IssuedRecord issued, DateTimeOffset? now)
     {
+        // That of an earlier node in the slot is of no use, however late it ends.
+        if (LinkIdentity.TryRead(offered) != LinkIdentity.TryRead(present)) return true;
         if (now is not { } time) return offered.NotAfter >= present.NotAfter;
         if (IsEarly(offered, time) && !IsEarly(present, time)) return false;
 

@@ -72,10 +72,12 @@ internal sealed class CertificateFiles(MachineDirectory directory)
 
             using var certificate = Parse(pem, $"the new {name}.crt");
             using var authority = Parse(ReadAuthority(), directory.AuthorityFile);
-            if (KeyHash.Of(certificate.PublicKey) != key || !Issuers.HasIssued(authority, certificate))
+            if (!IsOwn(certificate))
                 throw new CertificateException($"the new {name}.crt is not from this cluster, or not for this machine");
-            if (present is null || Judge(name, old => CertificateDates.IsBetter(certificate, old, issued, now)))
+            if (present is null || Judge(name, old => !IsOwn(old) || CertificateDates.IsBetter(certificate, old, issued, now)))
                 directory.Replace(FileOf(name), pem);
+
+            bool IsOwn(X509Certificate2 one) => KeyHash.Of(one.PublicKey) == key && Issuers.HasIssued(authority, one);
         }
     }
 

@@ -94,8 +94,9 @@ internal sealed class MachineAuthority : IDisposable
     }
 
     /// <summary>False for certificates that end with the authority, because no renewal would last longer.</summary>
-    public bool IsDue(IssuedRecord issued, DateTimeOffset now) =>
-        issued.Serials.All(serial => serial.Expires - now < CertificateLife - RenewedAfter && serial.Expires < Ends);
+    /// <remarks>The present ones count, whose serials come last. Earlier ones end later if a clock was ahead.</remarks>
+    public bool IsDue(IssuedRecord issued, DateTimeOffset now) => issued.Serials.TakeLast(issued.Certificates.Count)
+        .All(serial => serial.Expires - now < CertificateLife - RenewedAfter && serial.Expires < Ends);
 
     public void Dispose() => _authority.Dispose();
 

@@ -80,6 +80,37 @@ public sealed class CertificateUpkeepTests
     }
 
     [Test]
+    public async Task A_new_node_in_a_slot_gets_its_certificate_and_renewals_although_that_of_the_earlier_node_ends_later()
+    {
+        _cluster.Time.Ahead = TimeSpan.FromDays(400);
+        await UpkeepAsync();
+        _cluster.Time.Ahead = TimeSpan.Zero;
+        await FollowAsync("b");
+
+        var own = _machines["b"].Own with { Nodes = [new MachineNode("successor", 0)] };
+        using var key = _cluster.FilesOf("b").LoadOrCreateKey();
+        await Records.Issued(own.Key).ChangeAsync(earlier => _cluster.Authority.Issue(own, new PublicKey(key), earlier, _cluster.Time.GetUtcNow()), default);
+        for (var day = 0; day <= 400; day += 100)
+        {
+            _cluster.Time.Ahead = TimeSpan.FromDays(day);
+            await UpkeepAsync();
+            await FollowAsync("b");
+            Assert.That(await DaysLeftAsync("b", node: "successor"), Is.InRange(364, 365), $"day {day}");
+        }
+    }
+
+    [Test]
+    public async Task A_certificate_of_an_earlier_authority_is_replaced_although_it_ends_later()
+    {
+        var (files, own, now) = (_cluster.FilesOf("b"), _machines["b"].Own, _cluster.Time.GetUtcNow());
+        using var key = files.LoadOrCreateKey();
+        using var next = MachineAuthority.Create(InvitingCluster.Secret, now.AddDays(-100));
+        files.SaveAuthority(next.Record.Certificate, next.Record.SealedKey);
+        files.Install(next.Issue(own, new PublicKey(key), null, now.AddDays(-100)), own.Key);
+        Assert.That(await DaysLeftAsync("b"), Is.InRange(264, 265));
+    }
+
+    [Test]
     public async Task A_machine_that_has_started_years_ahead_starts_with_the_right_time_and_gives_up_its_temporary_certificates()
     {
         var (files, own) = (_cluster.FilesOf("b"), _machines["b"].Own);
@@ -179,9 +210,9 @@ public sealed class CertificateUpkeepTests
     }
 
     /// <summary>Opens the node's certificate as the node does, which checks its chain, its time and its identity.</summary>
-    private async Task<double> DaysLeftAsync(string name)
+    private async Task<double> DaysLeftAsync(string name, string? node = null)
     {
-        await using var tls = LinkTls.Open(_cluster.FilesOf(name).LinkFilesOf("node1"), LinkRole.Node, name, _machines[name].Cluster, _cluster.Time, NullLogger.Instance);
+        await using var tls = LinkTls.Open(_cluster.FilesOf(name).LinkFilesOf("node1"), LinkRole.Node, node ?? name, _machines[name].Cluster, _cluster.Time, NullLogger.Instance);
         return (tls.Expires - _cluster.Time.GetUtcNow()).TotalDays;
     }
 }
