@@ -8,7 +8,7 @@ namespace Gateway.Smb.Authentication;
 /// are all attempts from an address with many failures. Other clients are not delayed.
 /// </summary>
 /// <remarks>
-/// Names are counted whether or not the user exists, so the delay reveals nothing. The table is bounded: the oldest failure is evicted.
+/// Names are counted whether or not the user exists, so the delay reveals nothing. The table is bounded: the oldest failures are evicted.
 /// Threading: any.
 /// </remarks>
 internal sealed class LogonThrottle(TimeProvider time)
@@ -94,7 +94,7 @@ internal sealed class LogonThrottle(TimeProvider time)
         var entry = Find(entries, key, now);
         if (entry is null)
         {
-            if (entries.Count >= EntriesMax) entries.Remove(entries.MinBy(pair => pair.Value.Latest).Key);
+            if (entries.Count >= EntriesMax) EvictOldest(entries);
             entries[key] = entry = new Entry { Free = now };
         }
 
@@ -103,6 +103,13 @@ internal sealed class LogonThrottle(TimeProvider time)
         var earliest = now + Ticks(Delay(entry.Failures, free));
         entry.Free = Math.Max(entry.Free, earliest);
         return entry.Failures;
+    }
+
+    // Many at once, so that a flood of failures does not scan the table for each of them while all logons wait for the lock.
+    private static void EvictOldest<TKey>(Dictionary<TKey, Entry> entries)
+        where TKey : notnull
+    {
+        foreach (var (key, _) in entries.OrderBy(pair => pair.Value.Latest).Take(EntriesMax / 16).ToList()) entries.Remove(key);
     }
 
     // Queues the next attempt behind this one, if this entry's failures cause the delay.
