@@ -39,7 +39,7 @@ public sealed class HelmTests
     {
         if (TestContext.CurrentContext.Result.Outcome.Status != TestStatus.Failed) return;
 
-        const string Logs = "logs -l app.kubernetes.io/name=nasgate --prefix --ignore-errors --tail=40";
+        const string Logs = "logs -l app.kubernetes.io/name=nasgate --all-containers --prefix --ignore-errors --tail=40";
         foreach (var line in (string[])["get pods -A -o wide", "get events", $"-n nasgate {Logs}", $"-n nasgate-csi {Logs}"])
             TestContext.Out.WriteLine(_cluster.Try(["kubectl", .. line.Split(' ')]).Output);
     }
