@@ -19,13 +19,6 @@ internal sealed record EtcdReport(bool HasQuorum, IReadOnlyList<EtcdPlace> Place
     public string? Leader => Places.FirstOrDefault(place => place.IsLeader)?.Machine;
 
     public EtcdRole RoleOf(string machine) => Places.FirstOrDefault(place => place.Machine == machine)?.Role ?? EtcdRole.Client;
-
-    /// <summary>Whether a majority of the voters would be healthy if the machine went offline now.</summary>
-    public bool SurvivesWithout(string machine)
-    {
-        var voters = Places.Where(place => place.Role == EtcdRole.Voter).ToList();
-        return HasQuorum && voters.Count(voter => voter.IsHealthy && voter.Machine != machine) > voters.Count / 2;
-    }
 }
 
 /// <param name="Machine">Its name; the member's URL if it has no record any more.</param>

@@ -17,7 +17,6 @@ public sealed class ManagedEtcdTests
         await machines.FoundAsync("a");
         await machines.JoinAsync("b");
         await machines.UntilPlacesAsync("b", "Ab");
-        Assert.That((machines["b"].Report.SurvivesWithout("a"), machines["b"].Report.SurvivesWithout("b")), Is.EqualTo((false, true)));
         await machines.PutAsync("b", "value", "1");
 
         await machines.JoinAsync("c");

@@ -53,14 +53,6 @@ public sealed class MembershipRuleTests
     public void Of_the_last_two_machines_one_votes_alone_if_it_can_serve_alone(string machines, string? alone, string? step) =>
         Assert.That(Next(machines, selfSufficient: alone), Is.EqualTo(step));
 
-    [TestCase("A B C", "a", true)]
-    [TestCase("A B C!", "a", false)]
-    [TestCase("A B C!", "c", true)]
-    [TestCase("A B C! d.", "d", true)]
-    [TestCase("A B", "b", false)]
-    public void The_report_says_which_machine_etcd_can_do_without(string machines, string without, bool survives) =>
-        Assert.That(Survey(machines).ToReport().SurvivesWithout(without), Is.EqualTo(survives));
-
     [TestCase("A B C d. e.", 7ul, true, false)]
     [TestCase("A B C d. e.", 6ul, false, true, Description = "Another leader, perhaps of an earlier version, was elected since.")]
     [TestCase("A B C d. e.-", 7ul, false, false)]
