@@ -36,17 +36,16 @@ internal sealed class SharingWatch : IAsyncDisposable
             string key, IReadOnlyList<T> otherwise, Func<ControlValue, IReadOnlyList<T>> read, Func<IReadOnlyList<T>, Task> apply,
             Func<T, string> name)
         {
-            // 0 stands for no record. In this case the server was started with the configuration.
-            var known = 0L;
             return new ControlWatch(control, key, LearnAsync, loops, logger);
 
             async Task LearnAsync(ControlView view, CancellationToken cancellation)
             {
                 var value = view.Values.GetValueOrDefault(key);
-                var version = value?.Version ?? 0;
-                if (version == known) return;
 
-                known = version;
+                // 0 stands for no record. In this case the server was started with the configuration.
+                var version = value?.Version ?? 0;
+                if (version == _followed.GetValueOrDefault(key)) return;
+
                 try
                 {
                     var said = value is null ? otherwise : read(value);
