@@ -111,7 +111,7 @@ internal sealed class DiskCommands(Verbs verbs)
             await (isLost
                 ? run.SendAsync($"POST volumes/{volume.Name}/layout", new LayoutChange { Lost = node })
                 : run.SendAsync($"POST volumes/{volume.Name}/members", new MemberChange(Leaves: node)));
-            await MembershipChange.WaitAsync(run, volume.Name);
+            await MembershipChange.WaitAsync(run, volume.Name, includesCoding: false);
         }
 
         await run.SendAsync($"DELETE disks/{node}");

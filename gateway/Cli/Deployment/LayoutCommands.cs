@@ -46,7 +46,9 @@ internal sealed class LayoutCommands(Verbs verbs)
         }
 
         await run.SendAsync(route, change with { Spreads = true });
-        var volume = waits ? await MembershipChange.WaitAsync(run, name) : await run.AskAsync<VolumeReport>($"GET volumes/{name}");
+        var volume = waits
+            ? await MembershipChange.WaitAsync(run, name, includesCoding: change is { Drains: null, Lost: null })
+            : await run.AskAsync<VolumeReport>($"GET volumes/{name}");
         var progress = volume.Layout?.Work is null ? [] : new[] { $"To follow the moves: {run.FormatCommand($"volume show {name}")}" };
         var note = directory is null || change.Inherits ? [] : new[] { $"Files that exist in {directory} already keep their protection." };
         var directories = directory is null ? [] : await DescribeDirectoriesAsync(run, volume);

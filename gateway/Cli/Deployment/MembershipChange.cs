@@ -20,19 +20,21 @@ internal static class MembershipChange
             return;
         }
 
-        var volume = await WaitAsync(run, run.Volume);
+        var volume = await WaitAsync(run, run.Volume, includesCoding: change.Joins.Length > 0);
         run.Report(volume, Describe(volume));
     }
 
     /// <summary>Waits until members and content are where they should be. Says what a move waits for meanwhile.</summary>
-    public static async Task<VolumeReport> WaitAsync(Invocation run, string name)
+    /// <param name="includesCoding">Also for the coding that is due. A node that leaves does not depend on it.</param>
+    public static async Task<VolumeReport> WaitAsync(Invocation run, string name, bool includesCoding)
     {
+        var wait = new LayoutWait(includesCoding);
         for (var told = ""; ; await Task.Delay(PollPause, run.Stop))
         {
             var volume = await run.AskAsync<VolumeReport>($"GET volumes/{name}");
-            if (volume.Change is null && (volume.Layout is null || IsSettled(volume.Layout))) return volume;
+            if ((volume.Layout is null || wait.IsOver(volume.Layout)) && volume.Change is null) return volume;
 
-            var waits = volume.Layout is { } layout ? layout.Work?.Waits ?? FindStuckVote(layout) : "";
+            var waits = volume.Layout is { } layout ? wait.FindObstacle(layout) : "";
             if (waits.Length > 0 && waits != told) await Console.Error.WriteLineAsync(PlainText.Of($"waiting: {waits}"));
             told = waits;
         }
@@ -47,16 +49,4 @@ internal static class MembershipChange
         var place = MountText.Place(volume) is { } mount ? $"; mounted at {mount}" : "";
         return $"{volume.Name} is on {string.Join(", ", members)}{protection}{place}";
     }
-
-    private static bool IsSettled(LayoutReport layout) => layout is { IsCurrent: true, Work: null or { Reason: "balance" or "tidy" } }
-        && layout.Nodes.All(node => node.State == "active" || node is { State: "draining", Trays: 0 } && (!node.Votes || !HasSpare(layout)))
-        && layout.Nodes.Count(node => node.Votes) <= layout.Voters
-        && (layout.Nodes.Count(node => node.Votes) == layout.Voters || !HasSpare(layout));
-
-    private static bool HasSpare(LayoutReport layout) => layout.Nodes.Any(node => node is { State: "active", Votes: false });
-
-    private static string FindStuckVote(LayoutReport layout) =>
-        !HasSpare(layout) && layout.Nodes.FirstOrDefault(node => node is { State: "lost", Votes: true }) is { } lost
-            ? $"no node can take the vote of {lost.Id}: add one"
-            : "";
 }

@@ -53,7 +53,9 @@ internal sealed class VolumeSteps(ClusterLife life)
 
     private async Task CodeDirectoryAsync()
     {
-        await Administrator.RunAsync("volume", "set", "files", "--directory", "smb", "--protect", "2+1", "--cold-after", "1s", "--yes");
+        // Scripts are also run with commit 8dbc575, whose wait does not end while clients write.
+        string[] wait = life.IsScripted ? [] : ["--wait"];
+        await Administrator.RunAsync(["volume", "set", "files", "--directory", "smb", "--protect", "2+1", "--cold-after", "1s", "--yes", .. wait]);
         (life.Protection, _hasCodedDirectory) = ("mixed", true);
     }
 
