@@ -252,7 +252,7 @@ run_guest() {
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root K8S_WORK='$K8S_WORK' K8S_GUEST=1 TMPDIR=/run K8S_WAIT_S=900
 mount -t proc proc /proc; mount --mkdir -t devpts devpts /dev/pts; mount --mkdir -t tmpfs tmpfs /dev/shm
 ln -s /proc/self/fd /dev/fd
-modprobe -a overlay veth nfsv3 cifs
+modprobe -a overlay veth nf_conntrack nfsv3 cifs
 exec '$SELF' boot '$host'
 INIT
   chmod +x "$host/init"
