@@ -33,7 +33,7 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public BalanceOperations Balance { get; } = new(gateway);
 
-    public MachineOperations Machines { get; } = new(gateway.Control, gateway.Machines, gateway.Options);
+    public MachineOperations Machines { get; } = new(gateway.Control, gateway.Machines, gateway.Options, gateway.Time);
 
     public HistoryOperations History { get; } = new(gateway);
 

@@ -12,7 +12,7 @@ namespace Gateway.Operations;
 /// The operations only change a machine's record; volumes and etcd follow in the background. Each takes what the gateways have
 /// reported.
 /// </remarks>
-internal sealed class MachineOperations(IControlPlane control, KnownMachines machines, GatewayOptions options)
+internal sealed class MachineOperations(IControlPlane control, KnownMachines machines, GatewayOptions options, TimeProvider time)
 {
     private readonly MachineRecords _records = new(control);
 
@@ -40,19 +40,19 @@ internal sealed class MachineOperations(IControlPlane control, KnownMachines mac
     }
 
     /// <summary>Says what <see cref="RemoveAsync"/> would do, or fails as that would.</summary>
-    public async Task<RemovalPlan> PlanRemovalAsync(string name, GatewayReports reports, CancellationToken cancellation)
+    public async Task<RemovalPlan> PlanRemovalAsync(string name, Func<Task<GatewayReports>> gather, CancellationToken cancellation)
     {
-        var (machine, survey) = await SurveyAsync(name, reports, cancellation);
-        return new MachineChecks(survey).PlanRemoval(machine);
+        var machine = await FindAsync(name, cancellation);
+        return await CheckAsync(gather, survey => new MachineChecks(survey).PlanRemoval(machine), cancellation);
     }
 
     /// <summary>Begins the removal. The machine stays in the list until its copies and its vote have moved.</summary>
-    public async Task RemoveAsync(string name, GatewayReports reports, CancellationToken cancellation)
+    public async Task RemoveAsync(string name, Func<Task<GatewayReports>> gather, CancellationToken cancellation)
     {
-        var (machine, survey) = await SurveyAsync(name, reports, cancellation);
+        var machine = await FindAsync(name, cancellation);
         if (machine.State == MachineState.Leaving) return;
 
-        new MachineChecks(survey).PlanRemoval(machine);
+        await CheckAsync(gather, survey => new MachineChecks(survey).PlanRemoval(machine), cancellation);
         await ChangeAsync(machine, record => record with { State = MachineState.Leaving }, cancellation);
 
         // Two requests at the same time may each have counted on the machine of the other.
@@ -63,28 +63,37 @@ internal sealed class MachineOperations(IControlPlane control, KnownMachines mac
         throw OperationException.Conflict($"cannot remove {name}: the other machines are being removed");
     }
 
-    public async Task SetMaintenanceAsync(string name, bool on, GatewayReports reports, CancellationToken cancellation)
+    public async Task BeginMaintenanceAsync(string name, Func<Task<GatewayReports>> gather, CancellationToken cancellation)
     {
-        var (machine, survey) = await SurveyAsync(name, reports, cancellation);
-        if (on && machine.State != MachineState.Member)
+        var machine = await FindAsync(name, cancellation);
+        if (machine.State != MachineState.Member)
             throw OperationException.Conflict($"{name} is {(machine.State == MachineState.Joining ? "still joining" : "being removed")}");
 
-        if (on) new MachineChecks(survey).RequireSurvivalWithout(machine);
-        await ChangeAsync(machine, record => record with { Maintenance = on }, cancellation);
-        if (!on || machine.Maintenance) return;
+        var passed = await CheckAsync(gather, RequireSurvival, cancellation);
+        await ChangeAsync(machine, record => record with { Maintenance = true }, cancellation);
+        if (machine.Maintenance) return;
 
         // As above: the other request may have been written in between. etcd is not asked again, as this change moves its leader.
         var view = await MachineView.ReadAsync(control, CancellationToken.None);
         try
         {
-            new MachineChecks(survey with { View = view }).RequireSurvivalWithout(machine);
+            RequireSurvival(passed with { View = view });
         }
         catch (OperationException)
         {
             await ChangeAsync(machine, record => record with { Maintenance = false }, CancellationToken.None);
             throw;
         }
+
+        MachineSurvey RequireSurvival(MachineSurvey survey)
+        {
+            new MachineChecks(survey).RequireSurvivalWithout(machine);
+            return survey;
+        }
     }
+
+    public async Task EndMaintenanceAsync(string name, CancellationToken cancellation) =>
+        await ChangeAsync(await FindAsync(name, cancellation), record => record with { Maintenance = false }, cancellation);
 
     // Leaves alone a later machine of the same name.
     private async Task ChangeAsync(MachineRecord machine, Func<MachineRecord, MachineRecord> change, CancellationToken cancellation)
@@ -93,16 +102,24 @@ internal sealed class MachineOperations(IControlPlane control, KnownMachines mac
         if (changed?.Key != machine.Key) throw OperationException.NotFound("machine", machine.Name);
     }
 
-    private async Task<(MachineRecord Machine, MachineSurvey Survey)> SurveyAsync(
-        string name, GatewayReports reports, CancellationToken cancellation)
+    private async Task<MachineRecord> FindAsync(string name, CancellationToken cancellation)
     {
         var view = await MachineView.ReadAsync(control, cancellation);
-        if (view.Machines.Count == 0)
-            throw OperationException.Conflict("no machine has joined this one", "machines are added with nasgate invite");
+        return view.Machines.Count == 0
+            ? throw OperationException.Conflict("no machine has joined this one", "machines are added with nasgate invite")
+            : view.Find(name) ?? throw OperationException.NotFound("machine", name);
+    }
 
-        var machine = view.Find(name) ?? throw OperationException.NotFound("machine", name);
-        var etcd = await machines.Etcd.ReadAsync(cancellation);
-        return (machine, new MachineSurvey(view, reports.Volumes, etcd) { Gateways = reports.Statuses });
+    private Task<T> CheckAsync<T>(Func<Task<GatewayReports>> gather, Func<MachineSurvey, T> check, CancellationToken cancellation)
+    {
+        return OwnerChange.WaitOutAsync(SurveyAsync, check, time, cancellation);
+
+        async Task<MachineSurvey> SurveyAsync()
+        {
+            var reports = await gather();
+            var view = await MachineView.ReadAsync(control, cancellation);
+            return new MachineSurvey(view, reports.Volumes, await machines.Etcd.ReadAsync(cancellation)) { Gateways = reports.Statuses };
+        }
     }
 }
 

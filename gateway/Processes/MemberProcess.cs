@@ -77,7 +77,7 @@ internal static class MemberProcess
                     new Admission(control.Value.Plane, identity, key, authority.Value, time)
                     {
                         ReadEtcdVersionAsync = etcd.Value.ClusterVersionAsync,
-                        ReadVolumesAsync = cancellation => MachineRoutes.ReadVolumesAsync(api.Value, cancellation),
+                        ReadVolumesAsync = cancellation => GatewaySurvey.ReadVolumesAsync(api.Value, cancellation),
                     },
                     gateway.Value.Audit, loggers));
             },

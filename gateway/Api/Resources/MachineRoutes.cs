@@ -1,8 +1,7 @@
 using Gateway.Admin;
-using Gateway.Api.Access;
 using Gateway.Operations;
 using Gateway.Users;
-using Microsoft.AspNetCore.Http;
+using static Gateway.Api.Resources.GatewaySurvey;
 
 namespace Gateway.Api.Resources;
 
@@ -17,9 +16,9 @@ internal static class MachineRoutes
         new Route("GET machines", Role.Viewer, "machine list", "List the machines, and say which failures the cluster tolerates")
             .Answers(ListAsync),
         new Route("GET machines/{name}/removal", Role.Viewer, "machine remove", "Say what a removal would do, or fail as it would")
-            .Answers(async call => await call.Operations.Machines.PlanRemovalAsync(call["name"], await GatherAsync(call), call.Aborted)),
+            .Answers(call => call.Operations.Machines.PlanRemovalAsync(call["name"], () => GatherAsync(call), call.Aborted)),
         new Route("DELETE machines/{name}", Role.Administrator, "machine remove", "Begin to remove a machine")
-            .Does(async call => await call.Operations.Machines.RemoveAsync(call["name"], await GatherAsync(call), call.Aborted)),
+            .Does(call => call.Operations.Machines.RemoveAsync(call["name"], () => GatherAsync(call), call.Aborted)),
         new Route("PUT machines/{name}/maintenance", Role.Administrator, "machine maintenance", "Begin or end the maintenance of a machine")
             .Does<Maintenance>(SetMaintenanceAsync),
     ];
@@ -30,13 +29,6 @@ internal static class MachineRoutes
         var reports = await GatherAsync(new ApiCall(call.Http, call.Identity with { IsForwarded = false }, call.Api));
         return (call.Identity.IsForwarded ? null : await AskOwnerAsync(call, reports))
             ?? await call.Operations.Machines.ListAsync(reports, call.Aborted);
-    }
-
-    /// <summary>The volumes as their owners see them, for a <c>join</c>, which is no request of the API.</summary>
-    public static async Task<IReadOnlyList<VolumeReport>> ReadVolumesAsync(ApiParts api, CancellationToken cancellation)
-    {
-        var http = new DefaultHttpContext { RequestAborted = cancellation };
-        return (await GatherAsync(new ApiCall(http, new(IdentityKind.Machine, "join", Role.Viewer), api))).Volumes;
     }
 
     /// <summary>A gateway that cannot reach a running one knows less than an owner may, and shows the owner's answer.</summary>
@@ -54,12 +46,12 @@ internal static class MachineRoutes
             : null;
     }
 
-    private static async Task<GatewayReports> GatherAsync(ApiCall call) => ClusterRoutes.Merge((await ClusterRoutes.ListAsync(call)).Items);
-
-    private static async Task SetMaintenanceAsync(ApiCall call, Maintenance maintenance)
+    private static Task SetMaintenanceAsync(ApiCall call, Maintenance maintenance)
     {
         call.Subject = maintenance.On ? "on" : "off";
-        await call.Operations.Machines.SetMaintenanceAsync(call["name"], maintenance.On, await GatherAsync(call), call.Aborted);
+        return maintenance.On
+            ? call.Operations.Machines.BeginMaintenanceAsync(call["name"], () => GatherAsync(call), call.Aborted)
+            : call.Operations.Machines.EndMaintenanceAsync(call["name"], call.Aborted);
     }
 }
 

@@ -58,6 +58,7 @@ public sealed class MachineOperationsTests
             Etcd = new EtcdSource(() => Healthy, askEtcd),
         };
         var reports = new GatewayReports([], Sketch.Words("a b c").ToDictionary(gateway => gateway, _ => SketchedCluster.StatusOf([])));
-        await new MachineOperations(_directory.Control, machines, LocalGateway.Options()).SetMaintenanceAsync(name, on: true, reports, default);
+        await new MachineOperations(_directory.Control, machines, LocalGateway.Options(), TimeProvider.System)
+            .BeginMaintenanceAsync(name, () => Task.FromResult(reports), default);
     }
 }
