@@ -45,18 +45,35 @@ internal sealed class DiskSteps(ClusterLife life)
     private async Task FillAsync()
     {
         var machine = await life.PickAsync(Duty.Standby);
+        var fillsVolume = await NeedsEveryNodeAsync();
         machine.Disk.Fill();
         machine.IsFaulty = true;
 
         // The history may give way when a data node is short of space.
         if (!machine.IsWitness) life.Office.Ledger.ForgetHistory();
-        await life.EndureAsync(async () =>
-        {
-            await life.Office.StoreAsync("burst", BurstMebibytes);
-            await life.Office.RemoveAsync("burst");
-        });
+        await (fillsVolume ? AwaitFullVolumeAsync() : life.EndureAsync(BurstAsync));
         machine.Disk.Free();
         machine.IsFaulty = false;
+    }
+
+    // A spread volume takes only what fits with all its copies.
+    private async Task<bool> NeedsEveryNodeAsync()
+    {
+        if (life.Protection is null) return false;
+
+        var layout = (await life.Administrator.AwaitLayoutAsync("the layout is known", _ => true)).GetProperty("layout");
+        return layout.GetProperty("protection").GetString() == $"{layout.GetProperty("nodes").GetArrayLength()}";
+    }
+
+    // The writers may get ENOSPC. They try again, and must go on when there is space.
+    private async Task AwaitFullVolumeAsync() => await life.Administrator.AwaitAsync(
+        "the status says that the volume is full", ["machine", "list"],
+        list => list.GetProperty("tolerates").GetInt32() == 0 && list.GetProperty("summary").GetString()!.Contains("volume files is full", StringComparison.Ordinal));
+
+    private async Task BurstAsync()
+    {
+        await life.Office.StoreAsync("burst", BurstMebibytes);
+        await life.Office.RemoveAsync("burst");
     }
 
     private async Task FreezeAsync()
