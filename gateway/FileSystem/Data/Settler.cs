@@ -96,6 +96,9 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
 
     private async ValueTask<bool> MoveAsync(InodeId inode, SettlePass pass, byte[] bytes, CancellationToken cancellation)
     {
+        // The nodes may still take a slice, into the space that is kept for the checkpoint.
+        if (store.Space.AvailableBytes < pass.Bytes) return false;
+
         foreach (var run in pass.Runs)
         {
             var at = run.SliceOffset;
@@ -116,6 +119,8 @@ internal sealed class Settler(IVolumeStore store, FileTreeOptions options, TimeP
         if (written.Outcome != StoreOutcome.Ok) return false;
 
         var move = new RelocateMutation(inode, pass.Runs, written.Slice);
-        return await store.ExecuteAsync(move, CancellationToken.None) == StoreOutcome.Ok && move.Replaced > 0;
+        var outcome = await store.ExecuteAsync(move, CancellationToken.None);
+        if (outcome == StoreOutcome.NoSpace) await store.ExecuteAsync(new AbandonMutation(written.Slice), CancellationToken.None);
+        return outcome == StoreOutcome.Ok && move.Replaced > 0;
     }
 }

@@ -47,6 +47,28 @@ public sealed class SettlerTests : TreeFixture
         Assert.That(await ReadAsync(file, 0, content.Length + 1), Is.EqualTo(content));
     }
 
+    [TestCase(StoreCall.WriteSlice, Description = "full from the start, on nodes that would take a slice")]
+    [TestCase(StoreCall.Execute, Description = "full after the slice was written")]
+    public async Task AMoveThatFindsTheVolumeFullLeavesNoSlice(StoreCall call)
+    {
+        var (file, content) = (await CreateAsync(Tree.Root, "f"), new byte[32 * Block]);
+        await OverwriteAsync(file, content, Enumerable.Range(0, 16).Select(i => (i * 2) + 1));
+        var (room, full) = (Store.Space, Store.Space with { AvailableBytes = 0 });
+        Store.Space = call == StoreCall.WriteSlice ? full : room;
+        Store.Interfere = met =>
+        {
+            if (met == call) Store.Space = call == StoreCall.WriteSlice ? room : full;
+            return null;
+        };
+        await Tree.RunBackgroundRoundAsync();
+        Assert.That(Store.Slices.Stored, Is.Empty);
+
+        (Store.Interfere, Store.Space) = (null, room);
+        await Tree.RunBackgroundRoundAsync();
+        Assert.That(SliceBytes(), Is.EqualTo(16 * Block));
+        Assert.That(await ReadAsync(file, 0, content.Length + 1), Is.EqualTo(content));
+    }
+
     [Test]
     public async Task ABusyFileIsMergedOnceAsMuchWasMovedAsItHolds()
     {
