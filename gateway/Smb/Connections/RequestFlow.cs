@@ -206,7 +206,10 @@ internal sealed partial class RequestFlow(SmbConnection connection, ResponseQueu
         if (request.IsPendRefused && status == NtStatus.InsufficientResources) status = NtStatus.InternalError;
         _server.ReportEnd(request, status);
         if (request.MustDisconnect(status)) connection.Abort();
-        if (request.IsDropped || !connection.IsAlive)
+
+        // The client has not asked for that. Without a response, it sends the request again on its next connection.
+        var isInterrupted = status == NtStatus.Cancelled && _running.AreCancelled;
+        if (request.IsDropped || isInterrupted || !connection.IsAlive)
         {
             Forget(request);
             return false;

@@ -18,6 +18,15 @@ internal sealed class RunningRequests
         }
     }
 
+    /// <summary>Whether <see cref="CancelAll"/> has been called.</summary>
+    public bool AreCancelled
+    {
+        get
+        {
+            lock (_gate) return _isCancelled;
+        }
+    }
+
     public void Add(SmbRequest request)
     {
         var cancelled = false;

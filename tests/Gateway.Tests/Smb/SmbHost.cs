@@ -111,6 +111,9 @@ internal sealed class SmbHost : IAsyncDisposable
 
     public Task<SmbTestClient> ConnectAsync() => SmbTestClient.ConnectAsync(Address);
 
+    /// <summary>Ends the connections in good order, as before a volume is handed over.</summary>
+    public Task StopAsync() => _endpoint!.StopAsync(default);
+
     private static SmbSessionOptions OptionsOf(int client) =>
         new() { Client = new Guid(client, 0, 0, new byte[8]), ReplyMax = TimeSpan.FromSeconds(20) };
 

@@ -235,6 +235,19 @@ public sealed class ConnectionTests
         _host.Server.Memory.Replies.Return((int)TransferMemory.ReplyBytesMin - Left);
     }
 
+    [Test]
+    public async Task A_request_that_a_stop_interrupts_is_not_answered_as_cancelled()
+    {
+        await _client.EnterAsync();
+        var created = await _client.AskAsync(Smb2Command.Create, OpenRootBody());
+        var notify = NotifyBody(created.AsSpan(Smb2Header.Bytes + 64, 16));
+        Assert.That(Status(await _client.AskAsync(Smb2Command.ChangeNotify, notify)), Is.EqualTo(NtStatus.Pending));
+
+        await _host.StopAsync();
+        Assert.That(await _client.IsClosedAsync());
+        Assert.That(_host.Server.PendingBudget.Used, Is.Zero);
+    }
+
     // CREATE of the share's root (MS-SMB2 2.2.13), and CHANGE_NOTIFY of names in it (2.2.35).
     private static byte[] OpenRootBody()
     {
