@@ -70,16 +70,20 @@ internal sealed class MemberSteps(ClusterLife life)
 
     private async Task UpgradeAsync()
     {
+        // The older version refuses a maintenance while a volume returns to the machine before.
+        Machine? upgraded = null;
         foreach (var machine in Members.OrderBy(_ => life.Random.Next()).ToList())
         {
             life.Tell($"  {machine}");
-            await Administrator.RunAsync("machine", "maintenance", machine.Name, "on");
+            string[] maintenance = ["machine", "maintenance", machine.Name, "on"];
+            await (upgraded is null ? Administrator.RunAsync(maintenance) : Administrator.RunOnAsync(upgraded, maintenance));
             life.Site.PowerOff(machine);
             life.Site.Lab.Programs.Remove(machine.Number);
             await life.Site.PowerOn(machine).LineAsync("nasgate: ready", LabMachines.StepMax);
             await Administrator.RunAsync("machine", "maintenance", machine.Name, "off");
             await Administrator.SettleAsync();
             await life.Office.GoOnAsync();
+            if (!machine.IsWitness) upgraded = machine;
         }
     }
 
