@@ -15,6 +15,20 @@ public sealed class ImageTests
         Assert.That(await RunAsync(Confined().WithCommand("serve", "--help")), Does.Contain("--control"));
     }
 
+    /// <summary>The container has no network, so the server that had its locks before the reboot never answers.</summary>
+    [Test]
+    public async Task TheStatusMonitorAnswersWhileItsRebootIsUnreported()
+    {
+        const string Script = """
+            mkdir -p /var/lib/nfs/sm
+            echo "0100007f 000186b5 00000003 00000010 00000000000000000000000000000000 192.0.2.1 client" >/var/lib/nfs/sm/192.0.2.1
+            nasgate-statd >&2 &
+            timeout 60 sh -c 'until rpcinfo -T udp 127.0.0.1 100024 1 >&2; do sleep 0.2; done' && ls /var/lib/nfs/sm.bak
+            """;
+        var asRoot = new ContainerBuilder(Images.Program).WithCreateParameterModifier(container => container.User = "0");
+        Assert.That(await RunAsync(asRoot.WithEntrypoint("sh", "-c", Script)), Is.EqualTo("192.0.2.1\n"));
+    }
+
     /// <summary>The rules of <c>container/alerts.yml</c>, also on metrics that nobody reports.</summary>
     [Test]
     public async Task AlertsRing()
