@@ -68,8 +68,7 @@ public sealed class ApiServerTests : ApiFixture
     {
         await AskAsync("PUT settings/mail", new { server = "127.0.0.1:1", from = "a@example.org", to = "b@example.org", user = "u", password = "hidden" });
         await AskAsync("PUT settings/webhook", new { url = "http://127.0.0.1:1/hidden" });
-        var files = Directory.GetFiles(Gateway.Cluster.ClusterControl.DirectoryIn(Options.Process.DataDirectory)).Where(file => new FileInfo(file).Length > 0);
-        Assert.That(string.Concat(files.Select(File.ReadAllText)), Does.Contain("b@example.org").And.Not.Contain("hidden"));
+        Assert.That(ReadControlFile(), Does.Contain("b@example.org").And.Not.Contain("hidden"));
         Assert.That($"{await AskAsync("GET settings")}{await AskAsync("GET audit")}", Does.Contain("b@example.org").And.Not.Contain("hidden"));
     }
 
@@ -84,8 +83,7 @@ public sealed class ApiServerTests : ApiFixture
         var changed = await AskAsync("PATCH settings/syslog", new { server = "127.0.0.1:2" });
 
         Assert.That(changed.AsObject().Select(field => $"{field.Value}"), Is.EqualTo(["127.0.0.1:2", certificate, certificate]));
-        var files = Directory.GetFiles(Gateway.Cluster.ClusterControl.DirectoryIn(Options.Process.DataDirectory)).Where(file => new FileInfo(file).Length > 0);
-        Assert.That(string.Concat(files.Select(File.ReadAllText)) + await AskAsync("GET settings"), Does.Not.Contain("PRIVATE"));
+        Assert.That(ReadControlFile() + await AskAsync("GET settings"), Does.Not.Contain("PRIVATE"));
         Assert.That((await AskAsync("PATCH settings/syslog", new { certificate = "" }))["certificate"], Is.Null);
         await AskAsync("DELETE settings/syslog");
     }
@@ -186,4 +184,6 @@ public sealed class ApiServerTests : ApiFixture
         await AskAsync("PUT settings/audit-reads", new { on = false });
         Assert.That((await AskAsync("GET audit?did=read"))["items"]!.AsArray().Select(one => $"{one!["path"]}"), Is.EqualTo(["/read"]));
     }
+
+    private string ReadControlFile() => File.ReadAllText(Path.Combine(Options.Process.DataDirectory, "gateway/control/control.json"));
 }

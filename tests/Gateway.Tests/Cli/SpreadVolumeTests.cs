@@ -5,7 +5,7 @@ namespace Gateway.Tests.Cli;
 /// <summary>The volume of <c>up</c> is spread and coded by commands, and is then extracted and recovered.</summary>
 public sealed class SpreadVolumeTests : DisasterFixture
 {
-    private string ControlText => string.Concat(Directory.GetFiles(Data, "control*", SearchOption.AllDirectories).Select(File.ReadAllText));
+    private string ControlText => File.ReadAllText(Path.Combine(Data, "gateway/control/control.json"));
 
     [Test]
     public async Task Nothing_is_spread_without_a_confirmation_or_against_the_rules()

@@ -27,5 +27,5 @@ public sealed class ManyClaimsTests : CsiFixture
         Assert.That(ControlBytes(), Is.EqualTo(before).And.Positive);
     }
 
-    private long ControlBytes() => new DirectoryInfo(Path.Combine(Options.Process.DataDirectory, "gateway/control")).GetFiles().Sum(file => file.Length);
+    private long ControlBytes() => new FileInfo(Path.Combine(Options.Process.DataDirectory, "gateway/control/control.json")).Length;
 }

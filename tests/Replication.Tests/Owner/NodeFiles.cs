@@ -3,10 +3,11 @@ namespace Gateway.Replication.Tests.Owner;
 /// <summary>Damages the files of a node.</summary>
 internal static class NodeFiles
 {
-    /// <summary>Finds the bytes in the node's files and changes the first of them on the disk.</summary>
+    /// <summary>Finds the bytes in the node's segments and changes the first of them on the disk.</summary>
     public static void FlipInside(string directory, ReadOnlySpan<byte> needle, string files = "*")
     {
-        foreach (var path in Directory.EnumerateFiles(directory, files, SearchOption.AllDirectories))
+        // A node that runs renames its other files at any time.
+        foreach (var path in Directory.EnumerateFiles(directory, $"{files}.segment", SearchOption.AllDirectories))
         {
             var content = File.ReadAllBytes(path);
 

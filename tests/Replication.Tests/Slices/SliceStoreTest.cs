@@ -13,7 +13,8 @@ public sealed class SliceStoreTest
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private string _path = "";
-    private LinuxDisk _disk = null!;
+    private LinuxDisk _directory = null!;
+    private MeasuredDisk _disk = null!;
     private SliceStore _store = null!;
     private Exception? _failure;
     private SliceStoreOptions _options = null!;
@@ -22,7 +23,8 @@ public sealed class SliceStoreTest
     public void Open()
     {
         _path = Path.Join(Path.GetTempPath(), $"nasgate-slices-{Path.GetRandomFileName()}");
-        _disk = new LinuxDisk(_path);
+        _directory = new LinuxDisk(_path);
+        _disk = new MeasuredDisk(_directory);
         _failure = null;
         _options = new SliceStoreOptions { SegmentBytes = 8 << 20, ReserveBytes = 0 };
         _store = SliceStore.Open(_disk, _options, e => _failure = e);
@@ -32,7 +34,7 @@ public sealed class SliceStoreTest
     public void Close()
     {
         _store.Dispose();
-        _disk.Dispose();
+        _directory.Dispose();
         Directory.Delete(_path, recursive: true);
         Assert.That(_failure, Is.Null);
     }
@@ -139,17 +141,17 @@ public sealed class SliceStoreTest
     public async Task Slices_of_any_length_fill_the_disk()
     {
         for (ulong i = 1; i <= 20; i++) await Write(i, 3_000_000);
-        Assert.That(AllocatedBytes(), Is.InRange(20 * 3_000_000L, 20 * 3_020_000L + _options.SegmentBytes));
+        Assert.That(_disk.AllocatedBytes, Is.InRange(20 * 3_000_000L, 20 * 3_020_000L + _options.SegmentBytes));
     }
 
     [Test]
     public async Task A_discarded_slice_gives_its_room_back_while_others_stay_in_its_segment()
     {
         for (ulong i = 1; i <= 24; i++) await Write(i, 1_300_000);
-        var before = AllocatedBytes();
+        var before = _disk.AllocatedBytes;
         var files = _disk.List().Count;
         _store.Discard([.. Enumerable.Range(1, 24).Where(i => i % 3 == 0).Select(i => new SliceId(3, (ulong)i))]);
-        await Until(() => AllocatedBytes() < before - 6 * 1_300_000);
+        await Until(() => _disk.AllocatedBytes < before - 6 * 1_300_000);
         Assert.That(_disk.List(), Has.Count.EqualTo(files), "nothing was rewritten");
 
         // A late copy of the request that wrote it.
@@ -217,7 +219,8 @@ public sealed class SliceStoreTest
     public async Task A_full_disk_refuses_slices_and_takes_them_again_after_discards()
     {
         _store.Dispose();
-        _store = SliceStore.Open(new SizedDisk(_disk, 40 << 20), _options, e => _failure = e);
+        _disk.TotalBytes = 40 << 20;
+        _store = SliceStore.Open(_disk, _options, e => _failure = e);
         ulong written = 0;
         while (await Write(written + 1, 2 << 20) == SliceOutcome.Ok) Assert.That(++written, Is.LessThan(30));
         Assert.That(written, Is.GreaterThan(5));
@@ -231,10 +234,10 @@ public sealed class SliceStoreTest
         for (uint segment = 1; segment <= 4; segment++) WriteSegmentOfFirstRelease(segment, [2 * segment - 1, 2 * segment], 1_500_000);
         Reopen();
         for (ulong i = 1; i <= 8; i++) CheckReads(i, 1_500_000);
-        await Until(() => AllocatedBytes() < 8 * 1_520_000);
+        await Until(() => _disk.AllocatedBytes < 8 * 1_520_000);
 
         _store.Discard([.. Enumerable.Range(1, 8).Where(i => i % 2 == 0).Select(i => new SliceId(3, (ulong)i))]);
-        await Until(() => AllocatedBytes() < 4 * 1_510_000 + _options.SegmentBytes);
+        await Until(() => _disk.AllocatedBytes < 4 * 1_510_000 + _options.SegmentBytes);
         Reopen();
         Assert.That(_store.Status.Slices, Is.EqualTo(4));
         for (ulong i = 1; i <= 8; i += 2) CheckReads(i, 1_500_000);
@@ -377,26 +380,6 @@ public sealed class SliceStoreTest
             Assert.That(_store.Read(slice, at, part, []), Is.EqualTo(SliceOutcome.Ok));
             Assert.That(part.AsSpan().SequenceEqual(content.AsSpan(at, part.Length)), Is.True);
         }
-    }
-
-    private long AllocatedBytes()
-    {
-        long bytes = 0;
-        foreach (var name in _disk.List())
-        {
-            try
-            {
-                using var file = _disk.Open(name);
-                bytes += file.AllocatedBytes;
-            }
-            catch (DiskException) when (!_disk.List().Contains(name))
-            {
-                // The store has renamed or deleted the file meanwhile.
-                return AllocatedBytes();
-            }
-        }
-
-        return bytes;
     }
 
     private async Task<SlowlyFreeingDisk> OpenSlowlyFreeingAsync()
