@@ -36,10 +36,10 @@ internal sealed class SliceWriter(IDisk disk, SliceStoreOptions options, SliceCa
     {
         get
         {
-            var free = Math.Max(0, disk.Space.AvailableBytes - options.ReserveBytes);
+            var free = disk.Space.AvailableBytes - options.ReserveBytes;
             var least = options.SegmentBytesIn(0);
             var open = _active is { IsSealed: false } active ? active.Bytes - active.End - 3 * SliceFormat.BlockBytes : 0;
-            return new SliceSpace(free / least * least, Math.Max(0, open));
+            return new SliceSpace(free < 0 ? free : free / least * least, Math.Max(0, open));
         }
     }
 

@@ -2,7 +2,7 @@ namespace Gateway.Replication.Store;
 
 /// <summary>The space on the nodes that store content, which is the space that deleting content frees. In bytes of clients.</summary>
 /// <param name="TotalBytes">What is used plus what still fits.</param>
-/// <param name="AvailableBytes">Negative if the node that decides is owed more than fits on it.</param>
+/// <param name="AvailableBytes">Negative if so much must be freed before anything fits.</param>
 public readonly record struct ContentSpace(long TotalBytes, long AvailableBytes)
 {
     /// <summary>What fits until a node is back: in the journal of a witness, or on the other nodes. No history goes for it.</summary>

@@ -8,10 +8,12 @@ public sealed record NodeFacts(StorageNode Node, Presence Presence)
     /// <summary>Its share of the free space of its file system.</summary>
     public long FreeBytes { get; init; }
 
-    /// <summary>How much more it is owed than fits on it.</summary>
+    /// <summary>What it must free before it has space: for its reserve, and for what it is owed.</summary>
     public long LackingBytes { get; init; }
 
     public long UsedBytes { get; init; }
+
+    public long OwedBytes { get; init; }
 
     /// <summary>Its file system; empty if unknown.</summary>
     public Guid Disk { get; init; }

@@ -75,6 +75,22 @@ public sealed class NodeMap
 
         return fits;
     }
+
+    /// <summary>How much content must be deleted before any fits again. Deleting frees on each node the part that it has of all.</summary>
+    /// <param name="contentBytes">All content of the volume.</param>
+    public long FindLacking(Protection protection, long contentBytes)
+    {
+        return Nodes.Select(LackingOn).Order().FirstOrDefault(IsEnough);
+
+        long LackingOn(NodeFacts node)
+        {
+            var times = Math.Max(1, (double)contentBytes / Math.Max(1, node.UsedBytes + node.OwedBytes));
+            return (long)Math.Min(node.LackingBytes * times, node.LackingBytes + contentBytes);
+        }
+
+        bool IsEnough(long deleted) =>
+            new NodeMap([.. Nodes.Select(node => node with { FreeBytes = LackingOn(node) <= deleted ? 1 : 0 })]).Fits(protection) > 0;
+    }
 }
 
 public enum FailureDomain

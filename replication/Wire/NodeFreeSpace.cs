@@ -10,7 +10,7 @@ public readonly record struct NodeFreeSpaceRequest(Guid Volume) : IWireMessage<N
 
 /// <summary>Space for slices of one volume on a node, beyond its reserve.</summary>
 /// <param name="FileSystem">The same for all nodes that share a file system; empty when the node cannot tell.</param>
-/// <param name="SharedBytes">On the file system, shared with all its other users.</param>
+/// <param name="SharedBytes">On the file system, shared with all its other users. Negative if so much of the reserve is missing.</param>
 /// <param name="OwnBytes">Set aside for this node's slices already.</param>
 public sealed record NodeFreeSpace(Guid FileSystem, long SharedBytes, long OwnBytes) : IWireMessage<NodeFreeSpace>
 {

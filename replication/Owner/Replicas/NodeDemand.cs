@@ -19,11 +19,10 @@ internal sealed record NodeDemand(string Node, NodeFreeSpace FreeSpace, int Copi
 
     /// <summary>
     /// How many bytes of clients still fit on this node. Other nodes on the same file system write their copies too, and use up
-    /// the same space. Negative if they are owed more than fits.
+    /// the same space. Negative if they are owed more than fits, or if the reserve is not whole.
     /// </summary>
     public long ShareOf(IEnumerable<NodeDemand> all)
     {
-        if (IsFull) return -OwedBytes;
         var (space, copies) = (FreeSpace.SharedBytes, 0);
         foreach (var demand in all.Where(IsBeside))
         {
@@ -31,7 +30,8 @@ internal sealed record NodeDemand(string Node, NodeFreeSpace FreeSpace, int Copi
             copies += demand.Copies;
         }
 
-        return space / Math.Max(1, copies);
+        var share = space / Math.Max(1, copies);
+        return IsFull ? Math.Min(share, -OwedBytes) : share;
     }
 
     private bool IsBeside(NodeDemand other) =>

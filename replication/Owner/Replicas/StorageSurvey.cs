@@ -60,10 +60,7 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
 
         var used = (long)(map.Nodes.Sum(node => node.UsedBytes) / (DiskPerByte > 0 ? DiskPerByte : layout.Protection.AsCopies.Width));
         var fits = known.Fits(layout.Protection);
-
-        // Space that is freed on a node goes to the slices that it is owed first.
-        var lacking = fits > 0 ? 0 : known.Nodes.Where(node => node is { Stays: true, FreeBytes: 0 }).Min(node => (long?)node.LackingBytes);
-        return new ContentSpace(used + fits, fits - (lacking ?? 0))
+        return new ContentSpace(used + fits, fits > 0 ? fits : -known.FindLacking(layout.Protection, used))
         {
             IsPartial = map.Nodes.Any(node => node.Node.State != StorageState.Lost && !node.Answers),
             LimitBytes = FindLimit(known, needed),
@@ -110,6 +107,7 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
             FreeBytes = Math.Max(0, share - reserved),
             LackingBytes = Math.Max(0, -share),
             UsedBytes = peer.Condition?.SliceBytes ?? 0,
+            OwedBytes = demand.OwedBytes,
             HasOldJournal = peers.IsOfOldEra(peer),
             Disk = demand.FreeSpace.FileSystem,
         };

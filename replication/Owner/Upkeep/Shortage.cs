@@ -33,7 +33,7 @@ internal readonly record struct Shortage(ContentSpace Space, long HistoryBytes, 
 
     private bool IsLow => Space.OnDataNodes.IsNearlyFull || IsWanted && Space.AvailableBytes < WantedBytes;
 
-    /// <summary>False if a node would still be owed more than fits on it.</summary>
+    /// <summary>False if a node would still be owed more than fits on it, or lack some of its reserve.</summary>
     private bool CanHelp => Space.AvailableBytes + HistoryBytes + ComingBytes >= 0;
 
     /// <summary>False if a change that finds no space need not wait for the history.</summary>

@@ -19,6 +19,9 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
 
     public bool IsFull { get; set; }
 
+    /// <summary>How much of the reserve something else has taken, while the node is full.</summary>
+    public long MissingBytes { get; set; }
+
     /// <summary>The size of a disk that has nothing but the slices; null for the real one.</summary>
     public long? CapacityBytes { get; set; }
 
@@ -73,6 +76,9 @@ internal sealed class HeldNode(INodeRequests inner) : INodeRequests
     public ValueTask<VerifyJournalReply> VerifyJournalAsync(
         VerifyJournalRequest request, CancellationToken cancellation) =>
         inner.VerifyJournalAsync(request, cancellation);
+
+    public NodeFreeSpace FreeSpace(NodeFreeSpaceRequest request) =>
+        IsFull ? new(Guid.Empty, -MissingBytes, 0) : NodeFreeSpace.Of(Condition(new(request.Volume)));
 
     public NodeCondition Condition(NodeConditionRequest request)
     {

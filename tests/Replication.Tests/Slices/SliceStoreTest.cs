@@ -229,6 +229,14 @@ public sealed class SliceStoreTest
     }
 
     [Test]
+    public void A_store_reports_how_much_of_its_reserve_is_missing()
+    {
+        (_disk.TotalBytes, _options) = (10 << 20, _options with { ReserveBytes = 40 << 20 });
+        Reopen();
+        Assert.That((_store.FreeSpace.SharedBytes, _store.Status.AvailableBytes), Is.EqualTo((-30L << 20, 0L)));
+    }
+
+    [Test]
     public async Task Full_segments_of_the_first_release_are_read_and_their_room_comes_back()
     {
         for (uint segment = 1; segment <= 4; segment++) WriteSegmentOfFirstRelease(segment, [2 * segment - 1, 2 * segment], 1_500_000);

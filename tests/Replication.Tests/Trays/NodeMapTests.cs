@@ -13,6 +13,18 @@ public sealed class NodeMapTests
     [TestCase("a1 a2 a3 a4 a5 a6", 2.0)]
     public void What_fits_needs_three_nodes_and_two_hosts(string nodes, double times) => Assert.That(Maps.Of(nodes).Fits(Protection.Copies(3)), Is.EqualTo(times * Maps.FreeBytes));
 
+    [TestCase("a b c", 1000, 0)]
+    [TestCase("a b c:full", 1000, 30, Description = "c has a copy of all content")]
+    [TestCase("a:full b c:full", 1000, 30, Description = "a is not enough")]
+    [TestCase("a:full b c:full d", 1000, 10, Description = "a is enough")]
+    [TestCase("a b c:full", 500, 60, Description = "c has half of all content")]
+    [TestCase("a b c:full", 0, 1030, Description = "c has nothing to free")]
+    public void What_must_be_freed_depends_on_the_nodes_that_are_needed(string nodes, int usedBytes, int lacking)
+    {
+        var facts = Maps.Of(nodes).Nodes.Select(node => node with { UsedBytes = usedBytes, LackingBytes = node.FreeBytes > 0 ? 0 : 10 * (node.Name[0] - 'a' + 1) });
+        Assert.That(new NodeMap([.. facts]).FindLacking(Protection.Copies(3), contentBytes: 1000), Is.EqualTo(lacking));
+    }
+
     [TestCase("a b c", 1, 2)]
     [TestCase("a1 a2 b", 1, 1)]
     [TestCase("a1 a2 b1 b2 c1 c2", 4, 1)]

@@ -63,6 +63,12 @@ public sealed class NodeSpaceTests
         Assert.That(Decide(On(Disk, 900), full, full).AvailableBytes, Is.Zero);
     }
 
+    [TestCase(0, -100)]
+    [TestCase(20, -80)]
+    [TestCase(120, 20)]
+    public void Space_goes_to_a_missing_reserve_first(int own, int available) =>
+        Assert.That(NodeSpace.Decide(PeersOf(On(Disk, -300, own), On(Disk, -300, own), On(Disk, -300, own)), _owed)!.Value.AvailableBytes, Is.EqualTo(available));
+
     [Test]
     public void Too_few_answers_decide_nothing()
     {
@@ -111,7 +117,7 @@ public sealed class NodeSpaceTests
                 FreeSpace = new NodeFreeSpace(told.Disk, told.SharedBytes, told.OwnBytes),
                 Condition = told.IsAway
                     ? null
-                    : new NodeCondition { Outcome = NodeOutcome.Ok, SliceBytes = told.KeptBytes, Full = told.SharedBytes + told.OwnBytes == 0 },
+                    : new NodeCondition { Outcome = NodeOutcome.Ok, SliceBytes = told.KeptBytes, Full = Math.Max(0, told.SharedBytes) + told.OwnBytes == 0 },
             });
         }
 

@@ -67,6 +67,34 @@ public sealed class ShortageTests
         Assert.That(IsStored(volume.Host, deleted), Is.False);
     }
 
+    [Test]
+    public async Task The_history_stays_while_it_cannot_fill_the_reserve_of_a_node_that_is_needed()
+    {
+        await using var volume = await SpreadVolume.StartAsync(3);
+        await volume.GrowAsync(3);
+        await LookAsync(volume.Host);
+        await volume.WriteAsync(2);
+        var deleted = volume.Written[0].Slice;
+        await volume.FreeAsync(1);
+
+        volume["n2"].MissingBytes = 100 << 20;
+        foreach (var node in new[] { "n2", "n1" }) volume[node].IsFull = true;
+        await TestCluster.UntilAsync(() => volume.Host.Status.Nodes.Count(node => node.AvailableBytes == 0) == 2, "both have reported");
+        await LookAsync(volume.Host);
+        Assert.That(await volume.Host.Store.FindSpaceAsync(1), Is.EqualTo(StoreOutcome.NoSpace));
+        Assert.That(IsStored(volume.Host, deleted), "It would help n1 only, and each of the three copies needs a node.");
+        Assert.That(volume.Host.Store.Space.AvailableBytes, Is.Zero, "It does not count as free either.");
+
+        volume["n2"].MissingBytes = 1;
+        await TestCluster.UntilAsync(
+            async () =>
+            {
+                await LookAsync(volume.Host);
+                return !IsStored(volume.Host, deleted);
+            },
+            "it goes once that helps");
+    }
+
     // Setting the history asks for a look. The second one begins when the first has ended.
     private static async Task LookAsync(VolumeHost host)
     {
