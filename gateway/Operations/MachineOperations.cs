@@ -8,10 +8,7 @@ using Gateway.Settings;
 namespace Gateway.Operations;
 
 /// <summary>Lists and removes machines, and puts them into maintenance.</summary>
-/// <remarks>
-/// The operations only change a machine's record; volumes and etcd follow in the background. Each takes what the gateways have
-/// reported.
-/// </remarks>
+/// <remarks>The operations only change a machine's record; volumes and etcd follow in the background.</remarks>
 internal sealed class MachineOperations(IControlPlane control, KnownMachines machines, GatewayOptions options, TimeProvider time)
 {
     private readonly MachineRecords _records = new(control);

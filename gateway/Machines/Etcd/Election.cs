@@ -12,13 +12,11 @@ internal static class Election
     public static async Task<T> WaitOutAsync<T>(
         Func<Task<T>> ask, Func<T, EtcdReport> reportOf, TimeProvider time, CancellationToken cancellation)
     {
-        var began = time.GetTimestamp();
+        var wait = new BoundedWait(DurationMax, Pause, time);
         while (true)
         {
             var answer = await ask();
-            if (HasAllVoters(reportOf(answer)) || time.GetElapsedTime(began) >= DurationMax) return answer;
-
-            await Task.Delay(Pause, time, cancellation);
+            if (HasAllVoters(reportOf(answer)) || !await wait.TryPauseAsync(cancellation)) return answer;
         }
     }
 

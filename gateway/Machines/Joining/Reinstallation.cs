@@ -42,15 +42,13 @@ internal sealed class Reinstallation(IControlPlane control)
         MachineRecord former, bool acceptsLoss, Func<CancellationToken, Task<IReadOnlyList<VolumeReport>>> readVolumesAsync,
         TimeSpan patience, TimeProvider time, CancellationToken cancellation)
     {
-        var began = time.GetTimestamp();
+        var wait = new BoundedWait(patience, LookAgain, time);
         while (true)
         {
             var view = await MachineView.ReadAsync(control, cancellation);
             var survey = new MachineSurvey(view, await readVolumesAsync(cancellation), new EtcdReport(true, []));
             if (OldDiskRule.FindNeed(survey, former, acceptsLoss) is not { } need) return;
-            if (!need.IsTemporary || time.GetElapsedTime(began) >= patience) throw OperationException.Conflict(need.Message);
-
-            await Task.Delay(LookAgain, time, cancellation);
+            if (!need.IsTemporary || !await wait.TryPauseAsync(cancellation)) throw OperationException.Conflict(need.Message);
         }
     }
 

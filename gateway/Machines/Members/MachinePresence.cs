@@ -45,12 +45,10 @@ internal sealed class MachinePresence : IAsyncDisposable
     public static async Task<bool> OutlastsAsync(
         IControlPlane control, string machine, TimeSpan patience, TimeProvider time, CancellationToken cancellation)
     {
-        var began = time.GetTimestamp();
+        var wait = new BoundedWait(patience, LookAgain, time);
         while (await control.ReadAsync(Prefix + machine, cancellation) is not null)
         {
-            if (time.GetElapsedTime(began) >= patience) return true;
-
-            await Task.Delay(LookAgain, time, cancellation);
+            if (!await wait.TryPauseAsync(cancellation)) return true;
         }
 
         return false;

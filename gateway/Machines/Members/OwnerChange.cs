@@ -14,7 +14,7 @@ internal static class OwnerChange
     public static async Task<T> WaitOutAsync<T>(
         Func<Task<MachineSurvey>> ask, Func<MachineSurvey, T> check, TimeProvider time, CancellationToken cancellation)
     {
-        var began = time.GetTimestamp();
+        var wait = new BoundedWait(DurationMax, Pause, time);
         while (true)
         {
             var survey = await ask();
@@ -22,9 +22,9 @@ internal static class OwnerChange
             {
                 return check(survey);
             }
-            catch (OperationException) when (IsUnderWay(survey, time.GetUtcNow()) && time.GetElapsedTime(began) < DurationMax)
+            catch (OperationException) when (IsUnderWay(survey, time.GetUtcNow()))
             {
-                await Task.Delay(Pause, time, cancellation);
+                if (!await wait.TryPauseAsync(cancellation)) throw;
             }
         }
     }
