@@ -125,7 +125,7 @@ public sealed class FileWriter
         var clears = !caller.IsRoot && Permissions.WithoutPrivileges(inode.Mode) != inode.Mode;
 
         // Refuse the write now: at the commit, the client no longer knows which program wrote it.
-        var space = await _store.FindSpaceAsync(bytes.Length + _content.WriteBack.BufferedBytes, cancellation);
+        var space = await _content.WriteBack.FindSpaceAsync(bytes.Length, cancellation);
         if (space != StoreOutcome.Ok) return Refused(StoreStatus.Of(space));
 
         var isUnstable = stability == WriteStability.Unstable;

@@ -29,6 +29,16 @@ internal sealed partial class WriteBack(
 
     public long BufferedBytes => _budget.Used;
 
+    /// <summary>Checks that a write fits on the nodes, beside all that is buffered.</summary>
+    public async ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation)
+    {
+        var outcome = await store.FindSpaceAsync(bytes + BufferedBytes, cancellation);
+        if (outcome != StoreOutcome.NoSpace || store.Space.AvailableBytes < bytes) return outcome;
+
+        // That was too much: buffers count with their whole capacity, and twice once their slices are on the nodes.
+        return await FlushAllAsync() == FileStatus.Ok ? await store.FindSpaceAsync(bytes + BufferedBytes, cancellation) : outcome;
+    }
+
     /// <summary>
     /// Accepts all bytes of a write, or none. They become durable with <see cref="FlushAsync(ulong)"/>, or later in the background.
     /// </summary>

@@ -348,6 +348,22 @@ public sealed class DataTests : TreeFixture
         await CreateAsync(Tree.Root, "g");
     }
 
+    [TestCase(2048, FileStatus.Ok)]
+    [TestCase(2047, FileStatus.NoSpace)]
+    public async Task BufferedWritesCountOnceAgainstTheSpace(int kibibytes, FileStatus second)
+    {
+        var file = await CreateAsync(Tree.Root, "f");
+        Store.Space = Store.Space with { AvailableBytes = kibibytes << 10 };
+        Store.Interfere = call =>
+        {
+            if (call == StoreCall.Execute) Store.Space = Store.Space with { AvailableBytes = (kibibytes - 1024) << 10 };
+            return null;
+        };
+
+        Assert.That((await WriteAsync(file, 0, Pattern(1, 1 << 20), WriteStability.Unstable)).Status, Is.EqualTo(FileStatus.Ok));
+        Assert.That((await WriteAsync(file, 1 << 20, Pattern(2, 1 << 20), WriteStability.Unstable)).Status, Is.EqualTo(second));
+    }
+
     [Test]
     public async Task RemovedFilesTakeTheirBuffersAlong()
     {
