@@ -80,7 +80,7 @@ public sealed class NodeMap
     /// <param name="contentBytes">All content of the volume.</param>
     public long FindLacking(Protection protection, long contentBytes)
     {
-        return Nodes.Select(LackingOn).Order().FirstOrDefault(IsEnough);
+        return Nodes.Select(LackingOn).Distinct().Order().FirstOrDefault(IsEnough);
 
         long LackingOn(NodeFacts node)
         {

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Gateway.Api.Client;
+using Gateway.Cluster;
 using Gateway.Protocol.Nfs3;
 using Gateway.SmbClient;
 
@@ -68,7 +69,7 @@ public sealed class ApiServerTests : ApiFixture
     {
         await AskAsync("PUT settings/mail", new { server = "127.0.0.1:1", from = "a@example.org", to = "b@example.org", user = "u", password = "hidden" });
         await AskAsync("PUT settings/webhook", new { url = "http://127.0.0.1:1/hidden" });
-        Assert.That(ReadControlFile(), Does.Contain("b@example.org").And.Not.Contain("hidden"));
+        Assert.That(ReadControlFiles(), Does.Contain("b@example.org").And.Not.Contain("hidden"));
         Assert.That($"{await AskAsync("GET settings")}{await AskAsync("GET audit")}", Does.Contain("b@example.org").And.Not.Contain("hidden"));
     }
 
@@ -83,7 +84,7 @@ public sealed class ApiServerTests : ApiFixture
         var changed = await AskAsync("PATCH settings/syslog", new { server = "127.0.0.1:2" });
 
         Assert.That(changed.AsObject().Select(field => $"{field.Value}"), Is.EqualTo(["127.0.0.1:2", certificate, certificate]));
-        Assert.That(ReadControlFile() + await AskAsync("GET settings"), Does.Not.Contain("PRIVATE"));
+        Assert.That(ReadControlFiles() + await AskAsync("GET settings"), Does.Not.Contain("PRIVATE"));
         Assert.That((await AskAsync("PATCH settings/syslog", new { certificate = "" }))["certificate"], Is.Null);
         await AskAsync("DELETE settings/syslog");
     }
@@ -185,5 +186,8 @@ public sealed class ApiServerTests : ApiFixture
         Assert.That((await AskAsync("GET audit?did=read"))["items"]!.AsArray().Select(one => $"{one!["path"]}"), Is.EqualTo(["/read"]));
     }
 
-    private string ReadControlFile() => File.ReadAllText(Path.Combine(Options.Process.DataDirectory, "gateway/control/control.json"));
+    // The empty file is the lock, and the temporary one can be renamed at any moment.
+    private string ReadControlFiles() => string.Concat(
+        new DirectoryInfo(ClusterControl.DirectoryIn(Options.Process.DataDirectory)).GetFiles()
+            .Where(file => file.Extension != ".new" && file.Length > 0).Select(file => File.ReadAllText(file.FullName)));
 }

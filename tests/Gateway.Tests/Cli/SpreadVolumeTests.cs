@@ -1,3 +1,4 @@
+using Gateway.Cluster;
 using Gateway.Tests.Nfs.Rpc;
 
 namespace Gateway.Tests.Cli;
@@ -5,7 +6,7 @@ namespace Gateway.Tests.Cli;
 /// <summary>The volume of <c>up</c> is spread and coded by commands, and is then extracted and recovered.</summary>
 public sealed class SpreadVolumeTests : DisasterFixture
 {
-    private string ControlText => File.ReadAllText(Path.Combine(Data, "gateway/control/control.json"));
+    private string ControlText => File.ReadAllText(Path.Combine(ClusterControl.DirectoryIn(Data), "control.json"));
 
     [Test]
     public async Task Nothing_is_spread_without_a_confirmation_or_against_the_rules()

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Gateway.Cluster;
 using Gateway.FileSystem.Claims;
 using Grpc.Core;
 
@@ -27,5 +28,5 @@ public sealed class ManyClaimsTests : CsiFixture
         Assert.That(ControlBytes(), Is.EqualTo(before).And.Positive);
     }
 
-    private long ControlBytes() => new FileInfo(Path.Combine(Options.Process.DataDirectory, "gateway/control/control.json")).Length;
+    private long ControlBytes() => new FileInfo(Path.Combine(ClusterControl.DirectoryIn(Options.Process.DataDirectory), "control.json")).Length;
 }

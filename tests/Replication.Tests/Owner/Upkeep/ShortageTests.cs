@@ -77,8 +77,11 @@ public sealed class ShortageTests
         var deleted = volume.Written[0].Slice;
         await volume.FreeAsync(1);
 
+        // If n1 reported first, the history would rightly go for it.
         volume["n2"].MissingBytes = 100 << 20;
-        foreach (var node in new[] { "n2", "n1" }) volume[node].IsFull = true;
+        volume["n2"].IsFull = true;
+        await TestCluster.UntilAsync(() => volume.Host.Status.Space.AvailableBytes == 0, "n2 has reported");
+        volume["n1"].IsFull = true;
         await TestCluster.UntilAsync(() => volume.Host.Status.Nodes.Count(node => node.AvailableBytes == 0) == 2, "both have reported");
         await LookAsync(volume.Host);
         Assert.That(await volume.Host.Store.FindSpaceAsync(1), Is.EqualTo(StoreOutcome.NoSpace));
