@@ -11,6 +11,9 @@ internal static class Permissions
     public const uint Write = 2;
     public const uint Execute = 1;
 
+    /// <summary>The rwx bits of the owner.</summary>
+    public const uint OfOwner = 0x1C0;
+
     /// <summary>The write bits of owner, group and others.</summary>
     public const uint AnyWrite = 0x92;
 

@@ -431,7 +431,11 @@ internal sealed class FileServer(
         return (now.Smb.Port == 0 ? exports : exports.Concat(shares)).Where(folder => folder.Volume == volume);
     }
 
-    private void GuardRoots(string volume, FileTree tree) => tree.Names.Roots.Replace(FoldersOf(volume).Select(folder => folder.Directory));
+    private void GuardRoots(string volume, FileTree tree)
+    {
+        tree.Names.Roots.Replace(FoldersOf(volume).Select(folder => folder.Directory));
+        tree.Security.Limits.Share(_options.Smb.Shares.Where(share => share.Volume == volume).Select(share => share.Directory));
+    }
 
     // A path may lie in several exports. The most specific one determines the volume.
     private string? VolumeAt(string path) => ExportTable.WithDefaults(_options.Exports, _declared.Keys)

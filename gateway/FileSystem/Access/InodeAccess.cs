@@ -10,6 +10,10 @@ namespace Gateway.FileSystem.Access;
 /// </summary>
 internal class InodeAccess(SidMap sids)
 {
+    /// <summary>The rights that change something.</summary>
+    public const AccessMask Writes = AccessMask.WriteData | AccessMask.AppendData | AccessMask.WriteExtendedAttributes
+        | AccessMask.DeleteChild | AccessMask.WriteAttributes | AccessMask.Delete | AccessMask.WriteDacl | AccessMask.WriteOwner;
+
     /// <summary>Maps the users and groups of the volume to SIDs.</summary>
     public SidMap Sids => sids;
 
@@ -60,8 +64,12 @@ internal class InodeAccess(SidMap sids)
             : Allows(rows, number, inode, token.Caller, Permissions.Execute);
     }
 
+    /// <summary>True when the caller may do what takes an owner, such as changing the permissions.</summary>
+    public virtual bool ActsAsOwner(IRowReader rows, ulong number, in Inode inode, in Caller caller) => IsOwner(inode, caller);
+
     /// <summary>Removes the rights that are denied by something other than the inode's own descriptor.</summary>
-    public virtual AccessMask Limit(IRowReader rows, ulong number, SecurityToken token, AccessMask rights) => rights;
+    /// <param name="directory">Where the inode was found; 0 if that is not known.</param>
+    public virtual AccessMask Limit(IRowReader rows, ulong number, ulong directory, SecurityToken token, AccessMask rights) => rights;
 
     /// <summary>Call when a name has been resolved to an inode. In history, access depends on names too.</summary>
     public virtual void NoteName(IRowReader rows, ulong directory, ReadOnlySpan<byte> name, ulong number)
@@ -135,11 +143,7 @@ internal class InodeAccess(SidMap sids)
             : new PosixAcls(PosixAcl.OfMode(inode.Mode), null);
     }
 
-    /// <summary>The default ACL for new inodes in a directory. Null when they get permission bits only.</summary>
-    public PosixAcl? DefaultOf(IRowReader rows, ulong number, in Inode directory) =>
-        (directory.Flags & (InodeFlags.HasPosixAcls | InodeFlags.HasDescriptor)) == 0 ? null : AclsOf(rows, number, directory).Default;
-
-    public static bool IsOwner(in Inode inode, in Caller caller) => caller.BypassesChecks || caller.Uid == inode.Uid;
+    protected static bool IsOwner(in Inode inode, in Caller caller) => caller.BypassesChecks || caller.Uid == inode.Uid;
 
     /// <summary>True when all the wanted rwx bits are granted. Root needs one execute bit to execute a file.</summary>
     private static bool AllowsByMode(in Inode inode, in Caller caller, uint wanted)

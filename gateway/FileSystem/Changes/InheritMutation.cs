@@ -16,7 +16,7 @@ internal sealed class InheritMutation(VolumeContext volume, Caller caller, Inode
     private FileStatus Inherit(MutationContext context)
     {
         if (!InodeRows.TryGet(context, old, out var from) || !InodeRows.TryGet(context, successor, out var to)) return FileStatus.Stale;
-        if (!Volume.Access.AllowsData(context, old.Number, from, Caller, Permissions.Write, DataAccess.OwnerOverride))
+        if (!Volume.Access.AllowsData(context, old.Number, from, Caller, Permissions.Write, DataAccess.ByMode))
             return FileStatus.AccessDenied;
         if (!Volume.Quotas.Allows(context, to, to with { Uid = from.Uid, Gid = from.Gid })) return FileStatus.QuotaExceeded;
 

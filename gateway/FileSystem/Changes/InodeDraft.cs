@@ -14,6 +14,9 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
     /// <summary>The directory's default ACL; null when the directory has none, or the inode does not inherit it.</summary>
     private PosixAcl? _inherited;
 
+    /// <summary>The directory follows its parent or has its own list, so the same is noted of the inode.</summary>
+    private bool _isDecided;
+
     public InodeType Type => type;
 
     public AttributeChanges Changes => changes;
@@ -38,7 +41,12 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
     public Inode In(MutationContext context, VolumeContext volume, ulong directory, in Inode parent, in Caller caller)
     {
         var clock = context.ClockNanoseconds;
-        if (Descriptor is null && type != InodeType.SymbolicLink) _inherited = volume.Access.DefaultOf(context, directory, parent);
+        if (Descriptor is null && type != InodeType.SymbolicLink && parent.HasAcl)
+        {
+            var above = volume.Access.AclsOf(context, directory, parent);
+            (_inherited, _isDecided) = (above.Default, above.Origin != ListOrigin.Undecided);
+        }
+
         var inode = new Inode
         {
             Type = type,
@@ -74,13 +82,18 @@ internal sealed class InodeDraft(InodeType type, AttributeChanges changes)
         if (Stream.Length > 0) StreamRows.Make(context, number, ref inode, number + 1, Stream);
         AttributeRows.Put(context, number, ref inode, ExtendedAttributes);
         if (Descriptor is not null) DescriptorRows.Put(context, number, ref inode, Descriptor);
-        if (_inherited is not null)
-            PosixAclRows.Put(context, number, ref inode, PosixAcls.OfChild(_inherited, inode.Mode, type == InodeType.Directory));
+        if (_inherited is not null) PosixAclRows.Put(context, number, ref inode, Inherit(_inherited, inode));
         InodeRows.Put(context, number, inode);
         if (type != InodeType.SymbolicLink) return;
 
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         context.Put(RowKeys.One(key, RowKeys.TargetPrefix, number), Target);
+    }
+
+    private PosixAcls Inherit(PosixAcl passedOn, in Inode inode)
+    {
+        var lists = PosixAcls.OfChild(passedOn, inode.Mode, inode.IsDirectory);
+        return _isDecided ? lists with { Origin = PosixInheritance.Classify(lists, passedOn, inode.IsDirectory) } : lists;
     }
 
     private ushort ModeOf(in Inode parent, in Caller caller, uint gid)

@@ -81,6 +81,9 @@ internal sealed class LinkMutation(
     {
         if (inode.IsDirectory || Volume.Roots.Forbids(context, directory, name, Caller)) return FileStatus.NotPermitted;
         if (inode.QuotaDirectory != parent.QuotaDirectory && IsElsewhere(context, inode)) return FileStatus.CrossDevice;
+
+        // A file handle does not say by which name it was found, so all names stay below one limit.
+        if (Volume.Limits.Of(context, id.Number, inode) != Volume.Limits.In(context, directory.Number)) return FileStatus.CrossDevice;
         return inode.Links >= Volume.LinksMax ? FileStatus.TooManyLinks : FileStatus.Ok;
     }
 

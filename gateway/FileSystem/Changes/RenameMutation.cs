@@ -51,6 +51,7 @@ internal sealed class RenameMutation(
         if (status == FileStatus.Ok) status = CheckRoots(context);
         if (status == FileStatus.Ok && _moved.IsDirectory && !_sameDirectory) status = CheckMove(context);
         if (status == FileStatus.Ok && !_sameDirectory && !ChangesNothing()) status = CheckQuotas(context);
+        if (status == FileStatus.Ok && !_sameDirectory && !ChangesNothing()) status = CheckLimits(context);
         if (status != FileStatus.Ok) return Finish(status, _from.Before(), _to.Before());
         return ChangesNothing() ? Finish(FileStatus.Ok, _from.Before(), _to.Before()) : Move(context);
     }
@@ -141,6 +142,12 @@ internal sealed class RenameMutation(
         return Volume.Quotas.Allows(context, before, moved, freed) ? FileStatus.Ok : FileStatus.QuotaExceeded;
     }
 
+    /// <summary>All names of a file stay below one limit, because a file handle does not say by which name it was found.</summary>
+    private FileStatus CheckLimits(MutationContext context) =>
+        !_moved.IsDirectory && _moved.Links > 1 && Volume.Limits.In(context, from.Number) != Volume.Limits.In(context, to.Number)
+            ? FileStatus.CrossDevice
+            : FileStatus.Ok;
+
     private ChangeResult Move(MutationContext context)
     {
         var fromBefore = _from.Before();
@@ -158,12 +165,16 @@ internal sealed class RenameMutation(
             _to.Links++;
             _moved.Parent = to.Number;
             Volume.Audit.ForgetPaths();
+            Volume.Limits.NoteMove(context);
         }
 
+        var isListChanged = !_sameDirectory && Following.AfterMove(context, Volume, _link.Inode, ref _moved, to.Number, Caller);
         if (!_sameDirectory) QuotaDirectories.Adopt(context, to.Number, _to, _link.Inode, ref _moved);
         _moved.Touch(context.ClockNanoseconds, KeepsDeclared);
         InodeRows.Put(context, _link.Inode, _moved);
-        Volume.Opens.RecordMove(context, new InodeId(_link.Inode, _moved.Generation), (from, fromName), (to, toName));
+        var id = new InodeId(_link.Inode, _moved.Generation);
+        Volume.Opens.RecordMove(context, id, (from, fromName), (to, toName));
+        if (isListChanged) NotifyChange(context, id, _moved, ChangedParts.Security);
         PutChanged(context, to, ref _to, toBefore);
         if (_sameDirectory) _from = _to;
         else PutChanged(context, from, ref _from, fromBefore);

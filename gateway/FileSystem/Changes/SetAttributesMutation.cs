@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Tables;
@@ -73,8 +72,8 @@ internal sealed class SetAttributesMutation(
     {
         if (guard is { } time && time.Nanoseconds != inode.ChangeTime) return FileStatus.GuardMismatch;
 
-        var owner = InodeAccess.IsOwner(inode, Caller);
-        if (!MaySetOwner(inode)) return FileStatus.NotPermitted;
+        var owner = Volume.Access.ActsAsOwner(context, id.Number, inode, Caller);
+        if (!MaySetOwner(inode, owner)) return FileStatus.NotPermitted;
         if (!owner && IsForOwner()) return FileStatus.NotPermitted;
 
         var touches = changes.AccessTime.Kind != TimeChangeKind.Unchanged
@@ -102,11 +101,11 @@ internal sealed class SetAttributesMutation(
             : FileStatus.AccessDenied;
     }
 
-    private bool MaySetOwner(in Inode inode)
+    private bool MaySetOwner(in Inode inode, bool isOwner)
     {
         if (Caller.BypassesChecks) return true;
-        if (changes.Uid is { } uid && (Caller.Uid != inode.Uid || uid != inode.Uid)) return false;
-        return changes.Gid is not { } gid || (Caller.Uid == inode.Uid && (gid == inode.Gid || Caller.IsMember(gid)));
+        if (changes.Uid is { } uid && (!isOwner || uid != inode.Uid)) return false;
+        return changes.Gid is not { } gid || (isOwner && (gid == inode.Gid || Caller.IsMember(gid)));
     }
 
     /// <summary>
@@ -127,7 +126,8 @@ internal sealed class SetAttributesMutation(
             if ((inode.Flags & InodeFlags.HasPosixAcls) != 0)
             {
                 var lists = PosixAclRows.Get(context, id.Number);
-                PosixAclRows.Put(context, id.Number, ref inode, lists with { Access = lists.Access.WithMode(mode) });
+                var changed = lists with { Access = lists.Access.WithMode(mode) };
+                PosixAclRows.Put(context, id.Number, ref inode, Following.AfterChange(context, Volume, id.Number, inode, lists, changed));
             }
         }
         else if (!inode.IsDirectory && (gives || (changes.Size is not null && !Caller.IsRoot)))

@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Security;
@@ -11,7 +10,8 @@ namespace Gateway.FileSystem.Changes;
 internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller, InodeId id, SecurityDescriptor descriptor)
     : TreeMutation(volume, caller, null)
 {
-    private readonly byte[] _bytes = descriptor.ToBytes();
+    /// <summary>Null if the DACL is too long. It was derived from POSIX ACLs then, and any shorter one would lock somebody out.</summary>
+    private readonly byte[]? _bytes = descriptor.Dacl is { IsTooLong: true } ? null : descriptor.ToBytes();
 
     protected override AuditSubject? Subject => new(AuditAction.Permit, id);
 
@@ -21,8 +21,8 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
 
         var before = inode.Before();
         var status = FileStatus.Ok;
-        if (inode.IsStream) status = FileStatus.InvalidArgument;
-        else if (!InodeAccess.IsOwner(inode, Caller)) status = FileStatus.NotPermitted;
+        if (inode.IsStream || _bytes is null) status = FileStatus.InvalidArgument;
+        else if (!Volume.Access.ActsAsOwner(context, id.Number, inode, Caller)) status = FileStatus.NotPermitted;
         else if (!FitsNewOwner(context, inode)) status = FileStatus.QuotaExceeded;
         if (status == FileStatus.Ok)
         {
@@ -41,11 +41,13 @@ internal sealed class SetDescriptorMutation(VolumeContext volume, Caller caller,
 
     /// <summary>
     /// True when a client writes back the descriptor that was derived from the permission bits or the POSIX ACLs. These are then kept: a
-    /// descriptor cannot express the mask of an ACL, nor every sticky bit.
+    /// descriptor cannot express the mask of an ACL, nor every sticky bit. Not every client sends the flag for automatic inheritance back.
     /// </summary>
     private bool IsWrittenBack(MutationContext context, in Inode inode) =>
         (inode.Flags & InodeFlags.HasDescriptor) == 0
-        && Volume.Access.DescriptorOf(context, id.Number, inode).ToBytes().AsSpan().SequenceEqual(_bytes);
+        && Volume.Access.DescriptorOf(context, id.Number, inode) is { Dacl.IsTooLong: false } derived
+        && (derived.ToBytes().AsSpan().SequenceEqual(_bytes)
+            || (derived with { Control = derived.Control & ~SecurityControl.DaclAutoInherited }).ToBytes().AsSpan().SequenceEqual(_bytes));
 
     private bool FitsNewOwner(MutationContext context, in Inode inode)
     {

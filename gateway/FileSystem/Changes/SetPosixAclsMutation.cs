@@ -1,4 +1,3 @@
-using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Security;
@@ -19,7 +18,7 @@ internal sealed class SetPosixAclsMutation(
         if (!InodeRows.TryGet(context, id, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
 
         var before = inode.Before();
-        var status = Check(inode);
+        var status = Check(context, inode);
         if (status == FileStatus.Ok)
         {
             Set(context, ref inode);
@@ -33,10 +32,10 @@ internal sealed class SetPosixAclsMutation(
         };
     }
 
-    private FileStatus Check(in Inode inode)
+    private FileStatus Check(MutationContext context, in Inode inode)
     {
         if (inode.IsStream || inode.Type == InodeType.SymbolicLink) return FileStatus.InvalidArgument;
-        if (!InodeAccess.IsOwner(inode, Caller)) return FileStatus.NotPermitted;
+        if (!Volume.Access.ActsAsOwner(context, id.Number, inode, Caller)) return FileStatus.NotPermitted;
         return changes.Default is null || inode.IsDirectory ? FileStatus.Ok : FileStatus.InvalidArgument;
     }
 
@@ -48,7 +47,7 @@ internal sealed class SetPosixAclsMutation(
             changes.SetsDefault ? changes.Default : present.Default);
         inode.Mode = (ushort)((inode.Mode & ~PosixAcl.ModeBits) | lists.Access.Mode);
         if (!Caller.BypassesChecks && !Caller.IsMember(inode.Gid)) inode.Mode &= unchecked((ushort)~Permissions.SetGid);
-        PosixAclRows.Put(context, id.Number, ref inode, lists);
+        PosixAclRows.Put(context, id.Number, ref inode, Following.AfterChange(context, Volume, id.Number, inode, present, lists));
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
         InodeRows.Put(context, id.Number, inode);
     }

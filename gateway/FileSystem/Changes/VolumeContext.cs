@@ -31,6 +31,9 @@ internal sealed class VolumeContext(
     /// <summary>Names that only root may change.</summary>
     public ServedRoots Roots { get; } = new(store);
 
+    /// <summary>Those of the live tree.</summary>
+    public required ShareLimits Limits { get; init; }
+
     /// <summary>False for history, which is read-only.</summary>
     public bool IsWritable => past is null;
 

@@ -13,13 +13,18 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
 {
     public bool HasChanged { get; private set; }
 
-    /// <summary>The inode is private, or in a private directory. Valid after the mutation has run.</summary>
+    /// <summary>The inode has its own list, or is in a directory that has. Valid after the mutation has run.</summary>
     public bool IsPrivate { get; set; }
 
     /// <summary>Access was not given, because it is private.</summary>
     public bool HasWithheld { get; protected set; }
 
+    /// <summary>The job has nothing to change below the inode.</summary>
+    public bool EndsWalk { get; protected set; }
+
     protected PermissionJob Job => job;
+
+    protected SidMap Sids => Volume.Access.Sids;
 
     protected sealed override ChangeResult Run(MutationContext context)
     {
@@ -31,7 +36,7 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
         HasChanged = after != before;
         if (HasChanged)
         {
-            after.Write(context, id.Number, ref inode);
+            after.Write(context, Volume, id.Number, ref inode);
             inode.Touch(context.ClockNanoseconds);
             InodeRows.Put(context, id.Number, inode);
             NotifyChange(context, id, inode, ChangedParts.Attributes | ChangedParts.Security);
@@ -43,15 +48,23 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
     /// <summary>The permissions that the inode is to get. Null if the ACL would be too long.</summary>
     public virtual InodePermissions? Decide(IRowReader rows, ulong number, in Inode inode, InodePermissions before)
     {
-        var grants = inode.Type == InodeType.SymbolicLink ? [] : Choose(job.Grants, before, number);
-        var owned = job.Owner is { } owner ? before.GivenTo(owner, Volume.Access.Sids, inode.IsDirectory) : Demote(before, inode);
-        return inode.Type == InodeType.SymbolicLink ? owned : Edit(owned, grants, inode.IsDirectory);
+        var (isTop, hasList) = (number == job.Top.Number, inode.Type != InodeType.SymbolicLink);
+        var settled = hasList ? Settle(before, isTop) : before;
+        var grants = hasList ? Choose(job.Grants, settled, number) : [];
+        var owned = (job.Owner ?? (isTop && job.TakesTop ? 0 : (uint?)null)) is { } owner
+            ? settled.GivenTo(owner, Sids, inode.IsDirectory)
+            : Demote(settled, inode);
+        if (!hasList) return owned;
+
+        // What had a descriptor has POSIX ACLs after a replacement.
+        var edited = Edit(owned, grants, inode.IsDirectory);
+        return job.Replaces ? edited?.With(isTop ? ListOrigin.Own : ListOrigin.Parent) : edited;
     }
 
     /// <summary>What is private stays with its owner, who may have no other right to it, unless that user is denied.</summary>
     protected InodePermissions Demote(InodePermissions permissions, in Inode inode) =>
         job.Demoted.Contains(permissions.Uid) && (!IsPrivate || job.Grants.Contains(new(Trustee.User(permissions.Uid), AccessLevel.None)))
-            ? permissions.GivenTo(0, Volume.Access.Sids, inode.IsDirectory)
+            ? permissions.GivenTo(0, Sids, inode.IsDirectory)
             : permissions;
 
     /// <summary>Null if the ACL would be too long.</summary>
@@ -59,11 +72,10 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
     {
         if (grants.Count == 0 && !job.Replaces) return permissions;
 
-        var sids = Volume.Access.Sids;
         if (permissions.Descriptor is { } descriptor && !job.Replaces)
-            return GrantEdits.Apply(descriptor, grants, sids, isDirectory) is { } one ? permissions.With(one, sids, isDirectory) : null;
+            return GrantEdits.Apply(descriptor, grants, Sids, isDirectory) is { } one ? permissions.With(one, Sids, isDirectory) : null;
 
-        var lists = GrantEdits.Apply(permissions.ToAcls(sids), grants, job.Replaces, permissions.Gid, isDirectory);
+        var lists = GrantEdits.Apply(permissions.ToAcls(Sids), grants, job.Replaces, permissions.Gid, isDirectory);
         return lists is null ? null : permissions.With(lists);
     }
 
@@ -72,21 +84,34 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
     {
         if (job.Replaces || number == job.Top.Number) return grants;
 
-        var list = new GrantList(permissions.ToAcls(Volume.Access.Sids).Access, permissions.Gid);
-        IsPrivate |= job.Readers.Any(reader => reader != Trustee.User(permissions.Uid) && !list.Admits(reader) && !IsShutOut(reader));
-        HasWithheld = IsPrivate && grants.Any(grant => grant.Level > Grant.LevelOf(list.Find(grant.Trustee) ?? 0));
-        return IsPrivate ? [.. grants.Where(grant => Narrows(grant, list))] : grants;
+        IsPrivate |= HasOwnList(permissions);
+        if (!IsPrivate) return grants;
 
-        // A job that was interrupted meets inodes from which it has removed a reader itself. They have all its grants.
-        bool IsShutOut(Trustee reader) => grants.Any(grant => grant.Trustee == reader && grant.Bits == 0)
-            && grants.Where(grant => grant.Bits != 0).All(grant => list.Admits(grant.Trustee));
+        var list = permissions.ToList(Sids);
+        HasWithheld = grants.Any(grant => grant.Level > Grant.LevelOf(list.Find(grant.Trustee) ?? 0));
+        return [.. grants.Where(grant => Narrows(grant, list))];
     }
 
+    protected bool HasOwnList(InodePermissions permissions) => new OwnLists(job, Sids).Has(permissions);
+
+    // An entry keeps wider ones from its trustee, so removing it may give more.
     private static bool Narrows(Grant grant, GrantList list) => grant.Level switch
     {
         AccessLevel.None => true,
         AccessLevel.Read => list.Find(grant.Trustee) is { } bits && Grant.LevelOf(bits) == AccessLevel.Write,
-        null => list.Find(grant.Trustee) is > 0,
+        null => list.Find(grant.Trustee) is > 0 and var bits
+            && !list.Entries.Any(other => other.Trustee.Kind > grant.Trustee.Kind && Grant.LevelOf(other.Bits) > Grant.LevelOf(bits)),
         _ => false,
     };
+
+    // Stores whether it follows its parent, before the lists change and could no longer tell.
+    private InodePermissions Settle(InodePermissions permissions, bool isTop)
+    {
+        if (!job.ChangesLists) return permissions;
+        if (isTop) return permissions.With(ListOrigin.Own) with { Limit = job.Limit == ShareLimit.None ? permissions.Limit : job.Limit };
+        if (job.Replaces) return permissions with { Limit = ShareLimit.None };
+        if (IsPrivate || permissions.Origin != ListOrigin.Undecided) return permissions;
+
+        return permissions.With(HasOwnList(permissions) ? ListOrigin.Client : ListOrigin.Parent);
+    }
 }

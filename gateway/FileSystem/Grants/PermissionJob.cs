@@ -26,10 +26,25 @@ internal sealed record PermissionJob(InodeId Top, string Path)
 
     public IReadOnlyList<Grant> Grants { get; init; } = [];
 
-    /// <summary>All other entries are removed, also in what is private.</summary>
+    /// <summary>All other entries are removed, and everything below follows the top, also what had its own list.</summary>
     public bool Replaces { get; init; }
 
+    /// <summary>The top follows its parent again. It has no grants then.</summary>
+    public bool Inherits { get; init; }
+
+    /// <summary>With <see cref="Inherits"/>: the top was moved, and only what follows is changed. Such a job has no row.</summary>
+    public bool IsOfMove { get; init; }
+
+    /// <summary>The top gets this limit. None leaves it as it is.</summary>
+    public ShareLimit Limit { get; init; }
+
     public uint? Owner { get; init; }
+
+    /// <summary>Root gets the top, whose owner would otherwise stay above its list after leaving a group.</summary>
+    public bool TakesTop { get; init; }
+
+    /// <summary>False if only owners change.</summary>
+    public bool ChangesLists => Grants.Count > 0 || Replaces || Inherits || Limit != ShareLimit.None;
 
     /// <summary>
     /// The permissions of this moment are restored: those of the trustees of <see cref="Grants"/>, or all if there are none. Only its
@@ -37,8 +52,11 @@ internal sealed record PermissionJob(InodeId Top, string Path)
     /// </summary>
     public Moment? Source { get; init; }
 
-    /// <summary>Who could read the top before. What one of them cannot read is private, and is not opened to anybody else.</summary>
+    /// <summary>Who could read the top before. It decides about what neither follows nor has its own list yet.</summary>
     public IReadOnlyList<Trustee> Readers { get; init; } = [];
+
+    /// <summary>Those of them who could write.</summary>
+    public IReadOnlyList<Trustee> Writers { get; init; } = [];
 
     /// <summary>The users who lose the right to write at the top. Root gets their files, because an owner may do anything.</summary>
     public IReadOnlySet<uint> Demoted { get; init; } = FrozenSet<uint>.Empty;
@@ -52,7 +70,7 @@ internal sealed record PermissionJob(InodeId Top, string Path)
         if (row.IsEmpty || row[0] != Version) throw new InvalidDataException("The row of a change of permissions is malformed.");
 
         using var reader = new BinaryReader(new MemoryStream(row[1..].ToArray()), Encoding.UTF8);
-        return new PermissionJob(new InodeId(reader.ReadUInt64(), reader.ReadUInt32()), reader.ReadString())
+        var job = new PermissionJob(new InodeId(reader.ReadUInt64(), reader.ReadUInt32()), reader.ReadString())
         {
             IsRecursive = true,
             Id = reader.ReadInt64(),
@@ -64,6 +82,16 @@ internal sealed record PermissionJob(InodeId Top, string Path)
             Readers = ReadList(ReadTrustee),
             Demoted = ReadList(reader.ReadUInt32).ToHashSet(),
             Excluded = ReadList(reader.ReadUInt64),
+        };
+
+        // The row of an earlier version ends here.
+        return reader.BaseStream.Position == reader.BaseStream.Length ? job : job with
+        {
+            Inherits = reader.ReadBoolean(),
+            Replaces = reader.ReadBoolean(),
+            TakesTop = reader.ReadBoolean(),
+            Limit = (ShareLimit)reader.ReadByte(),
+            Writers = ReadList(ReadTrustee),
         };
 
         Trustee ReadTrustee() => new((TrusteeKind)reader.ReadByte(), reader.ReadUInt32());
@@ -80,7 +108,9 @@ internal sealed record PermissionJob(InodeId Top, string Path)
         writer.Write(Path);
         writer.Write(Id);
         writer.Write(Undo);
-        writer.Write(Replaces);
+
+        // An earlier version knows nothing of inheriting, and would replace every list with an empty one.
+        writer.Write(Replaces && !Inherits);
         WriteOptional(Owner, writer.Write);
         WriteOptional(Source, moment =>
         {
@@ -95,6 +125,11 @@ internal sealed record PermissionJob(InodeId Top, string Path)
         WriteList(Readers, WriteTrustee);
         WriteList(Demoted, writer.Write);
         WriteList(Excluded, writer.Write);
+        writer.Write(Inherits);
+        writer.Write(Replaces);
+        writer.Write(TakesTop);
+        writer.Write((byte)Limit);
+        WriteList(Writers, WriteTrustee);
         return row.ToArray();
 
         void WriteTrustee(Trustee trustee)

@@ -29,7 +29,7 @@ internal sealed record KeptPath(string Path, KeptReason Reason);
 
 internal enum KeptReason
 {
-    /// <summary>Fewer can read it than the top, so it was not opened to others.</summary>
+    /// <summary>It has its own list, so it was not opened to others.</summary>
     Private,
 
     /// <summary>It is the directory of another share.</summary>

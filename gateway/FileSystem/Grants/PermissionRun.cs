@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Services;
@@ -11,7 +12,7 @@ namespace Gateway.FileSystem.Grants;
 /// Walks the tree of a job, and changes each inode. A directory is changed before it is listed, so what is created meanwhile inherits the
 /// new permissions. One thread runs it; any may read <see cref="Progress"/>.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Reads current and earlier rows, and makes two kinds of changes.")]
+[SuppressMessage("Maintainability", "CA1506", Justification = "Reads current and earlier rows, and makes three kinds of changes.")]
 internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
 {
     /// <summary>The inodes that are changed together, so that they share flushes of the journal.</summary>
@@ -32,7 +33,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
     {
         var left = new Stack<(Item Directory, ulong Cookie)>();
         var status = await ChangeAsync([new Item(job.Top, 0, job.Path, job.IsRecursive, IsPrivate: false)], left, cancellation);
-        _progress = _progress with { Done = 1, Total = Survey(withOwners: false, cancellation).Sum(page => (long)page.Count) };
+        _progress = _progress with { Done = 1, Total = job.IsOfMove ? 0 : ListTree(cancellation).LongCount() };
         while (status == FileStatus.Ok && left.TryPop(out var place))
         {
             cancellation.ThrowIfCancellationRequested();
@@ -46,8 +47,8 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         return status;
     }
 
-    /// <summary>The lists of the top before and after the change; null if the job will fail.</summary>
-    public (GrantList Before, GrantList After)? Preview()
+    /// <summary>The permissions of the top before and after the change; null if the job will fail.</summary>
+    public (InodePermissions Before, InodePermissions After)? Preview()
     {
         if (Plan([new Item(job.Top, 0, job.Path, IsWalked: false, IsPrivate: false)], out var mutations) != FileStatus.Ok) return null;
 
@@ -55,22 +56,56 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         if (!InodeRows.TryGet(rows, job.Top, out var inode)) return null;
 
         var before = InodePermissions.Read(rows, job.Top.Number, inode);
-        return mutations[0].Decide(rows, job.Top.Number, inode, before) is { } after ? (ListOf(before), ListOf(after)) : null;
-
-        GrantList ListOf(InodePermissions permissions) => new(permissions.ToAcls(tree.Sids).Access, permissions.Gid);
+        return mutations[0].Decide(rows, job.Top.Number, inode, before) is { } after ? (before, after) : null;
     }
+
+    /// <summary>The same as lists.</summary>
+    public (GrantList Before, GrantList After)? PreviewLists() =>
+        Preview() is var (before, after) ? (before.ToList(tree.Sids), after.ToList(tree.Sids)) : null;
 
     /// <summary>The owner of each inode, if it depends on their groups whether users lose the right to write. Else nothing.</summary>
     public IEnumerable<uint> ListOwnersAtRisk(CancellationToken cancellation)
     {
-        if (job.Owner is not null || Preview() is not var (before, after)) return [];
+        if (job.Owner is not null || PreviewLists() is not var (before, after)) return [];
 
         var isAtRisk = before.Entries.Concat(after.Entries).Select(entry => entry.Trustee).Any(one =>
             !job.Grants.Any(grant => grant is { Trustee.Kind: TrusteeKind.User, Level: not null } && grant.Trustee == one)
             && Writes(before.Find(one) ?? before.Find(Trustee.Everyone)) && !Writes(after.Find(one)));
-        return isAtRisk ? Survey(withOwners: true, cancellation).SelectMany(page => page.Owners) : [];
+        return isAtRisk ? ListTree(cancellation).Select(FindOwner).OfType<uint>() : [];
+
+        uint? FindOwner(ulong number)
+        {
+            using var rows = tree.Store.OpenSnapshot();
+            return InodeRows.TryGet(rows, number, out var inode) ? inode.Uid : null;
+        }
 
         static bool Writes(uint? bits) => Grant.LevelOf(bits ?? 0) == AccessLevel.Write;
+    }
+
+    /// <summary>The top, and all inodes below it that the job does not leave out. It changes nothing.</summary>
+    /// <param name="skips">Asked about each directory after it was returned. Null enters all.</param>
+    public IEnumerable<ulong> ListTree(CancellationToken cancellation, Func<ulong, bool>? skips = null)
+    {
+        yield return job.Top.Number;
+
+        var left = new Stack<(ulong Directory, ulong Cookie)>([(job.Top.Number, 0)]);
+        while (job.IsRecursive && left.TryPop(out var place))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            List<NameLink> links;
+            using (var rows = tree.Store.OpenSnapshot())
+            {
+                links = InodeRows.ListEntries(rows, place.Directory, Together, place.Cookie).ConvertAll(entry => entry.Link);
+                if (links.Count == Together) left.Push((place.Directory, links[^1].Cookie + 1));
+                links.RemoveAll(link => IsExcluded(rows, link));
+            }
+
+            foreach (var link in links)
+            {
+                yield return link.Inode;
+                if (link.Type == InodeType.Directory && skips?.Invoke(link.Inode) != true) left.Push((link.Inode, 0));
+            }
+        }
     }
 
     // Claims are served on their own, like the directories of other shares.
@@ -78,28 +113,6 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         _excluded.Contains(link.Inode) || (link.Type == InodeType.Directory && link.Inode == ClaimRows.Top(rows));
 
     private void Keep(string path, KeptReason reason) => _progress = _progress.Keep(path, reason);
-
-    // The top, and then all entries below it in pages.
-    private IEnumerable<(int Count, List<uint> Owners)> Survey(bool withOwners, CancellationToken cancellation)
-    {
-        yield return (1, tree.View.TryDescribe(job.Top, out var top) ? [top.Uid] : []);
-
-        var left = new Stack<(ulong Directory, ulong Cookie)>([(job.Top.Number, 0)]);
-        while (job.IsRecursive && left.TryPop(out var place))
-        {
-            cancellation.ThrowIfCancellationRequested();
-            using var rows = tree.Store.OpenSnapshot();
-            var (entries, owners) = (InodeRows.ListEntries(rows, place.Directory, Together, place.Cookie), new List<uint>());
-            if (entries.Count == Together) left.Push((place.Directory, entries[^1].Link.Cookie + 1));
-            foreach (var (_, link) in entries)
-            {
-                if (link.Type == InodeType.Directory && !IsExcluded(rows, link)) left.Push((link.Inode, 0));
-                if (withOwners && InodeRows.TryGet(rows, link.Inode, out var inode)) owners.Add(inode.Uid);
-            }
-
-            yield return (entries.Count, owners);
-        }
-    }
 
     private List<Item> List(Item directory, ulong cookie, out int count, out ulong next)
     {
@@ -145,7 +158,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
             else if (result.Status != FileStatus.Ok) return result.Status;
             else if (mutation.HasWithheld && !item.IsPrivate) Keep(item.Path, KeptReason.Private);
 
-            if (item.IsWalked) left.Push((item with { IsPrivate = mutation.IsPrivate }, 0));
+            if (item.IsWalked && !mutation.EndsWalk) left.Push((item with { IsPrivate = mutation.IsPrivate }, 0));
         }
 
         _progress = _progress with { Changed = _progress.Changed + mutations.Count(mutation => mutation.HasChanged) };
@@ -157,7 +170,9 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         var volume = tree.Mutations.Volume;
         if (job.Source is not { } moment)
         {
-            mutations = [.. items.Select(item => new GrantMutation(volume, item.Id, job) { IsPrivate = item.IsPrivate })];
+            mutations = items.ConvertAll(item => job.Inherits
+                ? new FollowMutation(volume, item.Id, job)
+                : new GrantMutation(volume, item.Id, job) { IsPrivate = item.IsPrivate });
             return FileStatus.Ok;
         }
 
@@ -176,6 +191,6 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
     private static InodePermissions? Find(IRowReader rows, InodeId id) =>
         InodeRows.TryGet(rows, id, out var inode) ? InodePermissions.Read(rows, id.Number, inode) : null;
 
-    /// <param name="IsPrivate">It is in a private directory.</param>
+    /// <param name="IsPrivate">It is in a directory that has its own list.</param>
     private sealed record Item(InodeId Id, ulong Directory, string Path, bool IsWalked, bool IsPrivate);
 }

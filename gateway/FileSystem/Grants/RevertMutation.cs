@@ -7,7 +7,7 @@ namespace Gateway.FileSystem.Grants;
 
 /// <summary>
 /// Gives one inode the permissions that it had, or the entries of some trustees. One that did not exist then inherits from its directory
-/// again, unless it is private.
+/// again, unless it has its own list.
 /// </summary>
 /// <param name="earlier">Null if it did not exist.</param>
 /// <param name="directory">Has its earlier permissions already.</param>
@@ -23,19 +23,10 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, Permissio
         var old = earlier is null || inode.IsDirectory ? earlier : earlier with { Mode = earlier.Mode & (before.Mode | ~SetId) };
         if (old is not null && Job.Grants.Count == 0) return old;
         if (inode.Type == InodeType.SymbolicLink) return before;
+        if (old is not null) return RevertEntries(number, inode, before, old);
+        if (InodePermissions.Find(rows, directory) is not { } parent) return before;
 
-        if (old is not null)
-        {
-            // The grants of this job are removals. So this asks whether nothing else has changed, except by a demotion.
-            var owned = before.Uid == 0 && old.Uid != 0 ? before.GivenTo(old.Uid, Volume.Access.Sids, inode.IsDirectory) : before;
-            return Edit(old, Job.Grants, inode.IsDirectory) == Edit(owned, Job.Grants, inode.IsDirectory)
-                ? old
-                : Edit(before, Choose(FindGrants(old), before, number), inode.IsDirectory);
-        }
-
-        if (!InodeRows.TryGet(rows, directory, out var parent)) return before;
-
-        var inherited = Inherit(rows, parent, inode, before);
+        var inherited = Following.Reset(before, parent, Sids, inode.IsDirectory);
         var grants = Choose(FindGrants(inherited), before, number);
         if (Job.Grants.Count > 0) return Edit(Demote(before, inode), grants, inode.IsDirectory);
 
@@ -43,9 +34,24 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, Permissio
         return IsPrivate ? before : Demote(inherited, inode);
     }
 
+    private InodePermissions? RevertEntries(ulong number, in Inode inode, InodePermissions before, InodePermissions old)
+    {
+        // What has got its own list since must not get the entries back, even if the lists differ in nothing else.
+        IsPrivate |= number != Job.Top.Number && before.Origin.IsOwn && !HasOwnList(old);
+
+        // The grants of this job are removals. So this asks whether nothing else has changed, except by a demotion.
+        var owned = before.Uid == 0 && old.Uid != 0 ? before.GivenTo(old.Uid, Sids, inode.IsDirectory) : before;
+        return !IsPrivate && WithoutEntries(old, inode.IsDirectory) == WithoutEntries(owned, inode.IsDirectory)
+            ? old with { Limit = before.Limit }
+            : Edit(before, Choose(FindGrants(old), before, number), inode.IsDirectory);
+    }
+
+    private InodePermissions? WithoutEntries(InodePermissions permissions, bool isDirectory) =>
+        Edit(permissions with { Limit = ShareLimit.None }, Job.Grants, isDirectory)?.With(ListOrigin.Own);
+
     private List<Grant> FindGrants(InodePermissions source)
     {
-        var list = new GrantList(source.ToAcls(Volume.Access.Sids).Access, source.Gid);
+        var list = source.ToList(Sids);
         return
         [
             .. from grant in Job.Grants
@@ -53,18 +59,5 @@ internal sealed class RevertMutation(VolumeContext volume, InodeId id, Permissio
                let isListed = bits > 0 || (bits == 0 && grant.Trustee.Kind == TrusteeKind.User)
                select grant with { Level = isListed ? Grant.LevelOf(bits.GetValueOrDefault()) : null },
         ];
-    }
-
-    private InodePermissions Inherit(IRowReader rows, in Inode parent, in Inode inode, InodePermissions before)
-    {
-        var sids = Volume.Access.Sids;
-        var creator = new SecurityToken(new Caller(inode.Uid, inode.Gid), sids);
-        if (Inheritance.ForChild(Volume.Access.DescriptorOf(rows, directory, parent), null, creator, inode.IsDirectory) is { } inherited)
-            return before.With(inherited, sids, inode.IsDirectory);
-
-        var list = Volume.Access.DefaultOf(rows, directory, parent);
-        var isExecutable = inode.IsDirectory || (before.Mode & (Permissions.Execute << 6)) != 0;
-        var mode = (list?.Mode ?? parent.Mode) & (isExecutable ? PosixAcl.ModeBits : PosixAcl.ModeBits & ~Permissions.AnyExecute);
-        return before.With(list is null ? new PosixAcls(PosixAcl.OfMode(mode), null) : PosixAcls.OfChild(list, mode, inode.IsDirectory));
     }
 }

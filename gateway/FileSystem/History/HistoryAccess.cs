@@ -16,6 +16,9 @@ namespace Gateway.FileSystem.History;
 internal sealed class HistoryAccess(IVolumeStore store, InodeAccess current, HistoryNames names, HistoryFolder? folder)
     : InodeAccess(current.Sids)
 {
+    // The limit of a share counts as it is now.
+    private readonly InodeAccess _then = new(current.Sids);
+
     private delegate bool Check(IRowReader rows, ulong number, in Inode inode);
 
     public override bool Allows(IRowReader rows, ulong number, in Inode inode, in Caller caller, uint wanted)
@@ -30,7 +33,7 @@ internal sealed class HistoryAccess(IVolumeStore store, InodeAccess current, His
     public override bool AllowsData(
         IRowReader rows, ulong number, in Inode inode, in Caller caller, uint wanted, DataAccess access)
     {
-        if (!current.AllowsData(rows, number, inode, caller, wanted, access)) return false;
+        if (!_then.AllowsData(rows, number, inode, caller, wanted, access)) return false;
         var who = caller;
         return access == DataAccess.CheckedAtOpen || caller.BypassesChecks || AllowsNow(
             rows, number, who.Uid, Passes(who),
@@ -38,19 +41,20 @@ internal sealed class HistoryAccess(IVolumeStore store, InodeAccess current, His
     }
 
     public override bool AllowsReading(IRowReader rows, ulong number, in Inode inode, SecurityToken token) =>
-        current.AllowsReading(rows, number, inode, token)
+        _then.AllowsReading(rows, number, inode, token)
         && AllowsNow(
             rows, number, token, (IRowReader latest, ulong one, in Inode now) => current.AllowsReading(latest, one, now, token));
 
     public override bool AllowsTraversal(IRowReader rows, ulong number, in Inode inode, SecurityToken token) =>
-        current.AllowsTraversal(rows, number, inode, token) && AllowsNow(rows, number, token, Passes(token));
+        _then.AllowsTraversal(rows, number, inode, token) && AllowsNow(rows, number, token, Passes(token));
 
     // The right to delete is left as it is: it may come from the directory at that time, and has no effect in history.
-    public override AccessMask Limit(IRowReader rows, ulong number, SecurityToken token, AccessMask rights)
+    public override AccessMask Limit(IRowReader rows, ulong number, ulong directory, SecurityToken token, AccessMask rights)
     {
         var isReached = AllowsNow(rows, number, token, (IRowReader latest, ulong one, in Inode inode) =>
         {
-            rights &= AccessCheck.Granted(current.DescriptorOf(latest, one, inode), null, token) | AccessMask.Delete;
+            var granted = AccessCheck.Granted(current.DescriptorOf(latest, one, inode), null, token);
+            rights &= current.Limit(latest, one, 0, token, granted) | AccessMask.Delete;
             return true;
         });
         return isReached ? rights : AccessMask.None;

@@ -66,6 +66,13 @@ public sealed class PathWalker
         return new InodeId(number, InodeRows.TryGet(rows, number, out var inode) ? inode.Generation : 0);
     }
 
+    /// <summary>False for an empty directory, and for one that no longer exists.</summary>
+    internal bool HasEntries(InodeId directory)
+    {
+        using var rows = Store.OpenSnapshot();
+        return InodeRows.TryGet(rows, directory, out var inode) && inode is { IsDirectory: true, Entries: > 0 };
+    }
+
     /// <summary>Whether a user may enter and list each of the directories.</summary>
     internal bool MayList(List<InodeId> directories, SecurityToken token)
     {

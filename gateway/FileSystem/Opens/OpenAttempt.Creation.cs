@@ -15,7 +15,7 @@ internal sealed partial class OpenAttempt
         if (read.Status == FileStatus.Stale) return Step.Again;
         if (read.Descriptor is not { } parent) return new OpenResult(read.Status);
 
-        var status = MayMake(parent);
+        var status = MayMake(directory.Inode, parent);
         if (status == FileStatus.Ok && !MakesDirectory && !HasSpace(0)) status = FileStatus.NoSpace;
         if (status != FileStatus.Ok) return new OpenResult(status);
 
@@ -70,11 +70,11 @@ internal sealed partial class OpenAttempt
     }
 
     /// <summary>The checks of MS-FSA 2.1.5.1.1.</summary>
-    private FileStatus MayMake(SecurityDescriptor parent)
+    private FileStatus MayMake(InodeId directory, SecurityDescriptor parent)
     {
         var needed = MakesDirectory ? AccessMask.AppendData : AccessMask.WriteData;
-        if (request.ReadOnlyShare || (AccessCheck.Granted(parent, request.Token) & needed) == 0)
-            return FileStatus.AccessDenied;
+        var rights = table.Tree.Security.Limit(directory, null, request.Token, AccessCheck.Granted(parent, request.Token));
+        if (request.ReadOnlyShare || (rights & needed) == 0) return FileStatus.AccessDenied;
         if (request.Descriptor?.Owner is { } owner && !AccessCheck.AllowsOwner(owner, request.Token))
             return FileStatus.InvalidOwner;
 

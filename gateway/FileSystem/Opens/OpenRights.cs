@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Services;
 
@@ -15,8 +16,7 @@ internal static class OpenRights
     private const AccessMask DataWrites = AccessMask.WriteData | AccessMask.AppendData;
 
     /// <summary>The rights that a read-only share never grants.</summary>
-    public const AccessMask Writes = DataWrites | AccessMask.WriteExtendedAttributes | AccessMask.DeleteChild
-        | AccessMask.WriteAttributes | AccessMask.Delete | AccessMask.WriteDacl | AccessMask.WriteOwner;
+    public const AccessMask Writes = InodeAccess.Writes;
 
     /// <summary>Ok, or the status for rights that are never granted.</summary>
     public static FileStatus Check(AccessMask wanted, SecurityToken token)
@@ -58,18 +58,19 @@ internal static class OpenRights
             if (around.Descriptor is null) return (around.Status, AccessMask.None);
         }
 
-        return await GrantedBelowAsync(tree, inode, around.Descriptor, token, cancellation);
+        return await GrantedBelowAsync(tree, inode, around.Descriptor, token, cancellation, directory);
     }
 
     /// <summary>The same when the descriptor of the directory has been read.</summary>
     public static async ValueTask<(FileStatus Status, AccessMask Rights)> GrantedBelowAsync(
-        TreeServices tree, InodeId inode, SecurityDescriptor? directory, SecurityToken token, CancellationToken cancellation)
+        TreeServices tree, InodeId inode, SecurityDescriptor? directory, SecurityToken token, CancellationToken cancellation,
+        InodeId? foundIn = null)
     {
         var own = await tree.Security.ReadDescriptorAsync(inode, cancellation);
         if (own.Descriptor is not { } descriptor) return (own.Status, AccessMask.None);
 
         var rights = AccessCheck.Granted(descriptor, directory, token) & AccessMask.FileAll;
-        return (FileStatus.Ok, tree.IsHistorical ? tree.Security.Limit(inode, token, rights) : rights);
+        return (FileStatus.Ok, tree.Security.Limit(inode, foundIn, token, rights));
     }
 
     /// <summary>Removes the rights that the read-only attribute or a read-only share takes away.</summary>

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows;
 
@@ -14,6 +15,8 @@ internal sealed record InodeVersion(Inode Inode, IReadOnlyList<(byte Kind, byte[
     public static IReadOnlyList<byte> Kinds { get; } = [RowKeys.ExtendedAttributesPrefix, RowKeys.DescriptorPrefix, RowKeys.TargetPrefix];
 
     public int RowBytes => Rows.Sum(row => row.Value.Length);
+
+    public InodePermissions Permissions => InodePermissions.Parse(Inode, RowOf(RowKeys.DescriptorPrefix));
 
     /// <summary>Null if there is no such inode.</summary>
     public static InodeVersion? Read(IRowReader rows, ulong number)
@@ -45,6 +48,18 @@ internal sealed record InodeVersion(Inode Inode, IReadOnlyList<(byte Kind, byte[
         && (Inode.Dos, Inode.BirthTime) == (other.Inode.Dos, other.Inode.BirthTime)
         && (Inode.IsDirectory || Inode.ModifyTime == other.Inode.ModifyTime)
         && RowOf(RowKeys.ExtendedAttributesPrefix).SequenceEqual(other.RowOf(RowKeys.ExtendedAttributesPrefix));
+
+    /// <summary>The same inode with other permissions.</summary>
+    public InodeVersion With(InodePermissions permissions)
+    {
+        var kind = permissions.Descriptor is not null ? InodeFlags.HasDescriptor
+            : permissions.Lists is not null ? InodeFlags.HasPosixAcls : 0;
+        var inode = Inode with { Uid = permissions.Uid, Gid = permissions.Gid, Mode = (ushort)permissions.Mode, Limit = permissions.Limit };
+        var others = Rows.Where(one => one.Kind != RowKeys.DescriptorPrefix);
+        return new(
+            inode with { Flags = (Inode.Flags & ~AclFlags) | kind },
+            permissions.ToRow() is { } row ? [.. others, (RowKeys.DescriptorPrefix, row)] : [.. others]);
+    }
 
     /// <summary>The same inode, accessible only to its owner.</summary>
     public InodeVersion Closed() => new(

@@ -20,7 +20,10 @@ internal sealed class RestoreChanges
     /// <summary>Files and directories that get an earlier owner, group, mode or ACL. Each also counts as a change.</summary>
     public long Permissions { get; private set; }
 
-    /// <summary>The first of those.</summary>
+    /// <inheritdoc cref="RestoreJob.KeepsPermissions"/>
+    public bool KeepsPermissions { get; init; }
+
+    /// <summary>The first paths that get earlier permissions.</summary>
     public List<string> PermissionPaths { get; } = [];
 
     /// <summary>The path at which the restore ended, because its user may not change it.</summary>
@@ -36,7 +39,7 @@ internal sealed class RestoreChanges
     /// <param name="latest">The current or last state of the historical inode. Null if that is not known.</param>
     public void ComparePermissions(RestorePlace place, InodeVersion past, InodeVersion? latest)
     {
-        if (latest is null || latest.Inode.Type != past.Inode.Type || past.HasPermissionsOf(latest)) return;
+        if (KeepsPermissions || latest is null || latest.Inode.Type != past.Inode.Type || past.HasPermissionsOf(latest)) return;
         if (Permissions++ < PathsMax) PermissionPaths.Add(place.Path);
     }
 }

@@ -11,6 +11,7 @@ namespace Gateway.FileSystem.Restores;
 /// <remarks>
 /// <code>
 /// "#restore"   0x01 | is a copy (1) | second (8) | moment (4) | run (4) | source (8) | directory (8) | undo (8) | first new (8) | path
+/// "#restore-keeps"   0x01 | undo (8)      while the restore with that undo time keeps the present permissions
 /// </code>
 /// </remarks>
 /// <param name="Moment">The moment of the source. Only its number and its run are used.</param>
@@ -30,6 +31,9 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
     /// <summary>Inodes with this number and higher ones were created after the restore began.</summary>
     public ulong FirstNew { get; init; } = ulong.MaxValue;
 
+    /// <summary>Only content and names come back. Owners, modes and ACLs stay as they are now, or as they last were.</summary>
+    public bool KeepsPermissions { get; init; }
+
     /// <summary>Null if the restore may change anything. It is not in the row, so a resumed restore has none (ADR 45).</summary>
     public RestoreRights? Rights { get; init; }
 
@@ -45,13 +49,14 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
 
         var moment = new Moment(
             0, BinaryPrimitives.ReadUInt32LittleEndian(row[10..]), 0, BinaryPrimitives.ReadUInt32LittleEndian(row[14..]));
-        return new RestoreJob(
+        var job = new RestoreJob(
             moment, BinaryPrimitives.ReadInt64LittleEndian(row[2..]), BinaryPrimitives.ReadUInt64LittleEndian(row[18..]),
             BinaryPrimitives.ReadUInt64LittleEndian(row[26..]), Encoding.UTF8.GetString(row[HeadBytes..]), row[1] != 0)
         {
             Undo = BinaryPrimitives.ReadInt64LittleEndian(row[34..]),
             FirstNew = BinaryPrimitives.ReadUInt64LittleEndian(row[42..]),
         };
+        return job with { KeepsPermissions = rows.TryGet(RowKeys.RestoreKeeps, out var keeps) && keeps.SequenceEqual(job.ToKeepsRow()) };
     }
 
     /// <summary>True for a restore that would have to replace <c>/claims</c>, or the directory of a claim.</summary>
@@ -66,6 +71,15 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
 
         return ClaimRows.Pins(rows, Directory, Name)
             && !(Directory == top && InodeRows.TryGet(then, Source, out var source) && source.IsDirectory);
+    }
+
+    /// <summary>A row of its own, because an earlier version could not read a longer row of the job.</summary>
+    public byte[] ToKeepsRow()
+    {
+        var row = new byte[1 + sizeof(long)];
+        row[0] = Version;
+        BinaryPrimitives.WriteInt64LittleEndian(row.AsSpan(1), Undo);
+        return row;
     }
 
     public byte[] ToRow()

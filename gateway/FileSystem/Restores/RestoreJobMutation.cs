@@ -20,11 +20,13 @@ internal sealed class RestoreJobMutation(RestoreJob? job) : Mutation
         if (job is null)
         {
             context.Delete(RowKeys.RestoreJob);
+            if (context.TryGet(RowKeys.RestoreKeeps, out _)) context.Delete(RowKeys.RestoreKeeps);
         }
         else if (!job.IsCopy || Fills || !InodeRows.TryGetLink(context, job.Directory, job.Name, out _))
         {
             Begun = job with { FirstNew = InodeRows.GetCounters(context).NextInode };
             context.Put(RowKeys.RestoreJob, Begun.ToRow());
+            if (job.KeepsPermissions) context.Put(RowKeys.RestoreKeeps, job.ToKeepsRow());
         }
     }
 }

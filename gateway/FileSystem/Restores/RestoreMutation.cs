@@ -16,6 +16,9 @@ namespace Gateway.FileSystem.Restores;
 internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> steps, RestoredOpens opens)
     : TreeMutation(volume, Caller.Root, null)
 {
+    /// <inheritdoc cref="RestoreJob.KeepsPermissions"/>
+    public bool KeepsPermissions { get; init; }
+
     protected override ValueTask YieldAsync(IOpenFiles table, CancellationToken cancellation) => opens.YieldAsync(
         steps.Select(step => (step as Link)?.Replaced ?? (step as Unlink)?.Present).OfType<PresentInode>(), cancellation);
 
@@ -91,6 +94,9 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         inode.Flags &= ~InodeFlags.IsUnnamed;
         if (!inode.IsDirectory) inode.Links++;
         else (inode.Parent, inode.Links) = (directory, inode.Links == 0 ? 2 + step.Subdirectories : inode.Links);
+        if (inode.IsDirectory) Volume.Limits.NoteMove(context);
+        if (KeepsPermissions && inode.IsDirectory && !step.Inode.IsNew)
+            Following.AfterMove(context, Volume, number, ref inode, directory, Caller);
         inode.Touch(context.ClockNanoseconds);
         QuotaDirectories.Adopt(context, directory, parent, number, ref inode);
         InodeRows.Put(context, number, inode);
@@ -153,7 +159,7 @@ internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> st
         var number = step.Inode.Number;
         if (!InodeRows.TryGet(context, number, out var inode)) return;
 
-        RestoredRows.Reset(context, number, ref inode, step.Historical);
+        RestoredRows.Reset(context, number, ref inode, step.Historical, KeepsPermissions);
         InodeRows.Put(context, number, inode);
         NotifyChange(context, new InodeId(number, inode.Generation), inode, ChangedParts.Attributes | ChangedParts.Security);
         if (NameRows.TryGetOwn(context, number, out var above, out _))

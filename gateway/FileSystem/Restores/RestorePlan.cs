@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Tables;
 using static Gateway.FileSystem.Restores.RestoreStep;
 
@@ -11,12 +12,18 @@ internal sealed class RestorePlan
 {
     private readonly RestoreScope _scope;
     private readonly FilePlan _files;
+    private readonly PresentPermissions? _kept;
     private long _steps;
 
-    public RestorePlan(RestoreScope scope) => (_scope, _files) = (scope, new FilePlan(scope, Changes));
+    public RestorePlan(RestoreScope scope, SidMap sids)
+    {
+        var keeps = scope.Job.KeepsPermissions;
+        Changes = new RestoreChanges { KeepsPermissions = keeps };
+        (_scope, _files, _kept) = (scope, new FilePlan(scope, Changes), keeps ? new PresentPermissions(scope, sids) : null);
+    }
 
     /// <summary>Complete when all steps were enumerated.</summary>
-    public RestoreChanges Changes { get; } = new();
+    public RestoreChanges Changes { get; }
 
     /// <summary>When the steps have ended: AccessDenied or QuotaExceeded if the user of the restore may not take them all.</summary>
     public FileStatus Outcome => Changes.Refused is not null ? FileStatus.AccessDenied
@@ -62,6 +69,7 @@ internal sealed class RestorePlan
     private IEnumerable<RestoreStep> Entry(RestorePlace place, ulong source, PresentInode? present)
     {
         var past = _scope.ReadHistory(source);
+        past = _kept?.Apply(place, source, past, present) ?? past;
         if (Rights?.AllowsEntry(_scope, place, source, past, present) == false) yield return new Refuse(place);
         if (!past.Inode.IsDirectory) CountFile(place, source, past, present);
         if (past.Inode.IsDirectory)
@@ -122,7 +130,11 @@ internal sealed class RestorePlan
         Changes.Add(RestoreChange.Added, place);
         Changes.ComparePermissions(place, past, _scope.FindLatest(source));
         Growth?.Add(place, _scope.Historical, source, past.Inode);
-        var inode = new RestoredInode(_scope.CanReturn(source) ? source : 0) { IsNew = true };
+        var inode = new RestoredInode(_scope.CanReturn(source) ? source : 0)
+        {
+            IsNew = true,
+            Permissions = _kept is null ? null : past.Permissions,
+        };
         yield return new Descend(_files.Copy(place, inode, source, past, replaced: null));
         yield return new Descend(Entries(place, inode, source));
         yield return new Reset(inode, past, Streams: 0);
@@ -131,6 +143,7 @@ internal sealed class RestorePlan
     private IEnumerable<RestoreStep> Update(RestorePlace place, ulong source, InodeVersion past, PresentInode present)
     {
         var (inode, before) = (new RestoredInode(present.Number), _steps);
+        if (_kept is not null) past = past.With(present.Version.Permissions);
         var hasStreams = _scope.HasContentOf(present, source, past);
         var hasAttributes = past.HasAttributesOf(present.Version);
         if (!hasStreams || !hasAttributes) Changes.Add(RestoreChange.Changed, place);

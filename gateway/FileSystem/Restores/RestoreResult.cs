@@ -5,7 +5,7 @@ namespace Gateway.FileSystem.Restores;
 /// Stale: the history does not reach back to the time. NoEntry: the path did not exist then. PathNotFound: the target directory does not
 /// exist. Exists: the target path of a copy already exists. InvalidArgument, NameTooLong: a path has an invalid name. NotPermitted: only
 /// root may change the path of a served directory. AccessDenied, QuotaExceeded: see <see cref="RestoreOrder.OnBehalfOf"/>.
-/// CannotDelete: the restore would replace claims.
+/// SharingViolation: that user could not replace a file that is open. CannotDelete: the restore would replace claims.
 /// </param>
 internal sealed record RestoreResult(FileStatus Status)
 {
@@ -40,6 +40,10 @@ internal sealed record RestoreOrder(string Path, long? Second, string? Snapshot 
 
     /// <summary>False if served directories must stay where they are.</summary>
     public bool IsByRoot { get; init; } = true;
+
+    /// <inheritdoc cref="RestoreJob.KeepsPermissions"/>
+    /// <remarks>A restore that is not <see cref="IsByRoot"/> always keeps them.</remarks>
+    public bool KeepsPermissions { get; init; }
 
     /// <summary>The user whose permissions and quotas limit the restore; null for no limit. Not with <see cref="IsByRoot"/>.</summary>
     public Caller? OnBehalfOf { get; init; }

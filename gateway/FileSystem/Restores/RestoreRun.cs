@@ -41,14 +41,32 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
         if (past is null) return StoreStatus.Of(outcome);
         if (!InodeRows.TryGet(past, job.Source, out _)) return FileStatus.Stale;
 
-        var plan = new RestorePlan(new RestoreScope(tree.Store, past, job));
+        var plan = new RestorePlan(new RestoreScope(tree.Store, past, job), tree.Sids);
         Changes = plan.Changes;
         foreach (var step in plan.Steps(cancellation))
         {
+            if (job.Rights is not null && await FindOpenAsync(step, cancellation) is { } open)
+            {
+                Changes.Refused = open.Path;
+                return FileStatus.SharingViolation;
+            }
+
             if (await take(step) is var status and not FileStatus.Ok) return status;
         }
 
         return plan.Outcome;
+    }
+
+    // By hand, a user could not replace or remove a file whose open does not share that.
+    private async ValueTask<RestorePlace?> FindOpenAsync(RestoreStep step, CancellationToken cancellation)
+    {
+        var (place, present) = step switch
+        {
+            RestoreStep.Link link => (link.Place, link.Replaced),
+            RestoreStep.Unlink unlink => (unlink.Place, unlink.Present),
+            _ => (null, null),
+        };
+        return present is null || await _opens.MayReplaceAsync(present, cancellation) ? null : place;
     }
 
     private async ValueTask<FileStatus> TakeAsync(RestoreStep step, CancellationToken cancellation)
@@ -71,7 +89,8 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
     {
         if (_batch.Count == 0) return FileStatus.Ok;
 
-        var result = await tree.Mutations.RunAsync(new RestoreMutation(tree.Mutations.Volume, _batch, _opens), cancellation);
+        var mutation = new RestoreMutation(tree.Mutations.Volume, _batch, _opens) { KeepsPermissions = job.KeepsPermissions };
+        var result = await tree.Mutations.RunAsync(mutation, cancellation);
         (_batch, _bytes) = ([], 0);
         if (result.Status == FileStatus.Ok) await _opens.FollowAsync();
         return result.Status;

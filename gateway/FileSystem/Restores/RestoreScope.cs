@@ -54,6 +54,15 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
         return InodeVersion.Read(new LatestRows(rows, null), number);
     }
 
+    /// <summary>The directory in which an inode is now, or last was; 0 if that is not known.</summary>
+    public ulong FindLastDirectory(ulong number)
+    {
+        using var rows = store.OpenSnapshot();
+        return NameRows.TryGetDirectory(rows, number, out var directory) ? directory
+            : Tombstone.TryGet(rows, number, out var tombstone) ? tombstone.Directory
+            : 0;
+    }
+
     public bool HasContentOf(PresentInode present, ulong source, InodeVersion then)
     {
         using var rows = store.OpenSnapshot();

@@ -1,3 +1,4 @@
+using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Tables;
 
 namespace Gateway.FileSystem.Restores;
@@ -70,6 +71,9 @@ internal sealed class RestoredInode(ulong number = 0)
 
     /// <summary>It is created by this restore, so a directory has no entries yet.</summary>
     public bool IsNew { get; init; }
+
+    /// <summary>Those of a new directory, which the rows may not have yet.</summary>
+    public InodePermissions? Permissions { get; init; }
 }
 
 /// <summary>An inode as it is now, and how many streams it has.</summary>

@@ -27,6 +27,14 @@ internal sealed class RestoredOpens(OpenTable table)
             await table.YieldAsync(inode, CachingUse.Unname, cancellation);
         }));
 
+    /// <summary>False while an open does not share its deletion. Handles that a client only caches are given up first.</summary>
+    public async ValueTask<bool> MayReplaceAsync(PresentInode present, CancellationToken cancellation)
+    {
+        var inode = new InodeId(present.Number, present.Version.Inode.Generation);
+        if (!table.MayBeReplaced(inode)) await table.YieldAsync(inode, CachingUse.Unname, cancellation);
+        return table.MayBeReplaced(inode);
+    }
+
     /// <summary>In the sequencer. An inode has lost a name.</summary>
     public void NoteUnlinked(InodeId inode)
     {

@@ -60,8 +60,11 @@ internal static class RestoredRows
     }
 
     /// <summary>The caller writes the inode.</summary>
-    public static void Reset(MutationContext rows, ulong number, ref Inode inode, InodeVersion past)
+    public static void Reset(MutationContext rows, ulong number, ref Inode inode, InodeVersion past, bool keepsPermissions)
     {
+        // They may have changed since the step was planned.
+        if (keepsPermissions) past = past.With(InodePermissions.Read(rows, number, inode));
+
         var then = past.Inode;
         (inode.Mode, inode.Uid, inode.Gid, inode.Dos) = (then.Mode, then.Uid, then.Gid, then.Dos);
         (inode.ModifyTime, inode.BirthTime, inode.ExtendedAttributeBytes) = (then.ModifyTime, then.BirthTime, then.ExtendedAttributeBytes);

@@ -37,6 +37,8 @@ public sealed record AccessControlEntry(AceType Type, AceFlags Flags, AccessMask
     /// <summary>Applies to the object itself, and not only to its children.</summary>
     public bool IsEffective => (Flags & AceFlags.InheritOnly) == 0;
 
+    public bool IsInherited => (Flags & AceFlags.Inherited) != 0;
+
     public bool IsObjectType => Type is (>= AceType.AccessAllowedObject and <= AceType.SystemAlarmObject)
         or AceType.AccessAllowedCallbackObject or AceType.AccessDeniedCallbackObject
         or AceType.SystemAuditCallbackObject or AceType.SystemAlarmCallbackObject;

@@ -1,9 +1,10 @@
 namespace Gateway.FileSystem.Security;
 
-/// <summary>Applies grants to both kinds of ACL. A directory passes them on to what is created in it (ADR 43).</summary>
+/// <summary>Applies grants to both kinds of ACL. A directory passes them on to what is created in it (ADR 56).</summary>
 internal static class GrantEdits
 {
     private const uint OwnerExecute = Permissions.Execute << 6;
+    private const uint MaskWrite = Permissions.Write << 3;
     private const AccessMask Reading = AccessMask.FileRead | AccessMask.FileExecute;
     private const AccessMask Writing = AccessMask.FileAll & ~(AccessMask.WriteDacl | AccessMask.WriteOwner);
 
@@ -13,10 +14,16 @@ internal static class GrantEdits
     {
         // A file stays executable or not, as with X in chmod.
         var allowed = isDirectory || (lists.Access.Mode & OwnerExecute) != 0 ? 7u : 6u;
-        var access = Edit(lists.Access);
-        if (!isDirectory) return access is null ? null : new PosixAcls(access, null);
+        var access = lists.Origin == ListOrigin.ParentReadOnly && !replaces ? EditBelowMode(lists.Access) : Edit(lists.Access);
+        if (access is null) return null;
+        if (!isDirectory) return lists with { Access = access };
 
-        return access is not null && Edit(lists.Default ?? lists.Access) is { } inherited ? new PosixAcls(access, inherited) : null;
+        return Edit(lists.Default ?? lists.Access) is { } inherited ? lists with { Access = access, Default = inherited } : null;
+
+        // The entries follow the parent, and the mode keeps the right to write from them.
+        PosixAcl? EditBelowMode(PosixAcl list) => Edit(list.IsMinimal ? list : list.WithMode(list.Mode | MaskWrite)) is { } edited
+            ? edited.WithMode(edited.Mode & ~PosixInheritance.SharedWrite)
+            : null;
 
         PosixAcl? Edit(PosixAcl list)
         {
@@ -27,9 +34,11 @@ internal static class GrantEdits
     }
 
     /// <summary>All other entries stay, with their flags and in their order. Null if the DACL would be too long.</summary>
+    /// <remarks>In one that follows its parent, the grants are inherited. Entries of its own stay, unless they allow more.</remarks>
     public static SecurityDescriptor? Apply(SecurityDescriptor descriptor, IReadOnlyList<Grant> grants, SidMap sids, bool isDirectory)
     {
-        var flags = isDirectory ? AceFlags.ObjectInherit | AceFlags.ContainerInherit : AceFlags.None;
+        var follows = descriptor.Origin.Follows;
+        var flags = (isDirectory ? AceFlags.ObjectInherit | AceFlags.ContainerInherit : 0) | (follows ? AceFlags.Inherited : 0);
 
         // No DACL grants everything.
         List<AccessControlEntry> entries = descriptor.Dacl is { } dacl
@@ -38,17 +47,18 @@ internal static class GrantEdits
         foreach (var (trustee, level) in grants)
         {
             var sid = trustee.ToSid(sids);
-            entries.RemoveAll(entry => entry.Sid.Equals(sid) || entry.Sid.Equals(ClientSids.Show(sid, sids)));
+            entries.RemoveAll(entry => (entry.Sid.Equals(sid) || entry.Sid.Equals(ClientSids.Show(sid, sids)))
+                && (!follows || entry.IsInherited || (entry.Allows && level != AccessLevel.Write)));
             if (level is null) continue;
 
             // As in a POSIX ACL, the entry of a user decides alone, whatever the groups may do.
             var rights = level == AccessLevel.Write ? Writing : level == AccessLevel.Read ? Reading : AccessMask.None;
-            if (trustee.Kind == TrusteeKind.User && level != AccessLevel.Write)
-                entries.Insert(0, new AccessControlEntry(AceType.AccessDenied, flags, Writing & ~rights, sid));
+            if (rights != AccessMask.None) entries.Add(new AccessControlEntry(AceType.AccessAllowed, flags, rights, sid));
+            if (trustee.Kind != TrusteeKind.User || level == AccessLevel.Write) continue;
 
             // Windows expects explicit entries before inherited ones.
-            var at = entries.FindLastIndex(entry => (entry.Flags & AceFlags.Inherited) == 0) + 1;
-            if (rights != AccessMask.None) entries.Insert(at, new AccessControlEntry(AceType.AccessAllowed, flags, rights, sid));
+            var at = follows ? entries.FindLastIndex(entry => !entry.IsInherited) + 1 : 0;
+            entries.Insert(at, new AccessControlEntry(AceType.AccessDenied, flags, Writing & ~rights, sid));
         }
 
         var edited = new AccessControlList(entries);

@@ -50,11 +50,14 @@ internal sealed class GrantList
     /// <summary>True if the trustee may read by its own entry, or has none and everyone may read.</summary>
     public bool Admits(Trustee trustee) => ((Find(trustee) ?? _others) & Permissions.Read) != 0;
 
+    /// <summary>The same for the right to write.</summary>
+    public bool Writes(Trustee trustee) => ((Find(trustee) ?? _others) & Permissions.Write) != 0;
+
     /// <summary>What a caller may do who is not the owner.</summary>
     public AccessLevel LevelOf(Caller caller) => Find(Trustee.User(caller.Uid)) is { } own
         ? Grant.LevelOf(own)
         : Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group && caller.IsMember(entry.Trustee.Id))
-            .Select(entry => entry.Bits).DefaultIfEmpty(_others).Max(Grant.LevelOf);
+            .Select(entry => entry.Bits).Concat(caller.IsMember(_gid) ? [_owningGroup] : []).DefaultIfEmpty(_others).Max(Grant.LevelOf);
 
     /// <param name="bits">Null removes the entry.</param>
     public void Set(Trustee trustee, uint? bits)

@@ -119,7 +119,7 @@ public static class Inheritance
         Control = child.Control | SecurityControl.DaclPresent,
     };
 
-    internal static AccessControlList OwnerOnly(Sid owner) => new(
+    private static AccessControlList OwnerOnly(Sid owner) => new(
         new AccessControlEntry(AceType.AccessAllowed, AceFlags.None, AccessMask.FileAll, owner),
         new AccessControlEntry(AceType.AccessAllowed, AceFlags.None, AccessMask.FileAll, WellKnownSids.LocalSystem));
 }

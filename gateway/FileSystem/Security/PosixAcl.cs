@@ -115,8 +115,10 @@ public sealed class PosixAcl : IEquatable<PosixAcl>
 /// <param name="Default">The default ACL of a directory; null when new inodes get permission bits.</param>
 public sealed record PosixAcls(PosixAcl Access, PosixAcl? Default)
 {
-    /// <summary>Equivalent to a mode.</summary>
-    public bool AreMinimal => Access.IsMinimal && Default is null;
+    public ListOrigin Origin { get; init; }
+
+    /// <summary>They say nothing that a mode does not.</summary>
+    public bool AreMinimal => Access.IsMinimal && Default is null && Origin == ListOrigin.Undecided;
 
     /// <summary>The ACLs of a new inode: the directory's default ACL, with the mode that this ACL has already limited.</summary>
     public static PosixAcls OfChild(PosixAcl inherited, uint mode, bool directory) =>

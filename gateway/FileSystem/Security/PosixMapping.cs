@@ -39,13 +39,14 @@ internal static class PosixMapping
     {
         var (owner, group) = (sids.OfUser(uid), sids.OfGroup(gid));
         var entries = new List<AccessControlEntry>(lists.Access.Entries.Length + 2);
+        var mark = lists.Origin.Follows ? AceFlags.Inherited : AceFlags.None;
 
         // A named entry for the owner has no effect while that user is the owner.
-        Add(entries, lists.Access, new Names(sids, owner, group, uid), directory, directory && !sticky, AceFlags.None);
+        Add(entries, lists.Access, new Names(sids, owner, group, uid), directory, directory && !sticky, mark);
         if (lists.Default is { } inherited)
         {
             var names = new Names(sids, WellKnownSids.CreatorOwner, WellKnownSids.CreatorGroup, NoId);
-            Add(entries, inherited, names, directory, directory, ForChildren | AceFlags.InheritOnly);
+            Add(entries, inherited, names, directory, directory, ForChildren | AceFlags.InheritOnly | mark);
         }
 
         return new SecurityDescriptor
@@ -53,6 +54,9 @@ internal static class PosixMapping
             Owner = owner,
             Group = group,
             Dacl = new AccessControlList(entries),
+            Control = SecurityControl.SelfRelative | SecurityControl.DaclPresent
+                | (lists.Origin == ListOrigin.Undecided ? 0 : SecurityControl.DaclAutoInherited)
+                | (lists.Origin.IsOwn ? SecurityControl.DaclProtected : 0),
             IsFromMode = true,
             IsExecutableByReaders = !directory,
         };
@@ -74,7 +78,8 @@ internal static class PosixMapping
 
         var access = ToList(dacl, uid, gid, descriptor.Owner, sids) ?? PosixAcl.OfMode(mode);
         var children = OfChildren(dacl, sids);
-        return new PosixAcls(access, children is null ? null : ToList(children, NoId, NoId, sids.OfUser(NoId), sids));
+        var passedOn = children is null ? null : ToList(children, NoId, NoId, sids.OfUser(NoId), sids);
+        return new PosixAcls(access, passedOn) { Origin = descriptor.Origin };
     }
 
     private static void Add(

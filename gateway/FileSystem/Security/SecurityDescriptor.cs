@@ -53,6 +53,21 @@ public sealed record SecurityDescriptor
 
     public bool HasSacl => (Control & SecurityControl.SaclPresent) != 0;
 
+    /// <summary>Windows protects a DACL that does not inherit, and marks the entries that one has inherited.</summary>
+    public ListOrigin Origin
+    {
+        get
+        {
+            if ((Control & SecurityControl.DaclProtected) != 0) return ListOrigin.Own;
+            foreach (var entry in Dacl is null ? [] : Dacl.Entries)
+            {
+                if (entry.IsInherited) return ListOrigin.Parent;
+            }
+
+            return ListOrigin.Undecided;
+        }
+    }
+
     /// <summary>Reads the self-relative form; false when anything lies outside of <paramref name="input"/> or is malformed.</summary>
     public static bool TryParse(ReadOnlySpan<byte> input, out SecurityDescriptor descriptor)
     {
@@ -78,6 +93,7 @@ public sealed record SecurityDescriptor
     }
 
     /// <summary>The self-relative form of the requested parts. The control bits of the other parts are omitted too.</summary>
+    /// <exception cref="InvalidOperationException">The DACL is too long, as one that is derived from POSIX ACLs can be.</exception>
     public byte[] ToBytes(SecurityInformation which = SecurityInformation.All)
     {
         var owner = (which & SecurityInformation.Owner) != 0 ? Owner : null;
@@ -87,9 +103,8 @@ public sealed record SecurityDescriptor
         var control = Control | SecurityControl.SelfRelative;
         if (!which.HasFlag(SecurityInformation.Dacl)) control &= ~DaclBits;
         if ((which & SaclParts) == 0) control &= ~SaclBits;
+        if (dacl is { IsTooLong: true }) throw new InvalidOperationException("The DACL is too long for the binary form.");
 
-        // Only a DACL derived from POSIX ACLs can be too long. It is not truncated, which could drop a deny entry.
-        if (dacl is { IsTooLong: true }) dacl = Inheritance.OwnerOnly(Owner ?? WellKnownSids.Nobody);
         return Write(control, owner, group, sacl, dacl);
     }
 
@@ -137,6 +152,13 @@ public sealed record SecurityDescriptor
         if ((control & SecurityControl.SaclAutoInherited) != 0) control |= SecurityControl.SaclInheritanceRequired;
         return this with { Control = control };
     }
+
+    /// <summary>Ends the inheritance. The inherited entries stay, as its own.</summary>
+    internal SecurityDescriptor Protect() => this with
+    {
+        Dacl = Dacl?.Select(entry => entry with { Flags = entry.Flags & ~AceFlags.Inherited }),
+        Control = Control | SecurityControl.DaclProtected,
+    };
 
     /// <summary>Maps the generic rights in a descriptor that was given at creation.</summary>
     internal SecurityDescriptor Canonical() =>

@@ -20,6 +20,8 @@ public sealed class SecurityTable
         _mutations = mutations;
     }
 
+    internal ShareLimits Limits => Volume.Limits;
+
     private VolumeContext Volume => _mutations.Volume;
 
     private InodeAccess Access => _mutations.Volume.Access;
@@ -72,10 +74,36 @@ public sealed class SecurityTable
     }
 
     /// <inheritdoc cref="InodeAccess.Limit"/>
-    internal AccessMask Limit(InodeId inode, SecurityToken token, AccessMask rights)
+    internal AccessMask Limit(InodeId inode, InodeId? directory, SecurityToken token, AccessMask rights)
+    {
+        if (Volume.IsWritable && !Volume.Limits.MayExist) return rights;
+
+        using var rows = _store.OpenSnapshot();
+        return Access.Limit(rows, inode.Number, directory?.Number ?? 0, token, rights);
+    }
+
+    /// <summary>By the committed rows. Null if there is no such inode.</summary>
+    internal InodePermissions? Find(ulong number)
     {
         using var rows = _store.OpenSnapshot();
-        return Access.Limit(rows, inode.Number, token, rights);
+        return InodePermissions.Find(rows, number);
+    }
+
+    /// <summary>The directory whose list keeps rwx bits from a caller who has them on the inode itself; null if there is none.</summary>
+    internal ulong? FindRefusing(InodeId id, Caller caller, uint wanted)
+    {
+        using var rows = _store.OpenSnapshot();
+        return Access is LimitedAccess limited && InodeRows.TryGet(rows, id, out var inode)
+            && limited.Own.Allows(rows, id.Number, inode, caller, wanted)
+                ? limited.FindRefusing(rows, id.Number, inode, caller, wanted)
+                : null;
+    }
+
+    /// <summary>The nearest directory whose list limits the inode, which may be the inode itself; null if there is none.</summary>
+    internal ulong? FindLimit(InodeId id)
+    {
+        using var rows = _store.OpenSnapshot();
+        return Volume.IsWritable && InodeRows.TryGet(rows, id, out var inode) ? Volume.Limits.Of(rows, id.Number, inode)?.Directory : null;
     }
 
     /// <summary>

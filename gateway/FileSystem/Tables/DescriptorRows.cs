@@ -18,23 +18,20 @@ internal static class DescriptorRows
     public static byte[] Get(IRowReader rows, ulong number)
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
-        if (!rows.TryGet(RowKeys.One(key, RowKeys.DescriptorPrefix, number), out var row)
-            || row.IsEmpty || row[0] != Version)
-        {
-            throw new InvalidDataException("A descriptor row is missing or malformed.");
-        }
-
-        return row[1..].ToArray();
+        rows.TryGet(RowKeys.One(key, RowKeys.DescriptorPrefix, number), out var row);
+        return Read(row).ToArray();
     }
+
+    public static ReadOnlySpan<byte> Read(ReadOnlySpan<byte> row) =>
+        row is [Version, .. var descriptor] ? descriptor : throw new InvalidDataException("A descriptor row is missing or malformed.");
+
+    public static byte[] ToRow(ReadOnlySpan<byte> descriptor) => [Version, .. descriptor];
 
     /// <summary>The caller writes the inode.</summary>
     public static void Put(MutationContext rows, ulong number, ref Inode inode, ReadOnlySpan<byte> descriptor)
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
-        var row = new byte[1 + descriptor.Length];
-        row[0] = Version;
-        descriptor.CopyTo(row.AsSpan(1));
-        rows.Put(RowKeys.One(key, RowKeys.DescriptorPrefix, number), row);
+        rows.Put(RowKeys.One(key, RowKeys.DescriptorPrefix, number), ToRow(descriptor));
         inode.Flags = (inode.Flags & ~InodeFlags.HasPosixAcls) | InodeFlags.HasDescriptor;
     }
 

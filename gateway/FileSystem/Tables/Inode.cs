@@ -50,6 +50,13 @@ internal struct Inode
     /// <summary>Files: the <see cref="Replication.Trays.ContentClass.Number"/> with which content is written. It never changes.</summary>
     public byte ContentClass;
 
+    /// <summary>Only a directory can have one.</summary>
+    public ShareLimit Limit
+    {
+        readonly get => IsDirectory ? (ShareLimit)ContentClass : ShareLimit.None;
+        set => ContentClass = IsDirectory ? (byte)value : ContentClass;
+    }
+
     /// <summary>From the clock, regardless of what clients declare.</summary>
     public long ChangeTime
     {
@@ -121,6 +128,9 @@ internal struct Inode
     public readonly bool IsFile => Type == InodeType.File;
 
     public readonly bool IsStream => (Flags & InodeFlags.IsStream) != 0;
+
+    /// <summary>There is a <c>Z</c> row, with either kind of ACL.</summary>
+    public readonly bool HasAcl => (Flags & (InodeFlags.HasDescriptor | InodeFlags.HasPosixAcls)) != 0;
 
     /// <summary>The generation of an inode that is created at this time of the volume's clock, in nanoseconds.</summary>
     public static uint GenerationAt(long clock) => unchecked((uint)(clock >> 10));

@@ -76,6 +76,15 @@ internal static class NameRows
         return match == NameMatch.IgnoreCase && TryFindFolded(rows, directory, name.Span, out link, out stored);
     }
 
+    /// <summary>The directory of the newest name of an inode, also if that name was removed. False for a root.</summary>
+    public static bool TryGetDirectory(IRowReader rows, ulong number, out ulong directory)
+    {
+        Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
+        var isFound = rows.TryGet(RowKeys.One(key, RowKeys.OwnNamePrefix, number), out var row);
+        directory = isFound ? BinaryPrimitives.ReadUInt64LittleEndian(CheckOwn(row)[1..]) : 0;
+        return isFound;
+    }
+
     /// <summary>The directory and the newest name of an inode; false for a root, and when that name was removed.</summary>
     public static bool TryGetOwn(IRowReader rows, ulong number, out ulong directory, out byte[] name)
     {
@@ -83,9 +92,8 @@ internal static class NameRows
         name = [];
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         if (!rows.TryGet(RowKeys.One(key, RowKeys.OwnNamePrefix, number), out var row)) return false;
-        if (row.Length != OwnBytes || row[0] != Version) throw new InvalidDataException("A row of the name index by inode is malformed.");
 
-        directory = BinaryPrimitives.ReadUInt64LittleEndian(row[1..]);
+        directory = BinaryPrimitives.ReadUInt64LittleEndian(CheckOwn(row)[1..]);
         var cookie = BinaryPrimitives.ReadUInt64LittleEndian(row[9..]);
         if (!rows.TryGet(RowKeys.Two(key, RowKeys.EntryPrefix, directory, cookie), out var entry)) return false;
         if (InodeRows.ReadEntry(entry, out var written).Inode != number) return false;
@@ -93,6 +101,10 @@ internal static class NameRows
         name = written.ToArray();
         return true;
     }
+
+    private static ReadOnlySpan<byte> CheckOwn(ReadOnlySpan<byte> row) => row.Length == OwnBytes && row[0] == Version
+        ? row
+        : throw new InvalidDataException("A row of the name index by inode is malformed.");
 
     private static bool TryFindFolded(
         IRowReader rows, ulong directory, ReadOnlySpan<byte> name, out NameLink link, out ReadOnlyMemory<byte> stored)

@@ -8,7 +8,7 @@ namespace Gateway.FileSystem.Tables;
 /// <summary>POSIX ACLs that permission bits cannot express. They use the row of the descriptor: an inode has one or the other.</summary>
 /// <remarks>
 /// <code>
-/// 'Z' | inode BE     0x02 | 0 | entries of the access ACL (2) | of the default ACL (2) | 0 (2) | entries:
+/// 'Z' | inode BE     0x02 | origin | entries of the access ACL (2) | of the default ACL (2) | 0 (2) | entries:
 ///                    tag (1) | permissions (1) | 0 (2) | id (4)
 /// </code>
 /// </remarks>
@@ -21,8 +21,13 @@ internal static class PosixAclRows
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         rows.TryGet(RowKeys.One(key, RowKeys.DescriptorPrefix, number), out var row);
+        return Read(row);
+    }
+
+    public static PosixAcls Read(ReadOnlySpan<byte> row)
+    {
         var access = Split(row, out var inherited);
-        return new PosixAcls(Parse(access), inherited.IsEmpty ? null : Parse(inherited));
+        return new PosixAcls(Parse(access), inherited.IsEmpty ? null : Parse(inherited)) { Origin = (ListOrigin)row[1] };
     }
 
     /// <summary>True when the access ACL grants all the wanted rwx bits.</summary>
@@ -39,18 +44,22 @@ internal static class PosixAclRows
         DescriptorRows.Delete(rows, number, ref inode);
         if (lists.AreMinimal) return;
 
+        Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
+        rows.Put(RowKeys.One(key, RowKeys.DescriptorPrefix, number), ToRow(lists));
+        inode.Flags |= InodeFlags.HasPosixAcls;
+    }
+
+    public static byte[] ToRow(PosixAcls lists)
+    {
         var access = lists.Access.Entries;
         var inherited = lists.Default is { } list ? list.Entries : default;
         var row = new byte[HeaderBytes + ((access.Length + inherited.Length) * PosixEntry.Bytes)];
-        row[0] = Version;
+        (row[0], row[1]) = (Version, (byte)lists.Origin);
         BinaryPrimitives.WriteUInt16LittleEndian(row.AsSpan(2), (ushort)access.Length);
         BinaryPrimitives.WriteUInt16LittleEndian(row.AsSpan(4), (ushort)inherited.Length);
         var rest = Write(access, row.AsSpan(HeaderBytes));
         Write(inherited, rest);
-
-        Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
-        rows.Put(RowKeys.One(key, RowKeys.DescriptorPrefix, number), row);
-        inode.Flags |= InodeFlags.HasPosixAcls;
+        return row;
     }
 
     /// <summary>The stored entries of the access ACL, and those of the default ACL.</summary>

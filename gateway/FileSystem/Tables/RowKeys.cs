@@ -37,6 +37,7 @@ internal static class RowKeys
     public const byte ClaimPrefix = (byte)'c';
     public const byte ClaimCopyPrefix = (byte)'j';
     public const byte TombstonePrefix = (byte)'g';
+    public const byte MovedPrefix = (byte)'m';
     public const byte FormerNamePrefix = (byte)'n';
     public const byte WaiterPrefix = (byte)'q';
     public const byte UploadPrefix = (byte)'u';
@@ -69,6 +70,12 @@ internal static class RowKeys
 
     /// <summary>The restore that is running.</summary>
     public static ReadOnlySpan<byte> RestoreJob => "#restore"u8;
+
+    /// <summary>Beside the row of a restore that keeps the present permissions.</summary>
+    public static ReadOnlySpan<byte> RestoreKeeps => "#restore-keeps"u8;
+
+    /// <summary>Counts the changes of which directories limit which.</summary>
+    public static ReadOnlySpan<byte> Limits => "#limits"u8;
 
     /// <summary>The change of a tree's permissions that is running.</summary>
     public static ReadOnlySpan<byte> PermissionJob => "#permissions"u8;

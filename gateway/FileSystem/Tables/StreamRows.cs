@@ -47,7 +47,7 @@ internal static class StreamRows
         {
             Type = InodeType.File,
             Flags = InodeFlags.IsStream,
-            ContentClass = inode.ContentClass,
+            ContentClass = inode.IsFile ? inode.ContentClass : default,
             Generation = Inode.GenerationAt(clock),
             Links = 1,
             StreamOf = file,

@@ -8,7 +8,7 @@ namespace Gateway.FileSystem.Trees;
 /// <summary>
 /// The background work of a volume. It flushes buffered data and access times, frees what removed files left behind, moves small writes out
 /// of the rows into slices, counts files for quotas, takes the snapshots of the schedule, deletes old tombstones and abandoned uploads,
-/// and finishes an interrupted restore, copy of a claim or change of permissions.
+/// passes lists on in moved directories, and finishes an interrupted restore, copy of a claim or change of permissions.
 /// </summary>
 internal sealed class BackgroundWork : IAsyncDisposable
 {
@@ -36,6 +36,7 @@ internal sealed class BackgroundWork : IAsyncDisposable
                 (add("delete old tombstones and uploads"), SweepAsync),
                 (add("resume a restore or copy"), ResumeAsync),
                 (add("resume a change of permissions"), GrantAsync),
+                (add("pass lists on in moved directories"), FollowAsync),
             ]);
     }
 
@@ -66,6 +67,7 @@ internal sealed class BackgroundWork : IAsyncDisposable
         await WriteOutAsync();
         await ResumeAsync();
         await GrantAsync();
+        await FollowAsync();
         await ReclaimAsync();
         await SettleAsync();
         await SnapshotAsync();
@@ -101,6 +103,8 @@ internal sealed class BackgroundWork : IAsyncDisposable
     }
 
     private Task GrantAsync() => Grants?.ResumeAsync() ?? Task.CompletedTask;
+
+    private Task FollowAsync() => Grants?.FollowMovesAsync() ?? Task.CompletedTask;
 
     private async Task SweepAsync()
     {

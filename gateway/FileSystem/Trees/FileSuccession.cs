@@ -46,7 +46,7 @@ internal readonly struct FileSuccession(FileTree tree, Caller caller)
         using var rows = tree.Paths.Store.OpenSnapshot();
         if (!InodeRows.TryGet(rows, directory, out var above) || !InodeRows.TryGet(rows, old, out var file)) return FileStatus.Stale;
         if (!access.Allows(rows, directory.Number, above, caller, Permissions.Write | Permissions.Execute)
-            || !access.AllowsData(rows, old.Number, file, caller, Permissions.Write, DataAccess.OwnerOverride))
+            || !access.AllowsData(rows, old.Number, file, caller, Permissions.Write, DataAccess.ByMode))
         {
             return FileStatus.AccessDenied;
         }

@@ -144,9 +144,11 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
     {
         var opens = new OpenTable(store, options.Opens, identity, clock, options.Allows);
         var dirty = new DirtyFiles(store, clock);
-        var access = origin?.Trees.AccessIn(origin.Folder) ?? new InodeAccess(sids ?? new SidMap(identity.VolumeId));
+        var limits = origin?.Trees.Present.Security.Limits ?? new ShareLimits(store);
+        var access = origin?.Trees.AccessIn(origin.Folder) ?? new LimitedAccess(sids ?? new SidMap(identity.VolumeId), limits);
         var volume = new VolumeContext(store, identity, access, opens, dirty, new TreeChanges(), options.LinksMax, origin)
         {
+            Limits = limits,
             Audit = new TreeAudit(store, audit, clock),
             Quotas = new QuotaGuard(store, dirty, clock),
         };

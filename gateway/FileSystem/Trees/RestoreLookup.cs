@@ -29,7 +29,10 @@ internal static class RestoreLookup
         if (result.Status != FileStatus.Ok) return (result, null, null);
 
         var directory = target.Length == 0 ? 0 : to.Directory.Inode.Number;
-        var job = new RestoreJob(time.Moment, second, from.Attributes.Inode.Number, directory, result.Path, IsCopy: order.To is not null);
+        var job = new RestoreJob(time.Moment, second, from.Attributes.Inode.Number, directory, result.Path, IsCopy: order.To is not null)
+        {
+            KeepsPermissions = order.KeepsPermissions || !order.IsByRoot,
+        };
         if (job.ReplacesClaims(trees.Store, past.Store)) return (result with { Status = FileStatus.CannotDelete }, null, null);
         if (order.OnBehalfOf is { } user)
             job = job with { Rights = new(present, trees.AccessIn(null), user), Growth = new(trees.Store, clock) };

@@ -5,8 +5,8 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Trees;
 
-/// <summary>Changes permissions for administrators, one job at a time (ADR 43). Thread-safe.</summary>
-[SuppressMessage("Usage", "CA2213", Justification = "Neither has a timer or a wait handle, and requests may outlive the tree.")]
+/// <summary>Changes permissions for administrators, one job at a time, and those of moved directories (ADR 56). Thread-safe.</summary>
+[SuppressMessage("Usage", "CA2213", Justification = "None has a timer or a wait handle, and requests may outlive the tree.")]
 [SuppressMessage("Maintainability", "CA1506", Justification = "Joins a job with the history and the rows of its tree.")]
 internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyncDisposable
 {
@@ -16,6 +16,7 @@ internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyn
     private static readonly TimeSpan TurnWait = TimeSpan.FromSeconds(5);
 
     private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _moves = new(1);
     private readonly CancellationTokenSource _stopping = new();
     private volatile PermissionRun[] _runs = [];
 
@@ -59,12 +60,56 @@ internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyn
     /// <summary>Finishes an interrupted job. Called by the background work.</summary>
     public Task ResumeAsync() => ResumeAsync(waits: true);
 
+    /// <summary>Gives the content of moved directories the list of its new place. Called by the background work.</summary>
+    public async Task FollowMovesAsync()
+    {
+        await _moves.WaitAsync();
+        try
+        {
+            if (!_stopping.IsCancellationRequested) await new MovedTrees(tree).FollowAsync(_stopping.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            // The volume is being closed. Its next owner continues.
+        }
+        finally
+        {
+            _moves.Release();
+        }
+    }
+
+    /// <summary>Completes a job with what follows from the permissions that its top has now.</summary>
+    /// <param name="users">All that have an account.</param>
+    public PermissionJob Survey(PermissionJob job, IEnumerable<Caller> users)
+    {
+        if (new PermissionRun(tree, job).PreviewLists() is not var (before, after)) return job;
+
+        var known = users.ToList();
+        var named = job.Grants.Where(grant => grant is { Trustee.Kind: TrusteeKind.User, Level: < AccessLevel.Write });
+        var demoted = known.Append(new Caller(Caller.Nobody, Caller.Nobody))
+            .Where(user => before.LevelOf(user) == AccessLevel.Write && after.LevelOf(user) != AccessLevel.Write);
+        var owner = tree.Security.Find(job.Top.Number)?.Uid;
+        return job with
+        {
+            Readers = [.. before.Entries.Select(entry => entry.Trustee).Where(before.Admits)],
+            Writers = [.. before.Entries.Select(entry => entry.Trustee).Where(before.Writes)],
+            Demoted = demoted.Select(user => user.Uid).Concat(named.Select(grant => grant.Trustee.Id)).Concat(job.Demoted).ToHashSet(),
+
+            // Without a replacement, only from an owner who loses nothing that the list gives today.
+            TakesTop = job.TakesTop
+                && (job.Replaces || known.Exists(user => user.Uid == owner && after.LevelOf(user) == AccessLevel.Write)),
+        };
+    }
+
     /// <summary>A running job stops after its current mutations, and keeps its row.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        await _turn.WaitAsync();
-        _turn.Release();
+        foreach (var turn in (SemaphoreSlim[])[_turn, _moves])
+        {
+            await turn.WaitAsync();
+            turn.Release();
+        }
     }
 
     private async Task ResumeAsync(bool waits)
@@ -79,20 +124,6 @@ internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyn
     {
         using var rows = tree.Store.OpenSnapshot();
         return PermissionJob.Find(rows);
-    }
-
-    private PermissionJob Survey(PermissionJob job, IEnumerable<Caller> users)
-    {
-        if (new PermissionRun(tree, job).Preview() is not var (before, after)) return job;
-
-        var named = job.Grants.Where(grant => grant is { Trustee.Kind: TrusteeKind.User, Level: < AccessLevel.Write });
-        var demoted = users.Append(new Caller(Caller.Nobody, Caller.Nobody))
-            .Where(user => before.LevelOf(user) == AccessLevel.Write && after.LevelOf(user) != AccessLevel.Write);
-        return job with
-        {
-            Readers = [.. before.Entries.Select(entry => entry.Trustee).Where(before.Admits)],
-            Demoted = demoted.Select(user => user.Uid).Concat(named.Select(grant => grant.Trustee.Id)).Concat(job.Demoted).ToHashSet(),
-        };
     }
 
     private PermissionRun Add(PermissionJob job)

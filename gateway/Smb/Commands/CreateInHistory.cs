@@ -14,6 +14,10 @@ internal static class CreateInHistory
 
     public static async ValueTask<NtStatus> OpenAsync(CreateCall call)
     {
+        // Every device is a guest, and would find what users have fetched and deleted.
+        if (call.Request.Session.IsAnonymous)
+            return call.Contexts.Snapshot is null ? await CreateCommand.OpenAsync(call) : NtStatus.ObjectNameNotFound;
+
         var history = call.Request.Tree.Files.History!;
         var (status, place) = call.Contexts.Snapshot is { } time ? FindAt(call, history, time) : await FindAsync(call);
         if (status == FileStatus.Ok)

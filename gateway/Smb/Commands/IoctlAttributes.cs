@@ -85,7 +85,7 @@ internal static class IoctlAttributes
         if (call.OutputMax < SnapshotArray.BytesMin) return NtStatus.InvalidParameter;
 
         IReadOnlyList<long>? times = [];
-        if (file.Tree is FileTree { History: { } history })
+        if (file.Tree is FileTree { History: { } history } && !file.Token.IsAnonymous)
             times = history.ListVersions(file.File, file.Type == InodeType.Directory, SnapshotsMax);
 
         // The history is still loading. The client must retry (MS-SMB2 3.2.5.14 and 3.3.4.4).

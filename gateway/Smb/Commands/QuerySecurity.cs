@@ -28,6 +28,9 @@ internal static class QuerySecurity
             descriptor = NfsAccessEntries.Show(descriptor, described.Attributes);
         }
 
+        // A POSIX ACL can have more entries than fit. A client would write a shorter list back.
+        if ((wanted & SecurityInformation.Dacl) != 0 && descriptor.Dacl is { IsTooLong: true }) return NtStatus.NotSupported;
+
         var bytes = descriptor.ToBytes(wanted);
         if (bytes.Length > outputBytesMax)
         {

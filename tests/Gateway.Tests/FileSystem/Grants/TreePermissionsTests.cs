@@ -1,6 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows.History;
 
 namespace Gateway.Tests.FileSystem.Grants;
@@ -21,7 +22,7 @@ public sealed class TreePermissionsTests : TreeFixture
         // The first owner has got as far as one directory.
         var below = await MakeDirectoryAsync(top, "below");
         var last = await CreateAsync(below, "last");
-        await RunAsync(job with { Top = below, IsRecursive = false });
+        await OkAsync(Tree.Mutations.RunAsync(new GrantMutation(Tree.Mutations.Volume, below, job), default));
         await Store.ExecuteAsync(new PermissionJobMutation(job));
         await CloseTreeAsync();
         await ReopenAsync();
@@ -49,12 +50,17 @@ public sealed class TreePermissionsTests : TreeFixture
             Readers = [Trustee.Everyone],
             Demoted = new HashSet<uint> { 7 },
             Excluded = [8],
+            Inherits = true,
+            TakesTop = true,
+            Limit = ShareLimit.ByList,
+            Writers = [Trustee.Guests],
         };
         await Store.ExecuteAsync(new PermissionJobMutation(job));
 
         using var rows = Store.OpenSnapshot();
         var found = PermissionJob.Find(rows)!;
-        Assert.That(found with { Grants = job.Grants, Readers = job.Readers, Demoted = job.Demoted, Excluded = job.Excluded }, Is.EqualTo(job));
+        Assert.That(found with { Grants = job.Grants, Readers = job.Readers, Writers = job.Writers, Demoted = job.Demoted, Excluded = job.Excluded }, Is.EqualTo(job));
+        Assert.That(found.Writers, Is.EqualTo(job.Writers));
         Assert.That(found.Demoted, Is.EqualTo(job.Demoted));
         Assert.That(found.Grants.SequenceEqual(job.Grants) && found.Readers.SequenceEqual(job.Readers) && found.Excluded.SequenceEqual(job.Excluded));
     }
@@ -86,7 +92,8 @@ public sealed class TreePermissionsTests : TreeFixture
         await RunAsync(new PermissionJob(file, "/f") { Grants = [BobWrites with { Level = AccessLevel.Read }] });
         Assert.That((await RightsAsync(file, Bob), await RightsAsync(file, Alice)), Is.EqualTo((AccessRights.Read, Writes)));
         await RunAsync(new PermissionJob(file, "/f") { Grants = [BobWrites with { Level = null }] });
-        Assert.That((await Tree.Security.ReadDescriptorAsync(file)).Descriptor!.Dacl, Is.EqualTo(new AccessControlList(entries)));
+        Assert.That(
+            (await Tree.Security.ReadDescriptorAsync(file)).Descriptor!.Dacl, Is.EqualTo(new AccessControlList(entries[0], entries[1] with { Flags = AceFlags.None })), "It has its own list now.");
     }
 
     // A new entry widens the mask, which must not wake what the mask had taken from others.

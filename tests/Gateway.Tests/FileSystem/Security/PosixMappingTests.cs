@@ -124,15 +124,13 @@ internal sealed class PosixMappingTests
     }
 
     [Test]
-    public void A_list_that_is_too_long_for_a_descriptor_is_shown_as_the_owners()
+    public void A_list_that_is_too_long_for_a_descriptor_is_not_shortened()
     {
         var named = Enumerable.Range(5000, PosixAcl.EntriesMax - 4).Select(uid => new PosixEntry(PosixTag.User, 0, (uint)uid));
         Assert.That(PosixAcl.TryMake([.. PosixAcl.OfMode(0x1FF).Entries, new PosixEntry(PosixTag.Mask, 7), .. named], out var list));
         var descriptor = PosixMapping.ToDescriptor(new PosixAcls(list, null), Uid, Gid, false, directory: false, Map);
         Assert.That(AccessCheck.Granted(descriptor, Token(5000)) & AccessMask.ReadData, Is.EqualTo(AccessMask.None), "it counts in full");
-        Assert.That(SecurityDescriptor.TryParse(descriptor.ToBytes(), out var shown));
-        Assert.That(AccessCheck.Granted(shown, Token(Uid)), Is.EqualTo(AccessMask.FileAll));
-        Assert.That(AccessCheck.Granted(shown, Token(1001)), Is.EqualTo(AccessMask.None));
+        Assert.That(() => descriptor.ToBytes(), Throws.InvalidOperationException);
     }
 
     private static string Shown(params AccessControlEntry[] entries) => Lists(entries).Access.ToString();
