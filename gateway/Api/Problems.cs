@@ -1,3 +1,4 @@
+using Gateway.Operations.Sharing;
 using Gateway.Replication.Control;
 using Gateway.Users;
 using Microsoft.AspNetCore.Http;
@@ -28,8 +29,8 @@ internal static partial class Problems
             ApiException problem => problem,
             BadHttpRequestException bad => new ApiException(bad.StatusCode, bad.Message),
 
-            // Released behaviour: 409, whatever is wrong with a user or an id.
-            UserException refusal => ApiException.Of(refusal, 409),
+            // Released behaviour: 409, whatever is wrong with a user, an id, a share or an export.
+            UserException or SharingException => ApiException.Of((OperationException)error, 409),
             OperationException refusal => ApiException.Of(refusal),
             StartException => new ApiException(409, error.Message),
             ControlPlaneException or IOException => new ApiException(503, error.Message),

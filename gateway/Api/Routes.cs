@@ -17,7 +17,7 @@ internal static class Routes
         .. DomainRoutes.All,
         .. MachineRoutes.All,
         .. LayoutRoutes.All,
-        .. GroupRoutes.All, .. SharingRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,
+        .. GroupRoutes.All, .. ShareRoutes.All, .. ExportRoutes.All, .. VolumeRoutes.All, .. UpkeepRoutes.All, .. HistoryRoutes.All,
         .. QuotaRoutes.All, .. FileRoutes.All, .. ClientRoutes.All, .. AuditRoutes.All, .. SettingRoutes.All,
         .. InvitationRoutes.All, .. AddressRoutes.All, .. PermissionRoutes.All, .. DiscoveryRoutes.All,
         .. ClaimRoutes.All, .. ClaimAccessRoutes.All,

@@ -4,6 +4,7 @@ using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Settings;
+using Gateway.Smb.Trees;
 using Gateway.Users;
 
 namespace Gateway.Operations;
@@ -79,12 +80,10 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
     {
         var (depth, isGuest) = (PathNames.Of(share.Directory).Length, caller.Uid == Caller.Nobody);
         var (access, reason) = Judge(steps[depth..]);
-        var (most, limit) = isGuest ? (share.GuestAccess(), share.Guest ? "guests may only read here" : "the share admits no guests")
-            : user is null ? (AccessLevel.None, $"{Name} cannot log on")
-            : share.PerUser && (names.ElementAtOrDefault(depth) ?? "") != trustees.Domain.Lookup.FolderOf(user)
-                ? (AccessLevel.None, "each user sees only their own folder")
-            : (AccessLevel.Write, "");
-        if (share.ReadOnly && most == AccessLevel.Write) (most, limit) = (AccessLevel.Read, "the share is read-only");
+        var (most, folder, limit) = share.ToRules().Reach(isGuest, user is null ? null : trustees.Domain.Lookup.FolderOf(user));
+        if (!isGuest && user is null) (most, limit) = (AccessLevel.None, $"{Name} cannot log on");
+        else if (folder is not null && names.ElementAtOrDefault(depth) != folder)
+            (most, limit) = (AccessLevel.None, ShareReach.OnlyOwnFolder);
         return access > most ? new ShareAccess(share.Name, most, limit) : new ShareAccess(share.Name, access, reason);
     }
 
@@ -100,9 +99,20 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
             : access.Granted.HasFlag(AccessRights.Read) ? AccessLevel.Read
             : AccessLevel.None;
         var reason = caller.IsRoot ? "uid 0 may do everything"
+            : ExplainLimit(inode.Inode) is { } limit ? limit
             : stored.Descriptor!.IsFromMode ? Explain(new GrantList(lists.Lists!.Access, inode.Gid), inode.Uid)
             : Explain(stored.Descriptor);
         return new Step(path, level, access.Granted.HasFlag(AccessRights.Lookup), reason);
+    }
+
+    // Null unless the inode itself gives more than the list of its share.
+    private string? ExplainLimit(InodeId inode)
+    {
+        var reading = tree.Security.FindRefusing(inode, caller, Permissions.Read);
+        if ((reading ?? tree.Security.FindRefusing(inode, caller, Permissions.Write)) is not { } top) return null;
+
+        var verb = reading is null ? "write" : "read";
+        return $"nobody gets more than the list of {tree.Paths.TextOf(top)} gives, which does not let {Name} {verb}";
     }
 
     // In the order of acl(5): the first class of entries that matches decides.

@@ -17,7 +17,8 @@ internal static class FileErrors
         [FileStatus.NotDirectory] = (ErrorCode.Conflict, " or its parent is not a directory"),
         [FileStatus.IsDirectory] = (ErrorCode.Conflict, " is a directory"),
         [FileStatus.StoppedOnSymbolicLink] = (ErrorCode.Conflict, " leads through a symbolic link"),
-        [FileStatus.CrossDevice] = (ErrorCode.Conflict, " is below another quota, so it can only be copied there"),
+        [FileStatus.CrossDevice] =
+            (ErrorCode.Conflict, " is below another quota, or has hard links in its share, so it can only be copied there"),
         [FileStatus.SharingViolation] = (ErrorCode.Conflict, " is in use; nasgate opens shows by whom"),
         [FileStatus.InputOutput] = (ErrorCode.DataLoss, " is damaged on all nodes; see nasgate verify"),
         [FileStatus.NameTooLong] = (ErrorCode.Invalid, " has a name of more than 255 bytes"),

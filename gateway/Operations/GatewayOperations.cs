@@ -1,5 +1,6 @@
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Operations.Sharing;
 using Gateway.Replication.Links;
 
 namespace Gateway.Operations;
@@ -50,6 +51,14 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
     public ClaimAccessOperations ClaimAccess { get; } = new(gateway);
 
     public PermissionOperations Permissions { get; } = new(gateway);
+
+    public ShareOperations Shares { get; } = new(gateway);
+
+    public ShareListOperations ShareLists { get; } = new(gateway);
+
+    public ExportOperations Exports { get; } = new(gateway);
+
+    public SettingOperations Settings { get; } = new(gateway);
 
     public UserOperations Users { get; } = new(gateway.Users, gateway.Formats);
 

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Gateway.FileSystem.Security;
 
 namespace Gateway.Operations;
@@ -19,8 +20,12 @@ internal sealed record PermissionChange
 
     public string? Owner { get; init; }
 
-    /// <summary>Removes all entries that are not named, also from what is private.</summary>
+    /// <summary>Removes all entries that are not named, and with <see cref="Recursive"/> the own lists below.</summary>
     public bool Replace { get; init; }
+
+    /// <summary>It follows its parent again, and so does what follows it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool Inherit { get; init; }
 
     public bool Recursive { get; init; }
 
@@ -35,7 +40,8 @@ internal sealed record PermissionChange
         (string Name, IReadOnlyList<string> Names)[] parts =
             [("write", Write), ("read", Read), ("deny", Deny), ("remove", Remove), ("owner", Owner is null ? [] : [Owner])];
         var named = parts.Where(part => part.Names.Count > 0).Select(part => $"{part.Name} {string.Join(',', part.Names.Take(NamesMax))}");
-        return string.Join("; ", named.Concat(Replace ? ["replace"] : []).Concat(Recursive ? ["recursive"] : []));
+        (string Name, bool IsSet)[] switches = [("inherit", Inherit), ("replace", Replace), ("recursive", Recursive)];
+        return string.Join("; ", named.Concat(switches.Where(one => one.IsSet).Select(one => one.Name)));
     }
 
     /// <exception cref="OperationException">A name is unknown, or has two different rights.</exception>

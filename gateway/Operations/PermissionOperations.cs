@@ -3,8 +3,10 @@ using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.History;
+using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
+using Gateway.Settings;
 using Gateway.Users;
 
 namespace Gateway.Operations;
@@ -19,6 +21,11 @@ internal sealed class PermissionOperations(GatewayParts gateway)
     /// <summary>A job that takes longer is reported as running.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
+    /// <summary>A search that takes longer reports what it has found so far.</summary>
+    private static readonly TimeSpan SurveyMax = TimeSpan.FromSeconds(10);
+
+    private IEnumerable<Caller> Users => gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller());
+
     public async Task<PermissionJobList> ListAsync(string volume, CancellationToken cancellation)
     {
         var ((tree, _), trustees) = (await OwnedFiles.RequireAsync(gateway, volume, cancellation), Trustees.Recall(gateway));
@@ -27,17 +34,63 @@ internal sealed class PermissionOperations(GatewayParts gateway)
 
     public async Task<PermissionJobReport> ChangeAsync(string volume, string path, PermissionChange change, CancellationToken cancellation)
     {
+        var (tree, job) = await PlanAsync(volume, path, change, cancellation);
+        return await RunAsync(tree, job, marksUndo: true, cancellation);
+    }
+
+    /// <summary>Fails as <see cref="ChangeAsync"/> would, and changes nothing.</summary>
+    public async Task<AccessPreview> PreviewAsync(string volume, string path, PermissionChange change, CancellationToken cancellation)
+    {
+        var (tree, job) = await PlanAsync(volume, path, change, cancellation);
+        return await PreviewAsync(volume, tree, job, cancellation);
+    }
+
+    public async Task<AccessPreview> PreviewAsync(string volume, FileTree tree, PermissionJob job, CancellationToken cancellation)
+    {
+        var (forecast, goesOn) = (new AccessForecast(tree, job, Trustees.Recall(gateway), [.. Users]), BeginSurvey());
+        var preview = await Task.Run(() => forecast.Run(goesOn, cancellation), cancellation);
+        return job.Replaces ? preview with { Shares = [.. SharesAt(volume, job.Path).Select(share => share.Name)] } : preview;
+    }
+
+    /// <summary>The result says for how long a search of a tree may go on.</summary>
+    public Func<bool> BeginSurvey()
+    {
+        var began = gateway.Time.GetTimestamp();
+        return () => gateway.Time.GetElapsedTime(began) < SurveyMax;
+    }
+
+    /// <summary>The job of a change, which has not begun.</summary>
+    public async Task<(FileTree Tree, PermissionJob Job)> PlanAsync(
+        string volume, string path, PermissionChange change, CancellationToken cancellation)
+    {
         var trustees = await Trustees.ReadAsync(gateway, change.ListNames(), cancellation);
         var (grants, owner) = (change.ToGrants(trustees), change.Owner is null ? (uint?)null : trustees.FindUid(change.Owner));
-        if (grants.Count == 0 && owner is null) throw OperationException.Invalid("nothing to change: name a user or group, or an owner");
+        if (change.Inherit == (grants.Count > 0 || owner is not null))
+        {
+            throw OperationException.Invalid(change.Inherit
+                ? "what follows its parent has the list of that: name nobody, and no owner"
+                : "nothing to change: name a user or group, or an owner");
+        }
 
-        var (tree, job) = await PlanAsync(volume, path, change.Recursive, cancellation);
+        var (tree, job) = await PlanAsync(volume, path, change.Recursive || change.Inherit, cancellation);
+        if (change.Inherit && (job.Top == tree.Root || SharesAt(volume, job.Path).Any()))
+            throw OperationException.Conflict($"{job.Path} is the directory of a share, which has its own list", "remove the share first");
         if (job.IsRecursive && !change.WithoutUndo) RequireUndo(tree, volume);
-        return await RunAsync(tree, job with { Grants = grants, Owner = owner, Replaces = change.Replace }, marksUndo: true, cancellation);
+
+        job = job with { Grants = grants, Owner = owner, Replaces = change.Replace, Inherits = change.Inherit };
+        return (tree, job with { TakesTop = owner is null && grants.Count > 0 && ShouldTakeTop(volume, tree, job) });
     }
 
     /// <param name="second">Null for the name of a snapshot.</param>
     public async Task<PermissionJobReport> RestoreAsync(
+        string volume, string path, PermissionRestore restore, long? second, CancellationToken cancellation)
+    {
+        var (tree, job) = await PlanAsync(volume, path, restore, second, cancellation);
+        return await RunAsync(tree, job, marksUndo: true, cancellation);
+    }
+
+    /// <summary>The job of a restore, which has not begun.</summary>
+    public async Task<(FileTree Tree, PermissionJob Job)> PlanAsync(
         string volume, string path, PermissionRestore restore, long? second, CancellationToken cancellation)
     {
         var (tree, job) = await PlanAsync(volume, path, restore.Recursive, cancellation);
@@ -51,7 +104,7 @@ internal sealed class PermissionOperations(GatewayParts gateway)
 
         var named = new PermissionChange { Remove = restore.Only ?? [] };
         var only = named.ToGrants(await Trustees.ReadAsync(gateway, named.ListNames(), cancellation));
-        return await RunAsync(tree, job with { Source = time.Moment, Grants = only }, marksUndo: true, cancellation);
+        return (tree, job with { Source = time.Moment, Grants = only });
     }
 
     /// <summary>A job that changes nothing yet. It leaves out the directories of the shares below the path.</summary>
@@ -75,8 +128,7 @@ internal sealed class PermissionOperations(GatewayParts gateway)
     /// <exception cref="OperationException">Another job runs, or this one has failed without a change.</exception>
     public async Task<PermissionJobReport> RunAsync(FileTree tree, PermissionJob job, bool marksUndo, CancellationToken cancellation)
     {
-        var users = gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller())
-            .Concat(await FindDomainOwnersAsync(tree, job, cancellation));
+        var users = Users.Concat(await FindDomainOwnersAsync(tree, job, cancellation));
         if (await tree.Grants.BeginAsync(job, marksUndo, users, cancellation) is not var (run, ended))
             throw OperationException.Conflict("another change of permissions is running", "try again when it has ended");
 
@@ -92,6 +144,16 @@ internal sealed class PermissionOperations(GatewayParts gateway)
         if (!tree.History!.IsKept)
             throw OperationException.Conflict($"volume {volume} keeps no history, so this cannot be undone", "confirm it with --yes");
     }
+
+    private IEnumerable<ShareOptions> SharesAt(string volume, string path) =>
+        gateway.Options.Smb.Shares
+            .Where(share => share.Volume == volume && PathNames.Of(share.Directory).SequenceEqual(PathNames.Of(path)));
+
+    // The owner of a directory can change its list, also after leaving its groups. But a private folder must belong to its user.
+    private bool ShouldTakeTop(string volume, FileTree tree, PermissionJob job) =>
+        tree.View.TryDescribe(job.Top, out var top) && top.Type == InodeType.Directory
+        && !SharesAt(volume, job.Path[..job.Path.LastIndexOf('/')]).Any(share => share.PerUser)
+        && (job.Replaces || (tree.Security.FindLimit(job.Top) is { } limit && tree.Security.Find(limit)?.Limit == ShareLimit.ByList));
 
     // Whoever loses the right to write loses their files too. A domain has too many users to ask about all, so only owners count.
     private async Task<List<Caller>> FindDomainOwnersAsync(FileTree tree, PermissionJob job, CancellationToken cancellation)

@@ -12,6 +12,12 @@ internal sealed record PermissionReport(
     string Path, InodeType Type, string Owner, AccessLevel OwnerAccess, string Group, string Mode, IReadOnlyList<PermissionEntry> Entries,
     IReadOnlyList<string>? WindowsEntries)
 {
+    /// <summary>False if it has its own list; null if that has not been decided.</summary>
+    public bool? Follows { get; init; }
+
+    /// <summary>The nearest directory whose list nobody exceeds here, which may be this one; null if there is none.</summary>
+    public string? LimitedBy { get; init; }
+
     public static async Task<PermissionReport> ReadAsync(
         FileTree tree, InodeId inode, string path, Trustees trustees, CancellationToken cancellation)
     {
@@ -32,7 +38,11 @@ internal sealed record PermissionReport(
         return new PermissionReport(
             path, attributes.Type, trustees.NameOf(Trustee.User(attributes.Uid)), Grant.LevelOf(list.OwnerBits),
             trustees.NameOf(Trustee.Group(attributes.Gid)), Convert.ToString(attributes.Mode & Permissions.All, 8).PadLeft(4, '0'),
-            [.. entries], descriptor.IsFromMode ? null : [.. stored.Select(one => Describe(one, tree.Sids, trustees))]);
+            [.. entries], descriptor.IsFromMode ? null : [.. stored.Select(one => Describe(one, tree.Sids, trustees))])
+        {
+            Follows = lists.Origin == ListOrigin.Undecided ? null : lists.Origin.Follows,
+            LimitedBy = tree.Security.FindLimit(inode) is { } limit ? tree.Paths.TextOf(limit) : null,
+        };
     }
 
     /// <summary>Such as "allow sales: write".</summary>

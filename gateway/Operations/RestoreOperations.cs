@@ -42,6 +42,8 @@ internal sealed class RestoreOperations(GatewayParts gateway)
         FileStatus.AccessDenied => new(
             ErrorCode.PermissionDenied, $"your permissions do not allow restoring {done.Changes.Refused}",
             "in a folder, you may be able to restore single files; otherwise ask an administrator"),
+        FileStatus.SharingViolation =>
+            OperationException.Conflict($"{done.Changes.Refused} is in use", "try again when it has been closed"),
         FileStatus.QuotaExceeded => new(ErrorCode.NoSpace, "the restored files would exceed a quota", "delete other files first"),
         _ => new(FileErrors.CodeOf(done.Status), Describe(done, order)),
     };

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.RegularExpressions;
 using Gateway.FileSystem.Security;
 using Gateway.Smb.Names;
+using Gateway.Smb.Trees;
 using Gateway.Users;
 
 namespace Gateway.Settings;
@@ -79,15 +80,17 @@ internal static partial class ShareSettings
     public static AccessLevel GuestAccess(this ShareOptions share) =>
         share.GuestWrite ? AccessLevel.Write : share.Guest ? AccessLevel.Read : AccessLevel.None;
 
+    public static ShareRules ToRules(this ShareOptions share) => new(share.ReadOnly, share.GuestAccess(), share.PerUser);
+
     /// <summary>Why these shares are not valid together; null when they are.</summary>
     public static string? Problem(IReadOnlyList<ShareOptions> shares)
     {
+        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
         foreach (var share in shares)
         {
             if (!NameForm().IsMatch(share.Name) || share.Name.Equals("IPC$", StringComparison.OrdinalIgnoreCase))
                 return $"'{share.Name}' is not a valid share name";
-            if (shares.Count(other => other.Name.Equals(share.Name, StringComparison.OrdinalIgnoreCase)) > 1)
-                return $"two shares are called '{share.Name}'";
+            if (!names.Add(share.Name)) return $"two shares are called '{share.Name}'";
             if (share.Directory.Split('/').Contains("..")) return $"share '{share.Name}' has a directory outside the volume";
             if (share is { Continuous: true, WriteBack: true })
                 return $"share '{share.Name}' cannot be both continuous and write-back: acknowledged writes must be durable";

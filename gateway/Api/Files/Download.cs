@@ -33,7 +33,7 @@ internal static class Download
             async ValueTask<FileStatus> TryAsync(FileVisit now)
             {
                 read = await now.Tree.Reader.ReadAsync(
-                    file.Inode, from, transfer.Buffer[..length], now.Caller, DataAccess.OwnerOverride, now.Aborted);
+                    file.Inode, from, transfer.Buffer[..length], now.Caller, DataAccess.ByMode, now.Aborted);
                 return read.Status;
             }
         }

@@ -7,6 +7,8 @@ namespace Gateway.Api.Files;
 /// <summary>The files of a volume. The file system writes the audit records, as for the other protocols.</summary>
 internal static class FileRoutes
 {
+    private static readonly TimeSpan FollowPatience = TimeSpan.FromSeconds(2);
+
     public static IEnumerable<Route> All =>
     [
         .. OfOwner.Concat(BrowsingRoutes.All).Select(route => route.AtOwner().Unaudited()),
@@ -44,6 +46,10 @@ internal static class FileRoutes
         var (from, to) = (await visit.LocateAsync(rename.From), await visit.LocateAsync(rename.To));
         var status = await visit.RenameAsync(from, visit.RequireMovable(from, rename.From), to, replace: false);
         ApiException.Require(status, status == FileStatus.Exists ? rename.To : rename.From);
+
+        // The content of a large directory gets the list of its new place in the background.
+        if (from.Present?.Type == InodeType.Directory)
+            await Task.WhenAny(visit.Tree.Grants.FollowMovesAsync(), Task.Delay(FollowPatience, call.Gateway.Time, call.Aborted));
     }
 }
 

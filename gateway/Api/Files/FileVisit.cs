@@ -17,7 +17,7 @@ namespace Gateway.Api.Files;
 [SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of two vocabularies.")]
 internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken Aborted)
 {
-    /// <summary>The owner of files that an administrator creates. If null, the owner of the directory.</summary>
+    /// <summary>The owner of files that an administrator creates. If null, or in a private directory, the owner of that.</summary>
     private uint? Maker { get; init; }
 
     /// <summary>No path outside these is found. Null for the whole volume.</summary>
@@ -102,7 +102,7 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
         Directory = place.Directory.Inode,
         Name = place.Name,
         Type = type,
-        Uid = Caller.IsRoot ? Maker ?? place.Directory.Uid : null,
+        Uid = !Caller.IsRoot ? null : IsPrivate(place.Directory) ? place.Directory.Uid : Maker ?? place.Directory.Uid,
         Gid = Caller.IsRoot ? place.Directory.Gid : null,
     };
 
@@ -119,6 +119,10 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
         };
         return (await Tree.Names.RenameAsync(request, Caller, Aborted)).Status;
     }
+
+    // Only one user may write in it, and could not use what belongs to somebody else.
+    private static bool IsPrivate(in InodeAttributes directory) =>
+        directory.Uid != 0 && (directory.Mode & PosixInheritance.SharedWrite) == 0;
 
     private static Caller? UserOf(ApiCall call) => call.Identity.Kind == IdentityKind.Person
         ? call.Identity.FindDomainUser()?.ToCaller()

@@ -28,7 +28,7 @@ internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
     public static IEnumerable<ShareOptions> SharesOf(ApiCall call, string volume)
     {
         var shares = call.Gateway.Server.IsStopped(volume) ? [] : SmbPresence.OfferedIn(call.Gateway.Options.Smb, volume);
-        return shares.Where(share => !share.AccessBased && !share.Name.EndsWith('$') && (!share.PerUser || OwnName(call) is not null));
+        return shares.Where(share => !share.AccessBased && !share.Name.EndsWith('$') && ReachOf(share, call).Most > AccessLevel.None);
     }
 
     /// <summary>The name of the caller's private folders; null if the caller gets none.</summary>
@@ -60,10 +60,13 @@ internal sealed record SharedFolders(IReadOnlyList<SharedFolder> All)
 
     private static SharedFolder FolderOf(ShareOptions share, ApiCall call)
     {
-        var names = PathNames.Of(share.Directory).Concat(share.PerUser ? [OwnName(call) ?? call.Identity.Name] : []);
+        var reach = ReachOf(share, call);
+        var names = PathNames.Of(share.Directory).Concat(reach.Folder is { } own ? [own] : []);
         var name = share.PerUser && share.IsNamed(Share.HomesName) ? AccountLookup.WithoutDomain(call.Identity.Name) : share.Name;
-        return new SharedFolder(name, "/" + string.Join('/', names), share.ReadOnly);
+        return new SharedFolder(name, "/" + string.Join('/', names), reach.Most < AccessLevel.Write);
     }
+
+    private static ShareReach ReachOf(ShareOptions share, ApiCall call) => share.ToRules().Reach(isGuest: false, OwnName(call));
 }
 
 /// <param name="Name">That of the share.</param>

@@ -29,8 +29,13 @@ internal static class QuotaRoutes
         return list with { Items = [.. shown] };
     }
 
-    private static Task<QuotaChanged> SetAsync(ApiCall call, QuotaChange change) =>
-        call.Operations.Quotas.SetAsync(call.RequireServedVolume(), TargetOf(call), change, call.Aborted);
+    private static async Task<QuotaChanged> SetAsync(ApiCall call, QuotaChange change)
+    {
+        var done = await call.Operations.Quotas.SetAsync(call.RequireServedVolume(), TargetOf(call), change, call.Aborted);
+        var now = done.Limits;
+        call.Subject = $"bytes: soft {now.SoftBytes}, hard {now.HardBytes}; files: soft {now.SoftFiles}, hard {now.HardFiles}";
+        return done;
+    }
 
     private static Task RemoveAsync(ApiCall call) =>
         call.Operations.Quotas.RemoveAsync(call.RequireServedVolume(), TargetOf(call), call.Aborted);

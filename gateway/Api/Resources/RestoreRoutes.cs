@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using System.Text.Json.Serialization;
 using Gateway.Api.Files;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Restores;
@@ -35,11 +36,13 @@ internal static class RestoreRoutes
         // A copy elsewhere would get around the permissions of the directories above it.
         var isAdministrator = call.Identity.Role == Role.Administrator;
         if (restore.To is not null && !isAdministrator) throw new ApiException(403, "only an administrator may restore to another path");
+        if (restore is { To: not null, KeepPermissions: true }) throw ApiException.Invalid("a copy has no present permissions to keep");
 
         var order = new RestoreOrder(restore.Path, SecondOf(call, restore.At), restore.At, restore.To)
         {
             IsDryRun = isDryRun,
             IsByRoot = isAdministrator,
+            KeepsPermissions = restore.KeepPermissions,
         };
         if (call.Identity.Role < Role.Operator) order = await OwnRestore.LimitAsync(call, order);
         return await call.Operations.Restores.RunAsync(call.RequireServedVolume(), order, Audit, call.Aborted);
@@ -69,7 +72,10 @@ internal static class RestoreRoutes
 }
 
 /// <param name="At">A time such as 2026-12-18T14:05:00Z, or the name of a snapshot.</param>
-internal sealed record Restore(string Path, string At, string? To = null);
+/// <param name="KeepPermissions">Only an administrator's restore can do otherwise.</param>
+internal sealed record Restore(
+    string Path, string At, string? To = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] bool KeepPermissions = false);
 
 /// <param name="Files">All files and links that the path has now, changed or not.</param>
 /// <param name="Undo">A restore at this time undoes this one.</param>

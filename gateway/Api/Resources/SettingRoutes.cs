@@ -1,10 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Text.Json.Serialization;
-using Gateway.Admin;
 using Gateway.Alerts;
 using Gateway.Audit;
 using Gateway.Cluster;
+using Gateway.Operations;
+using Gateway.Operations.Sharing;
 using Gateway.Users;
 
 namespace Gateway.Api.Resources;
@@ -17,41 +18,33 @@ internal static class SettingRoutes
     [
         new Route("GET settings", Role.Administrator, "setting list", "Get the settings, without their secrets").Answers(ShowAsync),
         new Route("PUT settings/mail", Role.Administrator, "setting set mail", "Send alerts by mail")
-            .Does<MailSettings>(MailSetting.ReplaceAsync),
+            .Does<MailSettings>((call, mail) => call.Operations.Settings.ReplaceMailAsync(mail, call.Aborted)),
         new Route("PATCH settings/mail", Role.Administrator, "setting set mail", "Change some of the mail settings")
-            .Does<MailChange>(async (call, change) => await MailSetting.ReplaceAsync(
-                call, change.ApplyTo((await call.Gateway.Administration.ReadAsync(call.Aborted)).Mail, SealOf(call)))),
-        new Route("PUT settings/webhook", Role.Administrator, "setting set webhook", "Post alerts to a URL").Does<Webhook>(SetWebhookAsync),
+            .Does<MailChange>((call, change) => call.Operations.Settings.ChangeMailAsync(change, call.Aborted)),
+        new Route("PUT settings/webhook", Role.Administrator, "setting set webhook", "Post alerts to a URL")
+            .Does<Webhook>((call, webhook) => call.Operations.Settings.SetWebhookAsync(webhook.Url, webhook.Format, call.Aborted)),
         new Route("PUT settings/syslog", Role.Administrator, "setting set syslog", "Send the audit trail over TLS")
-            .Does<SyslogTarget>(SyslogSetting.ReplaceAsync),
+            .Does<SyslogTarget>((call, target) => call.Operations.Settings.ReplaceSyslogAsync(target, call.Aborted)),
         new Route("PATCH settings/syslog", Role.Administrator, "setting set syslog", "Change some of the syslog settings")
-            .Answers<SyslogChange, SyslogTarget>(SyslogSetting.ChangeAsync),
+            .Answers<SyslogChange, SyslogTarget>((call, change) => call.Operations.Settings.ChangeSyslogAsync(change, call.Aborted)),
         new Route("PUT settings/audit-reads", Role.Administrator, "setting set audit-reads", "Enable or disable the audit of reads")
-            .Does<Switch>((call, reads) => call.ChangeAsync(known => known with { AuditsReads = reads.On })),
+            .Does<Switch>((call, reads) => call.Operations.Settings.SetAuditReadsAsync(reads.On, call.Aborted)),
         new Route("PUT settings/network", Role.Administrator, "setting set network", "Serve the network, or only the gateway's machine")
             .Does<Switch>(SetNetworkAsync),
         new Route("PUT settings/nfs", Role.Administrator, "setting set nfs", "Choose the computers that may mount whole volumes over NFS")
-            .Answers<NfsChoice, NfsReport>(NfsSetting.SetAsync),
+            .Answers<NfsChoice, NfsReport>(ChooseNfsAsync),
         new Route("PUT settings/balance", Role.Administrator, "setting set balance", "Enable or disable moves of volumes by load")
             .Does<Switch>((call, balance) => call.Operations.Balance.SetAsync(balance.On, call.Aborted)),
         new Route("PUT settings/majority-reads", Role.Administrator, "setting set majority-reads", "Enable or disable majority reads")
             .Does<Switch>((call, reads) => call.Gateway.Reads.SetAsync(reads.On, call.Aborted)),
         new Route("DELETE settings/{name}", Role.Administrator, "setting remove", "Turn mail, webhook or syslog off")
-            .Does(call => call.ChangeAsync(known => call["name"] switch
-            {
-                "mail" => known with { Mail = null },
-                "webhook" => known with { Webhook = null, WebhookFormat = null },
-                "syslog" => known with { Syslog = null },
-                var name => throw ApiException.Missing("setting", name),
-            })),
+            .Does(call => call.Operations.Settings.RemoveAsync(call["name"], call.Aborted)),
     ];
-
-    private static AdminSeal SealOf(ApiCall call) => new(call.Gateway.Secret);
 
     private static async Task<SettingsReport> ShowAsync(ApiCall call)
     {
         var (known, options) = (await call.Gateway.Administration.ReadAsync(call.Aborted), call.Gateway.Options);
-        var webhook = known.Webhook is null ? null : new Uri(SealOf(call).OpenSetting(known.Webhook));
+        var webhook = call.Operations.Settings.OpenWebhook(known);
         var report = new SettingsReport(
             known.Mail is null ? null : known.Mail with { Password = "" },
             webhook?.Host,
@@ -60,16 +53,17 @@ internal static class SettingRoutes
             webhook is null ? null : known.WebhookFormat ?? WebhookBody.FormatOf(webhook),
             await call.Operations.Balance.IsOnAsync(call.Aborted), known.SecondFactor)
         {
-            Nfs = await NfsSetting.ShowAsync(call),
+            Nfs = await call.Operations.Exports.ShowChoiceAsync(call.Aborted),
             MajorityReads = await call.Gateway.Reads.ReadAsync(call.Aborted),
         };
         return await DiscoveryRoutes.AddToAsync(report, call);
     }
 
-    private static Task SetWebhookAsync(ApiCall call, Webhook webhook) =>
-        Uri.TryCreate(webhook.Url, UriKind.Absolute, out var url) && url.Scheme is "http" or "https"
-            ? call.ChangeAsync(known => known with { Webhook = SealOf(call).SealSetting(webhook.Url), WebhookFormat = webhook.Format })
-            : throw ApiException.Invalid("a webhook must be an http or https URL");
+    private static Task<NfsReport> ChooseNfsAsync(ApiCall call, NfsChoice choice)
+    {
+        call.Subject = choice.Clients.Count == 0 ? "off" : string.Join(',', choice.Clients);
+        return call.Operations.Exports.ChooseAsync(choice, call.Aborted);
+    }
 
     private static Task SetNetworkAsync(ApiCall call, Switch network)
     {

@@ -1,6 +1,6 @@
 using Gateway.Api.Transport;
 using Gateway.Hosting;
-using Gateway.Operations;
+using Gateway.Operations.Sharing;
 using Gateway.Settings;
 
 namespace Gateway.Api.Resources;
@@ -12,15 +12,19 @@ internal sealed record FolderCheck(string? Problem);
 /// <summary>Finds out whether a directory can be shared or exported, whichever gateway serves its volume.</summary>
 internal static class SharingFolders
 {
-    /// <summary>The volume of a whole definition: the first one if it names none.</summary>
-    public static string VolumeOf(ApiCall call, string named) =>
-        RequireVolume(call, named.Length == 0 ? GatewayOptions.FirstVolume : named);
-
-    public static string RequireVolume(ApiCall call, string volume) =>
-        call.Gateway.Volumes.Find(volume) is null ? throw ApiException.MissingVolume(volume) : volume;
+    /// <summary>Checks the directory that the query names.</summary>
+    public static Task<Gathered<FolderCheck>> CheckAsync(ApiCall call)
+    {
+        var volume = call["volume"].Length == 0 ? GatewayOptions.FirstVolume : call["volume"];
+        if (call["kind"] is not (ServedFolder.Share or ServedFolder.Export))
+            throw ApiException.Invalid($"the kind must be {ServedFolder.Share} or {ServedFolder.Export}");
+        return call.Gateway.Volumes.Find(volume) is null
+            ? throw ApiException.MissingVolume(volume)
+            : GatherAsync(call, new ServedFolder(call["kind"], "", volume, call["path"]));
+    }
 
     /// <summary>Has one item, or none while no gateway serves the volume.</summary>
-    public static async Task<Gathered<FolderCheck>> CheckAsync(ApiCall call, ServedFolder folder)
+    private static async Task<Gathered<FolderCheck>> GatherAsync(ApiCall call, ServedFolder folder)
     {
         if (call.Gateway.Server.Find(folder.Volume) is { } tree)
             return new([new FolderCheck(await folder.FindProblemAsync(tree, call.Aborted))], []);
@@ -35,7 +39,7 @@ internal static class SharingFolders
         if (folder.Directory.Length == 0) return change;
 
         var place = $"the directory /{folder.Directory} of the volume {folder.Volume}";
-        var warning = (await CheckAsync(call, folder)).Items switch
+        var warning = (await GatherAsync(call, folder)).Items switch
         {
             [] => $"{place} was not checked, because no gateway serves the volume now",
             [{ Problem: { } problem }, ..] => $"{place} {problem}; clients are refused until that is fixed",

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Operations.Sharing;
 using Gateway.Settings;
 using Gateway.Smb.Trees;
 
@@ -46,6 +46,7 @@ internal sealed class HomeCommands(Verbs verbs)
         {
             var share = new ShareOptions { Name = Share.HomesName, Volume = run.Volume, Directory = directory, PerUser = true };
             var asked = new NewShare { Share = share with { TimeMachine = false, UserQuota = quota ?? 0 } };
+            await AccessConsent.RequireAsync(run, $"POST volumes/{run.Volume}/shares/preview", asked, isConfirmed: false);
             SharingText.Warn((await run.AskAsync<ShareMade>($"POST volumes/{run.Volume}/shares", asked)).Warnings);
         }
         else if (directory.Length > 0 && directory.Trim('/') != known.Directory)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Gateway.Cli.Calls;
 using Gateway.Operations;
 using Gateway.Settings;
+using Gateway.Users;
 
 namespace Gateway.Cli.Files;
 
@@ -16,17 +17,41 @@ internal sealed class PeopleOptions
 
     public Option<string[]> Remove { get; } = Names("--remove", "users and groups to take off the list, or everyone");
 
-    public Option<bool> Yes { get; } = Verbs.Option<bool>("--yes", "change a whole directory although no history could undo it");
+    public Option<bool> Yes { get; } = Verbs.Option<bool>("--yes", "do not ask, and go on although no history could undo the change");
+
+    /// <summary>Splits at commas, except those within the name of a user or group. The longest name counts.</summary>
+    /// <param name="what">The option or argument, for an error.</param>
+    public static async Task<string[]> SplitAsync(Invocation run, string what, params string[] texts)
+    {
+        // An empty value is usually an unset variable of a script. Ignoring it would make a share for all.
+        if (texts.Any(text => text.Split(',', StringSplitOptions.TrimEntries).Contains("")))
+            throw new SettingException($"{what}: a name is empty");
+
+        var known = texts.Any(text => text.Contains(',')) ? await ListNamesWithCommasAsync(run) : [];
+        var names = new List<string>();
+        foreach (var parts in texts.Select(text => text.Split(',')))
+        {
+            for (int at = 0, count; at < parts.Length; at += count)
+            {
+                for (count = known.Count == 0 ? 1 : parts.Length - at; count > 1 && !known.Contains(Join(parts, at, count));) count--;
+                names.Add(Join(parts, at, count));
+            }
+        }
+
+        return [.. names];
+
+        static string Join(string[] parts, int at, int count) => string.Join(',', parts, at, count).Trim();
+    }
 
     /// <summary>Null if none of the lists was given.</summary>
-    public PermissionChange? ReadChange(Invocation run)
+    public async Task<PermissionChange?> ReadChangeAsync(Invocation run)
     {
         var change = new PermissionChange
         {
-            Write = Split(run, Write),
-            Read = Split(run, Read),
-            Deny = Split(run, Deny),
-            Remove = Split(run, Remove),
+            Write = await SplitAsync(run, Write.Name, run.Get(Write) ?? []),
+            Read = await SplitAsync(run, Read.Name, run.Get(Read) ?? []),
+            Deny = await SplitAsync(run, Deny.Name, run.Get(Deny) ?? []),
+            Remove = await SplitAsync(run, Remove.Name, run.Get(Remove) ?? []),
             WithoutUndo = run.Get(Yes),
         };
         return change is { Write: [], Read: [], Deny: [], Remove: [] } ? null : change;
@@ -34,10 +59,14 @@ internal sealed class PeopleOptions
 
     private static Option<string[]> Names(string name, string description) => Verbs.Option<string[]>(name, description, "NAME,…");
 
-    // An empty value is usually an unset variable of a script. Ignoring it would make a share for all.
-    private static string[] Split(Invocation run, Option<string[]> option)
+    private static async Task<HashSet<string>> ListNamesWithCommasAsync(Invocation run)
     {
-        string[] names = [.. (run.Get(option) ?? []).SelectMany(text => text.Split(',', StringSplitOptions.TrimEntries))];
-        return names.Contains("") ? throw new SettingException($"{option.Name}: a name is empty") : names;
+        var (users, groups) = (await run.AskAsync<List<Named>>($"GET users"), await run.AskAsync<List<Named>>($"GET groups"));
+        return Spell(users, "user:").Concat(Spell(groups, "group:")).ToHashSet(UserName.Comparer);
+
+        static IEnumerable<string> Spell(List<Named> all, string prefix) =>
+            all.Select(one => one.Name ?? "").Where(name => name.Contains(',')).SelectMany(name => (string[])[name, prefix + name]);
     }
+
+    private sealed record Named(string? Name);
 }

@@ -16,7 +16,8 @@ internal sealed class PermissionCommands(Verbs verbs)
     private readonly Option<string> _owner = Verbs.Option<string>("--owner", "give it to this user", "USER");
     private readonly Option<string> _only = Verbs.Option<string>("--only", "restore just the entries of these", "NAME,…");
     private readonly Option<bool> _recursive = Verbs.Option<bool>("--recursive", "also everything below, except other shares");
-    private readonly Option<bool> _replace = Verbs.Option<bool>("--replace", "remove all who are not named, and open what is private");
+    private readonly Option<bool> _replace = Verbs.Option<bool>("--replace", "remove all who are not named, and the own lists below");
+    private readonly Option<bool> _inherit = Verbs.Option<bool>("--inherit", "drop its own list, so that it follows its parent again");
     private readonly Option<string> _at = Verbs.Option<string>("--at", "a snapshot, or a time such as 2h (ago)", "TIME", isRequired: true);
 
     public Command Permission() => new("permission", "Manage who may use files and directories")
@@ -31,16 +32,17 @@ internal sealed class PermissionCommands(Verbs verbs)
         verbs.Make(
             "set", "Change the permissions of those who are named",
             [
-                _path, _people.Write, _people.Read, _people.Deny, _people.Remove, _owner, _replace, _recursive, _people.Yes, verbs.Volume,
-                verbs.Json,
+                _path, _people.Write, _people.Read, _people.Deny, _people.Remove, _owner, _replace, _inherit, _recursive, _people.Yes,
+                verbs.Volume, verbs.Json,
             ],
-            run => ChangeAsync(run, ReadChange(run))),
+            async run => await ChangeAsync(run, await ReadChangeAsync(run))),
         verbs.Make(
             "remove", "Take users or groups off the list", [_path, _names, _recursive, _people.Yes, verbs.Volume, verbs.Json],
-            run => ChangeAsync(run, new PermissionChange { Remove = run.Get(_names).Split(',', StringSplitOptions.TrimEntries) })),
+            async run => await ChangeAsync(
+                run, new PermissionChange { Remove = await PeopleOptions.SplitAsync(run, _names.Name, run.Get(_names)) })),
         verbs.Make(
             "restore", "Restore earlier permissions and owners, and keep the content",
-            [_path, _at, _only, _recursive, verbs.Volume, verbs.Json], RestoreAsync),
+            [_path, _at, _only, _recursive, _people.Yes, verbs.Volume, verbs.Json], RestoreAsync),
         verbs.Make("list", "List the last changes of permissions, with their progress", [verbs.Volume, verbs.Json], ListAsync),
     };
 
@@ -54,12 +56,18 @@ internal sealed class PermissionCommands(Verbs verbs)
         ]));
     }
 
-    private PermissionChange ReadChange(Invocation run) =>
-        (_people.ReadChange(run) ?? new PermissionChange()) with { Owner = run.Get(_owner), Replace = run.Get(_replace) };
+    private async Task<PermissionChange> ReadChangeAsync(Invocation run) => (await _people.ReadChangeAsync(run) ?? new()) with
+    {
+        Owner = run.Get(_owner),
+        Replace = run.Get(_replace),
+        Inherit = run.Get(_inherit),
+    };
 
     private async Task ChangeAsync(Invocation run, PermissionChange change)
     {
         change = change with { Recursive = run.Get(_recursive), WithoutUndo = run.Get(_people.Yes) };
+        await AccessConsent.RequireAsync(
+            run, $"POST volumes/{run.Volume}/permissions/preview?path={run.Get(_path)}", change, change.WithoutUndo);
         var job = await run.AskAsync<PermissionJobReport>($"PATCH volumes/{run.Volume}/permissions?path={run.Get(_path)}", change);
         await PermissionWait.ReportAsync(run, run.Volume, job);
         await PermissionWait.WarnOfRemainingAsync(run, run.Volume, job.Path, change.Remove);
@@ -69,7 +77,9 @@ internal sealed class PermissionCommands(Verbs verbs)
     {
         var restore = new PermissionRestore(
             await HistoryPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_recursive),
-            run.Get(_only)?.Split(',', StringSplitOptions.TrimEntries));
+            run.Get(_only) is { } only ? await PeopleOptions.SplitAsync(run, _only.Name, only) : null);
+        await AccessConsent.RequireAsync(
+            run, $"POST volumes/{run.Volume}/permissions/restore/preview?path={run.Get(_path)}", restore, run.Get(_people.Yes));
         var job = await run.AskAsync<PermissionJobReport>($"POST volumes/{run.Volume}/permissions/restore?path={run.Get(_path)}", restore);
         await PermissionWait.ReportAsync(run, run.Volume, job);
     }

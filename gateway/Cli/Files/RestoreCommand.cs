@@ -27,9 +27,12 @@ internal sealed class RestoreCommand(Verbs verbs)
 
     private readonly Option<bool> _dryRun = Verbs.Option<bool>("--dry-run", "show what would change, and change nothing");
 
+    private readonly Option<bool> _keep =
+        Verbs.Option<bool>("--keep-permissions", "bring back only names and content, as a restore by a user or an operator always does");
+
     public Command Restore() => verbs.Make(
         "restore", "Restore a file, a directory or a volume to a point in time",
-        [_path, _at, _to, _dryRun, verbs.Volume, verbs.Json], RunAsync);
+        [_path, _at, _to, _keep, _dryRun, verbs.Volume, verbs.Json], RunAsync);
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 
@@ -71,6 +74,7 @@ internal sealed class RestoreCommand(Verbs verbs)
             var undo = done.Difference is { Replaces: false }
                 ? $"file remove {ShellWord.Quote(path)} --recursive"
                 : $"restore {ShellWord.Quote(path)} --at {PointInTimeText.Format(done.Undo.ToUnixTimeSeconds())}";
+            if (restore.KeepPermissions && done.Difference is not { Replaces: false }) undo += " --keep-permissions";
             lines.Add($"Undo: {run.FormatVolumeCommand(undo)}");
         }
 
@@ -79,7 +83,7 @@ internal sealed class RestoreCommand(Verbs verbs)
 
     private async Task RunAsync(Invocation run)
     {
-        var restore = new Restore(run.Get(_path), await HistoryPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_to));
+        var restore = new Restore(run.Get(_path), await HistoryPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_to), run.Get(_keep));
         await (run.Get(_dryRun) ? PreviewAsync(run, restore) : RestoreAsync(run, restore));
     }
 }

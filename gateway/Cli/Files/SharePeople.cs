@@ -2,10 +2,11 @@ using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Gateway.Api;
-using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.FileSystem.Security;
 using Gateway.Operations;
+using Gateway.Operations.Sharing;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;
@@ -13,8 +14,6 @@ namespace Gateway.Cli.Files;
 /// <summary>The part of <c>share add</c> and <c>share set</c> that says who may use the share.</summary>
 internal sealed class SharePeople
 {
-    private const string GuestsName = "user:65534";
-
     private readonly PeopleOptions _people = new();
 
     private readonly Option<string> _guests =
@@ -25,6 +24,8 @@ internal sealed class SharePeople
 
     public Option<string> Quota { get; } =
         Verbs.Option<string>("--quota", "the limit of each user's folder, such as 500G; 0 for none", "SIZE");
+
+    public Option<bool> Yes => _people.Yes;
 
     public Symbol[] OfAdd => [_people.Write, _people.Read, _guests, _timeMachine, Quota, _people.Yes];
 
@@ -71,7 +72,7 @@ internal sealed class SharePeople
     /// <summary>Adds the share with its directory. False if no people are given, so that it is a plain share.</summary>
     public async Task<bool> TryAddAsync(Invocation run, JsonObject fields)
     {
-        var (share, change) = (fields.Deserialize<ShareOptions>(ApiJson.Options)!, _people.ReadChange(run));
+        var (share, change) = (fields.Deserialize<ShareOptions>(ApiJson.Options)!, await _people.ReadChangeAsync(run));
         if (change is null && !share.PerUser && run.Get(_guests) is null or "none") return false;
         if (change is { Deny: [_, ..] } or { Remove: [_, ..] }) throw OperationException.NotFound("share", share.Name);
 
@@ -82,6 +83,7 @@ internal sealed class SharePeople
 
     private static async Task AddAsync(Invocation run, NewShare asked)
     {
+        await AccessConsent.RequireAsync(run, $"POST volumes/{asked.Share.Volume}/shares/preview", asked, asked.WithoutUndo);
         var made = await run.AskAsync<ShareMade>($"POST volumes/{asked.Share.Volume}/shares", asked);
         made = made with { Permissions = await PermissionWait.FollowAsync(run, asked.Share.Volume, made.Permissions) };
         run.Report(
@@ -93,40 +95,46 @@ internal sealed class SharePeople
         SharingText.Warn(made.Warnings);
     }
 
-    /// <summary>Null if no people are given. Call it before the share is changed, because it may refuse.</summary>
-    public PermissionChange? PlanChange(Invocation run, ShareOptions share)
+    /// <summary>Changes the people of a share together with the fields. False if no people are given.</summary>
+    public async Task<bool> TryUpdateAsync(Invocation run, ShareOptions known, JsonObject fields)
     {
-        var (change, guests) = (_people.ReadChange(run), run.Get(_guests));
-        if (change is null && (guests is null || (guests == "none" && (share.Directory.Length == 0 || share.GuestAccess() == 0))))
-            return null;
-        if (share.Directory.Length == 0)
-            throw new SettingException($"share {share.Name} is a whole volume: name people for its directories, with nasgate share add");
+        var (people, guests) = (await _people.ReadChangeAsync(run), run.Get(_guests));
+        var directory = ((string?)fields["directory"] ?? known.Directory).Trim('/');
+        if (people is null && (guests is null || (guests == "none" && (directory.Length == 0 || known.GuestAccess() == 0)))) return false;
+        if (directory.Length == 0)
+            throw new SettingException($"share {known.Name} is a whole volume: name people for its directories, with nasgate share add");
+        if (known.PerUser && people is { Read.Count: > 0 })
+            throw new SettingException("--read: each user has their own folder; use --write");
 
-        change = (change ?? new PermissionChange()) with { Recursive = !share.PerUser, WithoutUndo = run.Get(_people.Yes) };
-        if (share.PerUser && change.Read.Count > 0) throw new SettingException("--read: each user has their own folder; use --write");
-        if (share.PerUser) change = change with { Write = [], Read = change.Write };
-        return guests switch
+        people ??= new PermissionChange();
+        var update = new
         {
-            "write" => change with { Write = [.. change.Write, GuestsName] },
-            "read" => change with { Read = [.. change.Read, GuestsName] },
-            "none" => change with { Remove = [.. change.Remove, GuestsName] },
-            _ => change,
+            Share = fields,
+            people.Write,
+            people.Read,
+            people.Deny,
+            people.Remove,
+            Guests = guests is null ? (AccessLevel?)null : Enum.Parse<AccessLevel>(guests, ignoreCase: true),
+            WithoutUndo = run.Get(Yes),
         };
+        var volume = (string?)fields["volume"] ?? known.Volume;
+        await AccessConsent.RequireAsync(run, $"POST volumes/{volume}/shares/{known.Name}/preview", update, run.Get(Yes));
+        var done = await run.AskAsync<ShareUpdated>($"PATCH volumes/{volume}/shares/{known.Name}", update);
+        await ReportAsync(run, known, done, people.Remove);
+        return true;
     }
 
-    /// <summary>Returns the lines that say what was done.</summary>
-    public static async Task<IEnumerable<string>> ChangeAsync(
-        Invocation run, ShareOptions before, ShareOptions share, PermissionChange? change)
+    private static async Task ReportAsync(Invocation run, ShareOptions before, ShareUpdated done, IReadOnlyList<string> removed)
     {
-        if (change is null) return [];
-
-        var job = await run.AskAsync<PermissionJobReport>($"PATCH volumes/{share.Volume}/permissions?path={share.Directory}", change);
-        job = await PermissionWait.FollowAsync(run, share.Volume, job);
-        await PermissionWait.WarnOfRemainingAsync(run, share.Volume, job.Path, change.Remove);
+        var share = done.Result;
+        var job = await PermissionWait.FollowAsync(run, share.Volume, done.Permissions);
+        await PermissionWait.WarnOfRemainingAsync(run, share.Volume, job.Path, removed);
 
         // Whether guests are admitted is an option of the share, which a restore of permissions does not touch.
         var undo = run.FormatCommand($"share set {ShellWord.Quote(share.Name)} --guests {ApiJson.NameOf(before.GuestAccess())}");
         string[] guests = before.GuestAccess() == share.GuestAccess() ? [] : [$"To undo it for guests: {undo}"];
-        return [.. await DescribeAsync(run, share), .. PermissionText.Describe(run, share.Volume, job), .. guests];
+        string[] lines = [.. await DescribeAsync(run, share), .. PermissionText.Describe(run, share.Volume, job), .. guests];
+        var change = new SharingChange<ShareOptions>(share, done.Removed, done.Warnings);
+        SharingText.Report(run, change, [.. SharingText.Describe(share), .. lines]);
     }
 }

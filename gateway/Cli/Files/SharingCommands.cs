@@ -5,7 +5,7 @@ using Gateway.Api;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.Nfs.Exports;
-using Gateway.Operations;
+using Gateway.Operations.Sharing;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Files;
@@ -29,6 +29,7 @@ internal sealed class SharingCommands(Verbs verbs)
     private readonly ProtectionOptions _protection = new();
     private readonly Argument<string> _path = Verbs.Argument("PATH", "the path that clients mount, such as /files");
     private readonly Option<bool> _noClients = Verbs.Option<bool>("--no-clients", "remove all clients, so that none can mount it");
+    private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask before a restriction is removed");
 
     private readonly Option<string[]> _clients = Verbs.Option<string[]>(
         "--client", $"allowed clients; repeatable, and replaces the current list. Options: {ExportClientText.Options}", "RANGE,OPTION,…");
@@ -56,6 +57,7 @@ internal sealed class SharingCommands(Verbs verbs)
             verbs.Change(
                 "remove", "Remove a share; its files are kept", [_name], run => run.SendAsync($"DELETE shares/{run.Get(_name)}"),
                 run => $"removed share {run.Get(_name)}"),
+            new EnforceCommand(verbs).Enforce(),
         };
     }
 
@@ -73,7 +75,8 @@ internal sealed class SharingCommands(Verbs verbs)
                     ?? throw OperationException.NotFound("export", run.Get(_path));
                 run.Report(export, SharingText.Describe(export));
             }),
-            verbs.Make("set", "Change an export, or add it if it does not exist", symbols, run => SetExportAsync(run, mayExist: true)),
+            verbs.Make(
+                "set", "Change an export, or add it if it does not exist", [.. symbols, _yes], run => SetExportAsync(run, mayExist: true)),
             verbs.Change(
                 "remove", "Remove an export; its files are kept", [_path], run => run.SendAsync($"DELETE exports?path={run.Get(_path)}"),
                 run => $"removed export {run.Get(_path)}"),
@@ -98,10 +101,11 @@ internal sealed class SharingCommands(Verbs verbs)
         var shares = mayExist ? await run.AskAsync<List<ShareOptions>>($"GET shares") : [];
         if (shares.Find(share => share.IsNamed(name)) is { } known)
         {
-            var people = _people.PlanChange(run, known with { Directory = ((string?)fields["directory"] ?? known.Directory).Trim('/') });
+            if (await _people.TryUpdateAsync(run, known, fields)) return;
+
+            await AccessConsent.RequireAsync<ShareOptions>(run, $"POST shares/{name}/preview", fields, run.Get(_people.Yes));
             var changed = await run.AskAsync<SharingChange<ShareOptions>>($"PATCH shares/{name}", fields);
-            var lines = await SharePeople.ChangeAsync(run, known, changed.Result, people);
-            SharingText.Report(run, changed, [.. SharingText.Describe(changed.Result), .. lines]);
+            SharingText.Report(run, changed, SharingText.Describe(changed.Result));
             return;
         }
 
@@ -128,6 +132,7 @@ internal sealed class SharingCommands(Verbs verbs)
 
         // The gateway refuses a path without the slash.
         if (mayExist && !exists && path.StartsWith('/')) WholeVolumeGuard.Check(path, fields, exports);
+        if (exists) await AccessConsent.RequireAsync<ExportOptions>(run, $"POST exports/preview?path={path}", fields, run.Get(_yes));
         var change = exists
             ? await run.AskAsync<SharingChange<ExportOptions>>($"PATCH exports?path={path}", fields)
             : await WholeVolumeGuard.AddAsync<SharingChange<ExportOptions>>(run, "export", path, fields);

@@ -1,5 +1,5 @@
 using Gateway.Cluster;
-using Gateway.Operations;
+using Gateway.Operations.Sharing;
 using Gateway.Replication.Control;
 using Gateway.Settings;
 

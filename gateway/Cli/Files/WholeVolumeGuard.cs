@@ -15,9 +15,6 @@ namespace Gateway.Cli.Files;
 /// <param name="Volume">Null if none was specified.</param>
 internal sealed record WholeVolumeGuard(string Kind, string Name, string? Volume)
 {
-    /// <summary>A script may have the terminal as its input too, so all three streams count.</summary>
-    private static bool IsOnTerminal => !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
-
     /// <param name="fields">Those of the request that would add it.</param>
     public static void Check(string name, JsonObject fields, IEnumerable<ShareOptions> shares) =>
         Check("share", name, fields, shares.Select(one => (one.Name, one.Volume, one.Directory)));
@@ -31,7 +28,7 @@ internal sealed record WholeVolumeGuard(string Kind, string Name, string? Volume
     {
         var volume = (string?)fields["volume"] ?? GatewayOptions.FirstVolume;
         var isDoubtful = !fields.ContainsKey("directory") && name.Trim('/') != volume && !run.IsJson;
-        if (isDoubtful && IsOnTerminal) new WholeVolumeGuard(kind, name, volume).Confirm(Console.In, Console.Error);
+        if (isDoubtful && Consent.IsOnTerminal) new WholeVolumeGuard(kind, name, volume).Confirm(Console.In, Console.Error);
         var added = await run.AskAsync<T>($"POST {kind}s", fields);
         var option = kind == "share" ? "--write" : "--directory";
         if (isDoubtful) SharingText.Warn([$"it serves the whole volume; for one folder, remove it, and add it with {option}"]);

@@ -3,6 +3,7 @@ using Gateway.Api.Resources;
 using Gateway.Cli.Accounts;
 using Gateway.Cli.Calls;
 using Gateway.Cluster;
+using Gateway.Operations;
 
 namespace Gateway.Cli.Monitoring;
 

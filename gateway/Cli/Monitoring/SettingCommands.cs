@@ -4,6 +4,7 @@ using Gateway.Api;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
+using Gateway.Operations.Sharing;
 using Gateway.Users;
 
 namespace Gateway.Cli.Monitoring;

@@ -3,6 +3,7 @@ using Gateway.Api.Resources;
 using Gateway.Audit;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Deployment;
+using Gateway.Operations;
 
 namespace Gateway.Cli.Monitoring;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Gateway.Cli.Calls;
+using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
 using Gateway.Operations;
@@ -19,6 +20,7 @@ internal static class PermissionText
     public static IEnumerable<string> Describe(PermissionReport report) =>
     [
         $"{report.Path}: owner {report.Owner} ({Word(report.OwnerAccess)}), group {report.Group.Split(':')[^1]}, mode {report.Mode}",
+        .. DescribeOrigin(report),
         .. ListPeople(report),
         .. report.WindowsEntries?.Select(entry => $"  {entry}").Prepend("That is the closest list to its Windows ACL:") ?? [],
     ];
@@ -48,6 +50,16 @@ internal static class PermissionText
     public static string Progress(PermissionJobReport job) =>
         job.Problem ?? (job.Total == 0 ? "counting the files" : Text($"{job.Done:N0} of {job.Total:N0}"));
 
+    private static IEnumerable<string> DescribeOrigin(PermissionReport report)
+    {
+        if (report.Follows is { } follows) yield return follows ? "It follows its parent." : "It has its own list.";
+        if (report.LimitedBy is not { } top) yield break;
+
+        yield return PathNames.Of(top).SequenceEqual(PathNames.Of(report.Path))
+            ? "Nobody gets more below it than this list gives."
+            : $"Nobody gets more than the list of {top} gives.";
+    }
+
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 
     private static string Word(AccessLevel level) => level == AccessLevel.None ? "no access" : level.ToString().ToLowerInvariant();
@@ -57,7 +69,7 @@ internal static class PermissionText
 
     private static string Explain(KeptReason reason) => reason switch
     {
-        KeptReason.Private => "it is private, so nobody was added; change it by its own path",
+        KeptReason.Private => "it has its own list, so nobody was added; change it by its own path",
         KeptReason.Share => "it is another share",
         KeptReason.HardLink => "it has a hard link elsewhere",
         _ => "its list is full",

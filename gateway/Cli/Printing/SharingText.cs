@@ -1,6 +1,6 @@
 using Gateway.Cli.Calls;
 using Gateway.Nfs.Exports;
-using Gateway.Operations;
+using Gateway.Operations.Sharing;
 using Gateway.Settings;
 
 namespace Gateway.Cli.Printing;

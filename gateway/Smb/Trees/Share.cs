@@ -89,6 +89,13 @@ internal sealed record Share
     /// <summary>Clients that ask for the list of shares see this one.</summary>
     public bool IsListed => !Name.EndsWith('$');
 
+    private ShareRules Rules => new(IsReadOnly, Guests, IsPerUser);
+
+    /// <inheritdoc cref="ShareRules.Reach"/>
+    public ShareReach ReachOf(SmbSession session) => Rules.Reach(
+        session.IsAnonymous,
+        IsPerUser && !session.IsAnonymous ? session.Server.Authenticator.Users.Lookup.FolderOf(session.User.Name) : null);
+
     /// <summary>Finds the shared directory, as it is now. It may be in a snapshot, but cannot be the list of snapshots.</summary>
     public async ValueTask<ServedRoot> FindRootAsync(CancellationToken cancellation)
     {
@@ -103,7 +110,7 @@ internal sealed record Share
         if (!IsPerUser || root.Status != FileStatus.Ok) return root;
 
         var (user, users) = (session.User, session.Server.Authenticator.Users);
-        if (users.Lookup.FolderOf(user.Name) is not { } name || !await IsReadableAsync(root, user.ToCaller(), cancellation))
+        if (ReachOf(session).Folder is not { } name || !await IsReadableAsync(root, user.ToCaller(), cancellation))
             return root with { Status = FileStatus.AccessDenied };
 
         var own = await new PersonalFolder(name, user.Uid, user.Gid, UserQuotaBytes).EnsureAsync(root, cancellation);
@@ -119,7 +126,7 @@ internal sealed record Share
     /// <summary>True if the user can do anything in it. So can one who may only drop files there.</summary>
     public async ValueTask<bool> AdmitsAsync(SecurityToken token, CancellationToken cancellation)
     {
-        if (token.IsAnonymous && Guests == AccessLevel.None) return false;
+        if (token.IsAnonymous && Rules.Reach(isGuest: true, null).Most == AccessLevel.None) return false;
 
         var root = await FindRootAsync(cancellation);
         if (root.Status != FileStatus.Ok) return false;

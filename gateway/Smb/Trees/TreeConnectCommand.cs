@@ -30,7 +30,7 @@ internal static class TreeConnectCommand
             (root, isSnapshot) = (found.Inode, found.Tree.IsHistorical);
         }
 
-        var granted = session.IsAnonymous && share.Guests == AccessLevel.Read ? share with { IsReadOnly = true } : share;
+        var granted = !share.IsReadOnly && share.ReachOf(session).Most == AccessLevel.Read ? share with { IsReadOnly = true } : share;
         var tree = session.Trees.Add(
             id => new TreeConnect(id, granted, session, root)
             {
@@ -79,7 +79,8 @@ internal static class TreeConnectCommand
 
     // Guests have no key that others could not work out.
     private static bool MayConnect(SmbSession session, Share share) => session.IsAnonymous && share.Type != ShareType.Pipe
-        ? share is { Guests: > AccessLevel.None, EncryptData: false } && session.Server.Options.Encryption != EncryptionPolicy.Required
+        ? share.ReachOf(session).Most > AccessLevel.None && !share.EncryptData
+            && session.Server.Options.Encryption != EncryptionPolicy.Required
         : !share.EncryptData || session.Encryptor is not null;
 
     private static NtStatus RefusalOf(FileStatus status) =>

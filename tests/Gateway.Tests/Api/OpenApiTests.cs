@@ -7,8 +7,12 @@ namespace Gateway.Tests.Api;
 public sealed class OpenApiTests
 {
     [Test]
-    public void The_document_in_the_repository_is_current() => Assert.That(
-        File.ReadAllText(ApiFixture.InRepository("docs/openapi.json")), Is.EqualTo(OpenApi.Document), "see CONTRIBUTING.md, The console");
+    public void The_document_in_the_repository_is_current()
+    {
+        var path = ApiFixture.InRepository("docs/openapi.json");
+        if (Environment.GetEnvironmentVariable("UPDATE_REFERENCE") == "1") File.WriteAllText(path, OpenApi.Document);
+        Assert.That(File.ReadAllText(path), Is.EqualTo(OpenApi.Document), "UPDATE_REFERENCE=1 rewrites it");
+    }
 
     [Test]
     public void Operations_have_ids_of_their_own_and_descriptions()

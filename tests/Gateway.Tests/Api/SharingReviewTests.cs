@@ -1,5 +1,5 @@
 using Gateway.Nfs.Exports;
-using Gateway.Operations;
+using Gateway.Operations.Sharing;
 using Gateway.Settings;
 
 namespace Gateway.Tests.Api;

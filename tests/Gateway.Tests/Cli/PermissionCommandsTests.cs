@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.RegularExpressions;
 using Gateway.Protocol.Smb2;
 using Gateway.SmbClient;
@@ -6,19 +5,8 @@ using Gateway.SmbClient;
 namespace Gateway.Tests.Cli;
 
 /// <summary>Shares with people, permissions, home folders and guests: set by commands, and tried over SMB.</summary>
-public sealed class PermissionCommandsTests : CommandFixture
+public sealed class PermissionCommandsTests : OfficeFixture
 {
-    private IPEndPoint Server => new(IPAddress.Loopback, Options.Smb.Port!.Value);
-
-    [OneTimeSetUp]
-    public async Task AddPeople()
-    {
-        await RunAsync("group add sales --gid 200");
-        await RunAsync("group add auditors --gid 201");
-        foreach (var (name, groups) in new (string, int[])[] { ("ann", [200]), ("bob", [200]), ("carl", [201]), ("dora", []) })
-            await AskAsync("POST users", new { name, password = Password, groups });
-    }
-
     [Test]
     public async Task A_share_obeys_its_people_also_through_the_whole_volume()
     {
@@ -49,7 +37,8 @@ public sealed class PermissionCommandsTests : CommandFixture
 
         // A writer must not bring back the list from before a restriction.
         await RunAsync("share set Books --remove auditors");
-        Assert.That(await StatusAsync("POST volumes/files/restore", restore with { path = "/Books" }, await LogOnAsync("bob")), Is.EqualTo(403));
+        await AskAsync("POST volumes/files/restore", restore with { path = "/Books" }, await LogOnAsync("bob"));
+        Assert.That(Try("Books", "f"), Is.EqualTo("ann write, bob write, carl none, dora none"));
     }
 
     [Test]
@@ -86,7 +75,7 @@ public sealed class PermissionCommandsTests : CommandFixture
         await RunAsync("share add Inner --directory Tree/inner --write sales");
 
         var said = await RunAsync("permission set /Tree --write dora --remove bob --recursive");
-        Assert.That(said, Does.Contain("kept /Tree/secret: it is private").And.Contain("kept /Tree/inner: it is another share"));
+        Assert.That(said, Does.Contain("kept /Tree/secret: it has its own list").And.Contain("kept /Tree/inner: it is another share"));
         Assert.That(Try("Tree", "f"), Is.EqualTo("ann write, bob write, carl none, dora write"));
         Assert.That(Try("Tree", @"secret\f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
         using (var ann = Open("ann", "Tree")) ann.WriteAll("later", "y"u8);
@@ -218,44 +207,5 @@ public sealed class PermissionCommandsTests : CommandFixture
         await RunAsync("setting set nfs 10.0.0.5,no_root_squash", code: 1);
         await RunAsync("setting set nfs off");
         Assert.That(await RunAsync("setting show nfs"), Does.StartWith("nfs is off"));
-    }
-
-    private SmbSession Open(string user, string share)
-    {
-        if (user != "guest") return SmbSession.Open(Server, user, Password, share, new() { ReplyMax = Patience });
-
-        var session = new SmbSession(Server, new() { ReplyMax = Patience });
-        try
-        {
-            session.Negotiate();
-            session.LogOn(user, "").Require(NtStatus.Success);
-            session.Connect(share).Require(NtStatus.Success);
-            return session;
-        }
-        catch
-        {
-            session.Dispose();
-            throw;
-        }
-    }
-
-    private string Try(string share, string path, params string[] users) =>
-        string.Join(", ", (users.Length > 0 ? users : ["ann", "bob", "carl", "dora"]).Select(user => $"{user} {AccessOf(user, share, path)}"));
-
-    private string AccessOf(string user, string share, string path)
-    {
-        var access = "none";
-        try
-        {
-            using var session = Open(user, share);
-            session.ReadAll(path, 1);
-            access = "read";
-            session.WriteAll(path, "x"u8);
-            return "write";
-        }
-        catch (SmbStatusException)
-        {
-            return access;
-        }
     }
 }

@@ -138,14 +138,14 @@ public sealed class OwnFilesTests : ApiFixture
     }
 
     [Test]
-    public async Task Only_its_owner_reverts_the_permissions_of_a_directory([Values(Ann, Bob)] uint owner)
+    public async Task Not_even_its_owner_reverts_the_permissions_of_a_directory([Values(Ann, Bob)] uint owner)
     {
         var inner = Directory(_here, "inner", owner, "777");
         var at = await MarkAsync();
         Own(inner, owner, "770");
 
-        if (owner == Ann) await RestoreAsync("inner", at);
-        else await RequireRefusedAsync("inner", at);
+        await RestoreAsync("inner", at);
+        Assert.That(_nfs.GetAttributes(inner).Attributes!.Value.Mode, Is.EqualTo(Convert.ToUInt32("770", 8)));
     }
 
     [Test]

@@ -3,6 +3,7 @@ using Gateway.Cluster;
 using Gateway.Importing;
 using Gateway.Nfs.Exports;
 using Gateway.Operations;
+using Gateway.Operations.Sharing;
 using Gateway.Settings;
 using Gateway.Tests.Cli;
 using Microsoft.Extensions.Configuration;

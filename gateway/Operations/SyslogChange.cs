@@ -2,9 +2,8 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Gateway.Admin;
 using Gateway.Audit;
-using Gateway.Sockets;
 
-namespace Gateway.Api.Resources;
+namespace Gateway.Operations;
 
 /// <summary>A change of the syslog setting. Null keeps a value, and an empty text removes it.</summary>
 /// <param name="Certificate">Goes together with its key.</param>
@@ -12,41 +11,25 @@ internal sealed record SyslogChange(string? Server = null, string? Authority = n
 {
     // The generated method would print the key too.
     public override string ToString() => Server ?? "";
-}
 
-/// <summary>Checks and stores the syslog setting.</summary>
-internal static class SyslogSetting
-{
-    public static Task ReplaceAsync(ApiCall call, SyslogTarget target) => call.ChangeAsync(known => known with
+    /// <param name="old">Null if syslog is off.</param>
+    /// <returns>The new setting, with its key sealed.</returns>
+    public SyslogTarget ApplyTo(SyslogTarget? old, AdminSeal seal)
     {
-        Syslog = Apply(call, null, new SyslogChange(target.Server, target.Authority, target.Certificate, target.Key)),
-    });
-
-    /// <returns>The new setting, without its key.</returns>
-    public static async Task<SyslogTarget> ChangeAsync(ApiCall call, SyslogChange change)
-    {
-        SyslogTarget result = null!;
-        await call.ChangeAsync(known => known with { Syslog = result = Apply(call, known.Syslog, change) });
-        return result with { Key = null };
-    }
-
-    private static SyslogTarget Apply(ApiCall call, SyslogTarget? old, SyslogChange change)
-    {
-        var server = change.Server ?? old?.Server ?? throw ApiException.Invalid("no syslog server is configured yet: specify one");
-        if (!HostPort.TryParse(server, portMissing: 1, out _)) throw ApiException.Invalid($"'{server}' is not a valid host or host:port");
-
+        var server = Server ?? old?.Server ?? throw OperationException.Invalid("no syslog server is configured yet: specify one");
+        SettingOperations.RequireServer(server);
         var target = (old ?? new SyslogTarget(server)) with { Server = server };
-        if (change.Authority is { } authority) target = target with { Authority = CertificatesIn(authority, "authority") };
-        return (change.Certificate, change.Key) switch
+        if (Authority is { } authority) target = target with { Authority = CertificatesIn(authority, "authority") };
+        return (Certificate, Key) switch
         {
             (null, null) => target,
             ("", null or "") => target with { Certificate = null, Key = null },
             ([_, ..] certificate, [_, ..] key) => target with
             {
                 Certificate = CertificatesIn(certificate, "client certificate"),
-                Key = new AdminSeal(call.Gateway.Secret).SealSetting(CheckKey(certificate, key)),
+                Key = seal.SealSetting(CheckKey(certificate, key)),
             },
-            _ => throw ApiException.Invalid("a client certificate and its key must be given together"),
+            _ => throw OperationException.Invalid("a client certificate and its key must be given together"),
         };
     }
 
@@ -61,7 +44,7 @@ internal static class SyslogSetting
         }
         catch (CryptographicException)
         {
-            throw ApiException.Invalid($"the {what} is not a PEM certificate");
+            throw OperationException.Invalid($"the {what} is not a PEM certificate");
         }
     }
 
@@ -74,7 +57,7 @@ internal static class SyslogSetting
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw ApiException.Invalid("the key must match the client certificate, and be in PEM without a password");
+            throw OperationException.Invalid("the key must match the client certificate, and be in PEM without a password");
         }
     }
 }

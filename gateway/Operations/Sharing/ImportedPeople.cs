@@ -1,34 +1,33 @@
 using System.Diagnostics.CodeAnalysis;
-using Gateway.Api.Files;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Trees;
+using Gateway.Hosting;
 using Gateway.Importing;
-using Gateway.Operations;
 using Gateway.Settings;
 
-namespace Gateway.Api.Resources;
+namespace Gateway.Operations.Sharing;
 
 /// <summary>
 /// Turns the users of a Samba share into the list of its directory. Samba checks both them and the permissions. So where files have been
 /// copied, the list gives nobody more than the directory does.
 /// </summary>
-/// <param name="existing">The shares from before the import.</param>
+/// <param name="existing">The shares of the volume from before the import.</param>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Joins the users with the files and the shares.")]
-internal sealed class ImportedPeople(ApiCall call, Trustees trustees, IReadOnlyList<ShareOptions> existing)
+internal sealed class ImportedPeople(
+    GatewayParts gateway, FileTree tree, Trustees trustees, IReadOnlyList<ShareOptions> existing, CancellationToken cancellation)
 {
     /// <summary>The directories that have got a list, with the share that it is from.</summary>
     private readonly Dictionary<string, ImportedItem> _listed = [];
-
-    private readonly FileVisit _visit = FileVisit.Of(call);
 
     public void NoteListed(string directory, ImportedItem item) => _listed[directory] = item;
 
     /// <summary>Null if the permissions stay as they are. Adds notes and losses to the item.</summary>
     public async Task<PermissionChange?> PlanAsync(ImportedItem item, string directory)
     {
-        var found = await _visit.WalkAsync(directory);
+        var found = await tree.Paths.WalkAsync(tree.Root, VolumePath.Split(directory), NameMatch.Exact, null, cancellation);
         if (found.Status is not (FileStatus.NoEntry or FileStatus.PathNotFound)) FileErrors.Require(found.Status, "/" + directory);
-        await trustees.LearnAsync([.. item.Write, .. item.Read, .. item.Deny], call.Aborted);
+        await trustees.LearnAsync([.. item.Write, .. item.Read, .. item.Deny], cancellation);
         foreach (var unknown in item.Deny.Where(name => !trustees.Knows(name)).ToList())
         {
             item.Notes.Add($"{unknown} does not exist here, and is not denied");
@@ -40,8 +39,7 @@ internal sealed class ImportedPeople(ApiCall call, Trustees trustees, IReadOnlyL
 
         var people = new PermissionChange { Write = item.Write, Read = item.Read, Deny = item.Deny, Replace = true, Owner = "0" };
         people.ToGrants(trustees);
-        var hasContent = found.Status == FileStatus.Ok
-            && (await DirectoryPage.ReadAsync(_visit, found.Attributes.Inode, 0, 1, "/" + directory)).Entries.Count > 0;
+        var hasContent = found.Status == FileStatus.Ok && tree.Paths.HasEntries(found.Attributes.Inode);
         if ((hasContent || item.Share.PerUser) && item is { Read: [_, ..], Share.ReadOnly: false })
             item.Losses.Add("its readers could write where the files allow that; nasgate share add with --write and --read replaces those");
         if (item.Share.PerUser) people = people with { Write = [], Read = [.. item.Write, .. item.Read] };
@@ -61,7 +59,7 @@ internal sealed class ImportedPeople(ApiCall call, Trustees trustees, IReadOnlyL
         }
 
         if (other is not null && !item.HasPeople) item.Notes.Add($"the list of the share {other.Name} applies to it too");
-        var holder = other?.Name ?? existing.FirstOrDefault(share => share.Volume == call["volume"] && share.Directory == directory)?.Name;
+        var holder = other?.Name ?? existing.FirstOrDefault(share => share.Directory == directory)?.Name;
         if (!item.HasPeople || (holder is null && directory.Length > 0)) return false;
 
         item.Losses.Add($"its users cannot be kept: /{directory} is {(holder is null ? "the root" : $"the folder of the share {holder}")}");
@@ -98,8 +96,8 @@ internal sealed class ImportedPeople(ApiCall call, Trustees trustees, IReadOnlyL
     private async Task<AccessLevel> FindLeastAsync(string name, InodeId directory)
     {
         var trustee = trustees.Find(name);
-        var account = trustee.Kind == TrusteeKind.User ? await trustees.Domain.Lookup.FindUserAsync(trustee.Id, call.Aborted) : null;
-        var callers = call.Gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller())
+        var account = trustee.Kind == TrusteeKind.User ? await trustees.Domain.Lookup.FindUserAsync(trustee.Id, cancellation) : null;
+        var callers = gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller())
             .Where(caller => trustee.Kind == TrusteeKind.User
                 ? caller.Uid == trustee.Id : trustee.Kind == TrusteeKind.Group && caller.IsMember(trustee.Id))
             .DefaultIfEmpty(account?.ToCaller()
@@ -107,7 +105,7 @@ internal sealed class ImportedPeople(ApiCall call, Trustees trustees, IReadOnlyL
         var rights = AccessRights.Read | AccessRights.Modify;
         foreach (var caller in callers)
         {
-            var access = await _visit.Tree.Security.AccessAsync(directory, rights, caller, call.Aborted);
+            var access = await tree.Security.AccessAsync(directory, rights, caller, cancellation);
             FileErrors.Require(access.Status, "the folder");
             rights = access.Granted;
         }

@@ -1,7 +1,7 @@
 using Gateway.Admin;
 using Gateway.Cluster;
 
-namespace Gateway.Api.Resources;
+namespace Gateway.Operations;
 
 /// <summary>A change of the mail settings. Null keeps a value, and an empty user disables authentication.</summary>
 internal sealed record MailChange(
@@ -13,7 +13,7 @@ internal sealed record MailChange(
     {
         known ??= this is { Server: not null, From: not null, To: not null }
             ? new MailSettings(Server, From, To)
-            : throw ApiException.Invalid("mail is off, so the server, from and to are all needed");
+            : throw OperationException.Invalid("mail is off, so the server, from and to are all needed");
         var next = new MailSettings(
             Server ?? known.Server, From ?? known.From, To ?? known.To, User ?? known.User, "", StartTls ?? known.StartTls);
         return next.User.Length == 0 ? next : next with { Password = Password ?? KeptPassword(known, next, seal) };
@@ -26,5 +26,6 @@ internal sealed record MailChange(
     private static string KeptPassword(MailSettings known, MailSettings next, AdminSeal seal) =>
         next.User == known.User && next.Server.Equals(known.Server, StringComparison.OrdinalIgnoreCase)
             ? seal.OpenSetting(known.Password)
-            : throw new ApiException(400, "the password is required when the server or user changes", "specify the user and the password");
+            : throw new OperationException(
+                ErrorCode.Invalid, "the password is required when the server or user changes", "specify the user and the password");
 }

@@ -3,7 +3,7 @@ using Gateway.FileSystem.Security;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
 
-namespace Gateway.Operations;
+namespace Gateway.Operations.Sharing;
 
 /// <summary>The result of a change to a share or an export.</summary>
 /// <param name="Removed">A description of each restriction that the change removed.</param>

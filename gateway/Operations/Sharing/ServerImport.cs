@@ -1,36 +1,45 @@
 using System.Diagnostics.CodeAnalysis;
-using Gateway.Api.Files;
 using Gateway.FileSystem;
+using Gateway.FileSystem.Services;
+using Gateway.FileSystem.Trees;
+using Gateway.Hosting;
 using Gateway.Importing;
 using Gateway.Nfs.Exports;
-using Gateway.Operations;
 using Gateway.Settings;
 using Gateway.Smb.Trees;
 using Gateway.Users;
 
-namespace Gateway.Api.Resources;
+namespace Gateway.Operations.Sharing;
 
 /// <summary>Makes the shares and exports of another server. What exists is left alone, so it can be repeated.</summary>
 [SuppressMessage("Maintainability", "CA1506", Justification = "Joins the shares and exports with the files.")]
-internal sealed class ServerImport(ApiCall call, ImportRequest request, ImportedPeople lists, string[] root)
+internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRequest request, CancellationToken cancellation)
 {
-    private string Volume => call["volume"];
+    private readonly ShareOperations _shares = new(gateway);
+    private readonly ExportOperations _exports = new(gateway);
 
-    public static async Task<ImportReport> RunAsync(ApiCall call, ImportRequest request)
+    private string Volume { get; init; } = "";
+
+    private string[] Root { get; init; } = [];
+
+    private Caller Maker { get; init; }
+
+    /// <param name="maker">Creates the directories that are missing.</param>
+    public static async Task<ImportReport> RunAsync(
+        GatewayParts gateway, string volume, ImportRequest request, Caller maker, CancellationToken cancellation)
     {
         List<ImportedItem> items = [.. SambaConfig.Read(request.SmbConf), .. ExportsFile.Read(request.Exports)];
-        if (items.Count == 0) throw ApiException.Invalid("the files have no shares and no exports");
+        if (items.Count == 0) throw OperationException.Invalid("the files have no shares and no exports");
         if (request.Root is not (null or ['/', ..]))
-            throw ApiException.Invalid("the root must be a path of the other server, such as /srv");
+            throw OperationException.Invalid("the root must be a path of the other server, such as /srv");
 
-        call.RequireServedVolume();
+        var (tree, _) = await OwnedFiles.RequireAsync(gateway, volume, cancellation);
         var root = request.Root is null ? FindRoot(items) : PathNames.Of(request.Root);
-        var trustees = await Trustees.ReadAsync(call.Gateway, [], call.Aborted);
-        var lists = new ImportedPeople(call, trustees, await ShareChanges.List.ListAsync(call));
-        var import = new ServerImport(call, request, lists, root);
+        var import = new ServerImport(gateway, tree, request, cancellation) { Volume = volume, Root = root, Maker = maker };
+        var existing = (await import._shares.ListAsync(cancellation)).Where(share => share.Volume == volume).ToList();
+        var lists = new ImportedPeople(gateway, tree, await Trustees.ReadAsync(gateway, [], cancellation), existing, cancellation);
         var steps = new List<ImportStep>();
-        foreach (var item in items) steps.Add(await import.RunAsync(item));
-        call.Subject = string.Join(' ', steps.Where(step => step.State == ImportState.Made).Select(step => step.Name));
+        foreach (var item in items) steps.Add(await import.RunAsync(item, lists));
         return new ImportReport("/" + string.Join('/', root), steps);
     }
 
@@ -39,23 +48,19 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Imported
         .Where(item => item.Refusal is null && item.Path.Length > 0).Select(item => PathNames.Of(item.Path).SkipLast(1).ToArray())
         .DefaultIfEmpty([]).Aggregate((one, other) => one[..one.AsSpan().CommonPrefixLength(other)]);
 
-    private async Task<ImportStep> RunAsync(ImportedItem item)
+    private async Task<ImportStep> RunAsync(ImportedItem item, ImportedPeople lists)
     {
         var names = PathNames.Of(item.Path);
-        if (!names.AsSpan().StartsWith(root) && item.Path.Length > 0) item.Refusal ??= $"{item.Path} is not below the root";
-        var directory = item.Path.Length == 0 ? Share.HomesName : string.Join('/', names.Skip(root.Length));
+        if (!names.AsSpan().StartsWith(Root) && item.Path.Length > 0) item.Refusal ??= $"{item.Path} is not below the root";
+        var directory = item.Path.Length == 0 ? Share.HomesName : string.Join('/', names.Skip(Root.Length));
         var state = ImportState.Skipped;
         try
         {
-            if (item.Refusal is null) state = await MakeAsync(item, directory);
+            if (item.Refusal is null) state = await MakeAsync(item, directory, lists);
         }
         catch (OperationException error) when (error.Code != ErrorCode.Unavailable)
         {
             item.Refusal = error.Hint is null ? error.Message : $"{error.Message}; {error.Hint}";
-        }
-        catch (ApiException error) when (error.Status < 500)
-        {
-            item.Refusal = error.Message;
         }
 
         string[] problems = item.Refusal is null ? [.. item.Losses] : [item.Refusal, .. item.Losses];
@@ -78,47 +83,52 @@ internal sealed class ServerImport(ApiCall call, ImportRequest request, Imported
             string.Join(", ", names.Select(name => name == ImportedItem.Everyone ? "everyone" : name));
     }
 
-    private async Task<ImportState> MakeAsync(ImportedItem item, string directory)
+    private async Task<ImportState> MakeAsync(ImportedItem item, string directory, ImportedPeople lists)
     {
         var isExport = item.Kind == ImportedItem.ExportKind;
         var exists = isExport
-            ? (await ExportChanges.List.ListAsync(call)).Any(export => export.IsAt(item.Name))
-            : (await ShareChanges.List.ListAsync(call)).Any(share => share.IsNamed(item.Name));
+            ? (await _exports.ListAsync(cancellation)).Any(export => export.IsAt(item.Name))
+            : (await _shares.ListAsync(cancellation)).Any(share => share.IsNamed(item.Name));
         if (exists) return ImportState.Exists;
 
         var export = item.ToExport() with { Volume = Volume, Directory = directory };
         item.Share = item.Share with { Name = ComposedLetters.Compose(item.Name), Volume = Volume, Directory = directory };
         var people = await lists.PlanAsync(item, directory);
-        if (isExport) await ExportChanges.List.CheckNewAsync(call, export.Path, export);
-        else await ShareChanges.List.CheckNewAsync(call, item.Name, item.Share);
+        if (isExport) await _exports.PreviewNewAsync(export, cancellation);
+        else await _shares.PreviewNewAsync(item.Share, cancellation);
         if (item.Losses.Count > 0 && !request.Force) return ImportState.Skipped;
         if (people is not null) lists.NoteListed(directory, item);
         if (isExport) item.Notes.Add("its clients can mount it, whatever the setting for NFS is");
-        if (isExport && request.DryRun) item.Notes.AddRange(SharingReview.SharesAbove(export, await ShareChanges.List.ListAsync(call)));
+        if (isExport && request.DryRun) item.Notes.AddRange(SharingReview.SharesAbove(export, await _shares.ListAsync(cancellation)));
         if (request.DryRun) return ImportState.New;
 
         await MakeDirectoriesAsync(directory);
         if (people is not null
-            && await call.Operations.Permissions.ChangeAsync(Volume, directory, people, call.Aborted) is { Undo: { } undo })
+            && await new PermissionOperations(gateway).ChangeAsync(Volume, directory, people, cancellation) is { Undo: { } undo })
         {
             item.Notes.Add($"nasgate permission restore has its earlier permissions at {PointInTimeText.Format(undo.ToUnixTimeSeconds())}");
         }
 
-        item.Notes.AddRange(
-            isExport ? (await ExportChanges.AddAsync(call, export)).Warnings : (await ShareChanges.AddAsync(call, item.Share)).Warnings);
+        item.Notes.AddRange(isExport
+            ? (await _exports.AddAsync(export, cancellation)).Warnings
+            : (await _shares.AddAsync(item.Share, cancellation)).Warnings);
         return ImportState.Made;
     }
 
     private async Task MakeDirectoriesAsync(string directory)
     {
-        var (visit, names) = (FileVisit.Of(call), PathNames.Of(directory));
+        var names = VolumePath.Split(directory);
         for (var count = 1; count <= names.Length; count++)
         {
-            var path = string.Join('/', names[..count]);
-            if (await visit.LocateAsync(path) is not { Present: null } place) continue;
+            var found = await tree.Paths.WalkAsync(tree.Root, names[..count], NameMatch.Exact, null, cancellation);
+            var (status, above) = (found.Status, found.Directory);
+            if (status == FileStatus.NoEntry)
+            {
+                var draft = new NewInode { Directory = above.Inode, Name = names[count - 1], Type = InodeType.Directory };
+                status = (await tree.Inodes.MakeAsync(draft with { Uid = above.Uid, Gid = above.Gid }, Maker, cancellation)).Status;
+            }
 
-            var made = await visit.Tree.Inodes.MakeAsync(visit.Draft(place, InodeType.Directory), visit.Caller, call.Aborted);
-            FileErrors.Require(made.Status, path);
+            FileErrors.Require(status, string.Join('/', PathNames.Of(directory)[..count]));
         }
     }
 }

@@ -1,0 +1,73 @@
+using System.Globalization;
+using Gateway.Cli.Calls;
+using Gateway.Cli.Printing;
+using Gateway.FileSystem.Security;
+using Gateway.Operations;
+using Gateway.Operations.Sharing;
+using Gateway.Settings;
+
+namespace Gateway.Cli.Files;
+
+/// <summary>Says whom a change gives access or takes it from, before it is made. It asks on a terminal; a script goes on.</summary>
+internal static class AccessConsent
+{
+    /// <param name="isConfirmed">The user has said yes in advance.</param>
+    /// <exception cref="SettingException">The user did not agree.</exception>
+    public static async Task RequireAsync(Invocation run, FormattableString preview, object body, bool isConfirmed)
+    {
+        if (await TryAskAsync<AccessPreview>(run, preview, body) is not { } found) return;
+
+        // The result names the restrictions too, so only a question needs them now.
+        var asks = Consent.IsOnTerminal && !isConfirmed && found.NeedsConsent;
+        Tell(Describe(asks ? found : found with { Removed = [] }), asks);
+        SharingText.Warn(found.Warnings);
+    }
+
+    /// <summary>For a change of the options of a share or an export. A script learns from the result what was removed.</summary>
+    public static async Task RequireAsync<T>(Invocation run, FormattableString preview, object body, bool isConfirmed)
+    {
+        if (Consent.IsOnTerminal && !isConfirmed && await TryAskAsync<SharingChange<T>>(run, preview, body) is { Removed: [_, ..] } found)
+            Tell(Describe(new AccessPreview { Removed = found.Removed }), asks: true);
+    }
+
+    /// <exception cref="SettingException">The user did not agree.</exception>
+    public static void Tell(IEnumerable<string> lines, bool asks)
+    {
+        foreach (var line in lines) Console.Error.WriteLine(PlainText.Of(line));
+        if (asks && !Consent.Ask("Go on?", Console.In, Console.Error)) throw new SettingException("nothing was changed");
+    }
+
+    public static IEnumerable<string> Describe(AccessPreview preview)
+    {
+        foreach (var share in preview.Shares) yield return $"This replaces the list of the share {share}.";
+        foreach (var same in preview.Shifts.Where(one => one.To > one.From || !one.IsNamed).GroupBy(one => (one.From, one.To)))
+            yield return $"{string.Join(", ", same.Select(one => one.Name))} will {Word(same.Key.From, same.Key.To)}.";
+        foreach (var restriction in preview.Removed) yield return $"This removes {restriction}.";
+        if (preview.OwnListCount > 0) yield return "These lose their own list, and open to all who are on the new one:";
+        foreach (var path in preview.OwnLists) yield return $"  {path}";
+        if (preview.OwnListCount - preview.OwnLists.Count is > 0 and var rest)
+            yield return string.Create(CultureInfo.InvariantCulture, $"  and {rest:N0} more");
+        if (!preview.IsComplete) yield return "The directory is too large to search to its end, so there may be further own lists.";
+    }
+
+    private static string Word(AccessLevel from, AccessLevel to) => to switch
+    {
+        AccessLevel.Write => "be able to read and write",
+        AccessLevel.Read => from == AccessLevel.Write ? "no longer be able to write" : "be able to read",
+        _ => "lose access",
+    };
+
+    // A gateway of an earlier version has no previews.
+    private static async Task<T?> TryAskAsync<T>(Invocation run, FormattableString preview, object body)
+        where T : class
+    {
+        try
+        {
+            return await run.AskAsync<T>(preview, body);
+        }
+        catch (OperationException error) when (error.Code == ErrorCode.Unsupported)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,35 @@
+using Gateway.FileSystem.Security;
+using Gateway.Settings;
+
+namespace Gateway.Operations.Sharing;
+
+/// <summary>A change of the people of a share. The lists are those of a <see cref="PermissionChange"/>.</summary>
+internal sealed record ShareUpdate
+{
+    /// <summary>The options that change too. Only the fields that a request names count.</summary>
+    public ShareOptions? Share { get; init; }
+
+    public IReadOnlyList<string> Write { get; init; } = [];
+
+    public IReadOnlyList<string> Read { get; init; } = [];
+
+    public IReadOnlyList<string> Deny { get; init; } = [];
+
+    public IReadOnlyList<string> Remove { get; init; } = [];
+
+    /// <summary>Sets both their entry and the options of the share. Null keeps them.</summary>
+    public AccessLevel? Guests { get; init; }
+
+    /// <inheritdoc cref="PermissionChange.WithoutUndo"/>
+    public bool WithoutUndo { get; init; }
+
+    public ShareOptions ApplyTo(ShareOptions share) =>
+        Guests is { } level ? share with { Guest = level == AccessLevel.Read, GuestWrite = level == AccessLevel.Write } : share;
+
+    /// <summary>For the audit trail.</summary>
+    public string Describe() => new PermissionChange { Write = Write, Read = Read, Deny = Deny, Remove = Remove }.Describe();
+}
+
+/// <inheritdoc cref="SharingChange{T}"/>
+internal sealed record ShareUpdated(
+    ShareOptions Result, IReadOnlyList<string> Removed, IReadOnlyList<string> Warnings, PermissionJobReport Permissions);

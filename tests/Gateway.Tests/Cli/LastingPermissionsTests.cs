@@ -1,0 +1,254 @@
+using System.Text.RegularExpressions;
+using Gateway.Protocol.Nfs3;
+using Gateway.Protocol.Smb2;
+using Gateway.SmbClient;
+
+namespace Gateway.Tests.Cli;
+
+/// <summary>What was closed stays closed through ordinary changes (ADR 56).</summary>
+public sealed class LastingPermissionsTests : OfficeFixture
+{
+    private const string SalesOnly = "ann write, bob write, carl none, dora none";
+
+    [Test]
+    public async Task A_private_folder_stays_closed_when_a_group_leaves_its_share_and_returns([Values] bool byUndo)
+    {
+        var share = $"Fin{byUndo}";
+        await RunAsync($"share add {share} --write sales --read auditors");
+        await PutAsync($"/{share}/Payroll/", $"/{share}/Payroll/f", $"/{share}/f");
+        if (!byUndo) await RunAsync($"permission set /{share}/Payroll --write sales --replace --recursive");
+        var said = await RunAsync($"share set {share} --remove auditors");
+        if (byUndo) await RunAsync($"permission set /{share}/Payroll --write sales --replace --recursive");
+
+        await RunAsync(byUndo ? Regex.Match(said, "Undo: nasgate (.*--recursive)").Groups[1].Value : $"share set {share} --read auditors");
+
+        Assert.That(Errors, Does.Contain("auditors will be able to read."));
+        Assert.That((Try(share, @"Payroll\f"), Try(share, "f", "carl")), Is.EqualTo((SalesOnly, "carl read")));
+        Assert.That(await RunAsync($"permission show /{share}/Payroll"), Does.Contain("It has its own list."));
+        await RunAsync($"permission set /{share}/Payroll --inherit");
+        Assert.That(Try(share, @"Payroll\f", "carl"), Is.EqualTo("carl read"));
+        Assert.That(await RunAsync($"permission show /{share}/Payroll"), Does.Contain("It follows its parent."));
+    }
+
+    [Test]
+    public async Task A_read_only_folder_gets_no_writers_from_its_share()
+    {
+        await RunAsync("share add Forms --write sales");
+        await PutAsync("/Forms/Final/", "/Forms/Final/f");
+        await RunAsync("permission set /Forms/Final --read everyone --write ann --replace --recursive");
+        await RunAsync("share set Forms --write everyone");
+
+        Assert.That(Try("Forms", @"Final\f"), Is.EqualTo("ann write, bob read, carl read, dora read"));
+    }
+
+    [Test]
+    public async Task Nobody_gets_more_in_a_folder_than_its_share_gives()
+    {
+        await RunAsync("share add Cap --write sales --read auditors");
+        await PutAsync("/Cap/Open/", "/Cap/Open/f");
+        await RunAsync("permission set /Cap/Open --write auditors --recursive");
+
+        Assert.That(Errors, Does.Contain("the list of /Cap gives members of auditors less"));
+        Assert.That(Try("files", @"Cap\Open\f", "carl"), Is.EqualTo("carl read"));
+        using (var carl = Open("carl", "Cap")) Assert.That(() => carl.WriteAll(@"Open\new", "x"u8), Throws.TypeOf<SmbStatusException>());
+        Assert.That(await RunAsync("permission explain /Cap/Open/f carl"), Does.Contain("nobody gets more than the list of /Cap gives"));
+    }
+
+    [TestCase("ann")]
+    [TestCase("operator")]
+    [TestCase("administrator")]
+    public async Task A_restore_keeps_the_present_permissions(string who)
+    {
+        var share = $"P{who}";
+        await RunAsync($"share add {share} --write ann,dora");
+        using (var ann = Open("ann", share)) Array.ForEach(["changed", "deleted", "closed"], file => ann.WriteAll(file, "1"u8));
+        await RunAsync($"snapshot add {share}");
+        using (var ann = Open("ann", share)) Array.ForEach(["changed", "closed"], file => ann.WriteAll(file, "2"u8));
+        await RunAsync($"file remove /{share}/deleted");
+        await RunAsync($"share set {share} --read dora --write carl");
+        await RunAsync($"permission set /{share}/closed --write ann --replace");
+
+        if (who == "administrator") await RunAsync($"restore /{share} --at {share} --keep-permissions");
+        else await AskAsync("POST volumes/files/restore", new { path = $"/{share}", at = share }, await (who == "ann" ? LogOnAsync(who) : AddPersonAsync("olga", who)));
+
+        Assert.That(await RunAsync($"permission show /{share}/deleted"), Does.Contain("read: dora"));
+        foreach (var file in new[] { "changed", "deleted" }) Assert.That(Try(share, file), Is.EqualTo("ann write, bob none, carl write, dora read"), file);
+        Assert.That(Try(share, "closed"), Is.EqualTo("ann write, bob none, carl none, dora none"));
+    }
+
+    [Test]
+    public async Task An_administrator_restores_earlier_permissions_within_the_list_of_the_share()
+    {
+        await RunAsync("share add Past --write ann,dora");
+        await PutAsync("/Past/f");
+        await RunAsync("snapshot add past");
+        await RunAsync("share set Past --read dora --write carl");
+
+        Assert.That(await RunAsync("restore /Past/f --at past"), Does.Contain("reverted for 1 path"));
+        Assert.That(Try("Past", "f"), Is.EqualTo("ann write, bob none, carl none, dora read"));
+    }
+
+    [Test]
+    public async Task A_user_does_not_restore_over_a_file_that_is_open()
+    {
+        await RunAsync("share add Busy --write sales");
+        using var ann = Open("ann", "Busy");
+        ann.WriteAll("ledger", "1"u8);
+        await RunAsync("snapshot add busy");
+        ann.WriteAll("ledger", "2"u8);
+        var (restore, token) = (new { path = "/Busy/ledger", at = "busy" }, await LogOnAsync("bob"));
+
+        var opened = ann.Ask(Smb2Command.Create, Bodies.Create("ledger", 0x12019F, 1, 0, share: 1)).Require(NtStatus.Success);
+        Assert.That(await StatusAsync("POST volumes/files/restore", restore, token), Is.EqualTo(409));
+        ann.Ask(Smb2Command.Write, Bodies.Write(opened.FileId, 0, "3"u8)).Require(NtStatus.Success);
+        ann.CloseFile(opened.FileId);
+        await AskAsync("POST volumes/files/restore", restore, token);
+    }
+
+    [Test]
+    public async Task The_maker_of_a_folder_that_was_closed_is_no_longer_above_its_list()
+    {
+        await RunAsync("share add Crew --write everyone");
+        await AskAsync("POST users", new { name = "finn", password = Password, groups = new[] { 200 } });
+        using (var finn = Open("finn", "Crew")) finn.CloseFile(finn.CreateFile("HR", disposition: 2, options: 1));
+        await RunAsync("permission set /Crew/HR --write sales --replace --recursive");
+        using (var ann = Open("ann", "Crew")) ann.WriteAll(@"HR\f", "x"u8);
+
+        await AskAsync("PATCH users/finn", new { groups = Array.Empty<int>() });
+
+        Assert.That(await RunAsync("permission show /Crew/HR"), Does.Contain("owner root"));
+        Assert.That(Try("Crew", @"HR\f", "finn"), Is.EqualTo("finn none"));
+    }
+
+    [Test]
+    public async Task Guests_have_no_history()
+    {
+        await RunAsync("share add Scans --write everyone --guests write");
+        using var guest = Open("guest", "Scans");
+        guest.WriteAll("payslip", "x"u8);
+        await RunAsync("snapshot add scans");
+        await RunAsync("file remove /Scans/payslip");
+
+        foreach (var path in new[] { @".snapshots\deleted\payslip", @".snapshots\scans\payslip" })
+        {
+            Assert.That(Try("Scans", path, "ann"), Is.EqualTo("ann read"), path);
+            Assert.That(() => guest.ReadAll(path, 1), Throws.TypeOf<SmbStatusException>(), path);
+        }
+    }
+
+    [Test]
+    public async Task A_share_on_a_used_directory_says_first_what_is_lost()
+    {
+        await RunAsync("share add Live --write sales");
+        await PutAsync("/Live/Payroll/", "/Live/Payroll/f");
+        await RunAsync("permission set /Live/Payroll --write ann --replace --recursive");
+        var request = new { share = new { name = "LiveRO", directory = "Live" }, read = new[] { "dora" } };
+
+        Assert.That((bool)(await AskAsync("POST volumes/files/shares/preview", request))["needsConsent"]!);
+        Assert.That(Try("Live", @"Payroll\f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
+        await RunAsync("share add LiveRO --directory Live --read dora");
+        Assert.That(Errors, Does.Contain("replaces the list of the share Live.").And.Contain("sales will lose access").And.Contain("dora will be able to read").And.Contain("  /Live/Payroll\n"));
+    }
+
+    [Test]
+    public async Task What_is_moved_follows_its_new_place()
+    {
+        await RunAsync("share add Hall --write everyone");
+        await RunAsync("share add Safe --write sales --read auditors");
+        await PutAsync("/Hall/In/", "/Hall/In/deep/", "/Hall/In/deep/f", "/Safe/Out/", "/Safe/Out/f", "/Safe/Own/", "/Safe/Own/f");
+        await RunAsync("permission set /Safe/Own --write sales --replace --recursive");
+
+        foreach (var move in new[] { "/Hall/In /Safe/In", "/Safe/Out /Hall/Out", "/Safe/Own /Hall/Own" }) await RunAsync($"file move {move}");
+
+        Assert.That(Try("Safe", @"In\deep\f"), Is.EqualTo("ann write, bob write, carl read, dora none"));
+        Assert.That(Try("Hall", @"Own\f"), Is.EqualTo(SalesOnly));
+        await UntilAsync(() => Task.FromResult(Try("Hall", @"Out\f") == "ann write, bob write, carl write, dora write"));
+    }
+
+    [Test]
+    public async Task What_an_administrator_puts_into_a_home_belongs_to_its_user()
+    {
+        await RunAsync("homes on");
+        Open("dora", "dora").Dispose();
+
+        await AskAsync("PUT volumes/files/content?path=/homes/dora/contract", new StringContent("x"), await AddPersonAsync("boss", "administrator"));
+
+        Assert.That(Try("files", @"homes\dora\contract"), Is.EqualTo("ann none, bob none, carl none, dora write"));
+        await RunAsync("permission set /homes/dora --write dora --replace");
+        Open("dora", "dora").Dispose();
+    }
+
+    [TestCase("711")]
+    [TestCase("751")]
+    public async Task The_console_downloads_only_what_can_be_copied_over_SMB(string mode)
+    {
+        using var nfs = Mount();
+        var file = nfs.Create(nfs.Root, $"program{mode}").Handle!.Value;
+        nfs.SetAttributes(file, new Nfs3SetAttributes { UserId = 0, GroupId = 0, Mode = Convert.ToUInt32(mode, 8) });
+        var own = nfs.Create(nfs.Root, $"own{mode}").Handle!.Value;
+        nfs.SetAttributes(own, new Nfs3SetAttributes { UserId = (uint)(await AskAsync("GET users")).AsArray().Single(user => $"{user!["name"]}" == "dora")!["uid"]!, Mode = 0x80 });
+
+        foreach (var name in new[] { $"program{mode}", $"own{mode}" })
+            Assert.That(await StatusAsync($"GET volumes/files/content?path=/{name}", token: await LogOnAsync("dora")), Is.EqualTo(403), name);
+    }
+
+    [Test]
+    public async Task A_comma_in_a_name_admits_nobody_else([Values("Lee,ann", "user:Lee,ann", "carl,Lee,ann")] string names)
+    {
+        await StatusAsync("POST users", new { name = "Lee,ann", password = Password });
+        await StatusAsync("POST users", new { name = "lee", password = Password });
+        var share = $"Comma{names.Length}{names[0]}";
+
+        Assert.That(await RunAsync($"share add {share} --write {names}"), Does.Contain("Lee,ann"));
+        await PutAsync($"/{share}/f");
+        Assert.That(Try(share, "f", "ann", "lee", "Lee,ann"), Is.EqualTo("ann none, lee none, Lee,ann write"));
+    }
+
+    [Test]
+    public async Task A_share_without_the_limit_keeps_its_access_until_it_is_enforced()
+    {
+        await PutAsync("/Old/", "/Old/Open/", "/Old/Open/f");
+        await RunAsync("permission set /Old --write sales --read auditors --replace --recursive");
+        await RunAsync("permission set /Old/Open --write auditors --recursive");
+        await RunAsync("share add Old --directory Old");
+
+        Assert.That(await RunAsync("share enforce --dry-run"), Does.Contain("share Old: /Old/Open gives carl more than its list").And.Not.Contain("/Old/Open/f"));
+        Assert.That(Try("Old", @"Open\f", "carl"), Is.EqualTo("carl write"));
+        var said = await RunAsync("share enforce Old");
+        Assert.That(Try("Old", @"Open\f"), Is.EqualTo("ann write, bob write, carl read, dora none"));
+        Assert.That(await RunAsync("share enforce Old"), Is.EqualTo("There is nothing to enforce."));
+
+        await RunAsync(Regex.Match(said, "Undo: nasgate (.*--recursive)").Groups[1].Value);
+        Assert.That(Try("Old", @"Open\f", "carl"), Is.EqualTo("carl write"));
+    }
+
+    [Test]
+    public async Task A_refused_change_of_a_share_changes_neither_its_options_nor_its_list()
+    {
+        await RunAsync("share add Whole --write sales");
+
+        await RunAsync("share set Whole --guests read --write nobody-knows --comment half", code: 1);
+        await RunAsync("share set Whole --guests read --options encrypt", code: 1);
+
+        Assert.That(await RunAsync("share show Whole"), Does.Not.Contain("guest").And.Not.Contain("half"));
+    }
+
+    [Test]
+    public async Task The_audit_trail_has_the_new_value_of_an_export_and_a_quota()
+    {
+        await PutAsync("/Audited/");
+        await RunAsync("export add /audited --directory Audited --client 10.0.0.5");
+        await RunAsync("export set /audited --client 10.0.0.6,ro");
+        await RunAsync("quota set directory /Audited --hard 1M");
+
+        await UntilAsync(async () => $"{await AskAsync("GET audit?did=administer")}".Contains("hard 1048576"));
+        Assert.That($"{await AskAsync("GET audit?did=administer")}", Does.Contain("clients: 10.0.0.5").And.Contain("clients: 10.0.0.6,ro"));
+    }
+
+    /// <param name="paths">One that ends in a slash is a directory.</param>
+    private async Task PutAsync(params string[] paths)
+    {
+        foreach (var path in paths)
+            await (path.EndsWith('/') ? AskAsync($"POST volumes/files/directories?path={path}") : AskAsync($"PUT volumes/files/content?path={path}", new StringContent("x")));
+    }
+}
