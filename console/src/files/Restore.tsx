@@ -74,11 +74,17 @@ function restore(volume: string, path: string, at: string, difference: Differenc
         },
       }),
       ...(may("administrator") && { to: { label: "Restore to a new path instead", optional: true, hint: "The path must not exist yet." } }),
+      ...(!!difference.permissions && { keep: { label: "Keep the present permissions", type: "checkbox", shown: ({ to }) => !to } }),
     },
-    command: ({ to }) => command("restore", [path], { at, to, volume }),
-    async run({ name: typed, to }) {
+    command: ({ to, keep }) => command("restore", [path], { at, to, "keep-permissions": !!keep && !to, volume }),
+    async run({ name: typed, to, keep }) {
       if (asksName && !to && typed !== name) throw new Error(`type ${name} to confirm`);
-      const done = await ask<Api["Restored"]>(url`POST volumes/${volume}/restore`, { path, at, to: to || null });
+      const done = await ask<Api["Restored"]>(url`POST volumes/${volume}/restore`, {
+        path,
+        at,
+        to: to || null,
+        ...(keep && !to && { keepPermissions: true }),
+      });
       return (
         <>
           <p>Restored {count(done.files, "file")}.</p>

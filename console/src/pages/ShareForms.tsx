@@ -2,6 +2,7 @@ import { type Api, ask, Refusal, url } from "../api";
 import { Job } from "../permissions/Job";
 import { changeOf, type Levels, levelsOf, peopleField, optionsOf as peopleOptions, readOrWrite } from "../permissions/People";
 import { withoutUndoField } from "../permissions/Permissions";
+import { previewAccess } from "../permissions/Preview";
 import { bytesOf, command, exactSize, sizePattern } from "../text";
 import type { FieldForm } from "../ui/Field";
 import { folderField } from "../ui/FolderPicker";
@@ -96,6 +97,19 @@ function peopleOf(value: string, backups: string) {
   return { write, read };
 }
 
+type NewValues = Record<
+  Switch | "name" | "people" | "guests" | "backups" | "quota" | "comment" | "volume" | "directory" | "withoutUndo" | "hide",
+  string
+>;
+
+/** Without people, it is a plain share of an existing folder. */
+function requestOf({ name, people, guests, backups, quota, comment, volume, directory, withoutUndo, ...rest }: NewValues) {
+  const kind = backups ? { perUser: true, timeMachine: true, userQuota: bytesOf(quota) } : guestFlags(guests);
+  const share = { name, comment, volume, directory, ...flagsOf(rest), ...kind };
+  const isPlain = levelsOf(people).length === 0 && !backups && guests === "none";
+  return { isPlain, request: { share, ...peopleOf(people, backups), withoutUndo: !!withoutUndo } };
+}
+
 export const addShare = (cluster: Cluster) =>
   action({
     title: "Add share",
@@ -116,14 +130,16 @@ export const addShare = (cluster: Cluster) =>
         ...(backups ? { "time-machine": true, quota } : { guests: guests !== "none" && guests }),
         ...{ volume, directory, comment, options: optionsOf(flagsOf(rest)).join(":"), yes: !!withoutUndo },
       }),
-    async run({ name, people, guests, backups, quota, comment, volume, directory, withoutUndo, ...rest }) {
-      const kind = backups ? { perUser: true, timeMachine: true, userQuota: bytesOf(quota) } : guestFlags(guests);
-      const share = { name, comment, volume, directory, ...flagsOf(rest), ...kind };
-      if (levelsOf(people).length === 0 && !backups && guests === "none") {
+    async preview(values) {
+      const { isPlain, request } = requestOf(values);
+      return isPlain ? null : previewAccess(url`POST volumes/${values.volume}/shares/preview`, request);
+    },
+    async run(values) {
+      const [{ volume, directory }, { isPlain, request }] = [values, requestOf(values)];
+      if (isPlain) {
         if (!directory) throw new Refusal(400, { detail: "choose who may use the share", hint: "or an existing folder under Advanced" });
-        return review(await ask<Change>("POST shares", share));
+        return review(await ask<Change>("POST shares", request.share));
       }
-      const request = { share, ...peopleOf(people, backups), withoutUndo: !!withoutUndo };
       const { permissions, warnings } = await ask<Api["ShareMade"]>(url`POST volumes/${volume}/shares`, request);
       return result(volume, permissions, { warnings, removed: [] });
     },
@@ -156,10 +172,10 @@ export const editShare = (cluster: Cluster, old: Share) =>
     async run({ volume, directory, comment, guests, quota, withoutUndo, ...rest }) {
       const isForGuests = guests !== guestsOf(old);
       const share = { volume, directory, comment, ...flagsOf(rest), userQuota: bytesOf(quota), ...(isForGuests && guestFlags(guests)) };
-      const change = await ask<Change>(url`PATCH shares/${old.name}`, changed<object>(share, old));
-      if (!isForGuests || !directory) return review(change);
+      if (!isForGuests || !directory) return review(await ask<Change>(url`PATCH shares/${old.name}`, changed<object>(share, old)));
 
-      const lists = { [guests === "none" ? "remove" : guests]: ["user:65534"], recursive: true, withoutUndo: !!withoutUndo };
-      return result(volume, await ask(url`PATCH volumes/${volume}/permissions?path=${directory}`, lists), change);
+      const update = { share: changed<object>(share, old), guests, withoutUndo: !!withoutUndo };
+      const done = await ask<Api["ShareUpdated"]>(url`PATCH volumes/${volume}/shares/${old.name}`, update);
+      return result(volume, done.permissions, done);
     },
   });

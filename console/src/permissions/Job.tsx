@@ -8,7 +8,7 @@ import { Failure, Name } from "../ui/parts";
 type Report = Api["PermissionJobReport"];
 
 const reasons = {
-  private: "is private, so nobody was added",
+  private: "has its own list, so nobody was added",
   share: "is another share",
   hardLink: "has a hard link elsewhere",
   full: "has no room in its list",

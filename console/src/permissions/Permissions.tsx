@@ -7,13 +7,25 @@ import { Table } from "../ui/Table";
 import { Explanation } from "./Explanation";
 import { Job } from "./Job";
 import { changeOf, levelsOf, optionsOf, peopleField, readOrWrite } from "./People";
+import { previewAccess } from "./Preview";
 
 type Report = Api["PermissionReport"];
 
 const words = { write: "read and write", read: "read only", none: "no access" };
 
+const originOf = ({ follows, limitedBy, path }: Report) =>
+  [
+    follows === true && "It follows its parent folder. A change here gives it its own list.",
+    follows === false && "It has its own list.",
+    limitedBy &&
+      (limitedBy === path ? "Nobody gets more below it than this list gives." : `Nobody gets more than the list of ${limitedBy} gives.`),
+  ]
+    .filter(Boolean)
+    .join(" ");
+
 const Facts = ({ of }: { of: Report }) => (
   <>
+    {originOf(of) && <p>{plain(originOf(of))}</p>}
     <small>
       {plain(
         `Owner: ${of.owner} (${words[of.ownerAccess]}). The entry of a user counts before those of groups. Whoever loses the right to write no longer owns their files.`,
@@ -45,6 +57,16 @@ function edit(volume: string, report: Report, keepsHistory: boolean, isPerUser: 
   });
   const isTree = report.type === "directory" && !isPerUser;
   const listsOf = (value: string, replace: string) => changeOf(replace ? [] : levelsOf(`${people.value}`), levelsOf(value));
+  const isListed = ({ inherit }: Record<string, string>) => !inherit;
+
+  /** Null if nothing is to change. */
+  function requestOf({ people, inherit, recursive, owner, replace, withoutUndo }: Record<string, string>) {
+    if (inherit) return { inherit: true, withoutUndo: !!withoutUndo };
+
+    const lists = listsOf(`${people}`, `${replace}`);
+    if (!owner && !replace && Object.values(lists).flat().length === 0) return null;
+    return { ...lists, owner: owner || undefined, replace: !!replace, recursive: !!recursive, withoutUndo: !!withoutUndo };
+  }
   return action({
     title: `Permissions of ${path}`,
     details: (
@@ -55,23 +77,29 @@ function edit(volume: string, report: Report, keepsHistory: boolean, isPerUser: 
     ),
     verb: "Save",
     fields: {
-      people,
-      recursive: { label: "Also change everything inside", type: "checkbox", value: isTree, shown: () => isTree },
+      people: { ...people, shown: isListed },
+      inherit: {
+        label: "Follow the parent folder again",
+        type: "checkbox",
+        shown: () => report.follows === false && report.limitedBy !== path,
+      },
+      recursive: { label: "Also change everything inside", type: "checkbox", value: isTree, shown: (values) => isTree && isListed(values) },
       withoutUndo: withoutUndoField(keepsHistory || !isTree),
-      owner: { label: "New owner", below: suggest("user"), optional: true, advanced: true },
-      replace: { label: "Give everything exactly this list, also what is private", type: "checkbox", advanced: true },
+      owner: { label: "New owner", below: suggest("user"), optional: true, advanced: true, shown: isListed },
+      replace: { label: "Give everything exactly this list, also what has its own", type: "checkbox", advanced: true, shown: isListed },
     },
-    command: ({ people, recursive, owner, replace, withoutUndo }) =>
+    command: ({ people, inherit, recursive, owner, replace, withoutUndo }) =>
       command("permission set", [path], {
-        ...optionsOf(listsOf(people, replace)),
-        ...{ owner, replace: !!replace, recursive: !!recursive, yes: !!withoutUndo, volume },
+        ...(inherit ? { inherit: true } : { ...optionsOf(listsOf(people, replace)), owner, replace: !!replace, recursive: !!recursive }),
+        ...{ yes: !!withoutUndo, volume },
       }),
-    async run({ people, recursive, owner, replace, withoutUndo }) {
-      const flags = { replace: !!replace, recursive: !!recursive, withoutUndo: !!withoutUndo };
-      if (!owner && !replace && Object.values(listsOf(people, replace)).flat().length === 0) return null;
-
-      const change = { ...listsOf(people, replace), owner: owner || undefined, ...flags };
-      return <Job volume={volume} begun={await ask(url`PATCH volumes/${volume}/permissions?path=${path}`, change)} />;
+    async preview(values) {
+      const change = requestOf(values);
+      return change && previewAccess(url`POST volumes/${volume}/permissions/preview?path=${path}`, change);
+    },
+    async run(values) {
+      const change = requestOf(values);
+      return change && <Job volume={volume} begun={await ask(url`PATCH volumes/${volume}/permissions?path=${path}`, change)} />;
     },
   });
 }

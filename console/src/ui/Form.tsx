@@ -16,6 +16,8 @@ export interface Action<Name extends string = string> {
   /** It cannot be undone, or disrupts clients. */
   grave?: boolean;
   command(values: Record<Name, string>): string;
+  /** Asked first. If it has an answer, that is shown, and the user must confirm. */
+  preview?(values: Record<Name, string>): Promise<ComponentChildren>;
   /** If the result is an element, it is shown in place of the form. */
   run(values: Record<Name, string>): Promise<unknown>;
 }
@@ -27,12 +29,18 @@ export function Form({ of, done, cancel }: { of: Action; done?: (result: Compone
   const fields = Object.entries(of.fields ?? {});
   const [values, setValues] = useState(() => Object.fromEntries(fields.map(([name, field]) => [name, firstValue(field)])));
   const [state, setState] = useState<{ busy?: boolean; error?: Error }>({});
+  const [warning, setWarning] = useState<ComponentChildren>(null);
   async function submit(event: Event) {
     event.preventDefault();
     if (state.busy) return;
 
     setState({ busy: true });
     try {
+      const found = warning ? null : await of.preview?.(values);
+      if (found) {
+        setWarning(found);
+        return setState({});
+      }
       const result = await of.run(values);
       setState({});
       done?.(isValidElement(result) ? result : null);
@@ -49,7 +57,10 @@ export function Form({ of, done, cancel }: { of: Action; done?: (result: Compone
           key={name}
           form={form}
           value={values[name] ?? ""}
-          change={(value) => setValues((others) => ({ ...others, [name]: value }))}
+          change={(value) => {
+            setValues((others) => ({ ...others, [name]: value }));
+            setWarning(null);
+          }}
         />
       ));
   return (
@@ -63,6 +74,7 @@ export function Form({ of, done, cancel }: { of: Action; done?: (result: Compone
           {fieldsOf(true)}
         </details>
       )}
+      {warning}
       <Failure error={state.error} />
       <div class="tools">
         {cancel && (
@@ -70,8 +82,8 @@ export function Form({ of, done, cancel }: { of: Action; done?: (result: Compone
             {state.busy ? "Hide" : "Cancel"}
           </button>
         )}
-        <button type="submit" class={of.grave ? "grave" : "first"} aria-disabled={state.busy}>
-          {state.busy ? "Working…" : of.verb}
+        <button type="submit" class={of.grave || warning ? "grave" : "first"} aria-disabled={state.busy}>
+          {state.busy ? "Working…" : warning ? `${of.verb} anyway` : of.verb}
         </button>
       </div>
       <div class="command">
