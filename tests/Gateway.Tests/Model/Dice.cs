@@ -3,6 +3,11 @@ namespace Gateway.Tests.Model;
 /// <summary>The random choices of a run.</summary>
 internal static class Dice
 {
+    /// <summary>Those of <c>MODEL_SEEDS</c>, or else the usual ones.</summary>
+    public static IEnumerable<int> ReadSeeds(string usual) => (Environment.GetEnvironmentVariable("MODEL_SEEDS") ?? usual).Split(',')
+        .Select(range => range.Split('-').Select(int.Parse).ToList())
+        .SelectMany(range => Enumerable.Range(range[0], range[^1] - range[0] + 1));
+
     public static bool Chance(this Random random, int percent) => random.Next(100) < percent;
 
     /// <summary>Null if there is nothing to choose from.</summary>

@@ -10,9 +10,7 @@ public sealed class ModelTests
     /// <summary>The first four, and those that have found a fault. Eight run at the same time, so a ninth would double the time.</summary>
     private const string UsualSeeds = "1-4,6-7,17,36";
 
-    private static IEnumerable<int> Seeds() => (Environment.GetEnvironmentVariable("MODEL_SEEDS") ?? UsualSeeds).Split(',')
-        .Select(range => range.Split('-').Select(int.Parse).ToList())
-        .SelectMany(range => Enumerable.Range(range[0], range[^1] - range[0] + 1));
+    private static IEnumerable<int> Seeds() => Dice.ReadSeeds(UsualSeeds);
 
     [TestCaseSource(nameof(Seeds))]
     public void The_gateway_does_what_the_model_says(int seed)

@@ -20,6 +20,16 @@ internal enum Violation
     FreeSpace,
     Clock,
 
+    /// <summary>A session keeps what its user has lost.</summary>
+    Session,
+    GuestHistory,
+
+    /// <summary>A change removes a list without saying so before.</summary>
+    Unannounced,
+
+    /// <summary>A request of the administrator has failed.</summary>
+    Refused,
+
     /// <summary>A step ended in an exception, so the run could not go on.</summary>
     Aborted,
 }

@@ -15,18 +15,19 @@ namespace Gateway.Tests.Model;
 /// <summary>A whole gateway with one node in this process, its users, and their connections.</summary>
 internal sealed class TestGateway : IDisposable
 {
-    private const string Password = "correct horse";
+    public const string Password = "correct horse";
     private const int DiskMebibytes = 192;
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly SmallDisks? _disks = SmallDisks.CanMount ? new SmallDisks() : null;
+    private readonly SmallDisks? _disks;
     private readonly GatewayOptions _options;
     private readonly HttpClient _http;
     private readonly Task _running;
     private readonly List<Access> _accesses = [];
 
-    public TestGateway()
+    public TestGateway(bool withSmallDisk = true)
     {
+        _disks = withSmallDisk && SmallDisks.CanMount ? new SmallDisks() : null;
         _disks?.Mount("data", DiskMebibytes);
         var data = _disks?["data"] ?? Directory.CreateTempSubdirectory("nasgate-model").FullName;
         _options = LocalGateway.Options(data) with
@@ -63,13 +64,21 @@ internal sealed class TestGateway : IDisposable
 
     public void AddUsers()
     {
-        if (!Patience.Until(HasFirstUser)) throw new TimeoutException("The gateway does not start.");
-        foreach (var person in Person.All)
-        {
-            var role = person.IsRoot ? "administrator" : "operator";
-            Api.Ask("POST users", new { person.Name, Password, person.Uid, person.Gid, person.Groups, role });
-        }
+        AddAdministrator();
+        foreach (var person in Person.All.Where(person => !person.IsRoot)) Add(person, "operator");
     }
+
+    public void AddAdministrator()
+    {
+        if (!Patience.Until(HasFirstUser)) throw new TimeoutException("The gateway does not start.");
+        Add(Person.Admin, "administrator");
+        Api = LogOn(Person.Admin.Name);
+    }
+
+    public ApiSession LogOn(string name) => new(_http, (string)new ApiSession(_http, "").Ask("POST session", new { name, Password })["token"]!);
+
+    /// <param name="person">Nobody is a guest.</param>
+    public SmbMount OpenSmb(Person person, string share = "files") => new(_options.Smb.Port!.Value, person, Password, share);
 
     /// <summary>To be called again after a jump of the clock, which ends idle connections and sessions.</summary>
     public void Connect()
@@ -77,12 +86,11 @@ internal sealed class TestGateway : IDisposable
         Disconnect();
         foreach (var person in Person.All)
         {
-            var token = (string)new ApiSession(_http, "").Ask("POST session", new { person.Name, Password })["token"]!;
-            var (api, nfs) = (new ApiSession(_http, token), Mount("/files", "", person));
+            var (api, nfs) = (LogOn(person.Name), Mount("/files", "", person));
             if (person.IsRoot) (Api, Nfs) = (api, nfs);
             _accesses.Add(new Access($"{person.Name} by API", api, person));
             _accesses.Add(new Access($"{person.Name} by NFS", nfs, person));
-            _accesses.Add(new Access($"{person.Name} by SMB", new SmbMount(_options.Smb.Port!.Value, person, Password), person));
+            _accesses.Add(new Access($"{person.Name} by SMB", OpenSmb(person), person));
         }
     }
 
@@ -124,6 +132,8 @@ internal sealed class TestGateway : IDisposable
             _disks?.Dispose();
         }
     }
+
+    private void Add(Person person, string role) => Api.Ask("POST users", new { person.Name, Password, person.Uid, person.Gid, person.Groups, role });
 
     private void Disconnect()
     {

@@ -72,6 +72,9 @@ internal sealed class NfsMount(int port, string export, string top, Person perso
             Do(() => _share.Write(file, (ulong)offset, bytes.Span, Nfs3Stability.FileSync).Status);
     }
 
+    /// <summary>Needs the right to write, and changes nothing.</summary>
+    public void WriteNothing(string path) => Do(() => _share.Write(Find(path), 0, [], Nfs3Stability.Unstable).Status);
+
     public void MakeDirectory(string path, uint mode) => Do(() => _share.MkDir(Find(path.Parent()), path.Name(), mode).Status);
 
     public void Remove(string path, bool isDirectory) => Do(() =>

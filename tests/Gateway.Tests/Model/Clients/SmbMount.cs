@@ -5,11 +5,13 @@ using Gateway.Tests.Model.Rules;
 
 namespace Gateway.Tests.Model.Clients;
 
-/// <summary>The share of the whole volume. No file stays open between two calls.</summary>
-internal sealed class SmbMount(int port, Person person, string password) : IClient, IDisposable
+/// <summary>A connected share. No file stays open between two calls.</summary>
+internal sealed class SmbMount(int port, Person person, string password, string share) : IClient, IDisposable
 {
     private const uint GenericRead = 0x120089;
     private const uint GenericWrite = 0x120116;
+    private const uint ReadData = 1;
+    private const uint WriteData = 2;
     private const uint Delete = 0x10000;
     private const uint ReadAttributes = 0x80;
     private const uint Open = 1;
@@ -22,8 +24,10 @@ internal sealed class SmbMount(int port, Person person, string password) : IClie
     private const byte DispositionInformation = 13;
     private const int EndOfFileAt = 48;
 
-    private readonly SmbSession _session =
-        SmbSession.Open(new IPEndPoint(IPAddress.Loopback, port), person.Name, password, "files", new() { ReplyMax = Patience.Max });
+    private readonly SmbSession _session = Connect(new IPEndPoint(IPAddress.Loopback, port), person, password, share);
+
+    /// <summary>Opens a file or directory, and changes nothing.</summary>
+    public void Touch(string path, bool writes) => Use(path, writes ? WriteData : ReadData, Open, _ => { });
 
     public Content Read(string path)
     {
@@ -52,6 +56,17 @@ internal sealed class SmbMount(int port, Person person, string password) : IClie
     public void Link(string from, string to) => Set(from, ReadAttributes, LinkInformation, Bodies.RenameContent(Spell(to), replace: false));
 
     public void Dispose() => _session.Dispose();
+
+    private static SmbSession Connect(IPEndPoint server, Person person, string password, string share)
+    {
+        if (person != Person.Nobody) return SmbSession.Open(server, person.Name, password, share, new() { ReplyMax = Patience.Max });
+
+        var session = new SmbSession(server, new() { ReplyMax = Patience.Max });
+        session.Negotiate();
+        session.LogOn("guest", "").Require(NtStatus.Success);
+        session.Connect(share).Require(NtStatus.Success);
+        return session;
+    }
 
     private static string Spell(string path) => path[1..].Replace('/', '\\');
 

@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+
+namespace Gateway.Tests.Model.Office;
+
+/// <summary>A file or folder. No name is used twice, so the name stands for it wherever it is moved.</summary>
+/// <param name="Parent">Null for the folder of a share.</param>
+/// <param name="Own">Null if it follows its parent.</param>
+internal sealed record Item(string Name, string? Parent, bool IsFolder, AccessList? Own = null)
+{
+    /// <summary>The user who made it, and may still own it.</summary>
+    public string? Maker { get; init; }
+
+    public bool IsDeleted { get; init; }
+
+    /// <summary>An administrator has restored it with earlier permissions, so only the lists above it are certain.</summary>
+    public bool IsReverted { get; init; }
+}
+
+/// <summary>What the administrator meant, at one time. It knows no ACLs, modes or owners.</summary>
+internal sealed record Plan(ImmutableSortedDictionary<string, Item> Items)
+{
+    public static Plan Empty { get; } = new(ImmutableSortedDictionary.Create<string, Item>(StringComparer.Ordinal));
+
+    public IEnumerable<Item> Present => Items.Values.Where(item => !item.IsDeleted);
+
+    public IEnumerable<Item> Folders => Present.Where(item => item.IsFolder);
+
+    public IEnumerable<Item> Files => Present.Where(item => !item.IsFolder);
+
+    public IEnumerable<Item> Tops => Present.Where(item => item.Parent is null);
+
+    public Plan With(Item item) => new(Items.SetItem(item.Name, item));
+
+    /// <summary>The item itself, and then the folders above it.</summary>
+    public IEnumerable<Item> Line(Item item)
+    {
+        for (var one = item; one is not null; one = one.Parent is null ? null : Items[one.Parent]) yield return one;
+    }
+
+    public string PathOf(Item item) => string.Concat(Line(item).Reverse().Select(one => "/" + one.Name));
+
+    public Item TopOf(Item item) => Line(item).Last();
+
+    public AccessList ListOf(Item item) => Line(item).First(one => one.Own is not null).Own!;
+
+    /// <summary>What is in a folder, at any depth.</summary>
+    public List<Item> Below(Item folder) => [.. Present.Where(item => Line(item).Skip(1).Any(one => one.Name == folder.Name))];
+
+    /// <summary>The least and the most that a member may do. They differ for an owner, who may use what the share allows.</summary>
+    public (Level Least, Level Most) RangeOf(Member member, Item item)
+    {
+        var limit = TopOf(item).Own!.LevelOf(member);
+        var ranges = Line(item).Select(RangeByList).ToList();
+        return (Reach(ranges.ConvertAll(range => range.Least)), Reach(ranges.ConvertAll(range => range.Most)));
+
+        Level Reach(List<Level> levels) => levels.Contains(Level.None) ? Level.None : levels[0] < limit ? levels[0] : limit;
+
+        (Level Least, Level Most) RangeByList(Item one)
+        {
+            var level = ListOf(one).LevelOf(member);
+            return one.IsReverted || one.IsDeleted ? (Level.None, Level.Write) : (level, one.Maker == member.Name ? Level.Write : level);
+        }
+    }
+
+    /// <summary>A change of one entry with <c>--recursive</c>.</summary>
+    public Plan Changed(Item top, string name, Level? level) => Below(top).Where(item => item.Own is not null).Aggregate(
+        With(top with { Own = ListOf(top).With(name, level) }), (plan, item) => plan.With(item with { Own = item.Own!.Narrowed(name, level) }));
+
+    /// <summary>A change with <c>--replace --recursive</c>. Root gets a folder.</summary>
+    public Plan Replaced(Item top, AccessList list) => Below(top).Aggregate(
+        With(top with { Own = list, IsReverted = false, Maker = top.IsFolder ? null : top.Maker }),
+        (plan, item) => plan.With(item with { Own = null, IsReverted = false }));
+}
