@@ -12,7 +12,7 @@ internal static class ConfigText
     public static IEnumerable<(int Number, string Text)> Read(string text, string file, string comments)
     {
         if (text.Length > LettersMax) throw OperationException.Invalid($"{file} has more than {LettersMax >> 20} MiB");
-        if (text.AsSpan().ContainsAny('\0', '\uFFFD')) throw OperationException.Invalid($"{file} is not text in UTF-8");
+        if (text.Contains('\0', StringComparison.Ordinal)) throw OperationException.Invalid($"{file} is not text in UTF-8");
 
         var (joined, first) = (new StringBuilder(), 0);
         foreach (var (index, raw) in text.TrimStart('\uFEFF').Split(["\r\n", "\n", "\r"], StringSplitOptions.None).Append("").Index())
@@ -28,6 +28,9 @@ internal static class ConfigText
             joined.Clear();
         }
     }
+
+    /// <summary>True if it had bytes that are not UTF-8. They do no harm in a comment.</summary>
+    public static bool IsDamaged(string text) => text.Contains('\uFFFD', StringComparison.Ordinal);
 
     /// <summary>Splits at separators that are not within double quotes, and removes those quotes.</summary>
     public static List<string> SplitWords(string text, string separators)

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Gateway.Cluster;
 using Gateway.Nfs.Exports;
 
 namespace Gateway.Importing;
@@ -16,6 +17,9 @@ internal static partial class ExportsFile
         "security_label", "mountpoint", "mp", "nocrossmnt", "fsid",
     ];
 
+    /// <summary>Once the defaults have a flavor, these reach it only from a list that names it again.</summary>
+    private static readonly string[] OfFlavor = ["rw", "no_root_squash", "no_all_squash"];
+
     /// <exception cref="OperationException">A line is not that of an export.</exception>
     public static List<ImportedItem> Read(string text)
     {
@@ -25,9 +29,16 @@ internal static partial class ExportsFile
             var words = ConfigText.SplitWords(line, " \t").TakeWhile(word => word[0] != '#').ToList();
             if (words is not [['/', ..] first, ..]) throw OperationException.Invalid($"line {number} of {File} does not begin with a path");
 
-            var path = ExportPath.Normalize(Unescape(first));
-            items.TryAdd(path, new ImportedItem(ImportedItem.ExportKind, path, path));
-            ReadClients(items[path], words[1..]);
+            var (paths, clients, lost) = BsdExports.IsMeant(words) ? BsdExports.Rewrite(words) : ([first], words[1..], []);
+            foreach (var path in paths.Select(one => ExportPath.Normalize(Unescape(one))))
+            {
+                items.TryAdd(path, new ImportedItem(ImportedItem.ExportKind, path, path));
+                if (items.Count > AdministrationRecord.EntriesMax)
+                    throw OperationException.LimitExceeded(AdministrationRecord.EntriesMax, "exports");
+
+                items[path].Losses.AddRange(lost);
+                ReadClients(items[path], clients);
+            }
         }
 
         foreach (var item in items.Values) Finish(item);
@@ -36,22 +47,32 @@ internal static partial class ExportsFile
 
     private static void ReadClients(ImportedItem item, List<string> words)
     {
-        var defaults = "";
+        var (defaults, isAfterDefaults) = (Array.Empty<string>(), false);
         foreach (var word in words)
         {
             var (open, isClosed) = (word.IndexOf('(', StringComparison.Ordinal), word.EndsWith(')'));
-            if (word[0] == '-') defaults = word[1..];
+            if (word[0] == '-' && isAfterDefaults)
+                item.Notes.Add($"{word} directly after other defaults is taken for a host there: it is left out");
+            else if (word[0] == '-') defaults = Extend(defaults, word[1..]);
             else if (open == 0) item.Notes.Add($"{word} without a client means all computers, probably by a stray space: it is left out");
             else if (open < 0) ReadClient(item, word, defaults);
-            else if (isClosed) ReadClient(item, word[..open], $"{defaults},{word[(open + 1)..^1]}");
+            else if (isClosed) ReadClient(item, word[..open], Extend(defaults, word[(open + 1)..^1]));
             else item.Losses.Add($"{word} has no closing parenthesis");
+            isAfterDefaults = word[0] == '-' && !isAfterDefaults;
         }
     }
 
-    private static void ReadClient(ImportedItem item, string client, string text)
+    private static string[] Extend(string[] defaults, string text)
     {
-        var all = text.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        var added = text.Split(',', StringSplitOptions.RemoveEmptyEntries);
+        var unreached = defaults.Any(IsFlavor) ? added.TakeWhile(option => !IsFlavor(option)).Count() : 0;
+        return [.. defaults, .. added.Where((option, at) => at >= unreached || !OfFlavor.Contains(option))];
 
+        static bool IsFlavor(string option) => option.StartsWith("sec=", StringComparison.Ordinal);
+    }
+
+    private static void ReadClient(ImportedItem item, string client, string[] all)
+    {
         // Of two options that contradict each other, the later one counts there.
         var options = all.Where(option => option.Split('=')[0] is not ("sec" or "xprtsec") and var name && !Ignored.Contains(name))
             .Reverse().DistinctBy(SubjectOf).Reverse();
@@ -63,7 +84,10 @@ internal static partial class ExportsFile
         }
         catch (ExportException error)
         {
-            item.Losses.Add($"the rule for {client} is left out: {error.Message}");
+            // After an option that it does not know, exportfs reads no further.
+            var isOfClient = !AddressRange.TryParse(client, out _)
+                || all.Count(option => option.StartsWith("sec=", StringComparison.Ordinal)) > 1;
+            (isOfClient ? item.LostClients : item.Losses).Add($"the rule for {client} is left out: {error.Message}");
         }
     }
 
@@ -82,12 +106,10 @@ internal static partial class ExportsFile
         item.Clients.Clear();
         item.Clients.AddRange(sorted);
         if (sorted.Count == 0) item.Refusal = "it has no client that can be kept";
+        if (ConfigText.IsDamaged(item.Path)) item.Refusal = "its path is not text in UTF-8";
 
         // A client whose rule is lost gains something only if another rule covers it.
-        if (sorted.Exists(client => !AddressRange.ParseStored(client.Match).IsSingle)) return;
-
-        item.Notes.AddRange(item.Losses);
-        item.Losses.Clear();
+        (sorted.Exists(client => !AddressRange.ParseStored(client.Match).IsSingle) ? item.Losses : item.Notes).AddRange(item.LostClients);
     }
 
     // The escapes are bytes, so a run of them may be one letter.

@@ -22,10 +22,22 @@ internal sealed class ImportedItem(string kind, string name, string path)
 
     public List<ExportClientOptions> Clients { get; } = [];
 
+    /// <summary>Why the rules of some clients are not among them.</summary>
+    public List<string> LostClients { get; } = [];
+
     /// <summary>Null without clients.</summary>
     public ExportProtection? Protection { get; set; }
 
-    /// <summary>Who may use the share. If the three are empty, the permissions of the files decide alone.</summary>
+    /// <summary>As the other server has them. Null for an export.</summary>
+    public SambaPeople? People { get; set; }
+
+    /// <summary>The user as whom all act there; null if each acts as themselves.</summary>
+    public string? ForcedUser { get; set; }
+
+    /// <summary>The most bits that new files or directories get there, with the line that says so.</summary>
+    public List<(string Text, uint Mode)> Masks { get; } = [];
+
+    /// <summary>Who may use the share here. If the three are empty, the permissions of the files decide alone.</summary>
     public List<string> Write { get; } = [];
 
     public List<string> Read { get; } = [];

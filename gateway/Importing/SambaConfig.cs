@@ -1,10 +1,11 @@
+using Gateway.Cluster;
+
 namespace Gateway.Importing;
 
 /// <summary>Reads the sections of smb.conf(5).</summary>
 internal static class SambaConfig
 {
     private const string File = "smb.conf";
-    private const string Global = "global";
 
     /// <summary>Other names of a parameter. Case and spaces do not matter in any name.</summary>
     private static readonly Dictionary<string, string> Synonyms = new()
@@ -17,26 +18,27 @@ internal static class SambaConfig
         ["denyhosts"] = "hostsdeny",
         ["onlyguest"] = "guestonly",
         ["smbencrypt"] = "serversmbencrypt",
+        ["createmode"] = "createmask",
+        ["directorymode"] = "directorymask",
+        ["vfsobject"] = "vfsobjects",
     };
 
-    /// <exception cref="OperationException">A line is neither a section nor a parameter.</exception>
+    /// <exception cref="OperationException">A line is neither a section nor a parameter, or there are too many sections.</exception>
     public static List<ImportedItem> Read(string text)
     {
-        var sections = new OrderedDictionary<string, Dictionary<string, SambaValue>>(StringComparer.OrdinalIgnoreCase) { [Global] = [] };
-        var current = sections[Global];
+        var sections = new OrderedDictionary<string, (string Name, Dictionary<string, SambaValue> Values)>();
+        var global = new Dictionary<string, SambaValue>();
+        var current = global;
         foreach (var (number, line) in ConfigText.Read(text, File, "#;"))
         {
             if (line[0] == '[' && line.IndexOf(']', StringComparison.Ordinal) is > 1 and var end)
             {
                 var name = line[1..end].Trim();
-
-                // As in Samba, a share gets the defaults that are set when its section begins.
-                sections.TryAdd(name, sections[Global].ToDictionary(one => one.Key, one => one.Value with { IsGlobal = true }));
-                current = sections[name];
+                current = KeyOf(name) is "global" or "globals" ? global : Enter(sections, name, global);
             }
             else if (line.Split('=', 2, StringSplitOptions.TrimEntries) is [[_, ..] name, var value] && line[0] != '[')
             {
-                Set(current, name, value);
+                Set(current, new SambaValue(name, value) { IsGlobal = current == global });
             }
             else
             {
@@ -44,14 +46,32 @@ internal static class SambaConfig
             }
         }
 
-        return [.. sections.Skip(1).Select(section => new SambaShare(section.Key, section.Value).Translate())];
+        return [.. sections.Values.Select(section => new SambaShare(section.Name, section.Values, global).Translate())];
     }
 
-    private static void Set(Dictionary<string, SambaValue> section, string name, string value)
+    private static string KeyOf(string name) => string.Concat(name.Where(letter => !char.IsWhiteSpace(letter))).ToLowerInvariant();
+
+    // As in Samba, a share gets the defaults that are set when its section begins. Another section of its name continues it.
+    private static Dictionary<string, SambaValue> Enter(
+        OrderedDictionary<string, (string, Dictionary<string, SambaValue> Values)> sections, string name,
+        Dictionary<string, SambaValue> global)
     {
-        var key = string.Concat(name.Where(letter => !char.IsWhiteSpace(letter))).ToLowerInvariant();
-        if (key is "writeable" or "writable" or "writeok") section["readonly"] = new SambaValue(name, value) { IsInverted = true };
-        else section[Synonyms.GetValueOrDefault(key, key)] = new SambaValue(name, value);
+        if (sections.TryGetValue(KeyOf(name), out var known)) return known.Values;
+        if (sections.Count == AdministrationRecord.EntriesMax)
+            throw OperationException.LimitExceeded(AdministrationRecord.EntriesMax, "shares");
+
+        return (sections[KeyOf(name)] = (name, new Dictionary<string, SambaValue>(global))).Values;
+    }
+
+    private static void Set(Dictionary<string, SambaValue> section, SambaValue value)
+    {
+        var key = KeyOf(value.Name);
+        (key, value) = key is "writeable" or "writable" or "writeok"
+            ? ("readonly", value with { IsInverted = true })
+            : (Synonyms.GetValueOrDefault(key, key), value);
+
+        // Every share gets a copy of the global ones.
+        if (!value.IsGlobal || SambaShare.Reads(key)) section[key] = value;
     }
 }
 
@@ -69,4 +89,6 @@ internal sealed record SambaValue(string Name, string Text)
         "no" or "false" or "off" or "0" => IsInverted,
         _ => null,
     };
+
+    public override string ToString() => $"{Name} = {Text}";
 }

@@ -1,7 +1,7 @@
 # What the tests need on the machine: installed by root, named for others. Sourced by ./test.
 
 packages_native=(liblmdb0 libgssapi-krb5-2)
-packages_unit=(etcd-server etcd-client)
+packages_unit=(etcd-server etcd-client samba-common-bin)
 packages_lab=(acl btrfs-progs cryptsetup-bin e2fsprogs rsync xfsprogs user-mode-linux kmod iproute2 iputils-ping util-linux nfs-common rpcbind netbase fio sqlite3 git
   gcc libc6-dev make diffutils tar procps cifs-utils smbclient quota restic autofs nftables avahi-daemon avahi-utils curl dbus-daemon wsdd patchelf)
 packages_domain=(samba samba-ad-provision samba-dsdb-modules samba-vfs-modules krb5-config krb5-user krb5-kdc krb5-admin-server dnsmasq-base
@@ -54,6 +54,13 @@ need_helm() {
   command -v helm >/dev/null && return 0
   command -v micromamba >/dev/null || return 1
   step install-helm micromamba create -y -q -p "$root/artifacts/helm" -c conda-forge kubernetes-helm || true
+}
+
+# The tests compare imports with this program. Its package would start an NFS server on the port of the gateway, so it is only unpacked.
+need_exportfs() {
+  local place=$root/artifacts/exportfs
+  [ ! -e "$place/usr/sbin/exportfs" ] && is_root && command -v apt-get >/dev/null || return 0
+  mkdir -p "$place" && step unpack-exportfs env -C "$place" sh -ec 'apt-get download nfs-kernel-server; dpkg -x ./*.deb .'
 }
 
 # need_build [OPTION...]

@@ -35,6 +35,7 @@ unit() {
   local name=${1:-} project
   local -x DOTNET_EnableWriteXorExecute=0
   need_packages "${packages_unit[@]}" || failed=$((failed + 1))
+  need_exportfs
   any_name=$name
   for project in "${unit_suites[@]}"; do
     suite "$project" "${name:+(FullyQualifiedName~$name|Name~$name)}"

@@ -16,6 +16,7 @@ internal sealed class ImportCommand(Verbs verbs)
         Verbs.Option<string>("--smb-conf", "a copy of smb.conf, or the output of testparm -s", "FILE");
     private readonly Option<bool> _dryRun = Verbs.Option<bool>("--dry-run", "show what would be made, and make nothing");
     private readonly Option<bool> _force = Verbs.Option<bool>("--force", "also make what would lose a restriction");
+    private readonly Option<bool> _strict = Verbs.Option<bool>("--strict", "exit with 1 if a share or an export is left out");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
 
     private readonly Option<string> _root = Verbs.Option<string>(
@@ -23,7 +24,7 @@ internal sealed class ImportCommand(Verbs verbs)
 
     public Command Import() => verbs.Make(
         "import", "Make the shares and exports of a Samba or an NFS server",
-        [_exports, _smbConf, _root, _dryRun, _force, _yes, verbs.Volume, verbs.Json], RunAsync);
+        [_exports, _smbConf, _root, _dryRun, _force, _strict, _yes, verbs.Volume, verbs.Json], RunAsync);
 
     // A pipe has no length, so the limit is on what is read.
     private static string ReadText(string path)
@@ -70,8 +71,12 @@ internal sealed class ImportCommand(Verbs verbs)
         }
 
         run.Report(report, Describe(report));
-        if (report.Items.Count(step => step.State == ImportState.Skipped) is > 0 and var skipped && !run.IsJson)
-            SharingText.Warn([$"{skipped} left out; their folders keep their permissions, and a share of the whole volume reaches them"]);
+        var skipped = report.Items.Count(step => step.State == ImportState.Skipped);
+        run.HasFailed = skipped > 0 && run.Get(_strict);
+        if (run.IsJson) return;
+
+        if (skipped > 0) SharingText.Warn([$"{skipped} left out; their folders keep their permissions"]);
+        SharingText.Warn(report.Warnings);
     }
 
     private static async Task ConfirmAsync(ImportReport plan)

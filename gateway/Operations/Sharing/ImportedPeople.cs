@@ -1,117 +1,100 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
-using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Importing;
-using Gateway.Settings;
 
 namespace Gateway.Operations.Sharing;
 
-/// <summary>
-/// Turns the users of a Samba share into the list of its directory. Samba checks both them and the permissions. So where files have been
-/// copied, the list gives nobody more than the directory does.
-/// </summary>
-/// <param name="existing">The shares of the volume from before the import.</param>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Joins the users with the files and the shares.")]
-internal sealed class ImportedPeople(
-    GatewayParts gateway, FileTree tree, Trustees trustees, IReadOnlyList<ShareOptions> existing, CancellationToken cancellation)
+/// <summary>Turns the users of a Samba share into a list that gives nobody more. For one request.</summary>
+/// <remarks>There, the lists of writers and readers count before the groups that admit a user. Here, the widest group does.</remarks>
+internal sealed class ImportedPeople(GatewayParts gateway, Trustees trustees, CancellationToken cancellation)
 {
-    /// <summary>The directories that have got a list, with the share that it is from.</summary>
-    private readonly Dictionary<string, ImportedItem> _listed = [];
+    private const string DefaultGroup = SambaPeople.GroupPrefix + "users";
 
-    public void NoteListed(string directory, ImportedItem item) => _listed[directory] = item;
+    private IEnumerable<Caller> Users => gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller());
 
-    /// <summary>Null if the permissions stay as they are. Adds notes and losses to the item.</summary>
-    public async Task<PermissionChange?> PlanAsync(ImportedItem item, string directory)
+    /// <summary>Fills in who may write and read, and who is denied. Adds notes and losses to the item.</summary>
+    /// <exception cref="OperationException">A name that is admitted does not exist here.</exception>
+    public async Task ListAsync(ImportedItem item)
     {
-        var found = await tree.Paths.WalkAsync(tree.Root, VolumePath.Split(directory), NameMatch.Exact, null, cancellation);
-        if (found.Status is not (FileStatus.NoEntry or FileStatus.PathNotFound)) FileErrors.Require(found.Status, "/" + directory);
-        await trustees.LearnAsync([.. item.Write, .. item.Read, .. item.Deny], cancellation);
-        foreach (var unknown in item.Deny.Where(name => !trustees.Knows(name)).ToList())
-        {
-            item.Notes.Add($"{unknown} does not exist here, and is not denied");
-            item.Deny.Remove(unknown);
-        }
+        if (item.People is not { } written || !written.Names.Any()) return;
 
-        if (item.Share.PerUser && !item.HasPeople) item.Write.Add(ImportedItem.Everyone);
-        if (IsTaken(item, directory) || !item.HasPeople) return null;
+        await trustees.LearnAsync(written.Names, cancellation);
+        var people = new SambaPeople(
+            [.. written.Valid.Select(Respell)], [.. written.Writers.Select(Respell)], [.. written.Readers.Select(Respell)],
+            ListDenied(item, written.Denied), written.IsReadOnly);
+        if (people.Valid.Count == 0) Add(item, ImportedItem.Everyone, people.LevelOf(_ => false));
+        foreach (var name in people.Names.Except(people.Denied)) await AddAsync(item, people, name);
 
-        var people = new PermissionChange { Write = item.Write, Read = item.Read, Deny = item.Deny, Replace = true, Owner = "0" };
-        people.ToGrants(trustees);
-        var hasContent = found.Status == FileStatus.Ok && tree.Paths.HasEntries(found.Attributes.Inode);
-        if ((hasContent || item.Share.PerUser) && item is { Read: [_, ..], Share.ReadOnly: false })
-            item.Losses.Add("its readers could write where the files allow that; nasgate share add with --write and --read replaces those");
-        if (item.Share.PerUser) people = people with { Write = [], Read = [.. item.Write, .. item.Read] };
-        if (hasContent) return await LimitAsync(item, people, found.Attributes.Inode);
-
-        item.Notes.Add($"/{directory} has no files yet; copying them with their permissions would replace its list, so copy them first");
-        return people;
+        item.Deny.AddRange(people.Denied);
+        if (item.Write.Count + item.Read.Count == 0) throw OperationException.Conflict("nobody is left who may use it");
+        if (!item.Share.ReadOnly) CheckReaders(item, people);
     }
 
-    private bool IsTaken(ImportedItem item, string directory)
+    /// <summary>Those whom a name of the list stands for. Where none is known, somebody who has only that name.</summary>
+    public async Task<List<Caller>> ListMeantAsync(string name)
     {
-        var other = _listed.GetValueOrDefault(directory);
-        if (other is not null && other.Write.SequenceEqual(item.Write) && other.Read.SequenceEqual(item.Read)
-            && other.Deny.SequenceEqual(item.Deny))
-        {
-            return true;
-        }
-
-        if (other is not null && !item.HasPeople) item.Notes.Add($"the list of the share {other.Name} applies to it too");
-        var holder = other?.Name ?? existing.FirstOrDefault(share => share.Directory == directory)?.Name;
-        if (!item.HasPeople || (holder is null && directory.Length > 0)) return false;
-
-        item.Losses.Add($"its users cannot be kept: /{directory} is {(holder is null ? "the root" : $"the folder of the share {holder}")}");
-        return true;
+        var (kind, id) = trustees.Find(name);
+        var account = kind == TrusteeKind.User ? await trustees.Domain.Lookup.FindUserAsync(id, cancellation) : null;
+        var other = account?.ToCaller() ?? new Caller(uint.MaxValue, kind == TrusteeKind.Group ? id : uint.MaxValue);
+        return [.. kind == TrusteeKind.Everyone ? Users.Append(other) : Users.Where(user => IsIn(user, name)).DefaultIfEmpty(other)];
     }
 
-    private async Task<PermissionChange?> LimitAsync(ImportedItem item, PermissionChange people, InodeId directory)
+    /// <summary>Null if there is no such user here.</summary>
+    public async Task<Caller?> FindUserAsync(string name)
     {
-        // Without valid users, Samba lets the permissions decide.
-        var isOpen = people.Write.Concat(people.Read).Contains(ImportedItem.Everyone);
-        if (isOpen && !item.Share.PerUser)
-        {
-            item.Write.Clear();
-            item.Read.Clear();
-            return item.HasPeople ? new PermissionChange { Deny = item.Deny } : null;
-        }
-
-        var (write, read) = (new List<string>(), new List<string>());
-        foreach (var name in people.Write.Concat(people.Read))
-        {
-            var (wanted, most) =
-                (people.Write.Contains(name) ? AccessLevel.Write : AccessLevel.Read, await FindLeastAsync(name, directory));
-            if (most < wanted) item.Notes.Add($"{name} gets less than there, because the folder's permissions do not allow more");
-            if (most > AccessLevel.None) (most < wanted || wanted == AccessLevel.Read ? read : write).Add(name);
-        }
-
-        if (write.Count + read.Count == 0) throw OperationException.Conflict("the permissions of its folder admit none of its users");
-
-        item.Notes.Add("the list replaces the permissions of the folder itself, and applies to NFS too");
-        return people with { Write = write, Read = read };
+        await trustees.LearnAsync([name], cancellation);
+        return trustees.Knows(name) ? (await ListMeantAsync(name))[0]
+            : name == SambaPeople.UserPrefix + "nobody" ? new Caller(Caller.Nobody, Caller.Nobody)
+            : null;
     }
 
-    // Of a group: what all its members may do.
-    private async Task<AccessLevel> FindLeastAsync(string name, InodeId directory)
+    private static void Add(ImportedItem item, string name, AccessLevel level) =>
+        (level == AccessLevel.Write ? item.Write : item.Read).Add(name);
+
+    private string Respell(string name) => name == DefaultGroup && !trustees.Knows(name) ? SambaPeople.GroupPrefix + TeamGroup.Gid : name;
+
+    private List<string> ListDenied(ImportedItem item, IEnumerable<string> names)
     {
+        var denied = new List<string>();
+        foreach (var name in names.Distinct())
+        {
+            if (SambaPeople.IsGroup(name)) item.Losses.Add($"invalid users: {name} cannot be denied, only users can");
+            else if (trustees.Knows(name)) denied.Add(name);
+            else if (name.Contains('\\', StringComparison.Ordinal) || name.Contains("S-1-", StringComparison.Ordinal))
+                item.Losses.Add($"invalid users: {name} is not known here, and may be a user under another name");
+            else item.Notes.Add($"{name} does not exist here, and is not denied");
+        }
+
+        return denied;
+    }
+
+    private async Task AddAsync(ImportedItem item, SambaPeople people, string name)
+    {
+        var user = SambaPeople.IsGroup(name) ? (Caller?)null : (await ListMeantAsync(name))[0];
         var trustee = trustees.Find(name);
-        var account = trustee.Kind == TrusteeKind.User ? await trustees.Domain.Lookup.FindUserAsync(trustee.Id, cancellation) : null;
-        var callers = gateway.Users.Known.Newest.Users.Values.Select(user => user.ToCaller())
-            .Where(caller => trustee.Kind == TrusteeKind.User
-                ? caller.Uid == trustee.Id : trustee.Kind == TrusteeKind.Group && caller.IsMember(trustee.Id))
-            .DefaultIfEmpty(account?.ToCaller()
-                ?? new Caller(uint.MaxValue, trustee.Kind == TrusteeKind.Group ? trustee.Id : uint.MaxValue));
-        var rights = AccessRights.Read | AccessRights.Modify;
-        foreach (var caller in callers)
+        var level = people.LevelOf(one => trustees.Find(one) == trustee || (user is { } known && IsIn(known, one)));
+        if (level == AccessLevel.None) item.Notes.Add($"{name} is not among the valid users, so it gets no entry");
+        else if (!item.Write.Concat(item.Read).Any(one => trustees.Find(one) == trustee)) Add(item, name, level);
+    }
+
+    private bool IsIn(Caller user, string name) => trustees.Find(name) is var (kind, id)
+        && (kind == TrusteeKind.User ? user.Uid == id : kind == TrusteeKind.Everyone || user.IsMember(id));
+
+    // A member of a group of readers would write by another group.
+    private void CheckReaders(ImportedItem item, SambaPeople people)
+    {
+        var wide = item.Write.Where(name => name == ImportedItem.Everyone || SambaPeople.IsGroup(name)).Except(people.Writers).ToList();
+        var listed = item.Write.Concat(item.Read).Concat(item.Deny).Select(trustees.Find).ToHashSet();
+        foreach (var group in wide.Count == 0 ? [] : people.Readers.Where(SambaPeople.IsGroup).Except(people.Writers))
         {
-            var access = await tree.Security.AccessAsync(directory, rights, caller, cancellation);
-            FileErrors.Require(access.Status, "the folder");
-            rights = access.Granted;
+            var isCertain = wide.Contains(ImportedItem.Everyone) || trustees.Domain.NameOf(trustees.Find(group)) is not null
+                || Users.Any(user => IsIn(user, group) && wide.Exists(one => IsIn(user, one)) && !listed.Contains(Trustee.User(user.Uid))
+                    && people.LevelOf(one => IsIn(user, one)) == AccessLevel.Read);
+            if (isCertain) item.Losses.Add($"read list: members of {group} would write as {string.Join(" or ", wide.Select(Describe))}");
+            else item.Notes.Add($"whoever joins both {group} and {string.Join(" or ", wide)} will write here");
         }
 
-        return !rights.HasFlag(AccessRights.Read) ? AccessLevel.None
-            : rights.HasFlag(AccessRights.Modify) ? AccessLevel.Write
-            : AccessLevel.Read;
+        static string Describe(string name) => name == ImportedItem.Everyone ? "everyone does" : $"members of {name}";
     }
 }

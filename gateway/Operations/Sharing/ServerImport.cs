@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Gateway.Cluster;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Trees;
@@ -17,6 +18,9 @@ internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRe
 {
     private readonly ShareOperations _shares = new(gateway);
     private readonly ExportOperations _exports = new(gateway);
+
+    /// <summary>How many shares and exports a dry run would have made so far.</summary>
+    private readonly Dictionary<string, int> _planned = [];
 
     private string Volume { get; init; } = "";
 
@@ -37,10 +41,21 @@ internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRe
         var root = request.Root is null ? FindRoot(items) : PathNames.Of(request.Root);
         var import = new ServerImport(gateway, tree, request, cancellation) { Volume = volume, Root = root, Maker = maker };
         var existing = (await import._shares.ListAsync(cancellation)).Where(share => share.Volume == volume).ToList();
-        var lists = new ImportedPeople(gateway, tree, await Trustees.ReadAsync(gateway, [], cancellation), existing, cancellation);
+        var people = new ImportedPeople(gateway, await Trustees.ReadAsync(gateway, [], cancellation), cancellation);
+        var lists = new ImportedFolders(gateway, tree, people, existing, cancellation);
         var steps = new List<ImportStep>();
         foreach (var item in items) steps.Add(await import.RunAsync(item, lists));
-        return new ImportReport("/" + string.Join('/', root), steps);
+        return new ImportReport("/" + string.Join('/', root), steps) { Warnings = [.. import.ListBypasses(existing, steps)] };
+    }
+
+    // There, users reached only what a share had, and only by its rules.
+    private IEnumerable<string> ListBypasses(List<ShareOptions> existing, List<ImportStep> steps)
+    {
+        var isOpen = tree.Security.Find(tree.Root.Number)?.ToList(tree.Sids).Entries.Any(entry => (entry.Bits & Permissions.Execute) != 0);
+        return from share in existing
+               where share.Directory.Length == 0 && isOpen == true && !steps.Exists(step => step.Name == share.Name)
+               select $"the share {share.Name} has the whole volume, so users reach all that permissions allow there, also folders that "
+                   + $"had no share or a read-only one; nasgate share remove {share.Name} ends that";
     }
 
     /// <summary>The deepest directory that is above all.</summary>
@@ -48,7 +63,7 @@ internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRe
         .Where(item => item.Refusal is null && item.Path.Length > 0).Select(item => PathNames.Of(item.Path).SkipLast(1).ToArray())
         .DefaultIfEmpty([]).Aggregate((one, other) => one[..one.AsSpan().CommonPrefixLength(other)]);
 
-    private async Task<ImportStep> RunAsync(ImportedItem item, ImportedPeople lists)
+    private async Task<ImportStep> RunAsync(ImportedItem item, ImportedFolders lists)
     {
         var names = PathNames.Of(item.Path);
         if (!names.AsSpan().StartsWith(Root) && item.Path.Length > 0) item.Refusal ??= $"{item.Path} is not below the root";
@@ -83,32 +98,33 @@ internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRe
             string.Join(", ", names.Select(name => name == ImportedItem.Everyone ? "everyone" : name));
     }
 
-    private async Task<ImportState> MakeAsync(ImportedItem item, string directory, ImportedPeople lists)
+    private async Task<ImportState> MakeAsync(ImportedItem item, string directory, ImportedFolders lists)
     {
         var isExport = item.Kind == ImportedItem.ExportKind;
-        var exists = isExport
-            ? (await _exports.ListAsync(cancellation)).Any(export => export.IsAt(item.Name))
-            : (await _shares.ListAsync(cancellation)).Any(share => share.IsNamed(item.Name));
-        if (exists) return ImportState.Exists;
+        var matches = isExport
+            ? (await _exports.ListAsync(cancellation)).Select(export => export.IsAt(item.Name)).ToList()
+            : [.. (await _shares.ListAsync(cancellation)).Select(share => share.IsNamed(item.Name))];
+        if (matches.Contains(true)) return ImportState.Exists;
+        if (matches.Count + _planned.GetValueOrDefault(item.Kind) >= AdministrationRecord.EntriesMax)
+            throw OperationException.LimitExceeded(AdministrationRecord.EntriesMax, item.Kind + "s");
 
         var export = item.ToExport() with { Volume = Volume, Directory = directory };
         item.Share = item.Share with { Name = ComposedLetters.Compose(item.Name), Volume = Volume, Directory = directory };
-        var people = await lists.PlanAsync(item, directory);
+        var people = await lists.PlanAsync(item);
         if (isExport) await _exports.PreviewNewAsync(export, cancellation);
         else await _shares.PreviewNewAsync(item.Share, cancellation);
         if (item.Losses.Count > 0 && !request.Force) return ImportState.Skipped;
-        if (people is not null) lists.NoteListed(directory, item);
+        if (people is not null) lists.NoteListed(item);
         if (isExport) item.Notes.Add("its clients can mount it, whatever the setting for NFS is");
         if (isExport && request.DryRun) item.Notes.AddRange(SharingReview.SharesAbove(export, await _shares.ListAsync(cancellation)));
-        if (request.DryRun) return ImportState.New;
-
-        await MakeDirectoriesAsync(directory);
-        if (people is not null
-            && await new PermissionOperations(gateway).ChangeAsync(Volume, directory, people, cancellation) is { Undo: { } undo })
+        if (request.DryRun)
         {
-            item.Notes.Add($"nasgate permission restore has its earlier permissions at {PointInTimeText.Format(undo.ToUnixTimeSeconds())}");
+            _planned[item.Kind] = _planned.GetValueOrDefault(item.Kind) + 1;
+            return ImportState.New;
         }
 
+        await MakeDirectoriesAsync(directory);
+        if (people is not null) await lists.ApplyAsync(item, people);
         item.Notes.AddRange(isExport
             ? (await _exports.AddAsync(export, cancellation)).Warnings
             : (await _shares.AddAsync(item.Share, cancellation)).Warnings);
@@ -140,7 +156,11 @@ internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRe
 internal sealed record ImportRequest(
     string Exports = "", string SmbConf = "", string? Root = null, bool DryRun = false, bool Force = false);
 
-internal sealed record ImportReport(string Root, IReadOnlyList<ImportStep> Items);
+internal sealed record ImportReport(string Root, IReadOnlyList<ImportStep> Items)
+{
+    /// <summary>Ways around the imported rules. Gateways of earlier versions do not send it.</summary>
+    public IReadOnlyList<string> Warnings { get; init; } = [];
+}
 
 /// <param name="Problems">Why it is skipped, or which restrictions it loses by force.</param>
 internal sealed record ImportStep(

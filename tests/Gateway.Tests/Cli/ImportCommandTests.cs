@@ -58,16 +58,18 @@ public sealed class ImportCommandTests : CommandFixture
         Assert.That(await RunAsync("file list /"), Does.Not.Contain("accounting"));
 
         var made = await RunAsync(import, "y\n");
-        foreach (var text in new[] { "share printers: NOT", "hosts allow = 10.0.1. cannot be kept", "no user or group 'user:nobodyhere'", "share Mixed: NOT", "/srv/data/wide: NOT", "stray space" })
+        foreach (var text in new[] { "share printers: NOT", "hosts allow = 10.0.1. cannot be kept", "no user or group 'user:nobodyhere'", "share Mixed: made", "/srv/data/wide: NOT", "stray space" })
             Assert.That(made, Does.Contain(text));
         var shares = (await AskAsync("GET shares")).AsArray().Select(share => $"{share!["name"]}");
-        Assert.That(shares, Is.EqualTo(["files", "homes", "Accounting", "Media"]));
+        Assert.That(shares, Is.EqualTo(["files", "homes", "Accounting", "Media", "Mixed"]));
         Assert.That(await RunAsync("share show Accounting"), Does.EndWith("write: ann, accounting"));
         Assert.That(await RunAsync("share show Media"), Does.Contain("ro:notimemachine:guest"));
         Assert.That(await RunAsync("export show /srv/data/media"), Does.Contain("clients: 10.0.0.5,root_squash,secure 10.0.0.0/24,ro,root_squash,secure"));
         Assert.That(await RunAsync("export list"), Does.Contain("/old files").And.Contain("10.0.0.8,ro").And.Not.Contain("*"));
 
         Assert.That(await RunAsync($"{import} --force --yes"), Does.Contain("share Accounting: exists").And.Contain("share Lab: made").And.Contain("share Unknown: NOT"));
+        await RunAsync($"{import} --strict", code: 1);
+        Assert.That(Errors, Does.Contain("the share files has the whole volume"));
     }
 
     [Test]
@@ -99,6 +101,14 @@ public sealed class ImportCommandTests : CommandFixture
         Assert.That(await RunAsync("permission show /Closed"), Does.EndWith("\nwrite: nas"));
         Assert.That(await RunAsync("permission show /copied"), Does.EndWith("\nread: nas"));
         foreach (var share in new[] { "Closed", "Open", "Valid" }) await RunAsync($"share remove {share}");
+    }
+
+    [Test]
+    public async Task More_shares_than_the_limit_are_refused_at_once()
+    {
+        var smbConf = "[global]\n" + string.Concat(Enumerable.Range(0, 3000).Select(at => $"x{at}:y = 1\n").Concat(Enumerable.Range(0, 10_000).Select(at => $"[s{at}]\n")));
+        using var response = await SendAsync("POST volumes/files/import", new { smbConf, dryRun = true });
+        Assert.That(await response.Content.ReadAsStringAsync(), Does.Contain("the limit of 1000 shares"));
     }
 
     [TestCase("path /srv", "", "line 1 of smb.conf")]

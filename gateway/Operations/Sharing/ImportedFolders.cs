@@ -1,0 +1,153 @@
+using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem;
+using Gateway.FileSystem.Grants;
+using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
+using Gateway.FileSystem.Trees;
+using Gateway.Hosting;
+using Gateway.Importing;
+using Gateway.Settings;
+
+namespace Gateway.Operations.Sharing;
+
+/// <summary>
+/// Gives the directory of a Samba share its list. Samba checks both the users of the share and the permissions. So where files have been
+/// copied, the list gives nobody more than the directory does. For one request.
+/// </summary>
+/// <param name="existing">The shares of the volume from before the import.</param>
+[SuppressMessage("Maintainability", "CA1506", Justification = "Joins the users with the files and the shares.")]
+internal sealed class ImportedFolders(
+    GatewayParts gateway, FileTree tree, ImportedPeople people, IReadOnlyList<ShareOptions> existing, CancellationToken cancellation)
+{
+    private const uint GroupReads = Permissions.Read << 3;
+
+    /// <summary>The directories that have got a list, with the share that it is from.</summary>
+    private readonly Dictionary<string, ImportedItem> _listed = [];
+
+    private readonly PermissionOperations _permissions = new(gateway);
+
+    public void NoteListed(ImportedItem item) => _listed[item.Share.Directory] = item;
+
+    /// <summary>Null if the permissions stay as they are. Adds notes and losses to the item.</summary>
+    public async Task<FolderPlan?> PlanAsync(ImportedItem item)
+    {
+        var directory = item.Share.Directory;
+        var found = await tree.Paths.WalkAsync(tree.Root, VolumePath.Split(directory), NameMatch.Exact, null, cancellation);
+        if (found.Status is not (FileStatus.NoEntry or FileStatus.PathNotFound)) FileErrors.Require(found.Status, "/" + directory);
+
+        await people.ListAsync(item);
+        var hasContent = found.Status == FileStatus.Ok && tree.Paths.HasEntries(found.Attributes.Inode);
+        var forced = item.ForcedUser is { } name && !item.Share.PerUser ? await people.FindUserAsync(name) : null;
+        if (item.ForcedUser is not null && forced is null)
+            item.Notes.Add($"not kept: force user, as {item.ForcedUser} does not exist here");
+        if (!item.HasPeople && (item.Share.PerUser || (forced is not null && !item.Share.ReadOnly))) item.Write.Add(ImportedItem.Everyone);
+        CheckMasks(item, found.Status == FileStatus.Ok && !item.HasPeople ? found.Attributes.Mode : PosixAcl.ModeBits);
+        if (IsTaken(item, directory) || !item.HasPeople) return null;
+
+        var change = new PermissionChange { Write = item.Write, Read = item.Read, Deny = item.Deny, Replace = true, Owner = "0" };
+        if (item is { Read: [_, ..], Share: { PerUser: true, ReadOnly: false } })
+            item.Losses.Add("its readers could write in their own folders");
+        if (item.Share.PerUser) change = change with { Write = [], Read = [.. item.Write, .. item.Read] };
+        if (hasContent) return await LimitAsync(item, change, found.Attributes.Inode, forced);
+
+        item.Notes.Add($"/{directory} has no files yet; copying them with their permissions would replace its list, so copy them first");
+        return new FolderPlan(change, Limits: !item.Share.ReadOnly);
+    }
+
+    public async Task ApplyAsync(ImportedItem item, FolderPlan plan)
+    {
+        var (_, job) = await _permissions.PlanAsync(item.Share.Volume, "/" + item.Share.Directory, plan.Change, cancellation);
+        job = job with { Limit = plan.Limits ? ShareListOperations.LimitOf(item.Share) : ShareLimit.None };
+        if (await _permissions.RunAsync(tree, job, marksUndo: true, cancellation) is { Undo: { } undo })
+            item.Notes.Add($"nasgate permission restore has its earlier permissions at {PointInTimeText.Format(undo.ToUnixTimeSeconds())}");
+        if (!item.Share.PerUser) return;
+
+        // There, nobody reached the folder of another user, whatever its mode was. Here, other shares and the console would.
+        foreach (var number in new PermissionRun(tree, job with { IsRecursive = true }).ListTree(cancellation, _ => true).Skip(1))
+        {
+            if (tree.Security.Find(number) is not { } open || (open.Mode & PosixAcl.ModeBits & ~Permissions.OfOwner) == 0) continue;
+
+            var closing = new PermissionJob(tree.Paths.IdOf(number), tree.Paths.TextOf(number)) { Replaces = true };
+            await _permissions.RunAsync(tree, closing, marksUndo: false, cancellation);
+        }
+    }
+
+    /// <param name="inherited">The bits that new files could get.</param>
+    private static void CheckMasks(ImportedItem item, uint inherited)
+    {
+        var admitted = item.Write.Concat(item.Read).ToList();
+        if (admitted is [var only] && !SambaPeople.IsGroup(only) && only != ImportedItem.Everyone) return;
+
+        // With valid users, others cannot enter the folder.
+        var readers = GroupReads | (admitted.Count == 0 || admitted.Contains(ImportedItem.Everyone) ? Permissions.Read : 0);
+        foreach (var (text, _) in item.Masks.Where(mask => (inherited & readers & ~mask.Mode) != 0))
+            item.Losses.Add($"{text} cannot be kept: new files get the permissions of their folder");
+    }
+
+    private bool IsTaken(ImportedItem item, string directory)
+    {
+        var other = _listed.GetValueOrDefault(directory);
+        if (other is not null && other.Write.SequenceEqual(item.Write) && other.Read.SequenceEqual(item.Read)
+            && other.Deny.SequenceEqual(item.Deny))
+        {
+            return true;
+        }
+
+        if (other is not null && !item.HasPeople) item.Notes.Add($"the list of the share {other.Name} applies to it too");
+        var holder = other?.Name ?? existing.FirstOrDefault(share => share.Directory == directory)?.Name;
+        if (!item.HasPeople || (holder is null && directory.Length > 0)) return false;
+
+        item.Losses.Add($"its users cannot be kept: /{directory} is {(holder is null ? "the root" : $"the folder of the share {holder}")}");
+        return true;
+    }
+
+    /// <param name="forced">The user whose permissions count there for all.</param>
+    private async Task<FolderPlan?> LimitAsync(ImportedItem item, PermissionChange change, InodeId directory, Caller? forced)
+    {
+        // Only a limit keeps readers from writing where the files allow it.
+        var hasReaders = item is { Read: [_, ..], Share: { ReadOnly: false, PerUser: false } };
+        if (change.Write.Concat(change.Read).Contains(ImportedItem.Everyone) && !hasReaders && !item.Share.PerUser && forced is null)
+        {
+            // Without valid users, Samba lets the permissions decide.
+            item.Write.Clear();
+            item.Read.Clear();
+            return item.HasPeople ? new FolderPlan(new PermissionChange { Deny = item.Deny }, Limits: false) : null;
+        }
+
+        var (write, read, deny, isLowered) = (new List<string>(), new List<string>(), item.Deny.ToList(), false);
+        foreach (var name in change.Write.Concat(change.Read))
+        {
+            var wanted = change.Write.Contains(name) ? AccessLevel.Write : AccessLevel.Read;
+            var most = await FindLeastAsync(forced is { } one ? [one] : await people.ListMeantAsync(name), directory);
+            if (most < wanted) item.Notes.Add($"{name} gets less than there, because the folder's permissions do not allow more");
+            isLowered |= most < wanted;
+            if (most > AccessLevel.None) (most < wanted || wanted == AccessLevel.Read ? read : write).Add(name);
+            else if (name.StartsWith(SambaPeople.UserPrefix, StringComparison.Ordinal)) deny.Add(name);
+        }
+
+        if (write.Count + read.Count == 0) throw OperationException.Conflict("the permissions of its folder admit none of its users");
+
+        item.Notes.Add("the list replaces the permissions of the folder itself, and applies to NFS too");
+        if (item.Share.PerUser) item.Notes.Add("the folders in it are closed to all but their owners");
+        if (forced is not null) item.Notes.Add("force user: the files that exist keep their owner, so others may be unable to change them");
+        return new FolderPlan(change with { Write = write, Read = read, Deny = deny }, hasReaders || (!isLowered && !item.Share.ReadOnly));
+    }
+
+    private async Task<AccessLevel> FindLeastAsync(List<Caller> callers, InodeId directory)
+    {
+        var rights = AccessRights.Read | AccessRights.Lookup | AccessRights.Modify;
+        foreach (var caller in callers)
+        {
+            var access = await tree.Security.AccessAsync(directory, rights, caller, cancellation);
+            FileErrors.Require(access.Status, "the folder");
+            rights = access.Granted;
+        }
+
+        return !rights.HasFlag(AccessRights.Read | AccessRights.Lookup) ? AccessLevel.None
+            : rights.HasFlag(AccessRights.Modify) ? AccessLevel.Write
+            : AccessLevel.Read;
+    }
+}
+
+/// <param name="Limits">The list becomes a limit for what is below. It must not where that would take access that there was.</param>
+internal sealed record FolderPlan(PermissionChange Change, bool Limits);
