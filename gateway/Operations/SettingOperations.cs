@@ -1,6 +1,5 @@
 using System.Net.Mail;
 using Gateway.Admin;
-using Gateway.Alerts;
 using Gateway.Audit;
 using Gateway.Cluster;
 using Gateway.Hosting;

@@ -8,23 +8,27 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
 {
     private const uint SetId = Permissions.SetUid | Permissions.SetGid;
 
+    /// <summary>An operator restores without the right to read, and could have put a name or a directory of their own in the way.</summary>
+    private bool MayRead => scope.Job.Rights is not null;
+
     /// <summary>The earlier version with the permissions that its name has now, or that the inode had last.</summary>
     /// <param name="present">The inode that has the name now.</param>
     public InodeVersion Apply(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
     {
         var last = (scope.FindLatest(source) ?? past).Permissions;
         var isDirectory = past.Inode.IsDirectory;
-
-        // An operator restores without the right to read, and could have put a name or a directory of their own in its way.
-        var mayRead = scope.Job.Rights is not null;
-        var follows = last.Origin.Follows && (mayRead || scope.FindLastDirectory(source) == place.Directory.Number);
-        var takesOver = present is not null && present.Version.Inode.Type == past.Inode.Type
-            && (present.Number == source || (!isDirectory && (mayRead || follows || present.Version.Inode.Uid == last.Uid)));
-        var chosen = takesOver ? present!.Version.Permissions
+        var follows = last.Origin.Follows && (MayRead || scope.FindLastDirectory(source) == place.Directory.Number);
+        var chosen = present is not null && TakesOver(present, source, past, last, follows) ? present.Version.Permissions
             : follows && FindParent(place) is { } parent ? Following.Inherit(last, parent, sids, isDirectory) ?? last
             : last;
         return past.With(isDirectory || (chosen.Mode & SetId) == 0 ? chosen : LimitPrivileges(chosen, source, past, present));
     }
+
+    // A program that saves by renaming makes a new file, which users take for the same.
+    private bool TakesOver(PresentInode present, ulong source, InodeVersion past, InodePermissions last, bool follows) =>
+        present.Number == source
+        || (!present.IsDirectory && present.Version.Inode.Type == past.Inode.Type
+            && (MayRead || follows || present.Version.Inode.Uid == last.Uid));
 
     // Earlier content must not run with privileges that it never had.
     private InodePermissions LimitPrivileges(InodePermissions chosen, ulong source, InodeVersion past, PresentInode? present)

@@ -22,11 +22,7 @@ internal sealed class RestoreRights(TreeServices tree, InodeAccess history, Call
     {
         var stays = past.Inode.IsDirectory && present is { IsDirectory: true };
         if (place.IsTop && !stays && !Allows(place.Directory.Number, Permissions.Write | Permissions.Execute)) return false;
-        if (past.Inode.IsDirectory)
-        {
-            return MayRead(scope, source, Permissions.Read) && MayRead(scope, source, Permissions.Execute) && IsWritable(past)
-                && (!stays || Allows(present!.Number, Everything));
-        }
+        if (past.Inode.IsDirectory) return AllowsDirectory(scope, source, past) && (!stays || Allows(present!.Number, Everything));
 
         return (MayRead(scope, source, Permissions.Read) && IsWritable(past) && (present is null || AllowsRemoval(place, present)))
             || (present?.Number == source && past.HasAttributesOf(present.Version) && scope.HasContentOf(present, source, past));
@@ -41,6 +37,9 @@ internal sealed class RestoreRights(TreeServices tree, InodeAccess history, Call
             && IsWritable(present.Version)
             && (inode.Uid == caller.Uid || _current.Allows(rows, present.Number, inode, caller, Permissions.Read));
     }
+
+    private bool AllowsDirectory(RestoreScope scope, ulong source, InodeVersion past) =>
+        MayRead(scope, source, Permissions.Read) && MayRead(scope, source, Permissions.Execute) && IsWritable(past);
 
     private bool MayRead(RestoreScope scope, ulong source, uint wanted) =>
         InodeRows.TryGet(scope.Historical, source, out var then) && history.Allows(scope.Historical, source, then, caller, wanted);

@@ -49,19 +49,23 @@ internal static class GrantEdits
             var sid = trustee.ToSid(sids);
             entries.RemoveAll(entry => (entry.Sid.Equals(sid) || entry.Sid.Equals(ClientSids.Show(sid, sids)))
                 && (!follows || entry.IsInherited || (entry.Allows && level != AccessLevel.Write)));
-            if (level is null) continue;
-
-            // As in a POSIX ACL, the entry of a user decides alone, whatever the groups may do.
-            var rights = level == AccessLevel.Write ? Writing : level == AccessLevel.Read ? Reading : AccessMask.None;
-            if (rights != AccessMask.None) entries.Add(new AccessControlEntry(AceType.AccessAllowed, flags, rights, sid));
-            if (trustee.Kind != TrusteeKind.User || level == AccessLevel.Write) continue;
-
-            // Windows expects explicit entries before inherited ones.
-            var at = follows ? entries.FindLastIndex(entry => !entry.IsInherited) + 1 : 0;
-            entries.Insert(at, new AccessControlEntry(AceType.AccessDenied, flags, Writing & ~rights, sid));
+            if (level is { } given) Add(entries, trustee.Kind, given, new(AceType.AccessAllowed, flags, RightsOf(given), sid));
         }
 
         var edited = new AccessControlList(entries);
         return edited.IsTooLong ? null : descriptor with { Dacl = edited, Control = descriptor.Control | SecurityControl.DaclPresent };
+    }
+
+    private static AccessMask RightsOf(AccessLevel level) =>
+        level == AccessLevel.Write ? Writing : level == AccessLevel.Read ? Reading : AccessMask.None;
+
+    private static void Add(List<AccessControlEntry> entries, TrusteeKind kind, AccessLevel level, AccessControlEntry allowed)
+    {
+        if (level != AccessLevel.None) entries.Add(allowed);
+        if (kind != TrusteeKind.User || level == AccessLevel.Write) return;
+
+        // As in a POSIX ACL, the entry of a user decides alone, whatever the groups may do. Explicit entries come before inherited ones.
+        var at = allowed.IsInherited ? entries.FindLastIndex(entry => !entry.IsInherited) + 1 : 0;
+        entries.Insert(at, allowed with { Type = AceType.AccessDenied, Mask = Writing & ~allowed.Mask });
     }
 }

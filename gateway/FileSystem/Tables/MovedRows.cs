@@ -39,7 +39,7 @@ internal static class MovedRows
             : null;
     }
 
-    private static long? FindStamp(IRowReader rows, ulong directory) =>
+    private static long? FindStamp(MutationContext rows, ulong directory) =>
         rows.TryGet(RowKeys.One(RowKeys.MovedPrefix, directory), out var row) ? StampOf(row) : null;
 
     private static long StampOf(ReadOnlySpan<byte> row) => row.Length == Bytes && row[0] == Version

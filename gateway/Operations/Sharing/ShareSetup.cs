@@ -3,7 +3,6 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Services;
-using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Settings;
