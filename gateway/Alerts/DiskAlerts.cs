@@ -39,5 +39,5 @@ internal static class DiskAlerts
         : $"See the kernel's log. Repair the disk and restart {machine.Name}, or remove it: nasgate machine remove {machine.Name}";
 
     private static string AdviseOnAdded(string disk) =>
-        $"Check that the disk is mounted. If it has failed, add another, and run: nasgate disk remove {disk}";
+        $"Check that the disk is mounted. If it has failed, add another, and run: nasgate disk remove {ShellWord.Quote(disk)}";
 }

@@ -28,7 +28,7 @@ internal sealed record Failure(ErrorCode Code, string Detail, int ExitCode)
 
     public void Write(TextWriter errors, bool withJson)
     {
-        errors.WriteLine($"nasgate: {Detail}");
+        errors.WriteLine($"nasgate: {PlainText.Of(Detail)}");
         if (withJson) errors.WriteLine(JsonSerializer.Serialize(this, Readable));
     }
 }

@@ -62,8 +62,7 @@ internal static partial class MountCommand
     public static string Bracketed(string host) => IsIPv6(host) ? $"[{host}]" : host;
 
     /// <summary>Quotes the text if a shell would not take it as one word.</summary>
-    public static string Word(string text) =>
-        PlainWord().IsMatch(text) ? text : $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+    public static string Word(string text) => PlainWord().IsMatch(text) ? text : ShellWord.Quote(text);
 
     private static string Ending(HostPort place, string path, IEnumerable<ProtectedExport>? needs)
     {

@@ -72,7 +72,8 @@ internal sealed class ProcessLog : IDisposable
 
             // The host would log a stack trace for a failed start, which the command line reports in one line.
             .MinimumLevel.Override("Microsoft.Extensions.Hosting.Internal.Host", LogEventLevel.Fatal)
-            .Enrich.FromLogContext();
+            .Enrich.FromLogContext()
+            .Enrich.With<PlainProperties>();
 
     // Scripts read the standard output of up, so the log goes there only on request.
     private static LoggerConfiguration AddOutput(LoggerConfiguration configuration, LogOutput output)

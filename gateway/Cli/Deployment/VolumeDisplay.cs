@@ -17,7 +17,7 @@ internal static class VolumeDisplay
         run.Show(new VolumeViews(volume, owned).ForJson, console =>
         {
             StatusTables.Write(console, volume, owned);
-            foreach (var line in directories) console.WriteLine(line);
+            foreach (var line in directories) console.WriteLine(PlainText.Of(line));
 
             // The layout says what content and journal survive. The drive also needs etcd and a gateway.
             if (status.Machines is { } machines) MachineTables.WriteSummary(console, machines);

@@ -32,12 +32,12 @@ internal sealed class HistoryCommands(Verbs verbs)
         if (volume.History is not { } history)
         {
             var why = volume.Role == "owner" ? "is off" : "is unknown: no report from a gateway that serves the volume";
-            console.MarkupLineInterpolated($"{volume.Name}: history {why}");
+            console.Print($"{volume.Name}: history {why}");
             return;
         }
 
         var kept = DurationText.Format(TimeSpan.FromSeconds(history.WindowSeconds));
-        console.MarkupLineInterpolated(
+        console.Print(
             $"{volume.Name}: every second since {history.Since:u}, for {kept}; {StatusTables.Size(history.Bytes)} used only by history");
     }
 

@@ -12,18 +12,17 @@ internal static class DeletedTables
     {
         if (deleted.Count == 0)
         {
-            console.MarkupLineInterpolated($"no deleted files found in {path}");
+            console.Print($"no deleted files found in {path}");
             return;
         }
 
         var table = TextTable.Of("deleted at", "size", "name");
         foreach (var one in deleted)
         {
-            var name = PlainText.Of(one.Name);
             table.AddRow(
                 PointInTimeText.Format(one.At.ToUnixTimeSeconds()),
                 one.IsDirectory ? "" : StatusTables.Size(one.Size),
-                Markup.Escape(one.IsDirectory ? name + "/" : name));
+                TextTable.Cell(one.IsDirectory ? one.Name + "/" : one.Name));
         }
 
         console.Write(table);

@@ -17,20 +17,20 @@ internal static class LayoutTables
         if (volume.Layout is not { } layout) return;
         if (layout.Nodes.Count == 0)
         {
-            console.MarkupLineInterpolated($"  {Describe(layout)}; its content is being counted");
+            console.Print($"  {Describe(layout)}; its content is being counted");
             return;
         }
 
         var content = layout.CopiedBytes + layout.CodedBytes;
         var ratio = content == 0 ? "" : string.Create(CultureInfo.InvariantCulture, $" ({(double)layout.DiskBytes / content:0.00})");
-        console.MarkupLineInterpolated($"  {Size(content)} of content on {Size(layout.DiskBytes)} of disk{ratio}");
-        console.MarkupLineInterpolated($"  {Describe(layout)}: {Size(layout.CodedBytes)} coded, {Size(layout.CopiedBytes)} in copies");
+        console.Print($"  {Size(content)} of content on {Size(layout.DiskBytes)} of disk{ratio}");
+        console.Print($"  {Describe(layout)}: {Size(layout.CodedBytes)} coded, {Size(layout.CopiedBytes)} in copies");
         var voters = CountText.Format(layout.Nodes.Count(node => node.Votes), "voter");
         var journal = $"its journal {Math.Max(0, layout.JournalSurvives)} ({voters})";
         if (layout.Survives < 0) console.MarkupLine("  [red]some content cannot be read: see nasgate alert list[/]");
-        else console.MarkupLineInterpolated($"  survives {CountText.Format(layout.Survives, layout.Domain)}; {journal}");
-        if (layout.Work is { } work) console.MarkupLineInterpolated($"  {Describe(layout, work)}");
-        foreach (var warning in layout.Warnings) console.MarkupLineInterpolated($"  [yellow]{warning}[/]");
+        else console.Print($"  survives {CountText.Format(layout.Survives, layout.Domain)}; {journal}");
+        if (layout.Work is { } work) console.Print($"  {Describe(layout, work)}");
+        foreach (var warning in layout.Warnings) console.Print($"  [yellow]{warning}[/]");
     }
 
     /// <summary>False if the volume is not spread, or has not been counted yet.</summary>
@@ -45,7 +45,7 @@ internal static class LayoutTables
             var state = (standing?.State ?? "down") + (node.State == "active" ? "" : $", {StateOf(node)}");
             var isKnown = standing is { State: not "down" };
             table.AddRow(
-                Markup.Escape(node.Id), state == "up" ? "[green]up[/]" : $"[red]{state}[/]", Markup.Escape(node.Location),
+                TextTable.Cell(node.Id), state == "up" ? "[green]up[/]" : $"[red]{state}[/]", TextTable.Cell(node.Location),
                 node.Votes ? "yes" : "",
                 string.Create(CultureInfo.InvariantCulture, $"{standing?.OwedSlices}"), isKnown ? Size(node.UsedBytes) : "",
                 isKnown ? Size(node.FreeBytes) : "", isKnown ? Bar(node) : "");

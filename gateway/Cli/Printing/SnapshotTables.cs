@@ -9,10 +9,10 @@ internal static class SnapshotTables
     public static void Write(IAnsiConsole console, SnapshotList answer)
     {
         var table = TextTable.Of("name", "created", "would free");
-        foreach (var one in answer.Items) table.AddRow(Markup.Escape(one.Name), $"{one.Made:u}", StatusTables.Size(one.Bytes));
+        foreach (var one in answer.Items) table.AddRow(TextTable.Cell(one.Name), $"{one.Made:u}", StatusTables.Size(one.Bytes));
         console.Write(table);
 
         // Content that several snapshots share counts only in the total.
-        console.MarkupLineInterpolated($"total: {StatusTables.Size(answer.Bytes)}");
+        console.Print($"total: {StatusTables.Size(answer.Bytes)}");
     }
 }

@@ -13,26 +13,22 @@ internal static class StatusTables
     /// <param name="owned">The volumes as their owners see them, as far as those have answered.</param>
     public static void Write(IAnsiConsole console, StatusReport report, IReadOnlyList<VolumeReport>? owned = null)
     {
-        console.MarkupLineInterpolated($"cluster {report.ClusterId}, up {TimeSpan.FromSeconds((long)report.UptimeSeconds):g}");
-        foreach (var line in VersionText.Lines(report.Processes ?? [])) console.WriteLine(line);
+        console.Print($"cluster {report.ClusterId}, up {TimeSpan.FromSeconds((long)report.UptimeSeconds):g}");
+        foreach (var line in VersionText.Lines(report.Processes ?? [])) console.WriteLine(PlainText.Of(line));
         if (report.Machines is { } machines) MachineTables.WriteSummary(console, machines);
         foreach (var certificate in report.Certificates) Write(console, certificate);
         foreach (var volume in report.Volumes) Write(console, volume, owned?.FirstOrDefault(one => one.Name == volume.Name));
-        console.MarkupLineInterpolated(
-            $"clients: {report.Clients.Connections} connections, {report.Clients.Mounts.Count} mounts");
-        console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
-            $"rates:   {report.Rates.Requests:N0} requests/s");
-        console.MarkupLineInterpolated(
-            $"         read {Size(report.Rates.ReadBytes)}/s, written {Size(report.Rates.WrittenBytes)}/s");
-        if (report.EncryptionAtRest is { } disks) console.WriteLine(EncryptionText.Line(disks));
+        console.Print($"clients: {report.Clients.Connections} connections, {report.Clients.Mounts.Count} mounts");
+        console.Print($"rates:   {report.Rates.Requests:N0} requests/s");
+        console.Print($"         read {Size(report.Rates.ReadBytes)}/s, written {Size(report.Rates.WrittenBytes)}/s");
+        if (report.EncryptionAtRest is { } disks) console.WriteLine(PlainText.Of(EncryptionText.Line(disks)));
 
         // Without etcd, dozens of loops fail for one reason.
         foreach (var alike in report.Loops?.Where(loop => loop.FailingSince is not null).GroupBy(loop => loop.LastError ?? "") ?? [])
         {
             var (first, others) = (alike.MinBy(loop => loop.FailingSince)!, alike.Count() - 1);
             var more = others == 0 ? "" : $", nor do {CountText.Format(others, "other task")},";
-            console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
-                $"[yellow]cannot {first.Name}{more} since {first.FailingSince:u}:[/] {PlainText.Of(alike.Key)}");
+            console.Print($"[yellow]cannot {first.Name}{more} since {first.FailingSince:u}:[/] {alike.Key}");
         }
     }
 
@@ -45,12 +41,10 @@ internal static class StatusTables
         switch (certificate.State)
         {
             case "ending":
-                console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
-                    $"[yellow]certificate of {certificate.Role} {certificate.Name} expires {when}[/]{seen}");
+                console.Print($"[yellow]certificate of {certificate.Role} {certificate.Name} expires {when}[/]{seen}");
                 break;
             case "ended":
-                console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
-                    $"[red]certificate of {certificate.Role} {certificate.Name} expired {certificate.Expires:u}[/]{seen}");
+                console.Print($"[red]certificate of {certificate.Role} {certificate.Name} expired {certificate.Expires:u}[/]{seen}");
                 break;
         }
     }
@@ -60,36 +54,34 @@ internal static class StatusTables
     public static void Write(IAnsiConsole console, VolumeReport own, VolumeReport? owned = null)
     {
         var volume = own.Role == "owner" ? own : owned ?? own;
-        console.MarkupLineInterpolated(
-            $"volume {volume.Name}: {(volume.IsStopped ? "stopped" : volume.State)}, epoch {volume.Epoch}");
+        console.Print($"volume {volume.Name}: {(volume.IsStopped ? "stopped" : volume.State)}, epoch {volume.Epoch}");
         var isHere = volume.Role == "owner";
         WriteRole(console, own, owned);
-        if (volume.Waits.Length > 0) console.MarkupLineInterpolated($"  [red]not served[/], waiting for {volume.Waits}");
+        if (volume.Waits.Length > 0) console.Print($"  [red]not served[/], waiting for {volume.Waits}");
         var access = volume.IsStopped
             ? [$"closed to clients; to open it: nasgate volume start {volume.Name}"]
             : MountText.Commands(volume);
-        foreach (var line in access) console.MarkupLineInterpolated($"  {line}");
+        foreach (var line in access) console.Print($"  {line}");
         if (volume.LastTakeover is { } takeover)
         {
-            console.MarkupLineInterpolated(CultureInfo.InvariantCulture,
-                $"  last takeover {takeover.ServedAt:u} ({DescribeCause(takeover.Cause)}), {takeover.TotalMilliseconds} ms");
+            console.Print($"  last takeover {takeover.ServedAt:u} ({DescribeCause(takeover.Cause)}), {takeover.TotalMilliseconds} ms");
         }
 
         if (isHere) WriteOwned(console, volume);
         if (!LayoutTables.TryWriteNodes(console, volume)) WriteNodes(console, volume, isHere);
         foreach (var node in volume.Nodes.Where(node => !volume.Waits.Contains(node.Problem, StringComparison.Ordinal)))
-            console.MarkupLineInterpolated($"{node.Id} is unreachable ({node.Problem})");
+            console.Print($"{node.Id} is unreachable ({node.Problem})");
     }
 
     private static void WriteRole(IAnsiConsole console, VolumeReport own, VolumeReport? owned)
     {
-        if (own.Obstacle is { } obstacle) console.MarkupLineInterpolated($"  [yellow]this gateway {obstacle}[/]");
+        if (own.Obstacle is { } obstacle) console.Print($"  [yellow]this gateway {obstacle}[/]");
         if (own.Role == "owner" || (owned?.Gateway ?? own.Owner) is not { } owner) return;
 
-        console.MarkupLineInterpolated($"  gateway {owner} serves it; this one is a standby, {own.BehindEntries} entries behind");
+        console.Print($"  gateway {owner} serves it; this one is a standby, {own.BehindEntries} entries behind");
         if (owned is null) console.WriteLine("  no report from that gateway: the nodes are shown as this one sees them");
         var unreached = own.Nodes.Where(node => !node.IsReached() && owned?.Nodes.Any(one => one.Id == node.Id && one.IsReached()) == true);
-        foreach (var node in unreached) console.MarkupLineInterpolated($"  [yellow]this gateway cannot reach node {node.Id}[/]");
+        foreach (var node in unreached) console.Print($"  [yellow]this gateway cannot reach node {node.Id}[/]");
     }
 
     private static string DescribeCause(string cause) => cause switch
@@ -103,28 +95,27 @@ internal static class StatusTables
     // Prints what only the owner knows. For a standby these values would look like an empty volume.
     private static void WriteOwned(IAnsiConsole console, VolumeReport volume)
     {
-        console.MarkupLineInterpolated(
-            $"  committed {volume.CommittedIndex}, applied {volume.AppliedIndex}, checkpoint {volume.CheckpointIndex}");
+        console.Print($"  committed {volume.CommittedIndex}, applied {volume.AppliedIndex}, checkpoint {volume.CheckpointIndex}");
         var owed = volume.OwedSlices == 0 ? "no data" : CountText.Format(volume.OwedSlices, "slice");
-        console.MarkupLineInterpolated($"  {Size(volume.AvailableBytes)} of {Size(volume.TotalBytes)} available, {owed} to heal");
+        console.Print($"  {Size(volume.AvailableBytes)} of {Size(volume.TotalBytes)} available, {owed} to heal");
         LayoutTables.WriteSummary(console, volume);
-        console.MarkupLineInterpolated($"  damage found {volume.DamageFound}, repaired {volume.DamageRepaired}");
+        console.Print($"  damage found {volume.DamageFound}, repaired {volume.DamageRepaired}");
 
         if (volume.SpilledSlices > 0)
         {
-            console.MarkupLineInterpolated(
+            console.Print(
                 $"  [yellow]{volume.SpilledSlices} slices ({Size(volume.SpilledBytes)}) are in the journal[/]: {volume.SpillReason}");
         }
 
         if (volume.History is { } history)
         {
             var why = history.IsShortened ? "; shortened because the nodes were nearly full" : "";
-            console.MarkupLineInterpolated($"  history: every second since {history.Since:u}, {Size(history.Bytes)}{why}");
-            if (history.Snapshots > 0) console.MarkupLineInterpolated($"  snapshots: {history.Snapshots}, {Size(history.SnapshotBytes)}");
+            console.Print($"  history: every second since {history.Since:u}, {Size(history.Bytes)}{why}");
+            if (history.Snapshots > 0) console.Print($"  snapshots: {history.Snapshots}, {Size(history.SnapshotBytes)}");
         }
 
         if (volume.ClockStep is { } step)
-            console.MarkupLineInterpolated($"  [yellow]the clock went back by {TimeSpan.FromSeconds(step.Seconds):g} at {step.At:u}[/]");
+            console.Print($"  [yellow]the clock went back by {TimeSpan.FromSeconds(step.Seconds):g} at {step.At:u}[/]");
         if (volume.Change is { } change) Write(console, change);
     }
 
@@ -135,9 +126,9 @@ internal static class StatusTables
         foreach (var node in volume.Nodes)
         {
             table.AddRow(
-                Markup.Escape(node.Role == "member" ? node.Id : $"{node.Id} ({node.Role})"),
+                TextTable.Cell(node.Role == "member" ? node.Id : $"{node.Id} ({node.Role})"),
                 node.State == "up" ? "[green]up[/]" : $"[red]{node.State}[/]",
-                Markup.Escape(node.Address),
+                TextTable.Cell(node.Address),
                 isHere ? Number(node.MatchIndex) : "",
                 Number(node.CommittedIndex),
                 isHere ? Number(node.OwedSlices) : "",
@@ -152,10 +143,10 @@ internal static class StatusTables
 
     private static void Write(IAnsiConsole console, ChangeReport change)
     {
-        console.MarkupLineInterpolated($"  changing to {string.Join(", ", change.Members)}: {change.Phase}");
+        console.Print($"  changing to {string.Join(", ", change.Members)}: {change.Phase}");
         var left = change.SecondsLeft is { } seconds ? $", about {TimeSpan.FromSeconds(seconds):g} left" : "";
-        console.MarkupLineInterpolated($"  {Size(change.BytesLeft)} to copy at {Size(change.BytesPerSecond)}/s{left}");
-        if (change.Reason.Length != 0) console.MarkupLineInterpolated($"  waiting: {change.Reason}");
+        console.Print($"  {Size(change.BytesLeft)} to copy at {Size(change.BytesPerSecond)}/s{left}");
+        if (change.Reason.Length != 0) console.Print($"  waiting: {change.Reason}");
     }
 
     private static string Number(IFormattable number) => number.ToString(null, CultureInfo.InvariantCulture);

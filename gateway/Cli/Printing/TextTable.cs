@@ -14,6 +14,9 @@ internal static class TextTable
         return table;
     }
 
+    /// <summary>A text for a row of markup.</summary>
+    public static string Cell(string text) => Markup.Escape(PlainText.Of(text));
+
     /// <summary>A table of values that users may have written. On a narrow terminal its last column wraps.</summary>
     /// <param name="titles">Separated by commas.</param>
     public static Table Filled(string titles, IEnumerable<object?[]> rows)

@@ -16,12 +16,12 @@ internal static class VolumeTables
             // Only the owner knows the size and the free space.
             var isHere = volume.Role == "owner";
             table.AddRow(
-                Markup.Escape(volume.Name),
-                Markup.Escape((isHere ? volume.Gateway : volume.Owner) ?? "none"),
-                Markup.Escape(volume.IsStopped ? "stopped" : isHere || volume.Owner is null ? volume.State : "served"),
+                TextTable.Cell(volume.Name),
+                TextTable.Cell((isHere ? volume.Gateway : volume.Owner) ?? "none"),
+                TextTable.Cell(volume.IsStopped ? "stopped" : isHere || volume.Owner is null ? volume.State : "served"),
                 isHere ? StatusTables.Size(volume.AvailableBytes) : "",
                 isHere ? StatusTables.Size(volume.TotalBytes) : "",
-                Markup.Escape(MountText.Place(volume) ?? ""));
+                TextTable.Cell(MountText.Place(volume) ?? ""));
         }
 
         console.Write(table);
@@ -53,13 +53,12 @@ internal static class VolumeTables
         foreach (var node in report.Nodes)
         {
             var waits = node.State == "up" ? "" : $"; waiting for the node, which is {node.State}";
-            console.MarkupLineInterpolated(
-                $"{node.Node} is missing {node.Slices} slices of {node.Volume}, {StatusTables.Size(node.Bytes)}{waits}");
+            console.Print($"{node.Node} is missing {node.Slices} slices of {node.Volume}, {StatusTables.Size(node.Bytes)}{waits}");
         }
 
         foreach (var file in report.Files.Take(FilesShownMax))
-            console.MarkupLineInterpolated($"  {file.Path}: {StatusTables.Size(file.Bytes)} to {string.Join(", ", file.Nodes)}");
-        if (report.Files.Count > FilesShownMax) console.MarkupLineInterpolated($"  … and {report.Files.Count - FilesShownMax} more files");
+            console.Print($"  {file.Path}: {StatusTables.Size(file.Bytes)} to {string.Join(", ", file.Nodes)}");
+        if (report.Files.Count > FilesShownMax) console.Print($"  … and {report.Files.Count - FilesShownMax} more files");
         console.WriteLine(report.OwedSlices == 0 ? "nothing to heal" : $"{StatusTables.Size(report.OwedBytes)} to heal");
     }
 }

@@ -94,5 +94,5 @@ internal sealed class DiskChoice(string data)
     }
 
     private static OperationException Unwritable(string disk) => OperationException.Conflict(
-        $"the gateway cannot write to {disk}", $"mount it for writing, and run chown {Environment.UserName} {disk}");
+        $"the gateway cannot write to {disk}", $"mount it for writing, and run chown {Environment.UserName} {ShellWord.Quote(disk)}");
 }

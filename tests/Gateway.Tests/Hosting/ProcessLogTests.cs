@@ -1,5 +1,6 @@
 using Gateway.Alerts;
 using Gateway.Hosting;
+using Gateway.Telemetry;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -28,6 +29,15 @@ public sealed class ProcessLogTests
             log.Factory.CreateLogger("test").Log(LogLevel.Information, default, "line", null, (text, _) => text);
 
         Assert.That(Directory.GetFiles(logs), Has.Length.EqualTo(11).And.SupersetOf(old[3..].Append(other)));
+    }
+
+    [Test]
+    public void A_name_of_a_client_adds_no_line()
+    {
+        using (var log = ProcessLog.Open(LocalGateway.Options(_data).Process with { LogLevel = LogLevel.Information }))
+            log.Factory.CreateLogger("test").LocksOfClientFreed(System.Net.IPAddress.Loopback, "host\n2026 ERR\u001b[2J");
+
+        Assert.That(File.ReadAllLines(Directory.GetFiles(Path.Combine(_data, "logs")).Single()).Single(), Does.Contain("host?2026 ERR?[2J"));
     }
 
     [Test]

@@ -1,4 +1,3 @@
-using Gateway.Cli.Calls;
 using Gateway.Settings;
 
 namespace Gateway.Tests.Settings;
