@@ -12,7 +12,7 @@ internal static class HistoryPoint
     /// <exception cref="OperationException">The text is not a time, and no snapshot has that name.</exception>
     public static async Task<string> ForApiAsync(Invocation run, string text)
     {
-        var mayBeName = SnapshotName.Check(text) is null;
+        var mayBeName = SnapshotName.MayExist(text);
         try
         {
             var snapshots = mayBeName ? (await run.AskAsync<SnapshotList>($"GET volumes/{run.Volume}/snapshots")).Items : [];

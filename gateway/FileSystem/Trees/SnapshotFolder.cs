@@ -141,7 +141,7 @@ internal sealed class SnapshotFolder(IVolumeStore present, HistoryTrees trees, I
 
     private sealed class FolderRows(SnapshotFolder folder, IRowView present) : IRowView
     {
-        private const int RowBytesMax = Snapshot.NameBytesMax + 64;
+        private const int RowBytesMax = FileSystemLimits.NameBytesMax + 64;
 
         private readonly Dictionary<ulong, IRowView> _past = [];
 
@@ -171,7 +171,7 @@ internal sealed class SnapshotFolder(IVolumeStore present, HistoryTrees trees, I
             var named = listed.Named.Where(one => !FolderNames.IsDeleted(one.Name));
             var all = listed.Seconds.Select(second => (Number: NumberOf(second), Name: TimeName.Format(second)))
                 .Prepend((Number: Deleted, Name: FolderNames.Deleted))
-                .Concat(named.Select(one => (Number: NumberOf(one), one.Name)));
+                .Concat(named.Select(one => (Number: NumberOf(one), Name: SnapshotName.EntryOf(one))));
             foreach (var (number, name) in all)
             {
                 var link = LinkOf(number);

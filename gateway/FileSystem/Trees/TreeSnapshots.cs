@@ -37,7 +37,7 @@ internal sealed class TreeSnapshots(FileTree present, IVolumeStore store)
         },
         FileStatus.Unavailable);
 
-    /// <summary>The snapshot of this name, ignoring case. Null if there is none.</summary>
+    /// <summary>The snapshot of this name or directory entry, ignoring case. Null if there is none.</summary>
     public Snapshot? Find(ReadOnlySpan<byte> name)
     {
         using var rows = store.OpenSnapshot();
@@ -48,7 +48,8 @@ internal sealed class TreeSnapshots(FileTree present, IVolumeStore store)
     public static Snapshot? Find(IRowReader rows, ReadOnlySpan<byte> name)
     {
         var text = Encoding.UTF8.GetString(name);
-        return Snapshot.ReadAll(rows).Find(one => one.Name.Equals(text, StringComparison.OrdinalIgnoreCase));
+        return Snapshot.ReadAll(rows).Find(one => one.Name.Equals(text, StringComparison.OrdinalIgnoreCase)
+            || SnapshotName.EntryOf(one).Equals(text, StringComparison.OrdinalIgnoreCase));
     }
 
     /// <summary>All snapshots, the oldest first.</summary>
