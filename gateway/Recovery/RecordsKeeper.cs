@@ -63,13 +63,15 @@ internal sealed class RecordsKeeper : IAsyncDisposable
         return Task.CompletedTask;
     }
 
-    // Returns false if it is to be tried again. The values are read again here, because those of a watch may be outdated.
-    private async Task<bool> SaveAsync(string volume, IVolumeStore store, CancellationToken stop)
+    // Returns null if it is to be tried again. The values are read again here, because those of a watch may be outdated.
+    private async Task<TimeSpan?> SaveAsync(string volume, IVolumeStore store, CancellationToken stop)
     {
         var view = await _control.ListAsync("", stop);
         var row = RecordsRow.Read(store);
         var next = NextRow(volume, view, row);
-        return next is null || await RecordsRow.WriteAsync(store, next, stop).AsTask().WaitAsync(stop) == StoreOutcome.Ok;
+        if (next is not null && await RecordsRow.WriteAsync(store, next, stop).AsTask().WaitAsync(stop) != StoreOutcome.Ok) return null;
+
+        return RecordsLoop.RestAfter(view);
     }
 
     // Null if the row stays as it is.
