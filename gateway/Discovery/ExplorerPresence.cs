@@ -1,4 +1,3 @@
-using System.Net;
 using System.Security.Cryptography;
 using System.Threading.Channels;
 using Gateway.Protocol.WsDiscovery;
@@ -14,15 +13,17 @@ internal sealed class ExplorerPresence(ChannelWriter<Arrival?> inbox, TimeProvid
     private const string Workgroup = "WORKGROUP";
 
     private readonly Random _random = new(RandomNumberGenerator.GetInt32(int.MaxValue));
-    private (MetadataEndpoint Endpoint, string Name, IPAddress Listen)? _shown;
+    private (MetadataEndpoint Endpoint, Offer Offer)? _shown;
     private volatile IReadOnlyList<Link> _links = [];
     private uint _instance;
 
     public MulticastPorts<WsdResponder> Ports { get; } = new(MulticastGroup.WsDiscovery, inbox, loggers.CreateLogger<Announcer>());
 
-    /// <summary>Says goodbye if the offer has another name or address than the one that is shown.</summary>
+    /// <summary>Says goodbye if the offer has another name, domain or address than the one that is shown.</summary>
     public Task WithdrawOtherThanAsync(Offer offer) =>
-        _shown is { } shown && (shown.Name != offer.Name || !shown.Listen.Equals(offer.Listen)) ? WithdrawAsync() : Task.CompletedTask;
+        _shown?.Offer is { } shown && (shown.Name != offer.Name || shown.Domain != offer.Domain || !shown.Listen.Equals(offer.Listen))
+            ? WithdrawAsync()
+            : Task.CompletedTask;
 
     /// <exception cref="StartException">No port can be opened for the metadata.</exception>
     public async Task ShowAsync(Offer offer, IReadOnlyList<Link> links, TimeSpan now)
@@ -36,7 +37,7 @@ internal sealed class ExplorerPresence(ChannelWriter<Arrival?> inbox, TimeProvid
             return;
         }
 
-        _shown ??= (await ListenAsync(offer), offer.Name, offer.Listen);
+        _shown ??= (await ListenAsync(offer), offer);
         var endpoint = _shown.Value.Endpoint;
         await Ports.FollowAsync(
             _links,
@@ -61,7 +62,8 @@ internal sealed class ExplorerPresence(ChannelWriter<Arrival?> inbox, TimeProvid
     private Task<MetadataEndpoint> ListenAsync(Offer offer)
     {
         _instance = Math.Max(_instance + 1, (uint)time.GetUtcNow().ToUnixTimeSeconds());
-        var device = new WsdDevice(new WsdComputer(offer.Id, offer.Name.ToUpperInvariant(), Workgroup, _instance));
+        var computer = new WsdComputer(offer.Id, offer.Name.ToUpperInvariant(), Workgroup, _instance) { Domain = offer.Domain };
+        var device = new WsdDevice(computer);
         return MetadataEndpoint.ListenAsync(offer.Listen, device, client => _links.Any(link => link.IsNeighbour(client)), loggers);
     }
 }

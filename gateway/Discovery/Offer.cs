@@ -11,6 +11,9 @@ internal sealed record Offer(Guid Id, string Name, IPAddress Listen)
     /// <summary>The service addresses that the name leads to, on the devices that have one.</summary>
     public IReadOnlyList<IPAddress> ServiceAddresses { get; init; } = [];
 
+    /// <summary>The NetBIOS name of the Active Directory that the cluster is a member of; null for none.</summary>
+    public string? Domain { get; init; }
+
     /// <summary>Null if there is no share.</summary>
     public int? SmbPort { get; init; }
 
@@ -23,7 +26,7 @@ internal sealed record Offer(Guid Id, string Name, IPAddress Listen)
     public IReadOnlyList<string> Exports { get; init; } = [];
 
     public bool IsSameAs(Offer? other) =>
-        other is not null && (Id, Name, SmbPort, NfsPort) == (other.Id, other.Name, other.SmbPort, other.NfsPort)
+        other is not null && (Id, Name, Domain, SmbPort, NfsPort) == (other.Id, other.Name, other.Domain, other.SmbPort, other.NfsPort)
         && Listen.Equals(other.Listen) && ServiceAddresses.SequenceEqual(other.ServiceAddresses)
         && BackupShares.SequenceEqual(other.BackupShares) && Exports.SequenceEqual(other.Exports);
 }

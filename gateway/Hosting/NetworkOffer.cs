@@ -26,6 +26,7 @@ internal static class NetworkOffer
         return new Offer(id, name, options.Listen)
         {
             ServiceAddresses = [.. gateway.Addresses.Held.Where(held => held.Volumes.Contains(leader)).Select(held => held.Address)],
+            Domain = gateway.Users.Lookup.Member?.ShortName,
             SmbPort = shares.Count > 0 ? protocols.SmbAddress?.Port : null,
             BackupShares = [.. shares.Where(IsOfferedForBackups).Select(share => share.Name)],
             NfsPort = options.NfsPort,

@@ -1,5 +1,4 @@
 using System.Buffers.Text;
-using System.Net;
 using Gateway.Hosting;
 using Gateway.Realms;
 using Gateway.Users.Domains;
@@ -24,16 +23,15 @@ internal sealed class DomainOperations(GatewayParts gateway)
     private readonly DomainParts _parts = gateway.Domain;
     private int _tests;
 
+    public NetworkWarnings Network { get; } = new(gateway);
+
     /// <param name="tests">Asks a controller now.</param>
     public async Task<DomainReport> ReportAsync(bool tests, CancellationToken cancellation)
     {
         try
         {
             if (tests && Interlocked.Increment(ref _tests) <= TestsMax) await _parts.Health.TestAsync(cancellation);
-            DomainCheck[] closed = _known.AcceptsTickets && IPAddress.IsLoopback(gateway.Options.Listen)
-                ? [DomainCheck.Warning("network", "only this machine is served", "run: nasgate setting set network on")]
-                : [];
-            return DomainReport.Of(_known.Newest?.Record, [.. _parts.Health.Checks, .. closed]);
+            return DomainReport.Of(_known.Newest?.Record, [.. _parts.Health.Checks, .. Network.List()]);
         }
         finally
         {
@@ -44,8 +42,8 @@ internal sealed class DomainOperations(GatewayParts gateway)
     public Task<List<DomainCheck>> CheckAsync(JoinTarget target, CancellationToken cancellation) =>
         _parts.Join.CheckAsync(target, cancellation);
 
-    public Task<DomainReport> JoinAsync(DomainJoinRequest asked, CancellationToken cancellation) =>
-        ReportAfterAsync(_parts.Join.JoinAsync(asked.Target, asked.User, asked.Password, cancellation), tests: true, cancellation);
+    public Task<DomainReport> JoinAsync(DomainJoinRequest asked, CancellationToken cancellation) => ReportAfterAsync(
+        _parts.Join.JoinAsync(asked.Target, asked.User, asked.Password, Network.AnnouncedName, cancellation), tests: true, cancellation);
 
     public Task<DomainReport> ImportAsync(NewKeytab asked, CancellationToken cancellation)
     {

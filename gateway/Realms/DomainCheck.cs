@@ -1,4 +1,6 @@
+using Gateway.FileSystem.Security;
 using Gateway.Kerberos;
+using Gateway.Users.Domains;
 
 namespace Gateway.Realms;
 
@@ -40,6 +42,21 @@ internal sealed record DomainCheck(string Topic, CheckResult Result, string Text
         return seconds < 60 ? Ok(ClockTopic, "the clock agrees with the controller's")
             : new(ClockTopic, seconds < 300 ? CheckResult.Warning : CheckResult.Problem, text, ClockAdvice);
     }
+
+    /// <param name="announced">Such as <c>nasgate.local</c>.</param>
+    public static DomainCheck? OfAnnounced(string? announced, DomainRecord domain) =>
+        announced is null || domain.Sid is null || domain.Names.Contains(announced) ? null : Warning(
+            "name", $"Explorer and Finder show {announced}, for which clients get no ticket",
+            domain.Keys?.Current.Password is null
+                ? "give the account principals for it, and import its keys again"
+                : $"run: nasgate domain alias add {announced}; or announce another name: nasgate setting set name");
+
+    /// <param name="pool">The value of rIDAvailablePool. Its lower half is the first RID that no controller has got yet.</param>
+    public static DomainCheck OfRids(long pool) => (pool & uint.MaxValue) is var next && next <= DomainIds.Count
+        ? Ok("ids", $"the domain has given out RIDs below {next}, and those below {DomainIds.Count} have ids")
+        : Warning(
+            "ids", $"the domain has given out RIDs below {next}, but only those below {DomainIds.Count} have ids",
+            "users with a higher RID cannot log on, and such groups can be named only in the Security tab");
 
     public static async Task<DomainCheck> OfNameAsync(string name, CancellationToken cancellation) =>
         await DomainDns.ResolveAsync(name, cancellation) is { Length: > 0 } addresses

@@ -27,8 +27,11 @@ internal sealed class DomainHealth(KnownDomain known, KeyTest test, TimeProvider
         if (known.Newest is not { Record.Keytab: not null } domain) return;
 
         var checks = await test.RunAsync(domain.Record, domain.Keytab, cancellation);
+
+        // Names of multicast DNS need no record.
+        var names = domain.Record.Names.Where(name => name.Split('.') is not [_, "local"]);
         if (checks[0].Result == CheckResult.Ok)
-            checks.AddRange(await Task.WhenAll(domain.Record.Names.Select(name => DomainCheck.OfNameAsync(name, cancellation))));
+            checks.AddRange(await Task.WhenAll(names.Select(name => DomainCheck.OfNameAsync(name, cancellation))));
         if (!(_last?.Version > domain.Version)) _last = new Findings(domain.Version, time.GetTimestamp(), checks);
     }
 

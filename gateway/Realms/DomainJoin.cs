@@ -35,7 +35,8 @@ internal sealed class DomainJoin(KnownDomain known, Controllers controllers, Key
         return checks;
     }
 
-    public async Task JoinAsync(JoinTarget target, string user, string password, CancellationToken cancellation)
+    /// <param name="announced">The name that Explorer and Finder show, which becomes an alias. Null if there is none.</param>
+    public async Task JoinAsync(JoinTarget target, string user, string password, string? announced, CancellationToken cancellation)
     {
         DomainCheck.Require(await CheckAsync(target, cancellation));
         var planned = Plan(target, await known.ReadAsync(cancellation));
@@ -52,7 +53,23 @@ internal sealed class DomainJoin(KnownDomain known, Controllers controllers, Key
             await admission.RequireAsync(domain, limit);
             var computer = new ComputerEntry(ldap, controller.Root, domain, limit);
             await computer.CreateAsync(keyring.PasswordOf(keys), string.IsNullOrWhiteSpace(target.Ou) ? null : target.Ou, target.Replace);
-            return (domain, await computer.ReadKeyVersionAsync());
+            return (await TryAddNameAsync(computer, domain, announced), await computer.ReadKeyVersionAsync());
+        }
+    }
+
+    private static async Task<DomainRecord> TryAddNameAsync(ComputerEntry computer, DomainRecord domain, string? name)
+    {
+        if (name is null || domain.Names.Contains(name) || domain.Names.Count >= DomainNames.NamesMax) return domain;
+
+        try
+        {
+            await computer.SetNamesAsync([.. domain.Names, name]);
+            return domain with { Names = [.. domain.Names, name] };
+        }
+        catch (Exception error) when (error is OperationException || (error is LdapException && !Controllers.IsOutage(error)))
+        {
+            // Another computer has the name, or the user may not add it. The report of the join warns of that.
+            return domain;
         }
     }
 

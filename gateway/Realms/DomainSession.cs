@@ -1,3 +1,4 @@
+using System.Globalization;
 using Gateway.FileSystem.Security;
 using Gateway.Kerberos;
 using Gateway.Protocol.Ldap;
@@ -49,5 +50,13 @@ internal static class DomainSession
         async Task<LdapEntry> ReadAsync(string entry, LdapFilter? filter, string attribute) =>
             (await ldap.SearchAsync(new(entry, filter, attribute), limit)).Find(one => one.Text(attribute).Length > 0)
             ?? throw new IOException($"it does not tell its {attribute}");
+    }
+
+    /// <summary>The RIDs that the domain has left. Null if it does not tell.</summary>
+    public static async Task<long?> ReadRidPoolAsync(LdapConnection ldap, string root, CancellationToken limit)
+    {
+        const string Pool = "rIDAvailablePool";
+        var managers = await ldap.SearchAsync(new(root, LdapFilter.Equal("objectClass", "rIDManager"), Pool), limit);
+        return managers is [var one] && long.TryParse(one.Text(Pool), CultureInfo.InvariantCulture, out var pool) ? pool : null;
     }
 }

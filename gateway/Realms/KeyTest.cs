@@ -77,7 +77,10 @@ internal sealed class KeyTest(Controllers controllers, Keyring keyring)
             await keyring.LogOnAsync(tickets, domain);
             foreach (var service in domain.Names.SelectMany(name => DomainNames.Services.Select(kind => $"{kind}/{name}")))
                 checks.Add(Open(service, await tickets.FindTokenAsync(service), domain, keytab));
-            if (domain.Sid is not null) (await controller.BindAsync(tickets, limit)).Dispose();
+            if (domain.Sid is null) return checks;
+
+            using var ldap = await controller.BindAsync(tickets, limit);
+            if (await DomainSession.ReadRidPoolAsync(ldap, controller.Root, limit) is { } pool) checks.Add(OfRids(pool));
         }
         catch (KerberosException error) when (!Controllers.IsOutage(error))
         {

@@ -17,6 +17,9 @@ public sealed record WsdComputer(Guid Id, string Name, string Workgroup, uint In
     private const string Product = "Nasgate";
     private const string Everyone = "urn:schemas-xmlsoap-org:ws:2005:04:discovery";
 
+    /// <summary>The NetBIOS name of the domain that it has joined, which replaces the workgroup. Null for none.</summary>
+    public string? Domain { get; init; }
+
     private static string Asker => $"{Addressing}/role/anonymous";
 
     private string Urn => $"urn:uuid:{Id}";
@@ -72,7 +75,7 @@ public sealed record WsdComputer(Guid Id, string Name, string Workgroup, uint In
     // The text of MS-PBSD 2.2 has a backslash before "Workgroup". Its example for a domain has a slash, which is what clients look for.
     private XElement Host() => new(
         Devices + "Host", Reference(), new XElement(Devices + "Types", "pub:Computer"), new XElement(Devices + "ServiceId", Urn),
-        new XElement(Publication + "Computer", $"{Name}/Workgroup:{Workgroup}"));
+        new XElement(Publication + "Computer", Domain is null ? $"{Name}/Workgroup:{Workgroup}" : $"{Name}/Domain:{Domain}"));
 
     private XElement Reference() => new(Addressing + "EndpointReference", new XElement(Addressing + "Address", Urn));
 

@@ -65,7 +65,7 @@ public sealed class DomainJoinTests : DomainFixture
         {
             await Machines.ShellAsync(1, $"echo {LabDomain.Password} | nasgate domain alias {verb} nas --password-stdin");
             Assert.That(Lists(Domain.Kinit("bob"), "nas.corp.test"), Is.EqualTo(verb == "add"));
-            Assert.That((await Machines.AskAsync(1, "domain", "alias", "list")).GetArrayLength(), Is.EqualTo(verb == "add" ? 1 : 0));
+            Assert.That((await Machines.AskAsync(1, "domain", "alias", "list")).EnumerateArray().Any(name => name.GetString() == "nas.corp.test"), Is.EqualTo(verb == "add"));
             Assert.That((await Machines.TryAsync(1, "domain", "alias", "show", "nas")).Output, Does.Contain(verb == "add" ? "nfs/nas.corp.test open" : "does not exist"));
         }
     }

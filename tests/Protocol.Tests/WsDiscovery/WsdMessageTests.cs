@@ -63,6 +63,10 @@ internal sealed class WsdMessageTests
     }
 
     [Test]
+    public void The_metadata_name_a_computer_in_a_domain() => Assert.That(
+        Find(Parse((Computer with { Domain = "CORP" }).Metadata(Guid.Empty, new WsdRequest(WsdAction.Get, "urn:a"))), "Computer").Value, Is.EqualTo("NAS/Domain:CORP"));
+
+    [Test]
     public void The_metadata_name_a_computer_in_a_workgroup()
     {
         var metadata = Parse(Computer.Metadata(Guid.Empty, new WsdRequest(WsdAction.Get, "urn:a")));
