@@ -22,6 +22,9 @@ internal sealed class Administration : IAsyncDisposable
             loops, logger);
     }
 
+    /// <summary>Raised when a newer record is known. Handlers must not block or throw.</summary>
+    public event Action? Changed;
+
     /// <summary>Refuses changes that older gateways could not read.</summary>
     public ClusterFormats? Formats { private get; init; }
 
@@ -86,9 +89,12 @@ internal sealed class Administration : IAsyncDisposable
         var (record, version) = (Read(value), value?.Version ?? 0);
         lock (_gate)
         {
-            if (version > _version) (_known, _version) = (record, version);
+            if (version <= _version) return record;
+
+            (_known, _version) = (record, version);
         }
 
+        Changed?.Invoke();
         return record;
     }
 }

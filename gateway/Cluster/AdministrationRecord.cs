@@ -65,6 +65,7 @@ internal sealed record AdministrationRecord
 /// <param name="Name">At the time when the role was given. Only for display.</param>
 internal sealed record DomainRole(string Name, bool IsGroup, Role Role);
 
+/// <param name="Id">Random, and followed by the <see cref="TokenMaker"/>.</param>
 internal sealed record TokenRecord(string Id, Role Role, DateTimeOffset Expires);
 
 /// <param name="Server">A host, with a port unless that is 587.</param>

@@ -18,6 +18,9 @@ public readonly struct Caller(uint uid, uint gid, ReadOnlyMemory<uint> groups = 
     /// <summary>The binary SIDs of a ticket's groups that have no gid. They count only in descriptors. Null for none.</summary>
     public IReadOnlyList<byte[]>? OtherSids { get; init; }
 
+    /// <summary>The caller is in BUILTIN\Administrators by a role, and manages permissions (ADR 57). It is not root.</summary>
+    public bool ManagesPermissions { get; init; }
+
     /// <summary>
     /// The caller acts through an open whose rights were already checked. Mode bits and ownership are not checked again, but new inodes
     /// still belong to the caller.

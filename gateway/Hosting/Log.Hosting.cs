@@ -72,4 +72,9 @@ internal static partial class Log
 
     [LoggerMessage(7600, LogLevel.Information, "Changed the keys of the computer account in {Realm}.")]
     public static partial void KeysRotated(ILogger logger, string realm);
+
+    [LoggerMessage(7601, LogLevel.Warning,
+        "The cluster's account may not read the groups of users, so a change of groups applies only with the next ticket. "
+        + "Add it to the Windows Authorization Access Group.")]
+    public static partial void GroupsHidden(ILogger logger);
 }

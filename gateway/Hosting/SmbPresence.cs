@@ -39,8 +39,7 @@ internal sealed class SmbPresence : IAsyncDisposable
         (Server, _connections, _endpoint, _users) = (server, connections, endpoint, users);
         (_shares, _stopped) = (options.Smb.Shares, options.StoppedVolumes);
         _volumes = new Dictionary<string, FileTree> { [first.Volume] = first.Tree };
-        users.Revoked += server.EndSessionsOf;
-        users.Domain.Changed += server.EndRefusedSessions;
+        users.RightsChanged += server.ReviewUsers;
     }
 
     public SmbServer Server { get; }
@@ -137,8 +136,7 @@ internal sealed class SmbPresence : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        _users.Revoked -= Server.EndSessionsOf;
-        _users.Domain.Changed -= Server.EndRefusedSessions;
+        _users.RightsChanged -= Server.ReviewUsers;
         await _endpoint.DisposeAsync();
         _connections.Dispose();
     }

@@ -1,4 +1,3 @@
-using System.Text;
 using Gateway.Cluster;
 using Gateway.Hosting;
 using Gateway.Users;
@@ -12,25 +11,15 @@ internal sealed class ConsoleUsers(GatewayParts gateway)
     public UserRecord? Find(string name, AuthenticatedUser? ticket) =>
         ticket is null ? gateway.Users.Known.Newest.Users.GetValueOrDefault(name) : RecordOf(ticket);
 
-    /// <summary>The role is the highest of the user and the groups. The SID takes the place of the secret: it binds sessions.</summary>
-    public UserRecord RecordOf(AuthenticatedUser user)
-    {
-        var (known, domain) = (gateway.Administration.Known, gateway.Users.Lookup);
-        var sid = domain.SidOf(user.Uid) ?? "";
-        var roles = user.Groups.Append(user.Gid).Append(user.Uid)
-            .Select(id => known.DomainRoles?.GetValueOrDefault(domain.SidOf(id) ?? ""));
-        return new UserRecord
-        {
-            Name = user.Name,
-            Uid = user.Uid,
-            Gid = user.Gid,
-            Secret = Encoding.ASCII.GetBytes(sid),
-            Disabled = !gateway.Users.Domain.Admits(user),
-            Role = roles.Max(given => given?.Role ?? Role.None),
-            Factor = known.DomainFactors?.GetValueOrDefault(sid),
-            Domain = (sid, user),
-        };
-    }
+    /// <inheritdoc cref="DomainUsers.RecordOf"/>
+    public UserRecord RecordOf(AuthenticatedUser ticket) => new DomainUsers(gateway).RecordOf(ticket);
+
+    public FactorState FactorOf(UserRecord user) => SecondFactors.StateOf(user, gateway.Administration.Known.SecondFactor);
+
+    /// <summary>SMB cannot ask for a code. So the role counts there only if the password alone opens the console too (ADR 57).</summary>
+    public bool ManagesPermissions(AuthenticatedUser user) => gateway.Administration.IsKnown
+        && Find(user.Name, user.IsOfDomain ? user : null) is { Role: Role.Administrator, Disabled: false } record
+        && FactorOf(record) == FactorState.Off;
 
     /// <inheritdoc cref="FactorUpdate"/>
     public async ValueTask<UserRecord> UpdateFactorAsync(

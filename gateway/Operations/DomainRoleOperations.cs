@@ -21,6 +21,10 @@ internal sealed class DomainRoleOperations(GatewayParts gateway)
 
         var account = await gateway.Users.Lookup.RequireAsync(name, cancellation);
         var (sid, given) = (gateway.Users.Lookup.SidOf(account.Id)!, new DomainRole(account.Name, account.IsGroup, role));
+
+        if ((await gateway.Administration.ReadAsync(cancellation)).DomainRoles?.ContainsKey(sid) != true)
+            await RoleCutoff.WriteAsync(gateway, account.Id, cancellation);
+
         await gateway.Administration.ChangeAsync(
             known => known with { DomainRoles = (known.DomainRoles ?? []).SetItem(sid, given) }, cancellation);
     }

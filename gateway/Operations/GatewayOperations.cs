@@ -59,7 +59,7 @@ internal sealed class GatewayOperations(GatewayParts gateway, LinkTrust trust, N
 
     public DomainOperations Domain { get; } = new(gateway);
 
-    public TokenOperations Tokens { get; } = new(gateway.Administration, gateway.Time);
+    public TokenOperations Tokens { get; } = new(gateway);
 
     public required InvitationOperations Invitations { get; init; }
 

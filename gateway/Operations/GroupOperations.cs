@@ -1,10 +1,11 @@
+using System.Globalization;
 using Gateway.Cluster;
 using Gateway.FileSystem;
 using Gateway.Users;
 
 namespace Gateway.Operations;
 
-/// <summary>Manages the names of gids.</summary>
+/// <summary>Manages the names of gids, and single members.</summary>
 internal sealed class GroupOperations(UserDirectory users, Administration administration)
 {
     /// <summary>The groups that have a name or a member.</summary>
@@ -41,6 +42,33 @@ internal sealed class GroupOperations(UserDirectory users, Administration admini
 
         await users.RetireGidAsync(groups[name], cancellation);
         await administration.ChangeAsync(known => known with { Groups = known.Groups.Remove(name) }, cancellation);
+    }
+
+    /// <summary>Does nothing if the user is a member already.</summary>
+    public async Task AddMemberAsync(string group, string name, CancellationToken cancellation)
+    {
+        var gid = await FindGidAsync(group, cancellation);
+        await users.ChangeGroupsAsync(name, user => user.Gid == gid ? user.Groups : [.. user.Groups.Union([gid])], cancellation);
+    }
+
+    public async Task RemoveMemberAsync(string group, string name, CancellationToken cancellation)
+    {
+        var gid = await FindGidAsync(group, cancellation);
+        await users.ChangeGroupsAsync(
+            name,
+            user => user.Gid == gid
+                ? throw OperationException.Conflict($"{group} is the primary group of {user.Name}", "see nasgate user set --gid")
+                : user.Groups.Contains(gid) ? [.. user.Groups.Where(other => other != gid)]
+                : throw new OperationException(ErrorCode.NotFound, $"{user.Name} is not a member of {group}"),
+            cancellation);
+    }
+
+    private async Task<uint> FindGidAsync(string group, CancellationToken cancellation)
+    {
+        var groups = (await administration.ReadAsync(cancellation)).Groups;
+        return GroupName.Find(groups, group) is { } name ? groups[name]
+            : uint.TryParse(group, NumberStyles.None, CultureInfo.InvariantCulture, out var gid) ? gid
+            : throw OperationException.NotFound("group", group);
     }
 
     private static AdministrationRecord Add(AdministrationRecord known, NewGroup group, IdSet retired)

@@ -1,17 +1,26 @@
 using Gateway.Cluster;
+using Gateway.Hosting;
 using Gateway.Users;
 
 namespace Gateway.Operations;
 
-/// <summary>Manages the records of API tokens. A token is valid only while its record exists.</summary>
-internal sealed class TokenOperations(Administration administration, TimeProvider time)
+/// <summary>Manages the records of API tokens. A token is valid only while its record exists, and its maker has a role (ADR 57).</summary>
+internal sealed class TokenOperations(GatewayParts gateway)
 {
     private const int DaysMax = 3650;
 
-    public async Task<IEnumerable<KeyValuePair<string, TokenRecord>>> ListAsync(CancellationToken cancellation) =>
-        (await administration.ReadAsync(cancellation)).Tokens.OrderBy(token => token.Key, StringComparer.Ordinal);
+    private readonly EndedTokens _ended = new(gateway);
 
-    /// <param name="id">Random. It distinguishes the token from earlier ones of the same name.</param>
+    public TokenMakers Makers { get; } = new(gateway);
+
+    public async Task<IEnumerable<KeyValuePair<string, TokenRecord>>> ListAsync(CancellationToken cancellation)
+    {
+        await gateway.Administration.ReadAsync(cancellation);
+        await _ended.RemoveAsync(cancellation);
+        return gateway.Administration.Known.Tokens.OrderBy(token => token.Key, StringComparer.Ordinal);
+    }
+
+    /// <param name="id">It distinguishes the token from earlier ones of the same name.</param>
     public async Task<TokenRecord> AddAsync(NewToken wanted, string id, CancellationToken cancellation)
     {
         if (UserName.MistakeIn(wanted.Name) is { } mistake)
@@ -19,8 +28,9 @@ internal sealed class TokenOperations(Administration administration, TimeProvide
         if (wanted.Role <= Role.None || wanted.Days is < 1 or > DaysMax)
             throw OperationException.Invalid($"a token needs a role, and a lifetime of 1 to {DaysMax} days");
 
-        var token = new TokenRecord(id, wanted.Role, time.GetUtcNow().AddDays(wanted.Days));
-        await administration.ChangeAsync(
+        await _ended.RemoveAsync(cancellation);
+        var token = new TokenRecord(id, wanted.Role, gateway.Time.GetUtcNow().AddDays(wanted.Days));
+        await gateway.Administration.ChangeAsync(
             known => known.Tokens.ContainsKey(wanted.Name)
                 ? throw OperationException.AlreadyExists("token", wanted.Name)
                 : known with { Tokens = known.Tokens.Add(wanted.Name, token) },
@@ -28,7 +38,7 @@ internal sealed class TokenOperations(Administration administration, TimeProvide
         return token;
     }
 
-    public Task RemoveAsync(string name, CancellationToken cancellation) => administration.ChangeAsync(
+    public Task RemoveAsync(string name, CancellationToken cancellation) => gateway.Administration.ChangeAsync(
         known => known.Tokens.ContainsKey(name)
             ? known with { Tokens = known.Tokens.Remove(name) }
             : throw OperationException.NotFound("token", name),

@@ -188,6 +188,7 @@ internal sealed class GatewayProcess
     private Part<ApiParts> AddAdministration(EarlyParts early, Part<GatewayParts> gateway)
     {
         _host.Add("domain upkeep", () => new DomainUpkeep(gateway.Value, _logger));
+        _host.Add("account upkeep", () => new AccountUpkeep(gateway.Value, _logger));
         _host.Add("volume metrics", () => new VolumeMetrics(
             () => gateway.Value.Volumes.Lifecycles.Select(volume => volume.Lifecycle.Status), _time));
         _host.Add("certificate metrics", () => new CertificateMetrics(() => _trust.Value.Certificate, _time));
@@ -199,6 +200,7 @@ internal sealed class GatewayProcess
             Invitations = new InvitationOperations(gateway.Value, _setup.Inviter),
         });
         var presence = _host.Add("discovery", () => new NetworkPresence(gateway.Value, _loggers));
+        _host.AddStep("announced name", () => { operations.Value.Domain.Network.Presence = presence.Value; });
         var api = _host.Add("API", () => new ApiParts(operations.Value, early.Certificates.Value, presence.Value, _loggers));
 
         // The port was opened early, but must close before the parts that answer its requests.

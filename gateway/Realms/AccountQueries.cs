@@ -1,4 +1,5 @@
 using System.Globalization;
+using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.Protocol.Ldap;
 using Gateway.Users.Domains;
@@ -12,45 +13,71 @@ internal sealed class AccountQueries(IDirectoryLink link, DomainRecord domain, D
 
     private const int MatchesMax = 20;
     private const string AccountName = "sAMAccountName";
+    private const string PrincipalName = "userPrincipalName";
     private const string ObjectSid = "objectSid";
+    private const string PrimaryGroup = "primaryGroupID";
+    private const string Control = "userAccountControl";
+    private const string Expires = "accountExpires";
+
+    /// <summary>ADS_UF_ACCOUNTDISABLE (MS-ADTS 2.2.16).</summary>
+    private const long Disabled = 2;
 
     public Task<List<DomainAccount>> FindAsync(IEnumerable<uint> wanted) => ListAsync(LdapFilter.Or([.. wanted.Select(FilterOf)]));
 
     public async Task<DomainAccount?> FindAsync(string account) =>
         await ListAsync(LdapFilter.Equal(AccountName, account)) is [var one] ? one : null;
 
+    public async Task<DomainAccount?> FindPrincipalAsync(string name) =>
+        await AskAsync(LdapFilter.Equal(PrincipalName, name)) is [var one]
+        && one.Text(PrincipalName).Equals(name, StringComparison.OrdinalIgnoreCase)
+            ? AccountOf(one)
+            : null;
+
     public async Task<List<DomainAccount>> SearchAsync(string beginning) =>
     [
-        .. (await ListAsync(LdapFilter.Begins(AccountName, beginning)))
+        .. (await ListAsync(LdapFilter.Or([LdapFilter.Begins(AccountName, beginning), LdapFilter.Begins(PrincipalName, beginning)])))
             .OrderBy(account => account.Name, StringComparer.OrdinalIgnoreCase).Take(MatchesMax),
     ];
 
-    /// <summary>Null if there is no such user.</summary>
-    public async Task<uint[]?> ListGroupsAsync(uint uid)
+    public async Task<AccountStanding> AskStandingAsync(uint uid, DateTimeOffset now)
     {
-        if (await link.SearchAsync(domain, new("", FilterOf(uid), "primaryGroupID")) is not [var user]
-            || !uint.TryParse(user.Text("primaryGroupID"), CultureInfo.InvariantCulture, out var rid) || rid >= DomainIds.Count)
+        if (await link.SearchAsync(domain, new("", FilterOf(uid), PrimaryGroup, Control, Expires)) is not [var user]
+            || NumberOf(user, PrimaryGroup) is not (> 0 and < DomainIds.Count and var rid))
         {
-            return null;
+            return AccountStanding.Absent;
         }
 
+        // An account that never expires has 0 or the largest value. A lockout does not count: anybody can cause one.
+        var end = NumberOf(user, Expires);
+        var isEnabled = (NumberOf(user, Control) & Disabled) == 0 && (end == 0 || end > now.ToFileTime());
+
         // This has nested groups too, and is computed only for a single entry. It always has the primary group, unless it is hidden.
-        var groups = (await link.SearchAsync(domain, new(user.Name, null, "tokenGroups"))).SelectMany(one => one.Values["tokenGroups"]);
-        return groups.Select(IdOf).OfType<uint>().ToList() is { Count: > 0 } gids
-            ? [.. gids.Prepend(ids.First + rid).Distinct()]
-            : throw new DomainUnavailableException(
-                $"{domain.Account} may not read the groups of users: add it to the Windows Authorization Access Group");
+        var values = (await link.SearchAsync(domain, new(user.Name, null, "tokenGroups"))).SelectMany(one => one.Values["tokenGroups"]);
+        var groups = values.Select(SidOf).OfType<Sid>().Where(sid => sid is { Authority: 5, SubAuthorities: [21, _, _, _, _] }).ToList();
+        if (groups.Count == 0) return new AccountStanding(isEnabled, null);
+
+        // A ticket with more groups is refused too.
+        uint[] gids = [.. groups.Select(ids.IdOf).OfType<uint>().Order().Prepend(ids.First + (uint)rid).Distinct()];
+        return new AccountStanding(isEnabled && groups.Count <= Caller.GroupsMax, gids)
+        {
+            OtherSids = [.. groups.Where(sid => ids.IdOf(sid) is null)],
+        };
     }
+
+    private static long NumberOf(LdapEntry entry, string attribute) =>
+        long.TryParse(entry.Text(attribute), CultureInfo.InvariantCulture, out var number) ? number : 0;
+
+    private static Sid? SidOf(byte[]? bytes) => Sid.TryParse(bytes, out var sid, out _) ? sid : null;
 
     private LdapFilter FilterOf(uint id) => LdapFilter.Equal(ObjectSid, ids.SidOf(id)!.ToBytes());
 
-    private uint? IdOf(byte[]? bytes) => Sid.TryParse(bytes, out var sid, out _) ? ids.IdOf(sid) : null;
+    private uint? IdOf(byte[]? bytes) => SidOf(bytes) is { } sid ? ids.IdOf(sid) : null;
+
+    private Task<List<LdapEntry>> AskAsync(LdapFilter filter) =>
+        link.SearchAsync(domain, new("", filter, AccountName, PrincipalName, ObjectSid, "groupType") { EntriesMax = IdsMax });
 
     private async Task<List<DomainAccount>> ListAsync(LdapFilter filter) =>
-    [
-        .. (await link.SearchAsync(domain, new("", filter, AccountName, ObjectSid, "groupType") { EntriesMax = IdsMax }))
-            .Select(AccountOf).OfType<DomainAccount>(),
-    ];
+        [.. (await AskAsync(filter)).Select(AccountOf).OfType<DomainAccount>()];
 
     // Only security groups, whose type is negative, are in tickets. A block or a permission for a mailing list would have no effect.
     private DomainAccount? AccountOf(LdapEntry entry) =>

@@ -13,19 +13,24 @@ internal sealed class CachedAccounts(KnownDomain known, IDirectoryLink link, Pas
     private const int MembersMax = 4096;
     private const int IdsAskedMax = 2000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    /// <summary>For names that are only shown.</summary>
+    private static readonly TimeSpan Glance = TimeSpan.FromSeconds(1);
+
+    /// <summary>For commands. A new connection takes a dozen round trips.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
     // No two domains have the same ids, but they may have the same names.
     private readonly AnswerCache<uint, DomainAccount> _byId = new(time, AccountsMax);
     private readonly AnswerCache<string, DomainAccount> _byName = new(time, AccountsMax);
-    private readonly AnswerCache<uint, uint[]> _groups = new(time, MembersMax);
+    private readonly AnswerCache<uint, AccountStanding> _standings = new(time, MembersMax);
 
     private DomainSnapshot? Joined => known.Newest is { Keytab: not null, Ids: not null } domain ? domain : null;
 
     public DomainAccount? Recall(uint id) => Joined?.Ids!.Contains(id) == true ? _byId.Find(id).Value : null;
 
-    public DomainAccount? Recall(string name) =>
-        Joined is { } domain && DomainNames.AccountOf(name, domain.Record) is { } own ? _byName.Find(KeyOf(domain, own)).Value : null;
+    public DomainAccount? Recall(string name) => Joined is { } domain
+        ? _byName.Find(KeyOf(domain, DomainNames.AccountOf(name, domain.Record) ?? name)).Value ?? _byName.Find(KeyOf(domain, name)).Value
+        : null;
 
     public void Remember(DomainAccount account)
     {
@@ -43,7 +48,7 @@ internal sealed class CachedAccounts(KnownDomain known, IDirectoryLink link, Pas
         var missing = wanted.Where(id => !_byId.Find(id).IsFresh).Take(IdsAskedMax).Chunk(AccountQueries.IdsMax);
         try
         {
-            await WaitAsync(Task.WhenAll(missing.Select(AskAsync)), cancellation);
+            await WaitAsync(Task.WhenAll(missing.Select(AskAsync)), Glance, cancellation);
         }
         catch (DomainUnavailableException)
         {
@@ -64,14 +69,19 @@ internal sealed class CachedAccounts(KnownDomain known, IDirectoryLink link, Pas
     // Names and groups decide about rights, and may have just been changed. For them, the cache is only the fallback.
     public async ValueTask<DomainAccount?> FindAsync(string name, CancellationToken cancellation)
     {
-        if (Joined is not { } domain || DomainNames.AccountOf(name, domain.Record) is not { Length: > 0 } account) return null;
+        if (Joined is not { } domain) return null;
 
-        return await RefreshAsync(AskAsync(), Recall(name), cancellation);
+        var (account, isPrincipal) = (DomainNames.AccountOf(name, domain.Record), AccountLookup.IsPrincipalName(name));
+        return account is { Length: > 0 } || isPrincipal ? await RefreshAsync(AskAsync(), Recall(name), cancellation) : null;
 
-        async Task<DomainAccount?> AskAsync()
+        // The logon name comes first: somebody who may edit one account must not take over the name of another.
+        async Task<DomainAccount?> AskAsync() =>
+            (account is { Length: > 0 } ? Keep(account, await QueriesOf(domain).FindAsync(account)) : null)
+            ?? (isPrincipal ? Keep(name, await QueriesOf(domain).FindPrincipalAsync(name)) : null);
+
+        DomainAccount? Keep(string key, DomainAccount? found)
         {
-            var found = await QueriesOf(domain).FindAsync(account);
-            _byName.Set(KeyOf(domain, account), found);
+            _byName.Set(KeyOf(domain, key), found);
             if (found is not null) Remember(found);
             return found;
         }
@@ -81,29 +91,41 @@ internal sealed class CachedAccounts(KnownDomain known, IDirectoryLink link, Pas
     {
         if (Joined is not { } domain || DomainNames.AccountOf(beginning, domain.Record) is not { } account) return [];
 
-        var found = await WaitAsync(QueriesOf(domain).SearchAsync(account), cancellation);
+        var found = await WaitAsync(QueriesOf(domain).SearchAsync(account), Patience, cancellation);
         found.ForEach(Remember);
         return found;
     }
 
-    public async ValueTask<IReadOnlyList<uint>> ListGroupsAsync(uint uid, CancellationToken cancellation)
+    public async Task<AccountStanding> AskStandingAsync(uint uid)
     {
-        if (Joined is not { } domain || !domain.Ids!.Contains(uid)) return [];
+        if (Joined is not { } domain || !domain.Ids!.Contains(uid)) throw new DomainUnavailableException("the cluster has left the domain");
 
-        return await RefreshAsync(AskAsync(), _groups.Find(uid).Value, cancellation) ?? [];
+        var standing = await QueriesOf(domain).AskStandingAsync(uid, time.GetUtcNow());
+        if (standing.Gids is not null) _standings.Set(uid, standing);
+        return standing;
+    }
 
-        async Task<uint[]?> AskAsync()
-        {
-            var groups = await QueriesOf(domain).ListGroupsAsync(uid);
-            _groups.Set(uid, groups);
-            return groups;
-        }
+    public async ValueTask<AccountStanding> FindStandingAsync(uint uid, CancellationToken cancellation)
+    {
+        if (Joined is not { } domain || !domain.Ids!.Contains(uid)) return AccountStanding.Absent;
+
+        return (await RefreshAsync(AskAsync(), _standings.Find(uid).Value, cancellation))!;
+
+        async Task<AccountStanding?> AskAsync() => await AskStandingAsync(uid) is { Gids: not null } standing
+            ? standing
+            : throw new DomainUnavailableException(
+                $"{domain.Record.Account} may not read the groups of users: add it to the Windows Authorization Access Group");
     }
 
     public async ValueTask<AuthenticatedUser?> LogOnAsync(string name, string password, IPAddress client, CancellationToken cancellation)
     {
-        var user = Joined is { } domain ? await logons.LogOnAsync(domain.Record, name, password, client, cancellation) : null;
-        if (user is not null) _groups.Set(user.Uid, [.. user.Groups.Prepend(user.Gid).Distinct()]);
+        if (Joined is not { } domain) return null;
+
+        // The KDC knows the principal names in its own realm. Those with another suffix are looked up.
+        var logon = DomainNames.AccountOf(name, domain.Record) is null ? (await FindAsync(name, cancellation))?.Name : name;
+        var user = logon is null ? null : await logons.LogOnAsync(domain.Record, logon, password, client, cancellation);
+        if (user is not null)
+            _standings.Set(user.Uid, new(true, [.. user.Groups.Prepend(user.Gid).Distinct()]) { OtherSids = user.OtherSids });
         return user;
     }
 
@@ -116,7 +138,7 @@ internal sealed class CachedAccounts(KnownDomain known, IDirectoryLink link, Pas
     {
         try
         {
-            return await WaitAsync(asking, cancellation);
+            return await WaitAsync(asking, Patience, cancellation);
         }
         catch (DomainUnavailableException) when (old is not null)
         {
@@ -124,15 +146,15 @@ internal sealed class CachedAccounts(KnownDomain known, IDirectoryLink link, Pas
         }
     }
 
-    private async Task<T> WaitAsync<T>(Task<T> asking, CancellationToken cancellation)
+    private async Task<T> WaitAsync<T>(Task<T> asking, TimeSpan patience, CancellationToken cancellation)
     {
         try
         {
-            return await asking.WaitAsync(Patience, time, cancellation);
+            return await asking.WaitAsync(patience, time, cancellation);
         }
         catch (TimeoutException error)
         {
-            throw new DomainUnavailableException("no domain controller has answered within a second; try again", error);
+            throw new DomainUnavailableException($"no domain controller has answered within {patience.TotalSeconds} s; try again", error);
         }
     }
 }

@@ -82,6 +82,9 @@ internal sealed class DomainAdmission(IControlPlane control, UserDirectory users
             Former = FormerOf(before?.Record, next),
             Blocked = same?.Blocked ?? [],
             BlockedNames = same?.BlockedNames ?? [],
+
+            // The sessions that a leave has ended stay void.
+            Cutoffs = before is { Keytab: null } ? [new Cutoff(keys.Since)] : same?.Cutoffs,
         };
     }
 

@@ -6,7 +6,7 @@ using Gateway.Users.Domains;
 namespace Gateway.Realms;
 
 /// <summary>Refuses the tickets of users and groups. A name may also be an id or a SID. Any thread.</summary>
-internal sealed class DomainBlocks(KnownDomain known, CachedAccounts accounts)
+internal sealed class DomainBlocks(KnownDomain known, CachedAccounts accounts, TimeProvider time)
 {
     public const int BlockedMax = 1000;
 
@@ -21,25 +21,34 @@ internal sealed class DomainBlocks(KnownDomain known, CachedAccounts accounts)
             var account = await FindAsync(name, domain, cancellation) ?? throw OperationException.NotFound("domain account", name);
             await ChangeAsync(now => With(now, account), cancellation);
         }
-        catch (DomainUnavailableException)
+        catch (DomainUnavailableException) when (DomainNames.AccountOf(name, domain) is not null)
         {
             string[] added = [FullNameOf(name, domain)];
             await ChangeAsync(now => now with { BlockedNames = [.. now.BlockedNames.Union(added, UserName.Comparer)] }, cancellation);
         }
     }
 
-    public Task UnblockAsync(string name, CancellationToken cancellation) => ChangeAsync(
-        now =>
-        {
-            var (full, id) = (FullNameOf(name, now), IdOf(name, now));
-            var next = now with
+    /// <summary>The sessions and tokens that the block has ended stay void.</summary>
+    public async Task UnblockAsync(string name, CancellationToken cancellation)
+    {
+        var domain = DomainSnapshot.RequireJoined(await known.ReadAsync(cancellation));
+        var (full, id) = (FullNameOf(name, domain), IdOf(name, domain));
+        if (ListLifted(domain, full, id, default).Count == 0 && AccountLookup.IsPrincipalName(name))
+            id = (await accounts.FindAsync(name, cancellation))?.Id;
+
+        await ChangeAsync(
+            before =>
             {
-                Blocked = [.. now.Blocked.Where(account => account.Id != id && !UserName.Comparer.Equals(account.Name, full))],
-                BlockedNames = [.. now.BlockedNames.Except([full], UserName.Comparer)],
-            };
-            return CountOf(next) < CountOf(now) ? next : throw OperationException.NotFound("blocked account", name);
-        },
-        cancellation);
+                var now = time.GetUtcNow();
+                var lifted = ListLifted(before, full, id, now);
+                return lifted.Count == 0 ? throw OperationException.NotFound("blocked account", name) : before.WithCutoffs(lifted, now) with
+                {
+                    Blocked = [.. before.Blocked.Where(account => !lifted.Exists(one => one.Id == account.Id))],
+                    BlockedNames = [.. before.BlockedNames.Except([full], UserName.Comparer)],
+                };
+            },
+            cancellation);
+    }
 
     /// <summary>Looks up the names that were blocked while no controller answered. Unknown ones stay.</summary>
     /// <exception cref="DomainUnavailableException">Still no controller answers.</exception>
@@ -47,7 +56,10 @@ internal sealed class DomainBlocks(KnownDomain known, CachedAccounts accounts)
     {
         foreach (var name in known.Newest?.Record.BlockedNames ?? [])
         {
-            if (await accounts.FindAsync(name, cancellation) is not { } account) continue;
+            // It may have been written as a user principal name.
+            var principal = $"{AccountLookup.WithoutDomain(name)}@{known.Newest!.Record.Realm}";
+            var account = await accounts.FindAsync(name, cancellation) ?? await accounts.FindAsync(principal, cancellation);
+            if (account is null) continue;
 
             await ChangeAsync(
                 now => now.BlockedNames.Contains(name)
@@ -58,6 +70,12 @@ internal sealed class DomainBlocks(KnownDomain known, CachedAccounts accounts)
     }
 
     private static int CountOf(DomainRecord domain) => domain.Blocked.Count + domain.BlockedNames.Count;
+
+    private static List<Cutoff> ListLifted(DomainRecord domain, string name, uint? id, DateTimeOffset now) =>
+    [
+        .. domain.Blocked.Where(one => one.Id == id || UserName.Comparer.Equals(one.Name, name)).Select(one => new Cutoff(now, one.Id)),
+        .. domain.BlockedNames.Intersect([name], UserName.Comparer).Select(one => new Cutoff(now, Name: one)),
+    ];
 
     private static DomainRecord With(DomainRecord domain, DomainAccount account) =>
         domain with { Blocked = [.. domain.Blocked.Where(other => other.Id != account.Id), account] };

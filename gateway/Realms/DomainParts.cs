@@ -19,7 +19,7 @@ internal sealed class DomainParts : IAsyncDisposable
         Join = new DomainJoin(known, controllers, keyring, admission);
         Import = new KeytabImport(known, controllers, keyring, admission);
         Aliases = new DomainAliases(known, controllers);
-        Blocks = new DomainBlocks(known, accounts);
+        Blocks = new DomainBlocks(known, accounts, time);
         Rotation = new KeyRotation(control, known, new PendingPassword(controllers, keyring).ApplyAsync, time);
         Health = new DomainHealth(known, new KeyTest(controllers, keyring), time);
     }

@@ -14,8 +14,8 @@ internal static class PublicValues
         var open = values.Where(key => ControlKeys.Of(key).IsPublic);
         if (values.Find(UserDirectory.Key) is { } users)
         {
-            var list = new UserList(
-                [.. UserList.Parse(users.Json).Users.Select(user => user with { Secret = [], Factor = null, Role = default })]);
+            var all = UserList.Parse(users.Json).Users;
+            var list = new UserList([.. all.Select(user => user with { Secret = [], Factor = null, Role = default, RoleGivenAt = null })]);
             open = open.With(UserDirectory.Key, JsonSerializer.Serialize(list, UserJson.Default.UserList));
         }
 
@@ -24,7 +24,7 @@ internal static class PublicValues
 
     /// <summary>The domain as after <c>domain leave</c>: files keep their owners when the cluster joins it again.</summary>
     public static ControlValues DomainOf(ControlValues values) => values.Find(DomainRecord.Key) is { } value
-        ? ControlValues.None.With(DomainRecord.Key, DomainRecord.Parse(value.Json).WithoutKeys().ToJson())
+        ? ControlValues.None.With(DomainRecord.Key, (DomainRecord.Parse(value.Json).WithoutKeys() with { Cutoffs = null }).ToJson())
         : ControlValues.None;
 
     /// <summary>The administration without what has secrets: tokens, and the destinations of alerts and of the audit trail.</summary>

@@ -1,3 +1,4 @@
+using Gateway.Smb.Opens;
 using Gateway.Smb.Sessions;
 using Gateway.Telemetry;
 using Gateway.Users;
@@ -7,22 +8,64 @@ namespace Gateway.Smb;
 // The effect of user changes on existing sessions.
 internal sealed partial class SmbServer
 {
-    /// <summary>True if the logon is still valid: the user has not been disabled or removed, and the password is unchanged.</summary>
-    public bool IsCurrent(AuthenticatedUser user) => Authenticator.IsCurrent(user);
+    private int _isReviewDue;
 
-    /// <summary>Ends the sessions of a user whose logon is no longer valid. When it returns, they refuse new requests.</summary>
-    public void EndSessionsOf(UserRecord user)
+    /// <inheritdoc cref="UserDirectory.IsCurrent"/>
+    public bool IsCurrent(AuthenticatedUser user) => Authenticator.Users.IsCurrent(user);
+
+    /// <summary>
+    /// Applies a change of users, groups, roles or the domain (ADR 57). When it returns, sessions have their new rights, and those whose
+    /// logon is void refuse new requests. Opens are checked afterwards.
+    /// </summary>
+    public void ReviewUsers()
     {
-        var revoked = AuthenticatedUser.Of(user);
-        var sessions = Sessions.All.Where(session => session.State == SmbSessionState.Valid && session.IsOfUser(revoked)).ToList();
-        if (sessions.Count > 0) End(user.Name, sessions);
+        var refused = Sessions.All.Where(session => session.State == SmbSessionState.Valid && !TryRenew(session));
+        foreach (var sessions in refused.ToLookup(session => session.FirstUser!.Name)) End(sessions.Key, [.. sessions]);
+        if (Interlocked.Exchange(ref _isReviewDue, 1) == 0) _ = Task.Run(ReviewOpensAsync);
     }
 
-    /// <summary>Ends the sessions of blocked users, and all that came by ticket if the cluster has left its domain.</summary>
-    public void EndRefusedSessions()
+    /// <summary>Gives a session the present rights of its user. False if its logon is void.</summary>
+    public bool TryRenew(SmbSession session)
     {
-        var refused = Sessions.All.Where(one => one.State == SmbSessionState.Valid && !(IsCurrent(one.User) && IsCurrent(one.FirstUser!)));
-        foreach (var sessions in refused.ToLookup(session => session.FirstUser!.Name)) End(sessions.Key, [.. sessions]);
+        var users = Authenticator.Users;
+        while (session.State == SmbSessionState.Valid)
+        {
+            var before = session.User;
+            if (users.Renew(before) is not { } now || !users.IsCurrent(session.FirstUser!)) return false;
+            if (ReferenceEquals(now, before)) break;
+
+            // The next turn sees a change that came in between.
+            session.TryReplaceUser(now, TokenOf(now, session), before);
+        }
+
+        return true;
+    }
+
+    /// <summary>Closes the open unless its user could still open it. Never fails.</summary>
+    /// <param name="renewed">The results of <see cref="UserDirectory.Renew"/> that many opens share.</param>
+    public async Task ReviewAsync(SmbOpen open, Dictionary<AuthenticatedUser, AuthenticatedUser?>? renewed = null)
+    {
+        if (open.User is not { } user) return;
+
+        try
+        {
+            AuthenticatedUser? now = null;
+            if (renewed?.TryGetValue(user, out now) != true) now = Authenticator.Users.Renew(user);
+            renewed?[user] = now;
+            if (!ReferenceEquals(now, user) && !await open.TryRenewAsync(user, now, this)) Logger.OpenRevoked(user.Name, open.Share.Name);
+        }
+        catch (Exception error)
+        {
+            Logger.SessionEndFailed(error, user.Name);
+        }
+    }
+
+    // By open and not by session: an open may wait for its client, or belong to a session that has logged on as somebody else since.
+    private async Task ReviewOpensAsync()
+    {
+        Interlocked.Exchange(ref _isReviewDue, 0);
+        var renewed = new Dictionary<AuthenticatedUser, AuthenticatedUser?>(ReferenceEqualityComparer.Instance);
+        foreach (var open in Opens.ListAll()) await ReviewAsync(open, renewed);
     }
 
     private void End(string user, List<SmbSession> sessions)

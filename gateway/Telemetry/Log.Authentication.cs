@@ -33,6 +33,9 @@ internal static partial class Log
     [LoggerMessage(1305, LogLevel.Information, "User {User} was changed, disabled or removed: closed {Sessions} sessions.")]
     public static partial void SessionsRevoked(this ILogger logger, string user, int sessions);
 
+    [LoggerMessage(1307, LogLevel.Information, "User {User} has lost access to an open file in share {Share}: closed it.")]
+    public static partial void OpenRevoked(this ILogger logger, string user, string share);
+
     [LoggerMessage(1306, LogLevel.Error, "Failed to close the open files of user {User} at the end of a session.")]
     public static partial void SessionEndFailed(this ILogger logger, Exception error, string user);
 }

@@ -50,6 +50,12 @@ internal sealed record AuthenticatedUser
 
     public bool IsGuest { get; init; }
 
+    /// <summary>The domain has said that the account is disabled or has expired.</summary>
+    public bool IsDisabled { get; init; }
+
+    /// <inheritdoc cref="Caller.ManagesPermissions"/>
+    public bool ManagesPermissions { get; init; }
+
     /// <summary>The stored secret at the time of the logon. It shows whether the password has been changed since.</summary>
     public ReadOnlyMemory<byte> Secret { get; init; }
 
@@ -59,6 +65,15 @@ internal sealed record AuthenticatedUser
     /// <summary>The identity for the access checks of a volume. Uid 0 is the volume's administrator.</summary>
     public SecurityToken ToToken(SidMap sids) => new(ToCaller(), sids, IsAnonymous);
 
-    public Caller ToCaller() =>
-        new(Uid, Gid, Groups.ToArray()) { OtherSids = OtherSids.Count == 0 ? null : [.. OtherSids.Select(sid => sid.ToBytes())] };
+    public Caller ToCaller() => new(Uid, Gid, Groups.ToArray())
+    {
+        OtherSids = OtherSids.Count == 0 ? null : [.. OtherSids.Select(sid => sid.ToBytes())],
+        ManagesPermissions = ManagesPermissions,
+    };
+
+    /// <summary>Returns the same object if it has these groups, in whatever order.</summary>
+    public AuthenticatedUser WithGroups(uint gid, IReadOnlyList<uint> groups, IReadOnlyList<Sid> otherSids) =>
+        gid == Gid && Groups.Append(Gid).ToHashSet().SetEquals(groups.Append(gid)) && OtherSids.ToHashSet().SetEquals(otherSids)
+            ? this
+            : this with { Gid = gid, Groups = groups, OtherSids = otherSids };
 }

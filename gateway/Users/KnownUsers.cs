@@ -36,8 +36,8 @@ internal sealed class KnownUsers(IControlPlane control, TimeProvider time)
     private volatile UserSnapshot _newest = new(0, []);
     private long _confirmedAt;
 
-    /// <summary>Called with the previous list when there is a newer one. Must not throw.</summary>
-    public required Action<UserSnapshot> Replaced { get; init; }
+    /// <summary>Called when there is a newer list. Must not throw.</summary>
+    public required Action Replaced { get; init; }
 
     public UserSnapshot Newest => _newest;
 
@@ -86,16 +86,14 @@ internal sealed class KnownUsers(IControlPlane control, TimeProvider time)
     /// </summary>
     public void Publish(UserSnapshot snapshot)
     {
-        UserSnapshot before;
         lock (_gate)
         {
-            before = _newest;
-            if (snapshot.Version <= before.Version) return;
+            if (snapshot.Version <= _newest.Version) return;
 
             _newest = snapshot;
         }
 
-        Replaced(before);
+        Replaced();
     }
 
     private static UserSnapshot Read(ControlValue value)

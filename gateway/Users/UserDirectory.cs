@@ -33,21 +33,25 @@ internal sealed class UserDirectory
     private readonly IControlPlane _control;
     private readonly UserSecrets _secrets;
     private readonly KnownUsers _known;
+    private readonly TimeProvider _time;
 
     public UserDirectory(IControlPlane control, UserSecrets secrets, TimeProvider time)
     {
-        (_control, _secrets) = (control, secrets);
-        _known = new KnownUsers(control, time) { Replaced = RevokeGone };
+        (_control, _secrets, _time) = (control, secrets, time);
+        _known = new KnownUsers(control, time) { Replaced = NoteList };
         Domain = new KnownDomain(control, secrets);
-        Tickets = new TicketAcceptor(Domain, _known, time);
+        Standings = new AccountStandings(Domain, time);
+        Tickets = new TicketAcceptor(Domain, _known, Standings, time);
         Lookup = new AccountLookup(Domain, _known);
+        Domain.Changed += NoteRights;
+        Standings.Changed += NoteRights;
     }
 
     /// <summary>
-    /// Raised for a user who was removed or disabled, or who got another password or uid, so that earlier logons are no longer
-    /// valid. Raised before the change is reported as complete. Handlers must not throw.
+    /// Raised when <see cref="Renew"/> may have other results. A change at this gateway raises it before it is reported as complete.
+    /// Handlers must not block or throw.
     /// </summary>
-    public event Action<UserRecord>? Revoked;
+    public event Action? RightsChanged;
 
     /// <summary>Raised when a newer list is known. Handlers must not block or throw.</summary>
     public event Action? Changed;
@@ -56,6 +60,11 @@ internal sealed class UserDirectory
     public KnownUsers Known => _known;
 
     public KnownDomain Domain { get; }
+
+    public AccountStandings Standings { get; }
+
+    /// <summary>Decides <see cref="AuthenticatedUser.ManagesPermissions"/>. Set at the start of a gateway. Must not block.</summary>
+    public Func<AuthenticatedUser, bool> ManagesPermissions { private get; set; } = _ => false;
 
     public TicketAcceptor Tickets { get; }
 
@@ -74,6 +83,13 @@ internal sealed class UserDirectory
     public async ValueTask<bool> IsFoundedAsync(CancellationToken cancellation) =>
         await _control.ReadAsync(Key, cancellation) is not null;
 
+    /// <summary>Brings the known users and the known domain up to date.</summary>
+    public async Task ReadAsync(CancellationToken cancellation)
+    {
+        await _known.ReadAsync(cancellation);
+        await Domain.ReadAsync(cancellation);
+    }
+
     public async ValueTask<IReadOnlyList<UserRecord>> ListAsync(CancellationToken cancellation) =>
         [.. (await _known.ReadAsync(cancellation)).Users.Values.OrderBy(user => user.Name, UserName.Comparer)];
 
@@ -88,9 +104,33 @@ internal sealed class UserDirectory
         return names.Select(users.GetValueOrDefault).FirstOrDefault(user => user is not null);
     }
 
-    /// <summary>Whether an earlier logon would still succeed, according to the known list.</summary>
-    public bool IsCurrent(AuthenticatedUser user) =>
-        user.IsOfDomain ? Domain.Admits(user) : (!user.HasTicket || Domain.Admits(user)) && (user.IsAnonymous || IsListed(user));
+    /// <summary>Whether an earlier logon would still succeed, according to what is known.</summary>
+    public bool IsCurrent(AuthenticatedUser user) => Regroup(user) is not null;
+
+    /// <summary>The user of an earlier logon with the present groups: the same object if they are unchanged, null if it is void.</summary>
+    public AuthenticatedUser? Regroup(AuthenticatedUser user)
+    {
+        if (user.IsOfDomain) return Standings.Apply(user) is { IsDisabled: false } now && Domain.Admits(now) ? now : null;
+        if (user.HasTicket && !Domain.Admits(user)) return null;
+        if (user.IsAnonymous) return user;
+
+        return _known.Newest.Users.GetValueOrDefault(user.Name) is { Disabled: false } own
+            && own.Uid == user.Uid && own.Secret.AsSpan().SequenceEqual(user.Secret.Span)
+                ? user.WithGroups(own.Gid, own.Groups, [])
+                : null;
+    }
+
+    /// <summary>The same for SMB, where the role counts too.</summary>
+    public AuthenticatedUser? Renew(AuthenticatedUser user)
+    {
+        if (Regroup(user) is not { } now) return null;
+
+        var manages = !now.IsAnonymous && ManagesPermissions(now);
+        return manages == now.ManagesPermissions ? now : now with { ManagesPermissions = manages };
+    }
+
+    /// <summary>Raises <see cref="RightsChanged"/>.</summary>
+    public void NoteRights() => RightsChanged?.Invoke();
 
     /// <summary>Opens a user's secret. Returns false if it was sealed with another cluster's secret.</summary>
     public bool TryOpenSecret(UserRecord user, Span<byte> ntHash) => _secrets.TryOpen(user.Name, user.Secret, ntHash);
@@ -139,6 +179,7 @@ internal sealed class UserDirectory
                     Gid = gid,
                     Groups = added.Groups,
                     Role = added.Role,
+                    RoleGivenAt = added.Role == Role.None ? null : _time.GetUtcNow(),
                     Secret = secret,
                     ShortPassword = IsShort(added.Password),
                 };
@@ -170,10 +211,25 @@ internal sealed class UserDirectory
                 Disabled = change.Disabled ?? user.Disabled,
                 Gid = change.Gid ?? user.Gid,
                 Groups = change.Groups ?? user.Groups,
+                EnabledAt = user.Disabled && change.Disabled == false ? user.IssueAt(_time.GetUtcNow()) : user.EnabledAt,
+                RoleGivenAt = user.Role == Role.None && change.Role > Role.None ? user.IssueAt(_time.GetUtcNow()) : user.RoleGivenAt,
             };
             if (change.Password is not null || change.Role is not null) RequireFitPassword(users[user.Name]);
         },
         cancellation);
+
+    /// <summary>Changes the supplementary groups, starting from those that the user has at that moment.</summary>
+    /// <param name="change">Called again if the users were changed concurrently.</param>
+    /// <exception cref="UserException">There is no such user, or the groups are invalid.</exception>
+    public ValueTask ChangeGroupsAsync(string name, Func<UserRecord, IReadOnlyList<uint>> change, CancellationToken cancellation) =>
+        ChangeAsync(
+            (users, _) =>
+            {
+                var user = users.GetValueOrDefault(name) ?? throw NoSuchUser(name);
+                users[user.Name] = user with { Groups = change(user) };
+                RequireGroups(users[user.Name].Groups);
+            },
+            cancellation);
 
     /// <summary>Changes a user on the strength of credentials that were checked against <paramref name="known"/>.</summary>
     /// <param name="change">Called again if the users were changed concurrently.</param>
@@ -230,6 +286,12 @@ internal sealed class UserDirectory
     private static IEnumerable<uint> IdsOf(IReadOnlyCollection<UserRecord> users) =>
         users.Select(user => user.Uid).Concat(RetiredIds.GidsOf(users));
 
+    private static bool HasId(IEnumerable<UserRecord> users, uint id) =>
+        users.Any(user => user.Uid == id || user.Gid == id || user.Groups.Contains(id));
+
+    private static List<UserRecord> Missing(Dictionary<string, UserRecord> users, Dictionary<string, UserRecord> from) =>
+        [.. users.Values.Where(user => !ReferenceEquals(from.GetValueOrDefault(user.Name), user))];
+
     public static UserException NoSuchUser(string name) => new(ErrorCode.NotFound, AccountLookup.WithoutDomain(name) == name
         ? $"user '{UserName.ForLog(name)}' does not exist"
         : $"'{UserName.ForLog(name)}' is no local user; for accounts of a domain, see nasgate domain role and nasgate domain block");
@@ -270,17 +332,9 @@ internal sealed class UserDirectory
             throw new UserException(ErrorCode.Conflict, $"{last.Name} is the last administrator: give that role to another user first");
     }
 
-    private bool IsListed(AuthenticatedUser user) =>
-        _known.Newest.Users.TryGetValue(user.Name, out var now)
-        && !now.Disabled && now.Uid == user.Uid && now.Secret.AsSpan().SequenceEqual(user.Secret.Span);
-
-    private void RevokeGone(UserSnapshot before)
+    private void NoteList()
     {
-        foreach (var user in before.Users.Values)
-        {
-            if (!user.Disabled && !IsCurrent(AuthenticatedUser.Of(user))) Revoked?.Invoke(user);
-        }
-
+        NoteRights();
         Changed?.Invoke();
     }
 
@@ -314,10 +368,13 @@ internal sealed class UserDirectory
             var users = new Dictionary<string, UserRecord>(before.Users, UserName.Comparer);
             change(users, retired);
             RequireAdministratorLeft(before.Users.Values, users.Values);
-            await RequireOwnIdsAsync([.. IdsOf(users.Values).Except(IdsOf(before.Users.Values))], cancellation);
+
+            // A change concerns few users. Only their ids are looked for among the others.
+            var (left, came) = (Missing(before.Users, users), Missing(users, before.Users));
+            await RequireOwnIdsAsync([.. IdsOf(came).Distinct().Where(id => !HasId(before.Users.Values, id))], cancellation);
 
             // Ids are retired before they leave the list, so that a crash in between frees none.
-            var next = retired.WithGone(before.Users.Values, users.Values);
+            var next = retired.WithGone(left, left.Count == 0 ? [] : users.Values);
             var mustWrite = version == 0 || next.Format() != retired.Format();
             if (mustWrite && !await TryWriteAsync(next, version, cancellation)) continue;
 

@@ -33,11 +33,27 @@ internal sealed record UserRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SecondFactor? Factor { get; init; }
 
+    /// <summary>When the user was last enabled again. Earlier sessions and tokens stay void.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? EnabledAt { get; init; }
+
+    /// <summary>When the user got a role after having none. Earlier sessions that had one stay void, and so do tokens.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? RoleGivenAt { get; init; }
+
     /// <summary>Only for a user of the domain in the console. Such a record is never stored.</summary>
     [JsonIgnore]
     public (string Sid, AuthenticatedUser Ticket)? Domain { get; set; }
 
     public Caller ToCaller() => new(Uid, Gid, Groups.ToArray());
+
+    /// <summary>Whether a session or token of this user is still valid.</summary>
+    /// <param name="hadRole">It was issued with a role, and so ends with the loss of that.</param>
+    public bool Honours(DateTimeOffset issued, bool hadRole) =>
+        !Disabled && !(issued <= EnabledAt) && !(hadRole && (Role == Role.None || issued <= RoleGivenAt));
+
+    /// <summary>The time of issue for a new session or token. It is honoured even if another gateway's clock is ahead.</summary>
+    public DateTimeOffset IssueAt(DateTimeOffset now) => new[] { now, EnabledAt?.AddTicks(1), RoleGivenAt?.AddTicks(1) }.Max()!.Value;
 
     // The generated method would print the secret too.
     public override string ToString() => $"{Name} ({Uid}:{Gid})";

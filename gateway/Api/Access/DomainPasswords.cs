@@ -14,14 +14,18 @@ internal sealed class DomainPasswords(GatewayParts gateway, ConsoleUsers users)
 
     /// <summary>Gives a session the groups and the end of a ticket.</summary>
     public static Identity WithTicket(Identity identity, AuthenticatedUser ticket) =>
-        PackedIds.Pack(ticket) is { Length: <= PackedIds.BytesMax } ids
-            ? identity with { Ids = ids, Expires = ticket.TicketEnd!.Value }
+        WithGroups(identity, ticket) with { Expires = ticket.TicketEnd!.Value };
+
+    public static Identity WithGroups(Identity identity, AuthenticatedUser user) =>
+        PackedIds.Pack(user) is { Length: <= PackedIds.BytesMax } ids
+            ? identity with { Ids = ids }
             : throw new ApiException(403, "you are in too many groups of other domains to use the console");
 
-    /// <summary>The same for every name without the domain, so it reveals no account.</summary>
-    public string? AdviceFor(string name) => gateway.Users.Lookup is { Member: { } domain } lookup && lookup.Qualify(name) is null
-        ? $"users of the domain log in as NAME@{domain.Realm.ToLowerInvariant()}"
-        : null;
+    /// <summary>It depends only on the form of the name, so it reveals no account.</summary>
+    public string? AdviceFor(string name) => gateway.Users.Lookup is not { Member: { } domain } lookup ? null
+        : lookup.Qualify(name) is null && !AccountLookup.IsPrincipalName(name)
+            ? $"users of the domain log in as NAME@{domain.Realm.ToLowerInvariant()}"
+        : "if your password has expired or must be changed, first change it on a computer of the domain";
 
     /// <summary>Null if the domain refuses.</summary>
     public async Task<UserRecord?> CheckAsync(string name, string password, IPAddress client, CancellationToken cancellation)
@@ -34,8 +38,9 @@ internal sealed class DomainPasswords(GatewayParts gateway, ConsoleUsers users)
             // A client that hangs up must not keep its failure from being counted.
             if (await accounts.LogOnAsync(name, password, client, CancellationToken.None) is not { IsOfDomain: true } user) return null;
 
-            // An older record may lack the second factor.
+            // Older records may lack the second factor, or a cutoff that the new session must come after.
             await gateway.Administration.ReadAsync(cancellation);
+            await gateway.Users.Domain.ReadAsync(cancellation);
             return users.RecordOf(user);
         }
         catch (DomainUnavailableException error)

@@ -13,7 +13,7 @@ internal sealed record Identity(IdentityKind Kind, string Name, Role Role, strin
 
     public DateTimeOffset Expires { get; init; }
 
-    /// <summary>Only for the CSI driver, whose tokens are revoked by their age.</summary>
+    /// <summary>Only for people and the CSI driver, whose tokens can be revoked by their age.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public DateTimeOffset Issued { get; init; }
 

@@ -8,6 +8,8 @@ internal sealed class Logons(GatewayParts gateway, PasswordLogon passwords)
 {
     private const string Scheme = "Bearer ";
 
+    private readonly TokenOwners _owners = new(gateway);
+
     public PasswordLogon Passwords => passwords;
 
     public TokenSeal Tokens { get; } = new(gateway.Secret, gateway.Time);
@@ -37,12 +39,15 @@ internal sealed class Logons(GatewayParts gateway, PasswordLogon passwords)
         // A caller with the secret must be admitted even while the control plane is unreachable.
         if (claimed is { Kind: IdentityKind.Machine, Id: "" }) return claimed with { From = from };
 
+        var aborted = request.HttpContext.RequestAborted;
+        await _owners.FollowAsync(claimed, aborted);
+
         // The token may be newer than this gateway's copy of the records.
         if (!gateway.Administration.IsKnown || Admit(claimed) is null)
         {
-            await gateway.Administration.ReadAsync(request.HttpContext.RequestAborted);
-            await gateway.Users.Known.ReadAsync(request.HttpContext.RequestAborted);
-            if (claimed.Ids is not null) await gateway.Users.Domain.ReadAsync(request.HttpContext.RequestAborted);
+            await gateway.Administration.ReadAsync(aborted);
+            await gateway.Users.Known.ReadAsync(aborted);
+            if (claimed.Ids is not null || claimed.Kind == IdentityKind.Script) await gateway.Users.Domain.ReadAsync(aborted);
         }
 
         return Admit(claimed) is { } admitted ? admitted with { From = from } : null;
@@ -54,9 +59,6 @@ internal sealed class Logons(GatewayParts gateway, PasswordLogon passwords)
         var known = gateway.Administration.Known;
         if (known.EndedSessions.ContainsKey(claimed.Id)) return null;
         if (claimed.Kind == IdentityKind.Machine) return claimed;
-        if (claimed.Kind == IdentityKind.Script)
-            return known.Tokens.TryGetValue(claimed.Name, out var one) && one.Id == claimed.Id ? claimed with { Role = one.Role } : null;
-
-        return passwords.Readmit(claimed);
+        return claimed.Kind == IdentityKind.Script ? _owners.ReadmitScript(claimed) : passwords.Readmit(claimed);
     }
 }

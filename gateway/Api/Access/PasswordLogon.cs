@@ -20,18 +20,19 @@ internal sealed class PasswordLogon(GatewayParts gateway, AccountOperations acco
     /// <summary>Gives an identity the rights that its user has now. One whose second factor is missing has no role.</summary>
     public Identity Describe(Identity identity, UserRecord user)
     {
-        var factor = SecondFactors.StateOf(user, gateway.Administration.Known.SecondFactor);
+        var factor = accounts.Users.FactorOf(user);
         return identity with { Role = factor == FactorState.Missing ? Role.None : user.Role, Factor = factor, Stamp = StampOf(user) };
     }
 
     /// <summary>The same for the identity of a token; null if its session has ended.</summary>
     public Identity? Readmit(Identity claimed)
     {
-        var user = accounts.Users.Find(claimed.Name, claimed.FindDomainUser());
-        if (user is not { Disabled: false } || StampOf(user) != claimed.Stamp) return null;
+        var ticket = claimed.FindDomainUser();
+        var user = accounts.Users.Find(claimed.Name, ticket);
+        if (user is null || !user.Honours(claimed.Issued, hadRole: claimed.Role > Role.None) || StampOf(user) != claimed.Stamp) return null;
 
-        // The loss of the role ends the sessions that began with one.
-        return claimed.Role > Role.None && user.Role == Role.None ? null : Describe(claimed, user);
+        var now = user.Domain?.Ticket;
+        return Describe(ReferenceEquals(now, ticket) ? claimed : DomainPasswords.WithGroups(claimed, now!), user);
     }
 
     /// <param name="code">Null if the user has given none.</param>
@@ -40,6 +41,7 @@ internal sealed class PasswordLogon(GatewayParts gateway, AccountOperations acco
         var user = await CheckAsync(name, password, from, cancellation)
             ?? throw new ApiException(401, "wrong user name or password", _domain.AdviceFor(name));
         var identity = Describe(new Identity(IdentityKind.Person, user.Name, Role.None, from), user);
+        identity = identity with { Issued = user.IssueAt(gateway.Time.GetUtcNow()) };
         if (user.Domain is var (_, ticket)) identity = DomainPasswords.WithTicket(identity, ticket);
         if (user.Factor is null) return identity;
         if (string.IsNullOrEmpty(code))
@@ -59,7 +61,7 @@ internal sealed class PasswordLogon(GatewayParts gateway, AccountOperations acco
         await Task.Delay(wait, gateway.Time, cancellation);
 
         var user = await gateway.Users.FindAsync(name, cancellation);
-        var isOfDomain = user is null && qualified is not null;
+        var isOfDomain = user is null && gateway.Users.Lookup.MayName(name);
         if (isOfDomain) user = await _domain.CheckAsync(name, password, address, cancellation);
         if ((isOfDomain || gateway.Users.HasPassword(user, password)) && user is { Disabled: false })
         {

@@ -26,6 +26,8 @@ internal static class PersonalRoutes
     {
         if (caller.Kind == IdentityKind.Driver) return route.AdmitsDriver ? null : new(403, "this token is only for claims");
         if (caller.Role >= route.Role) return null;
+        if (caller is { Kind: IdentityKind.Script, Role: Role.None })
+            return new(403, "the maker of this token must set up a second factor first", "nasgate token list names the maker");
         if (caller.Factor == FactorState.Missing && !OfEnrolment.Contains($"{route.Method} {route.Path}"))
             return new(403, "you must set up a second factor first", "run nasgate account enrol") { Needs = LogonStep.Enrolment };
 

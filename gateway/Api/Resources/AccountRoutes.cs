@@ -44,7 +44,7 @@ internal static class AccountRoutes
         // This gateway may have admitted the session by an older list of users.
         if (PasswordLogon.StampOf(user) != call.Identity.Stamp) throw new ApiException(401, "you are not logged in", "run nasgate login");
 
-        var identity = logons.Passwords.Describe(call.Identity, await change(user));
+        var identity = logons.Passwords.Describe(call.Identity, await change(user)) with { Issued = user.IssueAt(call.Now) };
         if (user.Domain is var (_, ticket)) identity = DomainPasswords.WithTicket(identity, ticket) with { Expires = identity.Expires };
         return Session.Of(identity, logons.Tokens.Seal(identity));
     }

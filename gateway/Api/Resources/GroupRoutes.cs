@@ -3,7 +3,7 @@ using Gateway.Users;
 
 namespace Gateway.Api.Resources;
 
-/// <summary>Names for gids.</summary>
+/// <summary>Names for gids, and their members.</summary>
 internal static class GroupRoutes
 {
     public static IEnumerable<Route> All =>
@@ -13,6 +13,10 @@ internal static class GroupRoutes
         new Route("POST groups", Role.Administrator, "group add", "Add a group").Does<NewGroup>(AddAsync),
         new Route("DELETE groups/{name}", Role.Administrator, "group remove", "Remove a group that has no members")
             .Does(call => call.Operations.Groups.RemoveAsync(call["name"], call.Aborted)),
+        new Route("PUT groups/{name}/members/{user}", Role.Administrator, "group add-member", "Add a user to a group, given by name or gid")
+            .Does(call => call.Operations.Groups.AddMemberAsync(call["name"], call["user"], call.Aborted)),
+        new Route("DELETE groups/{name}/members/{user}", Role.Administrator, "group remove-member", "Remove a user from a group")
+            .Does(call => call.Operations.Groups.RemoveMemberAsync(call["name"], call["user"], call.Aborted)),
     ];
 
     private static Task AddAsync(ApiCall call, NewGroup group)

@@ -68,6 +68,13 @@ internal sealed record Session(string Name, Role Role, DateTimeOffset Expires, s
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public FactorState? SecondFactor { get; init; }
 
+    /// <summary>Only for the token of a script, if its maker was recorded.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? MadeBy { get; init; }
+
+    public static Session Of(string name, TokenRecord record, string? token = null) =>
+        new(name, record.Role, record.Expires, token) { MadeBy = TokenMaker.Of(record.Id)?.Name };
+
     public static Session Of(Identity identity, string? token) =>
         new(identity.Name, identity.Role, identity.Expires, token) { SecondFactor = identity.Factor };
 }

@@ -1,4 +1,5 @@
 using Gateway.Api.Access;
+using Gateway.Cluster;
 using Gateway.Operations;
 using Gateway.Users;
 
@@ -17,16 +18,21 @@ internal static class TokenRoutes
     ];
 
     private static async Task<List<Session>> ListAsync(ApiCall call) =>
-    [
-        .. (await call.Operations.Tokens.ListAsync(call.Aborted))
-            .Select(token => new Session(token.Key, token.Value.Role, token.Value.Expires, null)),
-    ];
+        [.. (await call.Operations.Tokens.ListAsync(call.Aborted)).Select(token => Session.Of(token.Key, token.Value))];
+
+    // What a person's token makes is that person's too.
+    private static TokenMaker MakerOf(ApiCall call) => call.Identity switch
+    {
+        { Kind: IdentityKind.Person } person => call.Operations.Tokens.Makers.MakerOf(person.Name, person.FindDomainUser()),
+        { Kind: IdentityKind.Script } script when TokenMaker.Of(script.Id) is { Uid: not null } maker => maker,
+        var other => new TokenMaker(other.Origin.User!, call.Now),
+    };
 
     private static async Task<Session> AddAsync(ApiCall call, NewToken wanted)
     {
         call.Subject = $"{UserName.ForLog(wanted.Name)}, {ApiJson.NameOf(wanted.Role)}";
-        var token = await call.Operations.Tokens.AddAsync(wanted, TokenSeal.NewId(), call.Aborted);
+        var token = await call.Operations.Tokens.AddAsync(wanted, MakerOf(call).ToId(TokenSeal.NewId()), call.Aborted);
         var identity = new Identity(IdentityKind.Script, wanted.Name, token.Role) { Id = token.Id, Expires = token.Expires };
-        return new Session(wanted.Name, token.Role, token.Expires, call.Api.Logons.Tokens.Seal(identity));
+        return Session.Of(wanted.Name, token, call.Api.Logons.Tokens.Seal(identity));
     }
 }

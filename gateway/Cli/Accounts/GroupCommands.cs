@@ -11,9 +11,10 @@ internal sealed class GroupCommands(Verbs verbs)
 {
     private readonly Argument<string> _name = Verbs.Argument("NAME", "the group's name");
     private readonly Argument<string> _nameOrGid = Verbs.Argument("NAME", "the group's name or gid");
+    private readonly Argument<string> _user = Verbs.Argument("USER", "the user's name");
     private readonly Option<uint?> _gid = Verbs.Option<uint?>("--gid", "numeric id for NFS; one that was never used if omitted", "GID");
 
-    public Command Group() => new("group", "Manage groups; user set --groups changes their members")
+    public Command Group() => new("group", "Manage groups and their members")
     {
         verbs.Make("add", "Add a group", [_name, _gid, verbs.Json], AddAsync),
         verbs.Make("list", "List the groups", [verbs.Json], run =>
@@ -26,6 +27,14 @@ internal sealed class GroupCommands(Verbs verbs)
         verbs.Change(
             "remove", "Remove a group that has no members", [_name], run => run.SendAsync($"DELETE groups/{run.Get(_name)}"),
             run => $"removed group {run.Get(_name)}"),
+        verbs.Change(
+            "add-member", "Add a user to a group; other members and groups stay", [_nameOrGid, _user],
+            run => run.SendAsync($"PUT groups/{run.Get(_nameOrGid)}/members/{run.Get(_user)}"),
+            run => $"{run.Get(_user)} is a member of {run.Get(_nameOrGid)}"),
+        verbs.Change(
+            "remove-member", "Remove a user from a group; this applies to running sessions too", [_nameOrGid, _user],
+            run => run.SendAsync($"DELETE groups/{run.Get(_nameOrGid)}/members/{run.Get(_user)}"),
+            run => $"removed {run.Get(_user)} from {run.Get(_nameOrGid)}"),
     };
 
     /// <summary>Finds a group by name or gid; null if it does not exist.</summary>

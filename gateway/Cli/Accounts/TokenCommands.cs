@@ -14,17 +14,19 @@ internal sealed class TokenCommands(Verbs verbs)
     {
         Add(),
         verbs.Make("list", "List the tokens", [verbs.Json], run =>
-            run.ListAsync<Session>($"GET tokens", "name,role,expires", token => [token.Name, token.Role, token.Expires])),
-        verbs.Make("show", "Show a token's role and expiry", [_name, verbs.Json], async run =>
+            run.ListAsync<Session>($"GET tokens", "name,role,expires,made by", one => [one.Name, one.Role, one.Expires, MakerOf(one)])),
+        verbs.Make("show", "Show a token's role, expiry and maker", [_name, verbs.Json], async run =>
         {
             var token = (await run.AskAsync<List<Session>>($"GET tokens")).Find(one => one.Name == run.Get(_name))
                 ?? throw OperationException.NotFound("token", run.Get(_name));
-            run.PrintFields(token, ("name", token.Name), ("role", token.Role), ("expires", token.Expires));
+            run.PrintFields(token, ("name", token.Name), ("role", token.Role), ("expires", token.Expires), ("made by", MakerOf(token)));
         }),
         verbs.Change(
             "remove", "Revoke a token", [_name], run => run.SendAsync($"DELETE tokens/{run.Get(_name)}"),
             run => $"revoked token {run.Get(_name)}"),
     };
+
+    private static string MakerOf(Session token) => token.MadeBy ?? "unknown";
 
     private Command Add()
     {

@@ -40,7 +40,7 @@ internal sealed class UserCalls(Invocation run)
             .ToDictionary(group => group.Name!, group => group.Gid),
         async (_, control) => Administration.Read(await control.ReadAsync(AdministrationRecord.Key, run.Stop)).Groups);
 
-    private async Task<T> AskAsync<T>(Func<Task<T>> online, Func<UserOperations, IControlPlane, Task<T>> offline)
+    public async Task<T> AskAsync<T>(Func<Task<T>> online, Func<UserOperations, IControlPlane, Task<T>> offline)
     {
         T answer = default!;
         await SendAsync(async () => answer = await online(), async (users, control) => answer = await offline(users, control));

@@ -24,15 +24,13 @@ internal sealed class UserCommands(Verbs verbs)
         verbs.Make("list", "List the users", [verbs.Json], async run => UserTable.Write(run, await new UserCalls(run).ListAsync())),
         verbs.Make("show", "Show a user", [_name, verbs.Json], ShowAsync),
         verbs.Make("set", "Change a user's role or groups", [_name, _role, _gid, _groups, verbs.Json], SetAsync),
-        verbs.Change(
-            "remove", "Remove a user; the user's files are kept", [_name], run => new UserCalls(run).RemoveAsync(run.Get(_name)),
-            run => $"removed user {run.Get(_name)}"),
+        Dismiss("remove", "Remove a user; the user's files are kept", "removed user", (calls, name) => calls.RemoveAsync(name)),
         Change("passwd", "Set a user's password", [_fromInput], "changed the password of", run =>
             new(UserInput.ReadPassword(run.Get(_fromInput)))),
         verbs.Change(
             "unenrol", "Remove a user's second factor, as when the phone is lost", [_name],
             run => new UserCalls(run).RemoveFactorAsync(run.Get(_name)), run => $"removed the second factor of {run.Get(_name)}"),
-        Change("disable", "Disable a user", [], "disabled user", _ => new(Disabled: true)),
+        Dismiss("disable", "Disable a user", "disabled user", (calls, name) => calls.ChangeAsync(name, new(Disabled: true))),
         Change("enable", "Enable a disabled user", [], "enabled user", _ => new(Disabled: false)),
     };
 
@@ -40,6 +38,16 @@ internal sealed class UserCommands(Verbs verbs)
         verbs.Change(
             verb, description, [_name, .. options], run => new UserCalls(run).ChangeAsync(run.Get(_name), change(run)),
             run => $"{done} {run.Get(_name)}");
+
+    // The tokens are read first, because callers who dismiss themselves cannot read afterwards.
+    private Command Dismiss(string verb, string description, string done, Func<UserCalls, string, Task> dismiss) =>
+        verbs.Make(verb, description, [_name, verbs.Json], async run =>
+        {
+            var (calls, name) = (new UserCalls(run), run.Get(_name));
+            var tokens = await UserTokens.ListAsync(run);
+            await dismiss(calls, name);
+            UserTokens.Write(run, $"{done} {name}", name, tokens);
+        });
 
     private async Task AddAsync(Invocation run)
     {

@@ -54,7 +54,7 @@ internal class InodeAccess(SidMap sids)
     /// </summary>
     public virtual bool AllowsTraversal(IRowReader rows, ulong number, in Inode inode, SecurityToken token)
     {
-        if (token.IsAdministrator) return true;
+        if (token.PassesAll) return true;
         return HasDescriptor(inode)
             ? token.BypassesTraversal || AccessCheck.AllowsTraversal(DescriptorOf(rows, number, inode), token)
             : Allows(rows, number, inode, token.Caller, Permissions.Execute);

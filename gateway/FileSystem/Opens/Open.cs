@@ -75,7 +75,7 @@ public sealed class Open
     /// <summary>The name of the stream; empty for the main content.</summary>
     public ReadOnlyMemory<byte> StreamName { get; internal set; }
 
-    public SecurityToken Token { get; private set; }
+    public SecurityToken Token { get; internal set; }
 
     /// <summary>The caller for operations through this open. They do not break the caching of its holder.</summary>
     public Caller Caller { get; private set; }

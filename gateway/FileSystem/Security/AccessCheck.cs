@@ -48,6 +48,9 @@ public static class AccessCheck
         }
 
         if (descriptor.IsExecutableByReaders && (granted & AccessMask.ReadData) != 0) granted |= AccessMask.Execute;
+
+        // Like a privilege, this is not subject to deny entries.
+        if (token.ManagesPermissions) granted |= SecurityToken.ManagingRights;
         return granted & AccessMask.FileAll;
     }
 
@@ -118,7 +121,7 @@ public static class AccessCheck
     /// True when a token with WRITE_OWNER may assign <paramref name="owner"/>: itself or one of its groups, or any owner if it is an
     /// administrator (MS-DTYP 2.5.3.4.4; STATUS_INVALID_OWNER otherwise).
     /// </summary>
-    public static bool AllowsOwner(Sid owner, SecurityToken token) => token.IsAdministrator || token.Contains(owner);
+    public static bool AllowsOwner(Sid owner, SecurityToken token) => token.ManagesPermissions || token.Contains(owner);
 
     public static bool IsOwner(SecurityDescriptor descriptor, SecurityToken token) =>
         descriptor.Owner is { } owner && token.Contains(owner);

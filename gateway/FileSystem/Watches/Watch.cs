@@ -41,7 +41,7 @@ public sealed class Watch : IDisposable
     public bool Subtree { get; }
 
     /// <summary>Only changes in the subdirectories that this user may list are reported. Null reports all.</summary>
-    public SecurityToken? Reader { get; init; }
+    public SecurityToken? Reader { get; set; }
 
     /// <summary>Returns the events since the last request, or waits for the next one.</summary>
     /// <param name="bytesMax">The most that the result may hold, counted as <see cref="WatchEvent.Bytes"/>; Overflow beyond that.</param>

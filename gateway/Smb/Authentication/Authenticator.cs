@@ -58,9 +58,6 @@ internal sealed class Authenticator
     /// <summary>The mechanism hints for the NEGOTIATE response.</summary>
     public byte[] Hints => SpnegoWriter.NegotiateHints(Mechanisms);
 
-    /// <summary>True if the logon is still valid: the user has not been disabled or removed, and the password is unchanged.</summary>
-    public bool IsCurrent(AuthenticatedUser user) => _users.IsCurrent(user);
-
     /// <summary>Begins a logon. Each sequence of SESSION_SETUP requests needs one, including a reauthentication.</summary>
     public LogonExchange Begin(IPAddress client) => new(this, client);
 

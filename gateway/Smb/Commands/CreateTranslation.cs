@@ -40,7 +40,7 @@ internal static class CreateTranslation
             AllocationBytes = call.AllocationBytes,
             Descriptor = descriptor,
             ExtendedAttributes = extendedAttributes,
-            Token = tree.Token,
+            Token = (OpenDisposition)call.Disposition == OpenDisposition.Open ? tree.Token.ToOpen((AccessMask)call.Access) : tree.Token,
             ReadOnlyShare = tree.Share.IsReadOnly,
             Caching = call.Past is null ? call.Caching : CachingRequest.None,
             Client = call.Request.Connection.ClientGuid,

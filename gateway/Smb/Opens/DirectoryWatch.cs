@@ -30,4 +30,10 @@ internal sealed class DirectoryWatch
         open.OnClosing(added.Dispose);
         return added;
     }
+
+    /// <summary>Later changes are reported as far as this token may see them.</summary>
+    public void ReadAs(SecurityToken reader)
+    {
+        lock (_gate) _watch?.Reader = reader;
+    }
 }

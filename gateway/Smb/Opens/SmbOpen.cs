@@ -30,6 +30,7 @@ internal sealed partial class SmbOpen
         Share = tree.Share;
         _tree = tree;
         _session = tree.Session;
+        _user = tree.Session.User;
         ClientGuid = tree.Session.ClientGuid;
         Queries = new QueryState(this);
     }
@@ -144,8 +145,10 @@ internal sealed partial class SmbOpen
             File = file;
             Action = action;
             _state = State.Connected;
-            return true;
         }
+
+        CatchUp();
+        return true;
     }
 
     /// <inheritdoc cref="TryConnect(Open, CreateAction)"/>
@@ -158,8 +161,10 @@ internal sealed partial class SmbOpen
             Pipe = pipe;
             Action = CreateAction.Opened;
             _state = State.Connected;
-            return true;
         }
+
+        CatchUp();
+        return true;
     }
 
     /// <summary>True for the one caller that ends the open; it continues with <see cref="TearDownAsync"/>.</summary>

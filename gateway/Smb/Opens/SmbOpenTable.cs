@@ -97,10 +97,13 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
 
     /// <summary>
     /// Reconnects a durable open through this tree. Returns ObjectNameNotFound if another request got there first. If the session or tree
-    /// has ended meanwhile, returns the status for that, and the open keeps waiting.
+    /// has ended meanwhile, returns the status for that, and the open keeps waiting. An open that its user could no longer make is closed.
     /// </summary>
     public async ValueTask<NtStatus> ReattachAsync(SmbOpen open, TreeConnect tree)
     {
+        if (await open.AdmitAsync(tree) is not FileStatus.Ok and var refusal)
+            return refusal is FileStatus.AccessDenied or FileStatus.Unavailable ? refusal.ToNtStatus() : NtStatus.ObjectNameNotFound;
+
         lock (_sync)
         {
             if (!open.TryReattach(tree))
@@ -110,6 +113,8 @@ internal sealed class SmbOpenTable(TimeProvider time, SmbLimits limits)
                 _ofSessions.Add(tree.Session, opens = []);
             opens.Add(open);
         }
+
+        open.CatchUp();
 
         // Checked only now, as for new opens. Otherwise the open could neither be closed nor reconnected.
         if (tree.Session.State != SmbSessionState.Ended && !tree.IsDisconnected)

@@ -21,7 +21,7 @@ internal static class SessionCompletion
         if (status != NtStatus.Success) return status;
 
         // Checked after the session is in the table, so that a concurrent revocation finds and ends it.
-        if (!request.Server.IsCurrent(user))
+        if (!request.Server.IsCurrent(user) || !request.Server.TryRenew(session))
         {
             await request.Server.EndSessionAsync(session, keepsDurable: false);
             return NtStatus.LogonFailure;

@@ -39,7 +39,7 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
 
     public string UserName => User.Name;
 
-    /// <summary>The user's identity for access checks. Created at each logon.</summary>
+    /// <summary>The user's identity for access checks. Created at each logon, and when the rights of the user change.</summary>
     public SecurityToken Token => Volatile.Read(ref _identity)!.Token;
 
     /// <summary>An anonymous session, which may only list shares and use those for guests.</summary>
@@ -119,12 +119,13 @@ internal sealed class SmbSession(ulong id, SmbConnection connection)
     internal bool IsOfUser(AuthenticatedUser user) =>
         Volatile.Read(ref _identity) is { } identity && identity.User.Name == user.Name && identity.User.Uid == user.Uid;
 
-    /// <summary>Replaces the user after a reauthentication; false if the session has ended.</summary>
-    internal bool TryReplaceUser(AuthenticatedUser user, SecurityToken token)
+    /// <summary>Replaces the user after a reauthentication or a change of its rights; false if the session has ended.</summary>
+    /// <param name="expected">If given, the result is also false unless the session still has this user.</param>
+    internal bool TryReplaceUser(AuthenticatedUser user, SecurityToken token, AuthenticatedUser? expected = null)
     {
         lock (_gate)
         {
-            if (_state != SmbSessionState.Valid) return false;
+            if (_state != SmbSessionState.Valid || (expected is not null && !ReferenceEquals(expected, User))) return false;
 
             Volatile.Write(ref _identity, new Identity(user, token));
             return true;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Gateway.FileSystem.Security;
 
 namespace Gateway.Users.Domains;
 
@@ -7,6 +8,8 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
 {
     /// <summary>The ids that one report asks a domain controller for. Further ones are shown as numbers until the next report.</summary>
     private const int LearnedMax = 1000;
+
+    private const int PrincipalLettersMax = 256;
 
     private const string NoMember = "the cluster is no member of Active Directory";
 
@@ -33,6 +36,13 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
         var isOurs = UserName.Comparer.Equals(place, record.ShortName) || UserName.Comparer.Equals(place, record.Realm);
         return isOurs && account.Length > 0 ? $@"{record.ShortName}\{account}" : null;
     }
+
+    /// <summary>Whether only a controller can tell who is meant. A user principal name may have any suffix.</summary>
+    public bool MayName(string name) => Qualify(name) is not null
+        || (Member is not null && IsPrincipalName(name) && !users.Newest.Users.ContainsKey(name));
+
+    public static bool IsPrincipalName(string name) => name.Length <= PrincipalLettersMax && name.Split('@') is [[_, ..], [_, ..]]
+        && !name.Any(letter => char.IsControl(letter) || letter is '\\' or '/');
 
     /// <summary>The name of a user's private folder: <c>ann@corp.test</c> for <c>CORP\ann</c>, as with SSSD. Null for a computer.</summary>
     public string? FolderOf(string user) => WithoutDomain(user) is var account && account == user ? user
@@ -62,7 +72,7 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
     /// <summary>Null if there is no such account, and for a name without the domain.</summary>
     /// <exception cref="OperationException">No domain controller answers.</exception>
     public async Task<DomainAccount?> FindAsync(string name, CancellationToken cancellation) =>
-        Qualify(name) is null ? null : await AskAsync(accounts => accounts.FindAsync(name, cancellation), null);
+        MayName(name) ? await AskAsync(accounts => accounts.FindAsync(name, cancellation), null) : null;
 
     /// <exception cref="OperationException">There is no such account, or no domain controller answers.</exception>
     public async Task<DomainAccount> RequireAsync(string name, CancellationToken cancellation) =>
@@ -78,8 +88,17 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
     /// <summary>A user with the groups of their next ticket. Null if the domain has no such user.</summary>
     /// <exception cref="OperationException">No domain controller answers.</exception>
     public async Task<AuthenticatedUser?> FindUserAsync(uint uid, CancellationToken cancellation) =>
-        Contains(uid) && await AskAsync(accounts => accounts.ListGroupsAsync(uid, cancellation), []) is [var gid, ..] groups
-            ? new AuthenticatedUser { Name = NameOf(uid), Uid = uid, Gid = gid, Groups = groups }
+        Contains(uid)
+        && await AskAsync(accounts => accounts.FindStandingAsync(uid, cancellation), AccountStanding.Absent) is { Gids: [var gid, ..] } now
+            ? new AuthenticatedUser
+            {
+                Name = NameOf(uid),
+                Uid = uid,
+                Gid = gid,
+                Groups = now.Gids,
+                OtherSids = now.OtherSids,
+                IsDisabled = !now.IsEnabled,
+            }
             : null;
 
     /// <summary>A hint for a name that was not found; null unless an account of the domain may have been meant.</summary>
@@ -87,7 +106,7 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
     {
         var hasDomain = WithoutDomain(name) != name;
         if (Member is not { ShortName: { } prefix } record) return hasDomain ? NoMember : null;
-        if (Qualify(name) is not null) return $"check its logon name in {record.Realm}";
+        if (Qualify(name) is not null) return $"check its logon name in {record.Realm}, and that its RID is below {DomainIds.Count}";
         if (hasDomain) return $"only accounts of {prefix} can be named";
         if (await GuessAsync(name, cancellation) is { } same) return $"did you mean '{same.Name}'?";
 

@@ -42,6 +42,9 @@ internal sealed record DomainRecord
     /// <summary>Blocked while no controller answered, so their ids are unknown. Such as <c>CORP\ann</c>.</summary>
     public IReadOnlyList<string> BlockedNames { get => field ?? []; init; }
 
+    /// <summary>Null for none.</summary>
+    public IReadOnlyList<Cutoff>? Cutoffs { get; init; }
+
     /// <summary>The principal with which the cluster logs on to Active Directory, such as <c>FILES$</c>.</summary>
     public string? Account { get; init; }
 
@@ -77,11 +80,15 @@ internal sealed record DomainRecord
 
     public DomainRecord WithoutKeys() => this with { Keytab = null, Keys = null };
 
+    public DomainRecord WithCutoffs(IEnumerable<Cutoff> added, DateTimeOffset now) =>
+        this with { Cutoffs = Cutoff.Merge(Cutoffs, added, now) };
+
     public string ToJson() => JsonSerializer.Serialize(this, DomainJson.Default.DomainRecord);
 
     private bool HasGaps() =>
         Names.Concat(Servers).Concat(BlockedNames).Concat(Blocked.Select(one => one?.Name)).Concat(Former.Select(one => one?.Sid))
             .Any(string.IsNullOrEmpty)
+        || Cutoffs?.Any(one => one is null) == true
         || Keys?.ListSets().Any(set => set?.Keytab is null) == true;
 }
 

@@ -22,7 +22,7 @@ internal interface IDomainAccounts
     /// <summary>Waits a second at most. Omits the ids that are still unknown then.</summary>
     ValueTask<IReadOnlyList<DomainAccount>> FindAsync(IReadOnlyCollection<uint> ids, CancellationToken cancellation);
 
-    /// <param name="name"><c>CORP\ann</c>, <c>ann@corp.test</c> or <c>ann</c>.</param>
+    /// <param name="name"><c>CORP\ann</c>, <c>ann@corp.test</c>, <c>ann</c>, or a user principal name.</param>
     /// <exception cref="DomainUnavailableException">It is unknown whether the account exists.</exception>
     ValueTask<DomainAccount?> FindAsync(string name, CancellationToken cancellation);
 
@@ -30,9 +30,13 @@ internal interface IDomainAccounts
     /// <exception cref="DomainUnavailableException">No controller answers.</exception>
     ValueTask<IReadOnlyList<DomainAccount>> SearchAsync(string beginning, CancellationToken cancellation);
 
-    /// <summary>Returns the gids that a user's next ticket would have, the primary one first.</summary>
+    /// <summary>Asks a controller about a user or computer, for as long as that takes.</summary>
     /// <exception cref="DomainUnavailableException">No controller answers.</exception>
-    ValueTask<IReadOnlyList<uint>> ListGroupsAsync(uint uid, CancellationToken cancellation);
+    Task<AccountStanding> AskStandingAsync(uint uid);
+
+    /// <summary>The same for a command: in limited time, or else from the cache. The result has the groups.</summary>
+    /// <exception cref="DomainUnavailableException">No controller answers, or it does not tell the groups.</exception>
+    ValueTask<AccountStanding> FindStandingAsync(uint uid, CancellationToken cancellation);
 
     /// <summary>Gets a ticket for this cluster with a password, and accepts it. So a false KDC proves nothing. Null if refused.</summary>
     /// <exception cref="DomainUnavailableException">No controller answers.</exception>

@@ -13,8 +13,8 @@ namespace Gateway.Users.Domains;
 internal readonly record struct TicketLogon(
     LogonFailure Failure, byte[] Reply, string Principal = "", AuthenticatedUser? User = null, GssContext? Context = null);
 
-/// <summary>Logons by Kerberos ticket, for all protocols. It asks no domain controller. Any thread.</summary>
-internal sealed class TicketAcceptor(KnownDomain domains, KnownUsers users, TimeProvider time)
+/// <summary>Logons by Kerberos ticket, for all protocols. They succeed without a domain controller too. Any thread.</summary>
+internal sealed class TicketAcceptor(KnownDomain domains, KnownUsers users, AccountStandings standings, TimeProvider time)
 {
     private readonly ReplayCache _replays = new();
 
@@ -72,7 +72,18 @@ internal sealed class TicketAcceptor(KnownDomain domains, KnownUsers users, Time
         // A client whose clock is behind still presents a ticket that has just ended. It would otherwise log on again without end.
         var now = time.GetUtcNow();
         var end = ticket.End > now ? ticket.End : now + ticket.Valid;
-        return new TicketLogon(LogonFailure.None, ticket.Reply, User: user with { TicketEnd = end });
+        user = user with { TicketEnd = end };
+        if (!user.IsOfDomain) return new TicketLogon(LogonFailure.None, ticket.Reply, User: user);
+        if (!await standings.CheckAsync(user, cancellation))
+            return Refuse(client, new TicketRefusal(LogonFailure.Unavailable, $"{AccountStandings.AccountsMax} accounts are logged on"));
+
+        user = standings.Apply(user);
+        if (!user.IsDisabled && !domain.Blocks(user)) return new TicketLogon(LogonFailure.None, ticket.Reply, User: user);
+
+        var cause = user.IsDisabled
+            ? "is disabled, expired or deleted in the domain, or the cluster's account may not read its entry"
+            : "is blocked; see nasgate domain status";
+        return Refuse(client, new TicketRefusal(LogonFailure.Disabled, $"{UserName.ForLog(ticket.Principal)} {cause}"));
     }
 
     private TicketLogon Refuse(IPAddress client, TicketRefusal refusal)

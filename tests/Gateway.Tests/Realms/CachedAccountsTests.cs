@@ -1,4 +1,5 @@
 using System.Text;
+using Gateway.FileSystem.Security;
 using Gateway.Protocol.Ldap;
 using Gateway.Realms;
 using Gateway.Tests.Kerberos;
@@ -13,8 +14,9 @@ public sealed class CachedAccountsTests : RealmFixture, IDirectoryLink
     private CachedAccounts _accounts = null!;
     private Func<Task<List<LdapEntry>>> _answer = null!;
     private int _searches;
+    private bool _isOfPrincipal;
 
-    private DomainBlocks Blocks => new(Users.Domain, _accounts);
+    private DomainBlocks Blocks => new(Users.Domain, _accounts, Time);
 
     [SetUp]
     public void Create()
@@ -79,7 +81,54 @@ public sealed class CachedAccountsTests : RealmFixture, IDirectoryLink
         Answer();
 
         Assert.That(await _accounts.FindAsync([Ann.Id], default), Is.Empty);
-        Assert.That(await _accounts.ListGroupsAsync(Ann.Id, default), Is.Empty);
+        Assert.That(await _accounts.FindStandingAsync(Ann.Id, default), Is.SameAs(AccountStanding.Absent));
+    }
+
+    [Test]
+    public async Task A_command_waits_15_seconds([Values] bool isAnswered)
+    {
+        var slow = new TaskCompletionSource<List<LdapEntry>>();
+        _answer = () => slow.Task;
+        var finding = _accounts.FindAsync("ann", default).AsTask();
+        Time.Advance(TimeSpan.FromSeconds(isAnswered ? 14 : 15));
+        if (isAnswered) slow.SetResult([Entry("ann", 1104)]);
+
+        await Assert.ThatAsync(() => finding, isAnswered ? Is.EqualTo(Ann) : Throws.TypeOf<DomainUnavailableException>());
+    }
+
+    [TestCase("512", "0", true)]
+    [TestCase("512", "9223372036854775807", true)]
+    [TestCase("528", "", true)]
+    [TestCase("514", "0", false)]
+    [TestCase("512", "1", false)]
+    public async Task The_standing_has_the_state_and_all_groups_of_domains(string control, string expires, bool isEnabled)
+    {
+        Sid[] groups = [TestRealm.Ids.Domain.With(1200), TestRealm.Ids.Domain.With(513), TestRealm.Ids.Domain.With(250_002), WellKnownSids.Administrators];
+        var texts = new[] { ("primaryGroupID", "513"), ("userAccountControl", control), ("accountExpires", expires) }.Select(one => (Name: one.Item1, Value: Encoding.UTF8.GetBytes(one.Item2)));
+        Answer(new LdapEntry("CN=ann", texts.Concat(groups.Select(sid => (Name: "tokenGroups", Value: sid.ToBytes()))).ToLookup(one => one.Name, one => one.Value)));
+        Users.Domain.Accounts = _accounts;
+        var user = (await Users.Lookup.FindUserAsync(Ann.Id, default))!;
+
+        Assert.That(user.IsDisabled, Is.Not.EqualTo(isEnabled));
+        Assert.That(user.Groups, Is.EqualTo(new[] { 400_513u, 401_200u }));
+        Assert.That(user.OtherSids, Is.EqualTo([groups[2]]));
+    }
+
+    [TestCase("first.last@corp.test")]
+    [TestCase("First.Last@example.test")]
+    public async Task A_principal_name_finds_and_blocks_its_account(string name)
+    {
+        _answer = () => Task.FromResult<List<LdapEntry>>(_isOfPrincipal ? [Entry("ann", 1104, principal: name.ToLowerInvariant())] : []);
+        Users.Domain.Accounts = _accounts;
+        Assert.That(await Users.Lookup.FindAsync(name, default), Is.EqualTo(Ann));
+
+        await Blocks.BlockAsync(name, default);
+        Assert.That(Record.Blocked.Single(), Is.EqualTo(Ann));
+        await Blocks.UnblockAsync(name, default);
+        Assert.That((Record.Blocked.Count, Record.Cutoffs!.Single().Id), Is.EqualTo((0, Ann.Id)));
+
+        GoAway();
+        Assert.That(await _accounts.FindAsync(name, default), Is.EqualTo(Ann));
     }
 
     [Test]
@@ -147,12 +196,14 @@ public sealed class CachedAccountsTests : RealmFixture, IDirectoryLink
     Task<List<LdapEntry>> IDirectoryLink.SearchAsync(DomainRecord domain, LdapSearch search)
     {
         _searches++;
+        _isOfPrincipal = LdapRequests.Search(1, search with { Attributes = [] }).AsSpan().IndexOf("userPrincipalName"u8) >= 0;
         return _answer();
     }
 
-    private static LdapEntry Entry(string name, uint rid, string groupType = "") => new(name, new Dictionary<string, byte[]>
+    private static LdapEntry Entry(string name, uint rid, string groupType = "", string principal = "") => new(name, new Dictionary<string, byte[]>
     {
         ["sAMAccountName"] = Encoding.UTF8.GetBytes(name),
+        ["userPrincipalName"] = Encoding.UTF8.GetBytes(principal),
         ["objectSid"] = TestRealm.Ids.Domain.With(rid).ToBytes(),
         ["groupType"] = Encoding.UTF8.GetBytes(groupType),
     }.ToLookup(pair => pair.Key, pair => pair.Value));

@@ -93,12 +93,11 @@ public sealed class KnownUsersTests
     [Test]
     public async Task Who_is_removed_by_another_gateway_is_revoked_here()
     {
-        var revoked = new TaskCompletionSource<string>();
-        _users.Revoked += user => revoked.TrySetResult(user.Name);
-        await _users.FindAsync("ann", default);
+        var (ann, revoked) = (AuthenticatedUser.Of((await _users.FindAsync("ann", default))!), new TaskCompletionSource<bool>());
+        _users.RightsChanged += () => revoked.TrySetResult(!_users.IsCurrent(ann));
         await using var watch = new UserWatch(_control, _users, new BackgroundLoops(_time), NullLogger.Instance);
         await _directory.Users().RemoveAsync("ann", default);
-        Assert.That(await revoked.Task, Is.EqualTo("ann"));
+        Assert.That(await revoked.Task);
     }
 
     [Test]

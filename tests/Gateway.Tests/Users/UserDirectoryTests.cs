@@ -101,10 +101,10 @@ public sealed class UserDirectoryTests
     {
         var users = _control.Users();
         var revoked = new List<string>();
-        users.Revoked += user => revoked.Add(user.Name);
         foreach (var name in new[] { "ann", "ben", "cy", "dan" }) await users.AddAsync(new NewUser(name, "p"), default);
 
         var loggedOn = (await users.ListAsync(default)).Select(AuthenticatedUser.Of).ToDictionary(user => user.Name);
+        users.RightsChanged += () => revoked.AddRange(loggedOn.Values.Where(user => !users.IsCurrent(user)).Select(user => user.Name).Except(revoked).ToList());
         Assert.That(loggedOn.Values.All(users.IsCurrent));
         Assert.That(users.IsCurrent(AuthenticatedUser.Anonymous));
         await users.SetDisabledAsync("ann", true, default);
@@ -113,8 +113,6 @@ public sealed class UserDirectoryTests
 
         Assert.That(revoked, Is.EqualTo(new[] { "ann", "ben", "cy" }));
         Assert.That(loggedOn.Values.Where(users.IsCurrent).Select(user => user.Name), Is.EqualTo(new[] { "dan" }));
-        await users.RemoveAsync("ann", default);
-        Assert.That(revoked, Has.Count.EqualTo(3), "a disabled user has no sessions");
 
         await _control.Users().RemoveAsync("dan", default);
         await users.ListAsync(default);

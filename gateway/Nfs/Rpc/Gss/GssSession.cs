@@ -43,15 +43,14 @@ internal sealed class GssSession(GssContext context, AuthenticatedUser user, str
     {
         if (now >= user.TicketEnd) return false;
 
-        var (known, domain) = (users.Known.Newest, users.Domain.Newest);
-        if (_confirmed is { } last && last.Users == known.Version && ReferenceEquals(last.Domain, domain)) return true;
-        if (!users.IsCurrent(user)) return false;
+        var (known, domain, standings) = (users.Known.Newest.Version, users.Domain.Newest, users.Standings.Version);
+        if (_confirmed is { } last && (last.Users, last.Standings) == (known, standings) && ReferenceEquals(last.Domain, domain))
+            return true;
 
         // The client creates another context by itself, which then has the new groups.
-        if (known.Users.GetValueOrDefault(user.Name) is { } own && (own.Gid != user.Gid || !own.Groups.SequenceEqual(user.Groups)))
-            return false;
+        if (!ReferenceEquals(users.Regroup(user), user)) return false;
 
-        _confirmed = new Confirmation(known.Version, domain);
+        _confirmed = new Confirmation(known, domain, standings);
         return true;
     }
 
@@ -71,5 +70,5 @@ internal sealed class GssSession(GssContext context, AuthenticatedUser user, str
         if (Interlocked.Decrement(ref _holders) == 0) context.Dispose();
     }
 
-    private sealed record Confirmation(long Users, DomainSnapshot? Domain);
+    private sealed record Confirmation(long Users, DomainSnapshot? Domain, long Standings);
 }

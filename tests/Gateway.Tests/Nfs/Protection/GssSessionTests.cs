@@ -6,6 +6,7 @@ using Gateway.Protocol.Rquota;
 using Gateway.Protocol.Wire;
 using Gateway.Tests.Kerberos;
 using Gateway.Tests.Nfs.Rpc;
+using Gateway.Tests.Users.Domains;
 using Gateway.Users;
 
 namespace Gateway.Tests.Nfs.Protection;
@@ -24,13 +25,22 @@ public sealed class GssSessionTests : ProtectionFixture
     }
 
     [Test]
-    public async Task A_context_ends([Values("ticket", "block", "leave", "destroy")] string cause)
+    public async Task A_context_ends([Values("ticket", "block", "leave", "destroy", "disabled", "regrouped")] string cause)
     {
         var ann = await LogOnAsync();
         await ann.AttributesAsync(Root);
         if (cause == "ticket") Clock.Set(Clock.Second + (11 * 3600));
         if (cause == "block") await Users.Domain.ChangeAsync(now => now!.Record with { Blocked = [new(@"CORP\staff", 401_200, true)] }, default);
         if (cause == "leave") await Users.Domain.ChangeAsync(now => now!.Record with { Keytab = null }, default);
+        if (cause is "disabled" or "regrouped")
+        {
+            var accounts = new FakeAccounts();
+            accounts.SetUser(401_104, "ann", cause == "disabled" ? [401_200] : []);
+            if (cause == "disabled") accounts.Disable(401_104);
+            Users.Domain.Accounts = accounts;
+            await Users.Standings.RefreshAllAsync(default);
+        }
+
         if (cause == "destroy") await ann.Gss!.CallAsync(ann.Socket, ann.Gss.Encode(1, Nfs3Protocol.Program, 3, 0, [], RpcGssProcedure.Destroy));
 
         Assert.That(await TryAsync(ann, Root), Is.EqualTo(RpcAuthStatus.GssCredentialProblem));

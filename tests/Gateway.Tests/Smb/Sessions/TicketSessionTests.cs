@@ -1,6 +1,7 @@
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Cryptography;
 using Gateway.Tests.Kerberos;
+using Gateway.Tests.Users.Domains;
 using Gateway.Users;
 using Gateway.Users.Domains;
 
@@ -74,11 +75,32 @@ public sealed class TicketSessionTests
     public async Task A_block_or_leaving_ends_it_and_no_session_of_an_own_user([Values] bool leaves)
     {
         using var own = _host.Open(2);
-        Users.Domain.Changed += _host.Server.EndRefusedSessions;
+        Users.RightsChanged += _host.Server.ReviewUsers;
         await Users.Domain.ChangeAsync(
             known => leaves ? known!.Record with { Keytab = null } : known!.Record with { Blocked = [new DomainAccount(@"CORP\ann", 401_104, false)] }, default);
         Assert.That(await _client.ConnectTreeAsync(), Is.EqualTo(NtStatus.UserSessionDeleted));
         Assert.That(_host.Server.Sessions.All.Select(session => session.UserName), Is.EqualTo([SmbHost.User]));
+    }
+
+    [Test]
+    public async Task It_follows_the_controller_and_not_the_ticket()
+    {
+        var (accounts, session) = (new FakeAccounts(), _host.Server.Sessions.All.Single());
+        Users.RightsChanged += _host.Server.ReviewUsers;
+        Users.Domain.Accounts = accounts;
+        accounts.SetUser(401_104, "ann", 401_300);
+        await Users.Standings.RefreshAllAsync(default);
+        Assert.That((session.Token.Caller.IsMember(401_200), session.Token.Caller.IsMember(401_300)), Is.EqualTo((false, true)));
+
+        accounts.IsAway = true;
+        await Users.Standings.RefreshAllAsync(default);
+        Assert.That(await RenewAsync(TestTicket.Ann), Is.EqualTo(NtStatus.Success));
+        Assert.That(session.Token.Caller.IsMember(401_200), Is.False, "neither an outage nor the old ticket brings the group back");
+
+        accounts.IsAway = false;
+        accounts.Disable(401_104);
+        await Users.Standings.RefreshAllAsync(default);
+        Assert.That(await _client.ConnectTreeAsync(), Is.EqualTo(NtStatus.UserSessionDeleted));
     }
 
     private async Task<NtStatus> RenewAsync(TestTicket ticket)

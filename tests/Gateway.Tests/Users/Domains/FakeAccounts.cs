@@ -11,6 +11,7 @@ internal sealed class FakeAccounts : IDomainAccounts
 {
     private readonly ConcurrentDictionary<uint, (DomainAccount Account, uint[] Groups)> _all = new();
     private readonly ConcurrentDictionary<uint, DomainAccount> _cached = new();
+    private readonly ConcurrentDictionary<uint, bool> _disabled = new();
     private uint _lastId = TestRealm.Ids.First + 1100;
 
     public bool IsAway { get; set; }
@@ -23,6 +24,15 @@ internal sealed class FakeAccounts : IDomainAccounts
     public uint AddUser(string name, params uint[] groups) => Add(name, isGroup: false, [TestRealm.Ids.First + 513, .. groups]);
 
     public void Rename(uint id, string name) => _all[id] = (_all[id].Account with { Name = $@"CORP\{name}" }, _all[id].Groups);
+
+    /// <summary>Gives the account of a <see cref="TestTicket"/> an entry, or changes the groups of a user.</summary>
+    public void SetUser(uint id, string name, params uint[] groups) => _all[id] = (new DomainAccount($@"CORP\{name}", id, IsGroup: false), [TestRealm.Ids.First + 513, .. groups]);
+
+    public void Disable(uint id) => _disabled[id] = true;
+
+    public void Enable(uint id) => _disabled.TryRemove(id, out _);
+
+    public void Delete(uint id) => _all.TryRemove(id, out _);
 
     public void Forget() => _cached.Clear();
 
@@ -39,7 +49,10 @@ internal sealed class FakeAccounts : IDomainAccounts
     public ValueTask<IReadOnlyList<DomainAccount>> SearchAsync(string beginning, CancellationToken cancellation) =>
         new(Ask(one => one.Name[5..].StartsWith(beginning, StringComparison.OrdinalIgnoreCase)));
 
-    public ValueTask<IReadOnlyList<uint>> ListGroupsAsync(uint uid, CancellationToken cancellation) => new(Ask(one => one.Id == uid) is [] ? [] : _all[uid].Groups);
+    public async Task<AccountStanding> AskStandingAsync(uint uid) => await FindStandingAsync(uid, default);
+
+    public ValueTask<AccountStanding> FindStandingAsync(uint uid, CancellationToken cancellation) =>
+        new(Ask(one => one.Id == uid) is [] ? AccountStanding.Absent : new AccountStanding(!_disabled.ContainsKey(uid), _all[uid].Groups));
 
     public async ValueTask<AuthenticatedUser?> LogOnAsync(string name, string password, IPAddress client, CancellationToken cancellation) =>
         await FindAsync(name, cancellation) is { IsGroup: false } user && password == "correct horse"
