@@ -21,7 +21,8 @@ internal sealed class LimitedAccess(SidMap sids, ShareLimits limits) : InodeAcce
         Own.AllowsReading(rows, number, inode, token) && FindRefusing(rows, number, inode, token.Caller, Permissions.Read) is null;
 
     public override bool AllowsTraversal(IRowReader rows, ulong number, in Inode inode, SecurityToken token) =>
-        Own.AllowsTraversal(rows, number, inode, token) && FindRefusing(rows, number, inode, token.Caller, Permissions.Execute) is null;
+        token.PassesAll || (Own.AllowsTraversal(rows, number, inode, token)
+            && FindRefusing(rows, number, inode, token.Caller, Permissions.Execute) is null);
 
     public override bool ActsAsOwner(IRowReader rows, ulong number, in Inode inode, in Caller caller) =>
         IsOwner(inode, caller) && FindRefusing(rows, number, inode, caller, Permissions.Write) is null;
@@ -32,7 +33,8 @@ internal sealed class LimitedAccess(SidMap sids, ShareLimits limits) : InodeAcce
 
         // A file with hard links may have its newest name elsewhere.
         var chain = directory == 0 || inode.IsDirectory ? limits.Of(rows, number, inode) : limits.In(rows, directory);
-        if (!Admits(Permissions.Write)) rights &= ~Writes;
+        var managing = token.ManagesPermissions ? SecurityToken.ManagingRights : AccessMask.None;
+        if (!Admits(Permissions.Write)) rights &= ~Writes | managing;
         if (!Admits(Permissions.Read)) rights &= ~(AccessMask.ReadData | AccessMask.ReadExtendedAttributes);
         if (!Admits(Permissions.Execute)) rights &= ~AccessMask.Execute;
         return rights;
