@@ -21,12 +21,13 @@ internal sealed class SambaShare(string name, Dictionary<string, SambaValue> val
     private static readonly string[] Guards = ["preexecclose", "rootpreexecclose", "acl_xattr:ignoresystemacls"];
 
     private static readonly string[] RestrictingModules = ["worm", "readonly", "virusfilter", "nfs4acl_xattr", "acl_tdb"];
+    private static readonly string[] Masks = ["createmask", "directorymask"];
     private static readonly string[] OfPeople = ["validusers", "invalidusers", "readlist"];
 
     private static readonly HashSet<string> Known =
     [
         .. Restrictions, .. Guards, .. OfPeople, Encryption, "path", "comment", "printable", "available", "-valid", "readonly", "writelist",
-        "guestok", "guestaccount", "restrictanonymous", "forceuser", "createmask", "directorymask", "vfsobjects", "hideunreadable",
+        "guestok", "guestaccount", "restrictanonymous", "forceuser", .. Masks, "vfsobjects", "hideunreadable",
         "followsymlinks", "hidefiles", "browseable", "fruit:timemachine", "fruit:timemachinemaxsize",
     ];
 
@@ -137,7 +138,7 @@ internal sealed class SambaShare(string name, Dictionary<string, SambaValue> val
     // What is new here gets the permissions of its folder. A private folder of a user protects it anyway.
     private void ReadMasks()
     {
-        foreach (var mask in new[] { "createmask", "directorymask" }.Select(values.GetValueOrDefault).OfType<SambaValue>())
+        foreach (var mask in Masks.Select(values.GetValueOrDefault).OfType<SambaValue>())
         {
             if (mask.Text.Length is 0 or > 6 || !mask.Text.All(digit => digit is >= '0' and <= '7'))
                 _item.Refusal = $"{mask} is not a mode";

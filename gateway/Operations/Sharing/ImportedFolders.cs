@@ -37,17 +37,12 @@ internal sealed class ImportedFolders(
 
         await people.ListAsync(item);
         var hasContent = found.Status == FileStatus.Ok && tree.Paths.HasEntries(found.Attributes.Inode);
-        var forced = item.ForcedUser is { } name && !item.Share.PerUser ? await people.FindUserAsync(name) : null;
-        if (item.ForcedUser is not null && forced is null)
-            item.Notes.Add($"not kept: force user, as {item.ForcedUser} does not exist here");
+        var forced = await FindForcedAsync(item);
         if (!item.HasPeople && (item.Share.PerUser || (forced is not null && !item.Share.ReadOnly))) item.Write.Add(ImportedItem.Everyone);
         CheckMasks(item, found.Status == FileStatus.Ok && !item.HasPeople ? found.Attributes.Mode : PosixAcl.ModeBits);
         if (IsTaken(item, directory) || !item.HasPeople) return null;
 
-        var change = new PermissionChange { Write = item.Write, Read = item.Read, Deny = item.Deny, Replace = true, Owner = "0" };
-        if (item is { Read: [_, ..], Share: { PerUser: true, ReadOnly: false } })
-            item.Losses.Add("its readers could write in their own folders");
-        if (item.Share.PerUser) change = change with { Write = [], Read = [.. item.Write, .. item.Read] };
+        var change = ToChange(item);
         if (hasContent) return await LimitAsync(item, change, found.Attributes.Inode, forced);
 
         item.Notes.Add($"/{directory} has no files yet; copying them with their permissions would replace its list, so copy them first");
@@ -72,6 +67,15 @@ internal sealed class ImportedFolders(
         }
     }
 
+    private static PermissionChange ToChange(ImportedItem item)
+    {
+        var change = new PermissionChange { Write = item.Write, Read = item.Read, Deny = item.Deny, Replace = true, Owner = "0" };
+        if (!item.Share.PerUser) return change;
+
+        if (item.Read.Count > 0 && !item.Share.ReadOnly) item.Losses.Add("its readers could write in their own folders");
+        return change with { Write = [], Read = [.. item.Write, .. item.Read] };
+    }
+
     /// <param name="inherited">The bits that new files could get.</param>
     private static void CheckMasks(ImportedItem item, uint inherited)
     {
@@ -82,6 +86,17 @@ internal sealed class ImportedFolders(
         var readers = GroupReads | (admitted.Count == 0 || admitted.Contains(ImportedItem.Everyone) ? Permissions.Read : 0);
         foreach (var (text, _) in item.Masks.Where(mask => (inherited & readers & ~mask.Mode) != 0))
             item.Losses.Add($"{text} cannot be kept: new files get the permissions of their folder");
+    }
+
+    private async Task<Caller?> FindForcedAsync(ImportedItem item)
+    {
+        if (item.ForcedUser is not { } name || item.Share.PerUser) return null;
+
+        var forced = await people.FindUserAsync(name);
+        item.Notes.Add(forced is null
+            ? $"not kept: force user, as {name} does not exist here"
+            : "force user: files belong to whoever makes them, and those that exist keep their permissions");
+        return forced;
     }
 
     private bool IsTaken(ImportedItem item, string directory)
@@ -114,23 +129,30 @@ internal sealed class ImportedFolders(
             return item.HasPeople ? new FolderPlan(new PermissionChange { Deny = item.Deny }, Limits: false) : null;
         }
 
-        var (write, read, deny, isLowered) = (new List<string>(), new List<string>(), item.Deny.ToList(), false);
+        var lowered = await LowerAsync(item, change, directory, forced);
+        item.Notes.Add("the list replaces the permissions of the folder itself, and applies to NFS too");
+        if (item.Share.PerUser) item.Notes.Add("the folders in it are closed to all but their owners");
+
+        var isWhole = lowered.Write.Count == change.Write.Count && lowered.Read.Count == change.Read.Count;
+        return new FolderPlan(lowered, hasReaders || (isWhole && !item.Share.ReadOnly));
+    }
+
+    // Nobody gets more on the directory than its permissions give.
+    private async Task<PermissionChange> LowerAsync(ImportedItem item, PermissionChange change, InodeId directory, Caller? forced)
+    {
+        var (write, read, deny) = (new List<string>(), new List<string>(), item.Deny.ToList());
         foreach (var name in change.Write.Concat(change.Read))
         {
             var wanted = change.Write.Contains(name) ? AccessLevel.Write : AccessLevel.Read;
             var most = await FindLeastAsync(forced is { } one ? [one] : await people.ListMeantAsync(name), directory);
             if (most < wanted) item.Notes.Add($"{name} gets less than there, because the folder's permissions do not allow more");
-            isLowered |= most < wanted;
             if (most > AccessLevel.None) (most < wanted || wanted == AccessLevel.Read ? read : write).Add(name);
             else if (name.StartsWith(SambaPeople.UserPrefix, StringComparison.Ordinal)) deny.Add(name);
         }
 
-        if (write.Count + read.Count == 0) throw OperationException.Conflict("the permissions of its folder admit none of its users");
-
-        item.Notes.Add("the list replaces the permissions of the folder itself, and applies to NFS too");
-        if (item.Share.PerUser) item.Notes.Add("the folders in it are closed to all but their owners");
-        if (forced is not null) item.Notes.Add("force user: the files that exist keep their owner, so others may be unable to change them");
-        return new FolderPlan(change with { Write = write, Read = read, Deny = deny }, hasReaders || (!isLowered && !item.Share.ReadOnly));
+        return write.Count + read.Count > 0
+            ? change with { Write = write, Read = read, Deny = deny }
+            : throw OperationException.Conflict("the permissions of its folder admit none of its users");
     }
 
     private async Task<AccessLevel> FindLeastAsync(List<Caller> callers, InodeId directory)

@@ -104,12 +104,16 @@ internal sealed class UserSteps(Office office)
             if (desk is not null && overSmb) desk.OverSmb(act);
             else act((IClient?)desk?.Nfs ?? office.Gateway.Api);
         });
+        Judge(desk, changed, refused);
+        return refused is null;
+    }
 
+    private void Judge(Desk? desk, Item[] changed, RefusedException? refused)
+    {
         // SMB does not ask for the right to write a folder that is moved.
         var isForbidden = desk is not null && changed.Take(2).Any(item => Plan.RangeOf(desk.Member, item).Most < Level.Write);
         if (refused is null ? isForbidden : desk is null || changed.All(item => MayWrite(desk, item)))
             office.Report.Add(Violation.Permission, refused?.Message ?? "that should have been refused");
         else if (refused is not null) office.Report.Note("refused");
-        return refused is null;
     }
 }

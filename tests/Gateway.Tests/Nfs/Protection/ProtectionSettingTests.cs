@@ -2,7 +2,6 @@ using System.Text;
 using Gateway.Cluster;
 using Gateway.Importing;
 using Gateway.Nfs.Exports;
-using Gateway.Operations;
 using Gateway.Operations.Sharing;
 using Gateway.Settings;
 using Gateway.Tests.Cli;
