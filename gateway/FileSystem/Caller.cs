@@ -35,6 +35,10 @@ public readonly struct Caller(uint uid, uint gid, ReadOnlyMemory<uint> groups = 
     /// <summary>The caller's open freezes the change time that SMB clients see.</summary>
     internal bool KeepsDeclared => Through is { KeepsChangeTime: true };
 
+    /// <summary>The times that the caller's changes of content do not update.</summary>
+    internal KeptTimes KeptTimes =>
+        (Through is { KeepsWriteTime: true } ? KeptTimes.Write : KeptTimes.None) | (KeepsDeclared ? KeptTimes.Declared : KeptTimes.None);
+
     /// <summary>Bypasses all permission checks.</summary>
     internal bool BypassesChecks => IsRoot || IsTrusted;
 

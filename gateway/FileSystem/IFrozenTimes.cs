@@ -6,6 +6,9 @@ public interface IFrozenTimes
     /// <summary>UserSetAccessTime.</summary>
     bool KeepsAccessTime { get; }
 
+    /// <summary>UserSetModificationTime.</summary>
+    bool KeepsWriteTime { get; }
+
     /// <summary>UserSetChangeTime: the change time that SMB clients see. The one that NFS clients see always advances.</summary>
     bool KeepsChangeTime { get; }
 }

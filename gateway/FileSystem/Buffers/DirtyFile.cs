@@ -13,6 +13,9 @@ internal sealed class DirtyFile(InodeId id)
     /// <summary>A change time from a clock that was ahead. The writes are later, although their time is lower.</summary>
     private long _superseded;
 
+    /// <summary>The last write did not update the change time that SMB clients see.</summary>
+    private bool _keepsDeclared;
+
     public Lock Sync { get; } = new();
 
     public InodeId Inode => id;
@@ -28,6 +31,9 @@ internal sealed class DirtyFile(InodeId id)
 
     /// <summary>Time of the last write.</summary>
     public long Time { get; private set; }
+
+    /// <summary>Time of the last write that has updated the write time; 0 if none has.</summary>
+    public long WriteTime { get; private set; }
 
     /// <summary>The epoch in which the writes were accepted.</summary>
     public ulong Epoch { get; set; }
@@ -53,12 +59,6 @@ internal sealed class DirtyFile(InodeId id)
 
     public int LastCapacity { get; set; }
 
-    /// <summary>A client has set the write time and still has the file open: writes do not update it.</summary>
-    public bool KeepsWriteTime { get; set; }
-
-    /// <summary>The last write did not update the change time that SMB clients see.</summary>
-    public bool KeepsDeclared { get; set; }
-
     public WriteBuffer? Open => Buffers.Count > 0 && !Buffers[^1].IsSealed ? Buffers[^1] : null;
 
     public void Overlay(ref Inode inode)
@@ -67,25 +67,30 @@ internal sealed class DirtyFile(InodeId id)
         if (Time == 0) return;
 
         var supersedes = _superseded != 0 && inode.ChangeTime == _superseded;
-        if (!KeepsWriteTime && (supersedes || Time > inode.ModifyTime)) inode.ModifyTime = Time;
-        if (supersedes || Time > inode.ChangeTime) inode.StampChange(Time, KeepsDeclared);
+
+        // A write time that a client has set may lie in the future. The change time then shows that the write is later.
+        if (WriteTime != 0 && (supersedes || WriteTime > inode.ModifyTime || WriteTime > inode.ChangeTime)) inode.ModifyTime = WriteTime;
+        if (supersedes || Time > inode.ChangeTime) inode.StampChange(Time, _keepsDeclared);
         var waiting = 0L;
         foreach (var buffer in Buffers) waiting += buffer.Filled;
         inode.Used = Math.Max(inode.Used, Math.Min(inode.Size, inode.Used + waiting));
     }
 
     /// <summary>Records a write. The reported time always changes.</summary>
-    public void Note(long end, long now, long changeTime)
+    public void Note(long end, long now, long changeTime, KeptTimes kept)
     {
         End = Math.Max(End, end);
         if (RecordClock.IsAhead(changeTime, now)) _superseded = changeTime;
         Time = Math.Max(RecordClock.Next(Time, now), RecordClock.Next(changeTime, now));
+        if ((kept & KeptTimes.Write) == 0) WriteTime = Time;
+        _keepsDeclared = (kept & KeptTimes.Declared) != 0;
     }
 
     public void Reset()
     {
         End = 0;
         Time = 0;
+        WriteTime = 0;
         Resets++;
     }
 }

@@ -28,11 +28,14 @@ internal sealed class WriteBuffer(byte[] bytes, int capacity)
 
     public bool ClearsPrivileges { get; set; }
 
-    /// <summary>No write in it updates the change time that SMB clients see.</summary>
-    public bool KeepsDeclared { get; set; } = true;
+    /// <summary>The times that no write in it updates.</summary>
+    public KeptTimes Kept { get; set; } = KeptTimes.Write | KeptTimes.Declared;
 
     /// <summary>The time of the last write in it, as reported to clients.</summary>
     public long Time { get; set; }
+
+    /// <summary>The same for the last write that has updated the write time.</summary>
+    public long WriteTime { get; set; }
 
     /// <summary>The slice write in progress; null before it starts, and for data small enough to be stored inline.</summary>
     public Task<SliceWriteResult>? Writing { get; set; }

@@ -35,10 +35,12 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
     /// <summary>The time that clients have already seen for the write; 0 for the time of the mutation.</summary>
     public long Time { get; init; }
 
+    /// <summary>With <see cref="Time"/>: the write time that clients have seen, unless it is <see cref="Kept"/>.</summary>
+    public long WriteTime { get; init; }
+
     public bool ClearsPrivileges { get; init; }
 
-    /// <summary>Keeps the change time that SMB clients see.</summary>
-    public bool KeepsDeclared { get; init; }
+    public KeptTimes Kept { get; init; }
 
     public FileStatus Status { get; private set; }
 
@@ -99,36 +101,19 @@ internal sealed class AttachMutation(VolumeContext volume, InodeId id, FragmentL
         }
 
         Done = _next == fragments.Count;
-        var written = inode.ModifyTime;
-        if (Time == 0) inode.TouchContent(context.ClockNanoseconds, KeepsDeclared);
+        if (Time == 0) inode.StampContent(context.ClockNanoseconds, Kept);
         else Stamp(ref inode, context.ClockNanoseconds);
-        if (volume.Opens.KeepsWriteTime(id.Number)) inode.ModifyTime = written;
         if (ClearsPrivileges) inode.Mode = Permissions.WithoutPrivileges(inode.Mode);
         InodeRows.Put(context, id.Number, inode);
-        if (inode.IsStream) TouchFile(context, inode);
-    }
-
-    /// <summary>The times of a stream are those of its file.</summary>
-    private void TouchFile(MutationContext context, in Inode stream)
-    {
-        if (volume.Opens.KeepsWriteTime(stream.StreamOf) && InodeRows.TryGet(context, stream.StreamOf, out var file))
-        {
-            var written = file.ModifyTime;
-            file.TouchContent(context.ClockNanoseconds, KeepsDeclared);
-            file.ModifyTime = written;
-            InodeRows.Put(context, stream.StreamOf, file);
-        }
-        else
-        {
-            StreamRows.TouchFile(context, stream, KeepsDeclared);
-        }
+        if (inode.IsStream) StreamRows.TouchFile(context, inode, Kept);
     }
 
     private void Stamp(ref Inode inode, long clock)
     {
-        inode.ModifyTime = Time;
+        if ((Kept & KeptTimes.Write) == 0) inode.ModifyTime = WriteTime;
         inode.Dos |= DosAttributes.Archive;
-        inode.StampChange(RecordClock.IsAhead(inode.ChangeTime, clock) ? Time : Math.Max(inode.ChangeTime, Time), KeepsDeclared);
+        var changed = RecordClock.IsAhead(inode.ChangeTime, clock) ? Time : Math.Max(inode.ChangeTime, Time);
+        inode.StampChange(changed, (Kept & KeptTimes.Declared) != 0);
     }
 
     private int PutNext(MutationContext context, ref Inode inode, ref int budget)

@@ -22,8 +22,7 @@ internal sealed class CloneMutation(QuotaGuard quotas, InodeId source, long offs
 
     public InodeId Target => target;
 
-    /// <summary>Keeps the change time that SMB clients see.</summary>
-    public bool KeepsDeclared { get; init; }
+    public KeptTimes Kept { get; init; }
 
     public FileStatus Status { get; private set; }
 
@@ -57,9 +56,9 @@ internal sealed class CloneMutation(QuotaGuard quotas, InodeId source, long offs
         _done += window;
         Done = _done == length;
         to.Size = Math.Max(to.Size, targetOffset + _done);
-        to.TouchContent(context.ClockNanoseconds, KeepsDeclared);
+        to.StampContent(context.ClockNanoseconds, Kept);
         InodeRows.Put(context, target.Number, to);
-        if (to.IsStream) StreamRows.TouchFile(context, to, KeepsDeclared);
+        if (to.IsStream) StreamRows.TouchFile(context, to, Kept);
     }
 
     private FileStatus Load(MutationContext context, out Inode to)

@@ -87,7 +87,7 @@ internal sealed class ConvertMutation(VolumeContext volume, Caller caller, Inode
         inode.Type = Type;
         inode.Links = 1;
         inode.Size = inode.Used = target?.Length ?? 0;
-        inode.TouchContent(context.ClockNanoseconds, KeepsDeclared);
+        inode.StampContent(context.ClockNanoseconds, Caller.KeptTimes);
         InodeRows.Put(context, id.Number, inode);
     }
 }

@@ -11,9 +11,6 @@ internal interface IOpenFiles
     /// <summary>True while a file or one of its streams is open: it then outlives its last name.</summary>
     bool IsOpen(InodeId file);
 
-    /// <summary>True if writes must not advance the write time of a file, because a client has set it.</summary>
-    bool KeepsWriteTime(ulong inode);
-
     /// <summary>The write time to report while a newer one is held back. Null to report the file's own.</summary>
     Timestamp? HeldWriteTime(InodeId file);
 

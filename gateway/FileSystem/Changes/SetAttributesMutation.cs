@@ -57,7 +57,7 @@ internal sealed class SetAttributesMutation(
         if (changes.BirthTime.Kind != TimeChangeKind.Unchanged) inode.BirthTime = TimeOf(changes.BirthTime, inode);
         if (changes.DeclaredChangeTime is { } declared) inode.DeclaredChangeTime = declared.Nanoseconds;
         InodeRows.Put(context, id.Number, inode);
-        if (inode.IsStream && changes.Size is not null) StreamRows.TouchFile(context, inode, KeepsDeclared);
+        if (inode.IsStream && changes.Size is not null) StreamRows.TouchFile(context, inode, Caller.KeptTimes);
         NotifyChange(context, id, inode, Parts(rights != (inode.Uid, inode.Gid, inode.Mode)));
         return Answer(FileStatus.Ok, before, inode);
     }
@@ -145,7 +145,7 @@ internal sealed class SetAttributesMutation(
     private void SetSize(MutationContext context, ref Inode inode, long size)
     {
         Truncation.SetSize(context, id.Number, ref inode, size);
-        inode.ModifyTime = inode.ChangeTime;
+        if (Caller.Through is not { KeepsWriteTime: true }) inode.ModifyTime = inode.ChangeTime;
         inode.Dos |= DosAttributes.Archive;
     }
 

@@ -10,8 +10,7 @@ internal sealed class ZeroMutation(InodeId id, long start, long end) : Mutation
 
     public override bool FreesSpace => true;
 
-    /// <summary>Keeps the change time that SMB clients see.</summary>
-    public bool KeepsDeclared { get; init; }
+    public KeptTimes Kept { get; init; }
 
     public FileStatus Status { get; private set; }
 
@@ -29,8 +28,8 @@ internal sealed class ZeroMutation(InodeId id, long start, long end) : Mutation
         inode.DataVersion++;
         if (_next < to) _next = ExtentRows.Clear(context, id.Number, ref inode, _next, to, ref budget, []);
         Done = _next >= to;
-        inode.TouchContent(context.ClockNanoseconds, KeepsDeclared);
+        inode.StampContent(context.ClockNanoseconds, Kept);
         InodeRows.Put(context, id.Number, inode);
-        if (inode.IsStream) StreamRows.TouchFile(context, inode, KeepsDeclared);
+        if (inode.IsStream) StreamRows.TouchFile(context, inode, Kept);
     }
 }

@@ -138,13 +138,13 @@ public sealed class FileWriter
 
         if (mustBuffer)
         {
-            status = await BufferAsync(id, offset, bytes, isUnstable, inode.ChangeTime, clears, caller.KeepsDeclared, cancellation);
+            status = await BufferAsync(id, offset, bytes, isUnstable, inode.ChangeTime, clears, caller.KeptTimes, cancellation);
             var reached = isUnstable ? WriteStability.Unstable : WriteStability.FileSync;
             return Written(id, caller, status, bytes.Length, reached, verifier, _volume.View.Since(before, id));
         }
 
         var placed = await _placement.PlaceAsync(
-            id, offset, bytes, source, _placement.IsInline(bytes.Length, inode), epoch, clears, caller.KeepsDeclared,
+            id, offset, bytes, source, _placement.IsInline(bytes.Length, inode), epoch, clears, caller.KeptTimes,
             cancellation);
         if (placed.Mutation is not { } attach)
             return Refused(placed.Status);
@@ -160,10 +160,10 @@ public sealed class FileWriter
 
     private async ValueTask<FileStatus> BufferAsync(
         InodeId inode, long offset, ReadOnlySequence<byte> bytes, bool isUnstable, long changeTime, bool clearsPrivileges,
-        bool keepsDeclared, CancellationToken cancellation)
+        KeptTimes kept, CancellationToken cancellation)
     {
         var status = await _content.WriteBack.AppendAsync(
-            inode, offset, bytes, isUnstable, changeTime, clearsPrivileges, keepsDeclared, cancellation);
+            inode, offset, bytes, isUnstable, changeTime, clearsPrivileges, kept, cancellation);
         return status == FileStatus.Ok && !isUnstable ? await _content.WriteBack.FlushAsync(inode.Number) : status;
     }
 

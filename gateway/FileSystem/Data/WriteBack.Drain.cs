@@ -240,8 +240,9 @@ internal sealed partial class WriteBack
             Inline = buffer.Written,
             Epoch = file.Epoch,
             Time = buffer.Time,
+            WriteTime = buffer.WriteTime,
             ClearsPrivileges = buffer.ClearsPrivileges,
-            KeepsDeclared = buffer.KeepsDeclared,
+            Kept = buffer.Kept,
         };
         return await content.AttachAsync(attach);
     }

@@ -44,7 +44,7 @@ internal sealed partial class WriteBack(
     /// </summary>
     public async ValueTask<FileStatus> AppendAsync(
         InodeId inode, long offset, ReadOnlySequence<byte> data, bool isUnstable, long changeTime, bool clearsPrivileges,
-        bool keepsDeclared, CancellationToken cancellation)
+        KeptTimes kept, CancellationToken cancellation)
     {
         DirtyFile file;
         WriteBuffer? spare = null;
@@ -58,7 +58,7 @@ internal sealed partial class WriteBack(
                 {
                     if (file.IsDead) continue;
                     if (file.Exclusive is { } exclusive) wait = exclusive.Task;
-                    else if (TryAppend(file, offset, data, isUnstable, changeTime, clearsPrivileges, keepsDeclared, ref spare)) break;
+                    else if (TryAppend(file, offset, data, isUnstable, changeTime, clearsPrivileges, kept, ref spare)) break;
                 }
 
                 if (wait is not null)
@@ -96,7 +96,7 @@ internal sealed partial class WriteBack(
 
     private bool TryAppend(
         DirtyFile file, long offset, in ReadOnlySequence<byte> data, bool isUnstable, long changeTime, bool clearsPrivileges,
-        bool keepsDeclared, ref WriteBuffer? spare)
+        KeptTimes kept, ref WriteBuffer? spare)
     {
         if (file.Epoch != store.Epoch)
         {
@@ -127,11 +127,9 @@ internal sealed partial class WriteBack(
         open.Append(offset, data);
         open.HasUnstable |= isUnstable;
         open.ClearsPrivileges |= clearsPrivileges;
-        open.KeepsDeclared &= keepsDeclared;
-        file.KeepsDeclared = keepsDeclared;
-        file.KeepsWriteTime = volume.Opens.KeepsWriteTime(file.Inode.Number);
-        file.Note(offset + length, Timestamp.NanosecondsNow(clock), changeTime);
-        open.Time = file.Time;
+        open.Kept &= kept;
+        file.Note(offset + length, Timestamp.NanosecondsNow(clock), changeTime, kept);
+        (open.Time, open.WriteTime) = (file.Time, file.WriteTime);
         file.TouchedAt = clock.GetTimestamp();
         if (open.Filled == open.Capacity || open.Fragments.IsFull) open.Seal();
         return true;

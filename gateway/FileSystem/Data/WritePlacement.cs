@@ -22,7 +22,7 @@ internal sealed class WritePlacement(IVolumeStore store, VolumeContext volume, F
     /// <summary>Stores the bytes. Returns the mutation that makes them part of the file; null when they could not be stored.</summary>
     public async ValueTask<(FileStatus Status, AttachMutation? Mutation)> PlaceAsync(
         InodeId inode, long offset, ReadOnlySequence<byte> bytes, IPayloadSource? source, bool inline, ulong epoch,
-        bool clearsPrivileges, bool keepsDeclared, CancellationToken cancellation)
+        bool clearsPrivileges, KeptTimes kept, CancellationToken cancellation)
     {
         var fragments = new FragmentList();
         fragments.Add(new Fragment(offset, (int)bytes.Length, 0));
@@ -40,7 +40,7 @@ internal sealed class WritePlacement(IVolumeStore store, VolumeContext volume, F
             Inline = inline ? Contiguous(bytes) : default,
             Epoch = epoch,
             ClearsPrivileges = clearsPrivileges,
-            KeepsDeclared = keepsDeclared,
+            Kept = kept,
         };
         return (FileStatus.Ok, attach);
     }

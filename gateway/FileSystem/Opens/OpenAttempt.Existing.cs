@@ -65,19 +65,13 @@ internal sealed partial class OpenAttempt
     {
         if (open.IsStream) return await open.Attributes.SetAsync(new AttributeChanges { Size = 0 }, cancellation);
 
-        InodeId[] kept;
-        lock (open.Content.Sync)
-        {
-            kept = [.. open.Content.File.Contents.Where(content => content.IsStream).Select(content => content.Inode)];
-        }
-
         var replaced = await table.Tree.Inodes.ReplaceAsync(
             new ReplaceRequest
             {
                 Inode = open.File,
                 Dos = request.Attributes | DosAttributes.Archive,
                 ExtendedAttributes = request.ExtendedAttributes,
-                KeptStreams = kept,
+                KeptStreams = open.Content.File.ListStreams(),
             },
             open.Caller,
             cancellation);

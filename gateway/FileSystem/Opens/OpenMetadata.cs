@@ -19,8 +19,8 @@ public readonly struct OpenMetadata(Open open)
     }
 
     /// <summary>
-    /// Sets attributes of the file, and the size of the content. A write time that the client sets is frozen until the last open is
-    /// closed (MS-FSA 2.1.5.14.2, UserSetModifyTime).
+    /// Sets attributes of the file, and the size of the content. A write time that the client sets is frozen for this open
+    /// (MS-FSA 2.1.5.15.2, UserSetModificationTime).
     /// </summary>
     public async ValueTask<FileStatus> SetAsync(AttributeChanges changes, CancellationToken cancellation = default)
     {
@@ -31,7 +31,13 @@ public readonly struct OpenMetadata(Open open)
             if (truncated != FileStatus.Ok || changes == default) return truncated;
         }
 
-        if (changes.ModifyTime.Kind == TimeChangeKind.ClientTime) open.Times.KeepWriteTime(true);
+        if (changes.ModifyTime.Kind == TimeChangeKind.ClientTime)
+        {
+            open.Times.KeepWriteTime(true);
+            var flushed = await FlushStreamsAsync(cancellation);
+            if (flushed != FileStatus.Ok) return flushed;
+        }
+
         var result = await open.Tree.Attributes.SetAsync(
             open.File, changes, null, open.Caller, null, DataAccess.CheckedAtOpen, cancellation);
         open.Times.ShowWriteTime();
@@ -44,4 +50,16 @@ public readonly struct OpenMetadata(Open open)
 
     /// <summary>Null when the file no longer exists.</summary>
     internal Timestamp? ReadBirthTime() => open.Tree.View.TryDescribe(open.File, out var file) ? file.BirthTime : null;
+
+    /// <summary>A buffered write to a stream updates the time of its file when it becomes durable, which would undo a later one.</summary>
+    private async ValueTask<FileStatus> FlushStreamsAsync(CancellationToken cancellation)
+    {
+        foreach (var stream in open.Content.File.ListStreams())
+        {
+            var committed = await open.Tree.Writer.CommitAsync(stream, open.Caller, cancellation);
+            if (committed.Status is not (FileStatus.Ok or FileStatus.Stale)) return committed.Status;
+        }
+
+        return FileStatus.Ok;
+    }
 }

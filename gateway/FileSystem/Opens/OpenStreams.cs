@@ -30,6 +30,7 @@ public readonly struct OpenStreams(Open open)
             Pending = pending,
         };
         var result = await open.Table.OpenAsync(request, cancellation);
+        result.Open?.Times.KeepAs(open.Times);
         if (result.Open is not { } opened || opened.File == open.File) return result;
 
         await opened.CloseAsync();

@@ -26,14 +26,13 @@ public sealed partial class OpenTable
     }
 
     /// <summary>
-    /// Call before a write. Holds the new write time back: briefly for the first write of an open, and longer for later ones. Does nothing
-    /// when the write time is frozen.
+    /// Call before a write. Holds the new write time back: briefly for the first write of an open, and longer for later ones.
     /// </summary>
     internal void HoldWriteTime(OpenedFile file, bool isFirst)
     {
         var now = _clock.GetTimestamp();
         file.WrittenAt = now;
-        if (file.KeepsWriteTime || (!isFirst && file.Hold is { } held && IsHeld(held))) return;
+        if (!isFirst && file.Hold is { } held && IsHeld(held)) return;
 
         // Nothing is held back, so this is the file's own time. Read outside the lock, because reading rows may take a while.
         if (!Tree.Mutations.Volume.View.TryDescribe(file.Inode, out var shown)) return;

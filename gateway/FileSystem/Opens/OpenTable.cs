@@ -87,10 +87,6 @@ public sealed partial class OpenTable : IOpenFiles
         lock (entry.Sync) return entry.Contents.Exists(content => content.Opens.Count > 0);
     }
 
-    /// <inheritdoc/>
-    public bool KeepsWriteTime(ulong inode) =>
-        Count != 0 && _files.TryGetValue(inode, out var entry) && entry.KeepsWriteTime;
-
     internal OpenedFile? Find(InodeId file) =>
         Count != 0 && _files.TryGetValue(file.Number, out var entry) && entry.Inode == file ? entry : null;
 

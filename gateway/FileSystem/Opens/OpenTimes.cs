@@ -5,6 +5,7 @@ public sealed class OpenTimes : IFrozenTimes
 {
     private readonly Open _open;
     private volatile bool _keepsAccessTime;
+    private volatile bool _keepsWriteTime;
     private volatile bool _keepsChangeTime;
     private volatile bool _hasWritten;
 
@@ -12,12 +13,14 @@ public sealed class OpenTimes : IFrozenTimes
 
     public bool KeepsAccessTime => _keepsAccessTime;
 
+    public bool KeepsWriteTime => _keepsWriteTime;
+
     public bool KeepsChangeTime => _keepsChangeTime;
 
     private OpenedFile File => _open.Content.File;
 
-    /// <summary>Freezes or thaws the write time, for all opens of the file (MS-FSCC 2.4.7, the values -1 and -2).</summary>
-    public void KeepWriteTime(bool keeps) => File.KeepsWriteTime = keeps;
+    /// <summary>Freezes or thaws the write time, for operations through this open only (MS-FSCC 2.4.7, the values -1 and -2).</summary>
+    public void KeepWriteTime(bool keeps) => _keepsWriteTime = keeps;
 
     /// <summary>Freezes or thaws the access time, for operations through this open only.</summary>
     public void KeepAccessTime(bool keeps) => _keepsAccessTime = keeps;
@@ -38,14 +41,20 @@ public sealed class OpenTimes : IFrozenTimes
 
         _hasWritten = false;
         var ended = new AttributeChanges { ModifyTime = TimeChange.ToServerTime };
-        if (_open.Table.HidesOldWrite(File))
+        if (!_keepsWriteTime && _open.Table.HidesOldWrite(File))
             await _open.Tree.Attributes.SetAsync(_open.File, ended, null, _open.Caller, null, DataAccess.CheckedAtOpen);
         ShowWriteTime();
     }
 
+    /// <summary>Freezes the same times as another open, on whose behalf this one works.</summary>
+    internal void KeepAs(OpenTimes other) =>
+        (_keepsAccessTime, _keepsWriteTime, _keepsChangeTime) = (other.KeepsAccessTime, other.KeepsWriteTime, other.KeepsChangeTime);
+
     /// <summary>Call before each write.</summary>
     internal void HoldWriteTime()
     {
+        if (_keepsWriteTime) return;
+
         var isFirst = !_hasWritten;
         _hasWritten = true;
         _open.Table.HoldWriteTime(File, isFirst);

@@ -8,7 +8,6 @@ namespace Gateway.FileSystem.Opens;
 /// </summary>
 internal sealed class OpenedFile(OpenTable table, InodeId inode)
 {
-    private volatile bool _keepsWriteTime;
     private volatile WriteTimeHold? _hold;
     private volatile bool _isChanged;
     private volatile int _persistentOpens;
@@ -22,13 +21,6 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
 
     /// <summary>Removed from the table. A caller that still holds the entry must look it up again.</summary>
     public bool IsRetired { get; set; }
-
-    /// <summary>A client set the write time: writes do not update it until the last open is closed. Not under the lock.</summary>
-    public bool KeepsWriteTime
-    {
-        get => _keepsWriteTime;
-        set => _keepsWriteTime = value;
-    }
 
     /// <summary>Null when the file's own write time is shown. Read without the lock, changed under it.</summary>
     public WriteTimeHold? Hold
@@ -63,6 +55,17 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
     public List<OpenedName> Names { get; } = [];
 
     public OpenedContent? Find(InodeId content) => Contents.Find(present => present.Inode == content);
+
+    /// <summary>The streams that are open. Takes the lock.</summary>
+    public InodeId[] ListStreams()
+    {
+        lock (Sync)
+        {
+            return Contents.Exists(content => content.IsStream)
+                ? [.. Contents.Where(content => content.IsStream).Select(content => content.Inode)]
+                : [];
+        }
+    }
 
     public OpenedContent Take(InodeId content)
     {

@@ -33,7 +33,7 @@ public sealed class FileRanges
         using var alone = await ExclusiveFiles.EnterAsync(_content.WriteBack, inode, null, cancellation);
         if (alone.Status != FileStatus.Ok) return alone.Status;
 
-        var zero = new ZeroMutation(inode, start, end) { KeepsDeclared = caller.KeepsDeclared };
+        var zero = new ZeroMutation(inode, start, end) { Kept = caller.KeptTimes };
         status = await _content.Changes.ZeroAsync(zero, cancellation);
         if (status == FileStatus.Ok) _content.Writer.NotifyWritten(inode, caller);
         return status;
@@ -84,7 +84,7 @@ public sealed class FileRanges
         using var alone = await ExclusiveFiles.EnterAsync(_content.WriteBack, source, target, cancellation);
         if (alone.Status != FileStatus.Ok) return alone.Status;
 
-        var clone = new CloneMutation(_quotas, source, offset, target, targetOffset, length) { KeepsDeclared = caller.KeepsDeclared };
+        var clone = new CloneMutation(_quotas, source, offset, target, targetOffset, length) { Kept = caller.KeptTimes };
         status = await _content.Changes.CloneAsync(clone, cancellation);
         if (status == FileStatus.Ok) _content.Writer.NotifyWritten(target, caller);
         return status;

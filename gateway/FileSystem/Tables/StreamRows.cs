@@ -86,10 +86,10 @@ internal static class StreamRows
     }
 
     /// <summary>Updates the times of a file after the content of one of its streams has changed.</summary>
-    public static void TouchFile(MutationContext rows, in Inode stream, bool keepsDeclared)
+    public static void TouchFile(MutationContext rows, in Inode stream, KeptTimes kept)
     {
         if (!InodeRows.TryGet(rows, stream.StreamOf, out var file)) throw new InvalidDataException("A stream has no file.");
-        file.TouchContent(rows.ClockNanoseconds, keepsDeclared);
+        file.StampContent(rows.ClockNanoseconds, kept);
         InodeRows.Put(rows, stream.StreamOf, file);
     }
 
