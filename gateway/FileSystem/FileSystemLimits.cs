@@ -27,7 +27,7 @@ public static class FileSystemLimits
     /// <summary>Smaller ranges are cheaper to copy than to share: sharing leaves extents that every later read has to walk.</summary>
     public const int CloneBytesMin = 64 << 10;
 
-    /// <summary>Cookies of the entries "." and ".."; those of real entries follow and are never reused.</summary>
+    /// <summary>Cookies of the entries "." and ".."; those of real entries follow, and are never given to another name.</summary>
     public const ulong CookieOfSelf = 1;
 
     public const ulong CookieOfParent = 2;

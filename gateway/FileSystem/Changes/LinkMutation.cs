@@ -44,7 +44,7 @@ internal sealed class LinkMutation(
         var before = parent.Before();
         var inodeBefore = inode.Before();
         if (meets) Unlink(context, ref parent, stored, met, target);
-        InodeRows.Link(context, directory.Number, ref parent, name, id.Number, inode.Type);
+        InodeRows.Link(context, directory.Number, ref parent, name, id.Number, inode.Type, meets ? met.CookieFor(stored.Span, name) : null);
         if (HasListeners) Notify(OfName(TreeChangeKind.Added, id, inode.Type, directory, name));
         inode.Links++;
         QuotaDirectories.Adopt(context, directory.Number, parent, id.Number, ref inode);

@@ -152,7 +152,8 @@ internal sealed class RenameMutation(
         if (_hasTarget) Replace(context);
         if (HasListeners) NotifyRenamed();
 
-        InodeRows.Link(context, to.Number, ref _to, toName, _link.Inode, _moved.Type);
+        var cookie = _hasTarget ? _targetLink.CookieFor(_targetName.Span, toName) : null;
+        InodeRows.Link(context, to.Number, ref _to, toName, _link.Inode, _moved.Type, cookie);
         if (_moved.IsDirectory)
         {
             _to.Links++;
@@ -160,7 +161,8 @@ internal sealed class RenameMutation(
             Volume.Audit.ForgetPaths();
         }
 
-        if (!_sameDirectory) QuotaDirectories.Adopt(context, to.Number, _to, _link.Inode, ref _moved);
+        // A running count may have passed an old cookie.
+        if (!_sameDirectory || cookie is not null) QuotaDirectories.Adopt(context, to.Number, _to, _link.Inode, ref _moved);
         _moved.Touch(context.ClockNanoseconds, KeepsDeclared);
         InodeRows.Put(context, _link.Inode, _moved);
         Volume.Opens.RecordMove(context, new InodeId(_link.Inode, _moved.Generation), (from, fromName), (to, toName));

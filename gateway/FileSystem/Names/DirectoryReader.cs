@@ -90,10 +90,17 @@ public sealed class DirectoryReader
         if (cookie >= inode.NextCookie) return new ReadDirectoryResult(FileStatus.BadCookie, false, attributes);
 
         if (cookie == 0 && caller.Through is not { KeepsAccessTime: true }) _accessTimes.Note(directory, inode);
+        var endCookie = visitor.ChooseEnd(ProposeEnd(inode));
         var end = VisitSelf(rows, directory, inode, attributes, cookie, visitor)
-            && VisitEntries(rows, directory, cookie, visitor);
+            && VisitEntries(rows, directory, cookie, endCookie, visitor);
         return new ReadDirectoryResult(FileStatus.Ok, end, attributes);
     }
+
+    /// <summary>
+    /// Leaves room for as many new names as there are entries. Editors remove a name for a moment when they save, and a listing should
+    /// still have it (ADR 58). History does not change.
+    /// </summary>
+    private ulong ProposeEnd(in Inode directory) => _volume.IsWritable ? directory.NextCookie + directory.Entries : ulong.MaxValue;
 
     private bool VisitSelf(
         IRowView rows, InodeId directory, in Inode inode, in InodeAttributes attributes, ulong cookie,
@@ -125,7 +132,7 @@ public sealed class DirectoryReader
         return visitor.Visit(parent);
     }
 
-    private bool VisitEntries(IRowView rows, InodeId directory, ulong cookie, DirectoryVisitor visitor)
+    private bool VisitEntries(IRowView rows, InodeId directory, ulong cookie, ulong endCookie, DirectoryVisitor visitor)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         using var cursor = rows.OpenCursor();
@@ -134,6 +141,7 @@ public sealed class DirectoryReader
         for (var more = cursor.Seek(first); more; more = cursor.MoveNext())
         {
             if (!RowKeys.HasPrefix(cursor.Key, RowKeys.EntryPrefix, directory.Number)) return true;
+            if (RowKeys.SecondNumber(cursor.Key) >= endCookie) return true;
 
             var (number, type) = InodeRows.ReadEntry(cursor.Value, out var name);
             _volume.Access.NoteName(rows, directory.Number, name, number);

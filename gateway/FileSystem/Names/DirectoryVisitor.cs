@@ -20,6 +20,13 @@ public abstract class DirectoryVisitor
     /// </summary>
     public virtual SecurityToken? Reader => null;
 
+    /// <summary>
+    /// Called before the first entry of each call. Returns the cookie before which the listing ends. A visitor whose client may change the
+    /// directory between its calls returns what was proposed to the first one. Otherwise it could list for ever.
+    /// </summary>
+    /// <param name="proposed">The end for a listing that begins now.</param>
+    public virtual ulong ChooseEnd(ulong proposed) => ulong.MaxValue;
+
     /// <summary>Takes an entry. False when it no longer fits; it then does not count as read.</summary>
     public abstract bool Visit(in DirectoryEntry entry);
 }

@@ -10,7 +10,7 @@ namespace Gateway.FileSystem.Names;
 /// <remarks>
 /// <para>Thread-safe. Directories are scanned outside the lock, so two concurrent lookups may both scan.</para>
 /// <para>A match is checked against the rows, so removed names do no harm. They stay until the index is cleared at its limit. Cookies grow
-/// and are never reused, so no new entry is missed.</para>
+/// and are never given to another name, so no new entry is missed.</para>
 /// </remarks>
 internal sealed class ShortNameIndex(int namesMax = ShortNameIndex.NamesMax)
 {

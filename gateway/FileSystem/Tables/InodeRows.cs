@@ -58,10 +58,12 @@ internal static class InodeRows
         : throw new InvalidDataException("A name row is malformed.");
 
     /// <summary>Adds a name. The directory's counts change in <paramref name="parent"/>; the caller writes it.</summary>
+    /// <param name="cookie">From <see cref="NameLink.CookieFor"/> if the same mutation has removed the name; null for the next one.</param>
     public static void Link(
-        MutationContext rows, ulong directory, ref Inode parent, ReadOnlySpan<byte> name, ulong number, InodeType type)
+        MutationContext rows, ulong directory, ref Inode parent, ReadOnlySpan<byte> name, ulong number, InodeType type,
+        ulong? cookie = null)
     {
-        var link = new NameLink(number, parent.NextCookie++, type);
+        var link = new NameLink(number, cookie ?? parent.NextCookie++, type);
         parent.Entries++;
         PutLink(rows, directory, name, link);
         NameRows.PutFolded(rows, directory, name, link);
@@ -153,7 +155,15 @@ internal static class InodeRows
 }
 
 /// <summary>The value of a name row.</summary>
-internal readonly record struct NameLink(ulong Inode, ulong Cookie, InodeType Type);
+internal readonly record struct NameLink(ulong Inode, ulong Cookie, InodeType Type)
+{
+    /// <summary>
+    /// The cookie of a name that replaces this one; null for a new one. A file that is saved by rename keeps its place, so that a running
+    /// listing has it exactly once. A directory does not: a walk that has passed the place would miss its whole tree.
+    /// </summary>
+    public ulong? CookieFor(ReadOnlySpan<byte> own, ReadOnlySpan<byte> name) =>
+        Type != InodeType.Directory && own.SequenceEqual(name) ? Cookie : null;
+}
 
 /// <summary>Counters of the volume.</summary>
 internal readonly record struct Counters(ulong NextInode, long Inodes)

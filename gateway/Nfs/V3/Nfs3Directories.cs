@@ -12,9 +12,13 @@ namespace Gateway.Nfs.V3;
 internal sealed class Nfs3Directories(ExportTable exports)
 {
     /// <summary>
-    /// Constant, because cookies stay valid for ever. Zero is accepted too: clients send it with a cookie that they have kept.
+    /// The verifier of a listing without an end. Cookies stay valid for ever, so zero is accepted too: clients send it with a cookie that
+    /// they have kept.
     /// </summary>
-    private const ulong CookieVerifier = 1;
+    private const ulong OpenVerifier = 1;
+
+    /// <summary>Any other verifier has this bit, and below it the cookie before which its listing ends (ADR 58).</summary>
+    private const ulong HasEnd = 1UL << 56;
 
     public ValueTask<RpcAcceptStatus> ReadDirAsync(RpcContext call)
     {
@@ -51,7 +55,7 @@ internal sealed class Nfs3Directories(ExportTable exports)
         RpcContext call, Admission at, InodeId directory, DirectoryRequest request)
     {
         var status = at.Outcome.ToNfs3();
-        if (status == Nfs3Status.Ok && request.Cookie != 0 && request.Verifier is not (0 or CookieVerifier))
+        if (status == Nfs3Status.Ok && request.Cookie != 0 && request is { Verifier: not (0 or OpenVerifier), EndCookie: 0 })
             status = Nfs3Status.BadCookie;
         if (status == Nfs3Status.Ok && request.CountMax < DirectoryListWriter.EmptyBytes)
             status = Nfs3Status.TooSmall;
@@ -91,6 +95,9 @@ internal sealed class Nfs3Directories(ExportTable exports)
         public required uint DirectoryCount { get; init; }
 
         public required bool Plus { get; init; }
+
+        /// <summary>0 if the verifier has none.</summary>
+        public ulong EndCookie => Verifier is > HasEnd and < 2 * HasEnd ? Verifier - HasEnd : 0;
     }
 
     /// <summary>Encodes entries into the reply while the file system walks over them.</summary>
@@ -100,11 +107,21 @@ internal sealed class Nfs3Directories(ExportTable exports)
 
         public override bool WantsAttributes => request.Plus;
 
-        public DirectoryListWriter Writer { get; } = DirectoryListWriter.Begin(
-            output, CookieVerifier, Math.Min(request.CountMax, Nfs3Protocol.TransferBytesMax), request.DirectoryCount);
+        /// <summary>Set once the directory is being listed.</summary>
+        public DirectoryListWriter Writer { get; private set; } = null!;
 
         /// <summary>True when an entry alone is too long for the reply. An empty list would look like the end of the directory.</summary>
         public bool IsStuck => _refused && Writer.Count == 0;
+
+        public override ulong ChooseEnd(ulong proposed)
+        {
+            // A cookie beyond the end is not from the listing of this verifier.
+            var end = request.Cookie != 0 && request.Cookie < request.EndCookie ? request.EndCookie : proposed;
+            Writer = DirectoryListWriter.Begin(
+                output, end < HasEnd ? HasEnd + end : OpenVerifier, Math.Min(request.CountMax, Nfs3Protocol.TransferBytesMax),
+                request.DirectoryCount);
+            return end;
+        }
 
         public override bool Visit(in DirectoryEntry entry)
         {

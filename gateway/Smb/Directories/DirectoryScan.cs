@@ -29,6 +29,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
     private DirectoryRecordWriter _writer;
     private Memory<byte> _output;
     private int _visited;
+    private ulong? _endCookie;
 
     /// <summary>The cookie of the last entry that was returned.</summary>
     public ulong Cookie { get; private set; }
@@ -71,6 +72,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
         Pattern = new WildcardPattern(pattern);
         SoleName = isSole ? pattern.ToString() : null;
         Cookie = 0;
+        _endCookie = null;
         IsAtEnd = false;
     }
 
@@ -127,6 +129,8 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
         IsAtEnd = !isShown || AddSole(shownName.Span, found);
         return FileStatus.Ok;
     }
+
+    public override ulong ChooseEnd(ulong proposed) => _endCookie ??= proposed;
 
     public override bool Visit(in DirectoryEntry entry)
     {

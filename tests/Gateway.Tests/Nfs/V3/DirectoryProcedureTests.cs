@@ -125,4 +125,42 @@ public sealed class DirectoryProcedureTests : NfsFixture
         Assert.That((await Client.ReadDirAsync(file)).Status, Is.EqualTo(Nfs3Status.NotDirectory));
         Assert.That((await Client.ReadDirPlusAsync(file)).Status, Is.EqualTo(Nfs3Status.NotDirectory));
     }
+
+    [Test]
+    public async Task A_listing_ends_when_each_file_is_saved_by_rename([Values] bool movesAway)
+    {
+        var names = Enumerable.Range(0, 40).Select(number => $"f{number}").ToList();
+        foreach (var name in names) await Client.FileAsync(Root, name);
+
+        var seen = new List<string>();
+        for (var page = await Client.ReadDirAsync(Root, count: 300); ; page = await Client.ReadDirAsync(Root, page.Entries[^1].Cookie, 300, page.Verifier))
+        {
+            foreach (var name in page.Entries.Select(entry => entry.Name).Where(names.Contains))
+            {
+                seen.Add(name);
+                if (movesAway) Assert.That((await Client.RenameAsync(Root, name, Root, "tmp")).Status, Is.EqualTo(Nfs3Status.Ok));
+                else await Client.FileAsync(Root, "tmp");
+                Assert.That((await Client.RenameAsync(Root, "tmp", Root, name)).Status, Is.EqualTo(Nfs3Status.Ok));
+            }
+
+            Assert.That(seen, Has.Count.LessThanOrEqualTo(2 * names.Count));
+            if (page.IsEnd) break;
+        }
+
+        Assert.That(movesAway ? seen.Distinct() : seen, Is.EqualTo(names));
+    }
+
+    [Test]
+    public async Task The_end_of_an_earlier_listing_does_not_cut_a_new_one()
+    {
+        var earlier = await Client.ReadDirAsync(Root);
+        foreach (var number in Enumerable.Range(0, 20)) await Client.FileAsync(Root, $"f{number}");
+
+        var all = await Client.ReadDirAsync(Root, 0, 8192, earlier.Verifier);
+        Assert.That(all.Entries, Has.Count.EqualTo(22));
+        Assert.That((await Client.ReadDirAsync(Root, all.Entries[11].Cookie, 8192, earlier.Verifier)).Entries, Has.Count.EqualTo(10));
+
+        // The verifier of earlier versions.
+        Assert.That((await Client.ReadDirAsync(Root, all.Entries[1].Cookie, 8192, 1)).Entries, Has.Count.EqualTo(20));
+    }
 }

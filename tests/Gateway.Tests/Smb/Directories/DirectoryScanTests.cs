@@ -194,6 +194,47 @@ internal sealed class DirectoryScanTests : TreeFixture
         Assert.That(record.FileAttributes, Is.EqualTo(Smb2FileAttributes.Hidden));
     }
 
+    [Test]
+    public async Task AScanEndsWhenEachFileIsSavedByRename([Values] bool movesAway)
+    {
+        var names = Enumerable.Range(0, 40).Select(index => $"n{index}").ToList();
+        foreach (var name in names) await CreateAsync(Tree.Root, name);
+        using var scan = new DirectoryScan();
+        scan.Restart("n*");
+        var listing = new DirectoryListing { InformationClass = FileInformationClass.Names };
+        var seen = new List<string>();
+        while (await ReadAsync(scan, listing, 100) is { Count: > 0 } some)
+        {
+            seen.AddRange(some);
+            Assert.That(seen, Has.Count.LessThanOrEqualTo(2 * names.Count));
+            foreach (var name in some) await SaveAsync(name, movesAway);
+        }
+
+        Assert.That(movesAway ? seen.Distinct() : seen, Is.EqualTo(names));
+        scan.Restart("n*");
+        Assert.That(await ReadAllAsync(scan, listing, 100), Is.EquivalentTo(names));
+    }
+
+    [Test]
+    public async Task AFileThatAnotherClientSavesMeanwhileIsListedOnce([Values] bool movesAway)
+    {
+        var names = Enumerable.Range(0, 10).Select(index => $"n{index}").ToList();
+        foreach (var name in names) await CreateAsync(Tree.Root, name);
+        using var scan = new DirectoryScan();
+        scan.Restart("n*");
+        var listing = new DirectoryListing { InformationClass = FileInformationClass.Names };
+        var seen = await ReadAsync(scan, listing, 40);
+        for (var round = 0; round < (movesAway ? 1 : 30); round++) await SaveAsync("n7", movesAway);
+        Assert.That(seen.Concat(await ReadAllAsync(scan, listing, 40)), Is.EquivalentTo(names));
+    }
+
+    private async Task SaveAsync(string name, bool movesAway)
+    {
+        if (movesAway) await OkAsync(Tree.Names.RenameAsync(Tree.Root, Bytes(name), Tree.Root, "tmp"u8, Root));
+        else await CreateAsync(Tree.Root, "tmp");
+        await OkAsync(Tree.Names.RenameAsync(Tree.Root, "tmp"u8, Tree.Root, Bytes(name), Root));
+    }
+
     private async Task<List<string>> ReadAllAsync(DirectoryScan scan, DirectoryListing listing, int outputBytes)
     {
         var all = new List<string>();
