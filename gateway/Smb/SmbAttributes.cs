@@ -54,11 +54,16 @@ internal static class SmbAttributes
         attributes is { Type: InodeType.Directory or InodeType.SymbolicLink, IsStream: false } ? 0 : attributes.Size;
 
     /// <summary>
-    /// The space that the content occupies without holes, or the allocation requested while it is open, in whole clusters.
+    /// The size, or the allocation requested while the content is open, in whole clusters. Only a sparse file may have less than its size
+    /// (MS-FSA 2.1.5.15.5): its holes do not count.
     /// </summary>
-    public static long AllocationSize(this in InodeAttributes attributes) => attributes.Type == InodeType.File || attributes.IsStream
-        ? (Math.Max(attributes.Used, attributes.ReservedBytes) + ClusterBytes - 1) & -ClusterBytes
-        : 0;
+    public static long AllocationSize(this in InodeAttributes attributes)
+    {
+        if (attributes is { Type: not InodeType.File, IsStream: false }) return 0;
+
+        var bytes = (attributes.Dos & DosAttributes.Sparse) != 0 ? attributes.Used : attributes.Size;
+        return (Math.Min(Math.Max(bytes, attributes.ReservedBytes), FileBytesMax) + (ClusterBytes - 1)) & -ClusterBytes;
+    }
 
     /// <summary>Directories report one link, whatever their POSIX link count.</summary>
     public static uint ShownLinks(this in InodeAttributes attributes) =>

@@ -26,7 +26,8 @@ public readonly struct OpenMetadata(Open open)
     {
         if (changes.Size is { } size)
         {
-            var truncated = await open.Data.TruncateAsync(size, cancellation);
+            var truncated = await CheckGrowthAsync(size, cancellation);
+            if (truncated == FileStatus.Ok) truncated = await open.Data.TruncateAsync(size, cancellation);
             changes = changes with { Size = null };
             if (truncated != FileStatus.Ok || changes == default) return truncated;
         }
@@ -50,6 +51,14 @@ public readonly struct OpenMetadata(Open open)
 
     /// <summary>Null when the file no longer exists.</summary>
     internal Timestamp? ReadBirthTime() => open.Tree.View.TryDescribe(open.File, out var file) ? file.BirthTime : null;
+
+    /// <summary>NoSpace when the added range could not be filled now, unless the file is sparse (MS-FSA 2.1.5.15.5).</summary>
+    private async ValueTask<FileStatus> CheckGrowthAsync(long size, CancellationToken cancellation)
+    {
+        var (status, before) = await open.Tree.Attributes.GetAsync(open.Inode, cancellation);
+        if (status != FileStatus.Ok || size <= before.Size || (before.Dos & DosAttributes.Sparse) != 0) return status;
+        return open.Tree.Ranges.HasSpace(size - before.Size) ? FileStatus.Ok : FileStatus.NoSpace;
+    }
 
     /// <summary>A buffered write to a stream updates the time of its file when it becomes durable, which would undo a later one.</summary>
     private async ValueTask<FileStatus> FlushStreamsAsync(CancellationToken cancellation)

@@ -90,9 +90,12 @@ public sealed class FileRanges
         return status;
     }
 
+    /// <summary>True when that many more bytes fit on the volume now.</summary>
+    public bool HasSpace(long bytes) => bytes <= _store.Space.AvailableBytes;
+
     /// <summary>
     /// Sets the allocation size (MS-FSA 2.1.5.14.1). Less than the size truncates the file. More is not reserved, but the status is NoSpace
-    /// when that much is not free.
+    /// when that much is not free, and QuotaExceeded when a quota does not allow it.
     /// </summary>
     public async ValueTask<FileStatus> PreallocateAsync(
         InodeId id, long bytes, Caller caller, DataAccess access, CancellationToken cancellation = default)
@@ -100,7 +103,13 @@ public sealed class FileRanges
         if (bytes < 0) return FileStatus.InvalidArgument;
         var status = _content.Writer.Check(id, 0, 0, caller, access, out var inode, out _);
         if (status != FileStatus.Ok) return status;
-        if (bytes >= inode.Size) return bytes - inode.Used > _store.Space.AvailableBytes ? FileStatus.NoSpace : FileStatus.Ok;
+        if (bytes >= inode.Size)
+        {
+            if (!HasSpace(bytes - inode.Used)) return FileStatus.NoSpace;
+
+            using var reservation = _quotas.Reserve(id.Number, inode, bytes);
+            return reservation.IsRefused ? FileStatus.QuotaExceeded : FileStatus.Ok;
+        }
 
         var cut = await _attributes.SetAsync(
             id, new AttributeChanges { Size = bytes }, null, caller, null, access, cancellation);

@@ -40,7 +40,10 @@ internal static class IoctlAttributes
         var attributes = await file.Attributes.GetAsync();
         if (attributes.Status != FileStatus.Ok) return attributes.Status.ToNtStatus();
 
-        var dos = attributes.Attributes.Dos;
+        // Linux preallocates the holes of a sparse file in this way.
+        var (dos, holeBytes) = (attributes.Attributes.Dos, attributes.Attributes.Size - attributes.Attributes.Used);
+        if (!isSparse && (dos & DosAttributes.Sparse) != 0 && !file.Tree.Ranges.HasSpace(holeBytes)) return NtStatus.DiskFull;
+
         var wanted = isSparse ? dos | DosAttributes.Sparse : dos & ~DosAttributes.Sparse;
         var status = wanted == dos ? FileStatus.Ok : await file.Attributes.SetAsync(new AttributeChanges { Dos = wanted });
         return status == FileStatus.Ok ? call.Done() : status.ToNtStatus();

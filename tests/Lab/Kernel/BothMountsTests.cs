@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace Gateway.Lab.Kernel;
 
 /// <summary>One kernel that has the volume mounted over NFS and over SMB: its two clients know nothing of each other.</summary>
@@ -141,6 +143,39 @@ public sealed class BothMountsTests
                 $"mount -t cifs {Share} /mnt/other -o \"{options}\" && umount /mnt/other && echo mounted");
             Assert.That(mounted, Is.EqualTo("mounted\n"), written);
         }
+    }
+
+    [Test]
+    public async Task ATimeThatWasSetOverSmbDoesNotHideAWriteOverNfsFromRsync()
+    {
+        await _guest.RunAsync($"echo old > {Smb("dated")}; exec 8<{Smb("dated")}; touch -d 2020-01-01 {Smb("dated")}; rsync -a $share/dated /tmp/");
+        Assert.That(await _guest.RunAsync("date -r /tmp/dated +%Y"), Is.EqualTo("2020\n"));
+        await _guest.RunAsync("echo new | dd of=$share/dated conv=notrunc,fsync status=none; exec 8<&-");
+        Assert.That(await _guest.RunAsync("rsync -a $share/dated /tmp/; cat /tmp/dated"), Is.EqualTo("new\n"));
+    }
+
+    /// <summary>The names are long, so that the listing takes several requests. Moving away and back is generic/736 of xfstests.</summary>
+    [Test]
+    public async Task AListingEndsWhenEachFileIsSavedByRename([Values] bool isSmb, [Values] bool movesAway)
+    {
+        var (count, name) = (isSmb ? 300 : 1000, $"saved-{isSmb}-{movesAway}");
+        var first = movesAway ? """rename $f, "tmp" or die $!""" : """open my $t, ">", "tmp" or die $!; close $t""";
+        await _guest.RunAsync($$"""mkdir $share/{{name}}; (cd $share/{{name}} && seq -f %0200g {{count}} | xargs touch)""");
+        var listed = await _guest.RunAsync(
+            $$"""perl -e 'chdir shift or die; opendir D, "."; while ($n < {{4 * count}} and defined($f = readdir D)) { next if length $f < 200; $n++; $s{$f} = 1;"""
+            + $$""" {{first}}; rename "tmp", $f or die $! } print $n, " ", scalar keys %s' {{(isSmb ? Smb(name) : $"$share/{name}")}} 2>&1""");
+
+        Assert.That(listed, Does.EndWith($" {count}"), "each file");
+        Assert.That(int.Parse(listed.Split(' ')[0], CultureInfo.InvariantCulture), Is.InRange(count, movesAway ? 2 * count : count));
+    }
+
+    [Test]
+    public async Task PreallocationOverSmbIsHonest()
+    {
+        Assert.That(await _guest.RunAsync($"fallocate -l 1P {Smb("huge")} 2>&1"), Does.Contain("No space left on device"));
+        await _guest.RunAsync($"fallocate -l 1M {Smb("fits")}");
+        Assert.That(await _guest.RunAsync($"stat --cached=never -c '%s %b' {Smb("fits")}"), Is.EqualTo("1048576 2048\n"));
+        Assert.That(await _guest.RunAsync($"truncate -s 1P {Smb("holes")} 2>&1; stat -c %s {Smb("holes")}; rm {Smb("holes")}"), Is.EqualTo($"{1L << 50}\n"));
     }
 
     private static string Smb(string path) => $"{LockingGuest.SmbMount}/{path}";

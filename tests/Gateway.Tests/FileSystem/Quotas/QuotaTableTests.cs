@@ -169,6 +169,27 @@ public sealed class QuotaTableTests : QuotaFixture
         await Store.ExecuteAsync(new Miscount(Of(_team), -7));
     }
 
+    [Test]
+    public async Task A_file_that_replaces_a_counted_one_is_counted()
+    {
+        for (var i = 0; i < 450; i++) await WriteAsync(await CreateAsync(_team, $"f{i}", Alice), 0, new byte[10]);
+        await OkAsync(Tree.Quotas.SetAsync(Of(_team), new(HardBytes: 1 << 20)));
+        await Store.ExecuteAsync(new CountMutation());
+        await OkAsync(Tree.Names.RenameAsync(_team, "f449"u8, _team, "f0"u8, Root));
+        await SettleAsync();
+        Assert.That(UsageOf(Of(_team)), Is.EqualTo((4490L, 450L)));
+    }
+
+    [Test]
+    public async Task Preallocation_beyond_a_quota_is_refused_and_reserves_nothing()
+    {
+        await LimitAsync(Of(_team), new(HardBytes: 1000));
+        var file = await CreateAsync(_team, "one");
+        Assert.That(await Tree.Ranges.PreallocateAsync(file, 1001, Root, DataAccess.ByMode), Is.EqualTo(QuotaExceeded));
+        await OkAsync(Tree.Ranges.PreallocateAsync(file, 1000, Root, DataAccess.ByMode));
+        Assert.That((await WriteAsync(await CreateAsync(_team, "two"), 0, new byte[1000])).Status, Is.EqualTo(Ok));
+    }
+
     private sealed class Miscount(AccountId id, int bytes) : Mutation
     {
         public override void Execute(MutationContext context)
