@@ -94,7 +94,7 @@ internal sealed partial class OpenAttempt
     private NewInode Describe(in InodeAttributes directory, SecurityDescriptor parent, ReadOnlyMemory<byte> name)
     {
         var group = (directory.Mode & Permissions.SetGid) != 0 ? table.Tree.Sids.OfGroup(directory.Gid) : null;
-        var attributes = request.Attributes & ~DosAttributes.Sparse;
+        var attributes = (request.Attributes & ~DosAttributes.Sparse) | (directory.Dos & DosAttributes.Integrity);
         var given = request.Descriptor is null ? null : ClientSids.Take(request.Descriptor, null, request.Token);
         return new NewInode
         {

@@ -33,7 +33,7 @@ internal sealed partial class OpenAttempt
         {
             var replaces = request.Disposition == OpenDisposition.Supersede;
             action = replaces ? OpenAction.Superseded : OpenAction.Overwritten;
-            status = await OverwriteAsync(open, cancellation);
+            status = await OverwriteAsync(open, file.Dos, cancellation);
         }
 
         // Recorded only when the file is in the state that the response describes.
@@ -61,7 +61,7 @@ internal sealed partial class OpenAttempt
     /// Replaces content, extended attributes and streams, except streams that are open. Caches of the content were broken when the open
     /// was admitted.
     /// </summary>
-    private async ValueTask<FileStatus> OverwriteAsync(Open open, CancellationToken cancellation)
+    private async ValueTask<FileStatus> OverwriteAsync(Open open, DosAttributes before, CancellationToken cancellation)
     {
         if (open.IsStream) return await open.Attributes.SetAsync(new AttributeChanges { Size = 0 }, cancellation);
 
@@ -69,7 +69,7 @@ internal sealed partial class OpenAttempt
             new ReplaceRequest
             {
                 Inode = open.File,
-                Dos = request.Attributes | DosAttributes.Archive,
+                Dos = request.Attributes | DosAttributes.Archive | (before & DosAttributes.Integrity),
                 ExtendedAttributes = request.ExtendedAttributes,
                 KeptStreams = open.Content.File.ListStreams(),
             },

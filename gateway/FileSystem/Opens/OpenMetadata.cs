@@ -3,6 +3,21 @@ namespace Gateway.FileSystem.Opens;
 /// <summary>Reads and sets attributes through an open. Those of a stream are its file's, except for the size.</summary>
 public readonly struct OpenMetadata(Open open)
 {
+    /// <inheritdoc cref="OpenedContent.IsEnforcementOff"/>
+    public bool IsEnforcementOff
+    {
+        get
+        {
+            lock (open.Content.Sync) return open.Content.IsEnforcementOff;
+        }
+    }
+
+    /// <summary>Sets <see cref="IsEnforcementOff"/>. Directories do not have it (MS-FSA 2.1.5.10.33).</summary>
+    public void SetEnforcementOff(bool isOff)
+    {
+        lock (open.Content.Sync) open.Content.IsEnforcementOff = isOff && !open.IsDirectory;
+    }
+
     /// <summary>The attributes of the file, with the size of the open content.</summary>
     public async ValueTask<AttributesResult> GetAsync(CancellationToken cancellation = default)
     {

@@ -36,6 +36,9 @@ internal sealed class OpenedContent(OpenedFile file, InodeId inode)
         set => Volatile.Write(ref _reservedBytes, value);
     }
 
+    /// <summary>A client has turned off the enforcement of checksums. It is only read back, until the last open is closed.</summary>
+    public bool IsEnforcementOff { get; set; }
+
     /// <summary>The stream is removed with its last open.</summary>
     public bool DeletePending { get; set; }
 

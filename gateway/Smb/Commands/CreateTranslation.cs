@@ -1,6 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
+using Gateway.Protocol.Smb2;
 using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
@@ -36,7 +37,7 @@ internal static class CreateTranslation
             Disposition = (OpenDisposition)call.Disposition,
             Options = options,
             Links = call.Links,
-            Attributes = call.Attributes.ToDos(),
+            Attributes = call.Attributes.ToDos() | (DosAttributes)(call.Attributes & Smb2FileAttributes.IntegrityStream),
             AllocationBytes = call.AllocationBytes,
             Descriptor = descriptor,
             ExtendedAttributes = extendedAttributes,

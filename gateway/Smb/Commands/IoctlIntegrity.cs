@@ -27,7 +27,8 @@ internal static class IoctlIntegrity
         if (described.Status != FileStatus.Ok) return described.Status.ToNtStatus();
 
         var hasChecksums = (described.Attributes.Dos & DosAttributes.Integrity) != 0;
-        new IntegrityInformation(SmbAttributes.ClusterBytes, hasChecksums).Write(call.Reserve(IntegrityInformation.Bytes));
+        new IntegrityInformation(SmbAttributes.ClusterBytes, hasChecksums, file.Attributes.IsEnforcementOff)
+            .Write(call.Reserve(IntegrityInformation.Bytes));
         return NtStatus.Success;
     }
 
@@ -47,6 +48,9 @@ internal static class IoctlIntegrity
 
         var wanted = hasChecksums ? dos | DosAttributes.Integrity : dos & ~DosAttributes.Integrity;
         var status = wanted == dos ? FileStatus.Ok : await file.Attributes.SetAsync(new AttributeChanges { Dos = wanted });
-        return status == FileStatus.Ok ? call.Done() : status.ToNtStatus();
+        if (status != FileStatus.Ok) return status.ToNtStatus();
+
+        file.Attributes.SetEnforcementOff(asked.IsEnforcementOff);
+        return call.Done();
     }
 }

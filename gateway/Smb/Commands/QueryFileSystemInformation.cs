@@ -127,8 +127,8 @@ internal static class QueryFileSystemInformation
     }
 
     /// <summary>
-    /// What this file system supports. It does not announce compression, encryption, quotas, object ids, transactions, and opening by id,
-    /// because it does not support them.
+    /// What this file system supports. It does not announce compression, encryption, quotas, transactions, and opening by id, because it
+    /// does not support them.
     /// </summary>
     private static FileSystemAttributes Attributes(SmbRequest request)
     {
@@ -139,6 +139,8 @@ internal static class QueryFileSystemInformation
             | FileSystemAttributes.PersistentAcls
             | FileSystemAttributes.SupportsSparseFiles
             | FileSystemAttributes.SupportsReparsePoints
+            | FileSystemAttributes.SupportsObjectIds
+            | FileSystemAttributes.SupportIntegrityStreams
             | FileSystemAttributes.SupportsHardLinks
             | FileSystemAttributes.SupportsExtendedAttributes
             | FileSystemAttributes.SupportsBlockRefcounting;

@@ -16,8 +16,8 @@ public readonly record struct FileFsVolumeInformation(long VolumeCreationTime, u
         BinaryPrimitives.WriteUInt32LittleEndian(target[8..], VolumeSerialNumber);
         BinaryPrimitives.WriteUInt32LittleEndian(target[12..], (uint)labelBytes);
 
-        // SupportsObjects: no.
-        BinaryPrimitives.WriteUInt16LittleEndian(target[16..], 0);
+        // SupportsObjects (MS-FSA 2.1.5.13.1), and a reserved byte.
+        BinaryPrimitives.WriteUInt16LittleEndian(target[16..], 1);
     }
 }
 

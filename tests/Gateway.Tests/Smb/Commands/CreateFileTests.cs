@@ -10,7 +10,7 @@ public sealed class CreateFileTests : RequestHost
     private const uint NonDirectoryOption = 0x40;
     private const uint SharesAllButDeletion = 3;
 
-    [TestCase(0x8000u), TestCase(0x20000u), TestCase(0x80000u), TestCase(0x100000u), TestCase(0x400000u)]
+    [TestCase(0x20000u), TestCase(0x80000u), TestCase(0x100000u), TestCase(0x400000u)]
     public void Attributes_that_are_not_supported_are_dropped(uint attribute)
     {
         var reply = Alice.Ask(Smb2Command.Create, Bodies.Create("f", attributes: attribute | 2)).Require(NtStatus.Success);

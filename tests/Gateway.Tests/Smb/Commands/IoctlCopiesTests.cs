@@ -57,6 +57,36 @@ public sealed class IoctlCopiesTests : RequestHost
         Assert.That(Control(FileControlCode.FileLevelTrim, Alice.CreateFile("f"), trim).Status, Is.EqualTo(status));
     }
 
+    [Test]
+    public void Integrity_and_object_ids_are_announced()
+    {
+        var reply = Alice.Ask(Smb2Command.QueryInfo, Bodies.QueryInfo(Alice.CreateDirectory(""), 2, 5)).Require(NtStatus.Success);
+        Assert.That(reply.U32(8) & 0x04010000, Is.EqualTo(0x04010000));
+    }
+
+    [Test]
+    public void A_new_file_has_integrity_if_it_asks_or_its_directory_has()
+    {
+        const uint Integrity = 0x8000;
+        uint Made(string name, uint attributes = 0) =>
+            Alice.Ask(Smb2Command.Create, Bodies.Create(name, disposition: 5, attributes: attributes)).Require(NtStatus.Success).U32(56) & Integrity;
+
+        Assert.That(SetIntegrity(Alice.CreateFile("d", options: DirectoryOption), 1), Is.EqualTo(NtStatus.Success));
+        Assert.That(new[] { Made("plain"), Made("asked", Integrity), Made("asked"), Made(@"d\f") }, Is.EqualTo(new[] { 0u, Integrity, Integrity, Integrity }));
+    }
+
+    [TestCase(0u, 1u), TestCase(DirectoryOption, 0u)]
+    public void Enforcement_is_read_back_for_files(uint options, uint flags)
+    {
+        var file = Alice.CreateFile("f", options: options);
+        uint Flags() => Control(FileControlCode.GetIntegrityInformation, Alice.CreateFile("f", Reading), []).Require(NtStatus.Success).U32(OutputAt + 4);
+
+        Assert.That(SetIntegrity(file, 1, flags: 1), Is.EqualTo(NtStatus.Success));
+        Assert.That(Flags(), Is.EqualTo(flags));
+        Assert.That(SetIntegrity(file, 0xFFFF), Is.EqualTo(NtStatus.Success));
+        Assert.That(Flags(), Is.Zero);
+    }
+
     private NtStatus SetIntegrity(SmbFileId file, int algorithm, uint flags = 0) =>
         Control(FileControlCode.SetIntegrityInformation, file, new MessageWriter().U16(algorithm).U16(0).U32(flags).ToArray()).Status;
 

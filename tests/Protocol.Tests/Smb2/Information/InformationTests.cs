@@ -195,7 +195,7 @@ internal sealed class InformationTests
     {
         Assert.That(
             Hex(FileFsVolumeInformation.FixedBytes, target => new FileFsVolumeInformation(1, 0x12345678).Write(target, 6)),
-            Is.EqualTo("0100000000000000" + "78563412" + "06000000" + "0000"));
+            Is.EqualTo("0100000000000000" + "78563412" + "06000000" + "0100"));
         var size = new FileFsFullSizeInformation
         {
             TotalAllocationUnits = 3,
