@@ -104,10 +104,10 @@ internal sealed class CreateCall
 
     private bool IsSmb3 => Request.Connection.Dialect >= Smb2Dialect.Smb300;
 
-    /// <summary>The durable handle contexts are mutually exclusive (MS-SMB2 3.3.5.9.6, .7, .10 and .12).</summary>
+    /// <summary>The durable handle contexts are mutually exclusive (MS-SMB2 3.3.5.9.6, .7, .10 and .12), in any dialect.</summary>
     public NtStatus CheckContexts()
     {
-        var isAnyV2 = DurableV2 is not null || ReconnectV2 is not null;
+        var isAnyV2 = Contexts.DurableRequestV2 is not null || Contexts.DurableReconnectV2 is not null;
         var isAnyV1 = Contexts.DurableRequest || Contexts.DurableReconnect is not null;
         return (isAnyV1 && isAnyV2) || (DurableV2 is not null && ReconnectV2 is not null)
             ? NtStatus.InvalidParameter

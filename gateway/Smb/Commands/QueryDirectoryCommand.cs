@@ -3,6 +3,7 @@ using Gateway.FileSystem.Security;
 using Gateway.Protocol.Smb2;
 using Gateway.Protocol.Smb2.Information;
 using Gateway.Smb.Directories;
+using Gateway.Smb.Names;
 using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
@@ -42,7 +43,7 @@ internal static class QueryDirectoryCommand
         if (query.OutputBufferLength < DirectoryRecord.FixedBytes(query.InformationClass)) return NtStatus.InfoLengthMismatch;
 
         var pattern = MemoryMarshal.Cast<byte, char>(query.FileName);
-        if (pattern.ContainsAny("\\/\0")) return NtStatus.ObjectNameInvalid;
+        if (pattern.Length > WildcardPattern.CharsMax || pattern.ContainsAny("\\/\0")) return NtStatus.ObjectNameInvalid;
         return request.CheckCredits(Math.Max(query.OutputBufferLength, query.FileName.Length));
     }
 

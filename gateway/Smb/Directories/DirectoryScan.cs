@@ -150,7 +150,18 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
 
     /// <summary>The pattern is tried on the short name too (MS-FSA 2.1.5.6.3.1).</summary>
     private bool IsMatch(ReadOnlySpan<char> name, ReadOnlySpan<byte> stored) =>
-        Pattern!.IsMatch(name) || (_names.ShowShort(stored) is { IsEmpty: false } shortName && Pattern.IsMatch(shortName));
+        Pattern!.IsMatch(name)
+        || (_names.ShowShort(stored) is { IsEmpty: false } shortName && Pattern.IsMatch(shortName))
+        || (stored[^1] is (byte)'.' or (byte)' ' && IsMatchUnmapped(name, (char)stored[^1]));
+
+    /// <summary>A dot or space at the end is listed as a private character, but a client may have created it as it is.</summary>
+    private bool IsMatchUnmapped(ReadOnlySpan<char> name, char last)
+    {
+        Span<char> unmapped = stackalloc char[name.Length];
+        name.CopyTo(unmapped);
+        unmapped[^1] = last;
+        return Pattern!.IsMatch(unmapped);
+    }
 
     // Clients must not see anything above the share's root.
     private InodeAttributes? Attributes(in DirectoryEntry entry) =>

@@ -9,7 +9,7 @@ internal sealed class HiddenNames
     /// <summary>Every pattern is tried on every name of a listing.</summary>
     public const int PatternsMax = 16;
 
-    public const int PatternCharsMax = 255;
+    public const int PatternCharsMax = WildcardPattern.CharsMax;
 
     private readonly WildcardPattern[] _patterns;
 

@@ -12,6 +12,9 @@ namespace Gateway.Smb.Names;
 /// </remarks>
 internal sealed class WildcardPattern
 {
+    /// <summary>That of a name (MS-FSA 2.1.5.6.3, MS-FSCC 2.1.5.2).</summary>
+    public const int CharsMax = 255;
+
     private const char Star = '*';
     private const char QuestionMark = '?';
     private const char DosStar = '<';
@@ -23,11 +26,12 @@ internal sealed class WildcardPattern
     private readonly string _pattern;
     private readonly bool _isLiteral;
 
+    /// <param name="pattern">At most <see cref="CharsMax"/> characters.</param>
     public WildcardPattern(ReadOnlySpan<char> pattern)
     {
-        IsEverything = pattern is "*" or "*.*";
+        _pattern = Simplify(pattern);
+        IsEverything = _pattern is "*" || pattern is "*.*";
         _isLiteral = !HasWildcards(pattern);
-        _pattern = pattern.ToString().ToUpperInvariant();
     }
 
     /// <summary>The pattern is <c>*</c>, or <c>*.*</c>, which matches names without a dot too.</summary>
@@ -42,12 +46,22 @@ internal sealed class WildcardPattern
         if (_isLiteral)
             return name.Length == _pattern.Length && StartsWithPattern(name);
         var places = _pattern.Length + 1;
-        var rented = places > 256 ? ArrayPool<bool>.Shared.Rent(2 * places) : null;
-        var buffer = rented ?? stackalloc bool[512];
-        var isMatch = Follow(name, buffer[..places], buffer.Slice(places, places));
-        if (rented is not null)
-            ArrayPool<bool>.Shared.Return(rented);
-        return isMatch;
+        return Follow(name, stackalloc bool[places], stackalloc bool[places]);
+    }
+
+    /// <summary>Upper case, and without the stars that add nothing to an adjacent <c>*</c>.</summary>
+    private static string Simplify(ReadOnlySpan<char> pattern)
+    {
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(pattern.Length, CharsMax);
+        Span<char> kept = stackalloc char[CharsMax];
+        var length = 0;
+        foreach (var unit in pattern)
+        {
+            if (unit == Star) length = kept[..length].TrimEnd([Star, DosStar]).Length;
+            if (unit != DosStar || length == 0 || kept[length - 1] != Star) kept[length++] = char.ToUpperInvariant(unit);
+        }
+
+        return new string(kept[..length]);
     }
 
     private bool StartsWithPattern(ReadOnlySpan<char> name)

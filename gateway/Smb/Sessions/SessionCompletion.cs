@@ -70,6 +70,7 @@ internal static class SessionCompletion
     }
 
     // MS-SMB2 3.3.5.5.3: a client has one dialect. Only the user's own sessions count, because anybody can claim a ClientGuid.
+    // The previous session does not: this logon ends it, as when a client mounts again with another dialect.
     private static bool HasOtherDialect(SmbServer server, SmbSession session, AuthenticatedUser user, ulong previous) =>
         session.Dialect != Smb2Dialect.Smb202
         && server.Sessions.OfClient(session.ClientGuid).Any(other =>

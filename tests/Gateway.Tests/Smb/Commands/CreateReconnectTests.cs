@@ -400,6 +400,14 @@ public sealed class CreateReconnectTests : PersistentHost
         Assert.That(Host.Tree.Opens.PersistentCount, Is.Zero);
     }
 
+    [Test]
+    public void Contexts_of_both_versions_exclude_each_other([Values(0x0202, 0x0210, 0x0311)] int dialect, [Values] bool isReconnect)
+    {
+        var second = isReconnect ? Bodies.ReconnectContext(default, Create, last: false) : Bodies.DurableContext(Create, last: false);
+        var reply = Enter(dialects: (ushort)dialect).Ask(Smb2Command.Create, Bodies.Create("f", contexts: [.. second, .. Bodies.ReconnectContextV1(default)]));
+        Assert.That(reply.Status, Is.EqualTo(NtStatus.InvalidParameter));
+    }
+
     private static (ulong Offset, ulong Length, uint Flags) Range(ulong offset, ulong length, uint flags) => (offset, length, flags);
 
     private static byte[] SetBody(SmbFileId file, byte information, byte[] content) =>

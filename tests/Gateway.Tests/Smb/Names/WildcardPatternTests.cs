@@ -42,6 +42,12 @@ internal sealed class WildcardPatternTests
     [TestCase("a>b", "ab", false)]
     [TestCase("a>.b", "a.b", true)]
 
+    // Stars next to each other.
+    [TestCase("a***c", "abbc", true)]
+    [TestCase("<*<c", "a.b.c", true)]
+    [TestCase("**.*", "ab", false)]
+    [TestCase("<<", "a.b", true)]
+
     // DOS_DOT: a dot, or nothing at the end.
     [TestCase("a\"", "a", true)]
     [TestCase("a\"", "a.", true)]
@@ -54,9 +60,12 @@ internal sealed class WildcardPatternTests
     [Test]
     public void LongPatternsOfStarsEnd()
     {
-        var pattern = new WildcardPattern(string.Concat(Enumerable.Repeat("*a<>", 2000)) + "b");
+        var pattern = new WildcardPattern(string.Concat(Enumerable.Repeat("*a<>", 63)) + "b");
         Assert.That(pattern.IsMatch(new string('a', 255)), Is.False);
     }
+
+    [TestCase("****"), TestCase("<<*<")]
+    public void AdjacentStarsAreOne(string pattern) => Assert.That(new WildcardPattern(pattern).IsEverything);
 
     [TestCase("plain", false)]
     [TestCase("a*", true)]
