@@ -92,6 +92,8 @@ spec:
             - --listen=$(POD_IP)
             - --nfs-port=2049
             - --smb-port=445
+            # Clients know only the address of the Service.
+            - --smb-multichannel=false
             - --portmap=true
             - --ready-port=9000
             - --control=etcd=http://etcd-0.etcd:2379,http://etcd-1.etcd:2379,http://etcd-2.etcd:2379

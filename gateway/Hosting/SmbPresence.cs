@@ -196,6 +196,7 @@ internal sealed class SmbPresence : IAsyncDisposable
         ServerName = authenticator.NetBiosName,
         SigningRequired = options.SigningRequired,
         Encryption = options.Encryption,
+        OffersChannels = options.OffersChannels,
         AllowsAnonymousList = options.AllowsAnonymousList,
         OffersTestControls = options.OffersTestControls,
         OffersPersistent = options.Shares.Any(share => share.Continuous),

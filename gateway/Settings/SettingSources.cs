@@ -12,7 +12,7 @@ internal sealed class SettingSources
     private static readonly string[] Names =
     [
         "data", "listen", "nfs-port", "http-port", "nodes", "id", "secret-file", "log-level", "portmap", "exports",
-        "smb-port", "shares", "smb-encrypt", "smb-signing", "allow-anonymous-list", "smb-test-fsctl",
+        "smb-port", "shares", "smb-encrypt", "smb-signing", "allow-anonymous-list", "smb-multichannel", "smb-test-fsctl",
         "control", "control-ca", "control-cert", "control-key", "control-credentials", "advertise", "replicas", "witness",
         "location", "weight",
         "tls-ca", "tls-cert", "tls-key", "address", "on-acquire", "on-release", "ready-port", "metrics-port", "majority-reads",

@@ -21,6 +21,7 @@ internal static class SharedSettings
             ["allow-anonymous-list"] = options.Smb.AllowsAnonymousList ? "true" : "false",
         };
         if (options.Smb.Port is { } smb) settings["smb-port"] = TextOf(smb);
+        if (!options.Smb.OffersChannels) settings["smb-multichannel"] = "false";
         if (options.Https.Port is { } https) settings["https-port"] = TextOf(https);
         if (options.NfsTls.Names.Count > 0) settings["nfs-names"] = string.Join(',', options.NfsTls.Names);
         return settings;

@@ -20,6 +20,9 @@ internal sealed record SmbOptions
 
     public EncryptionPolicy Encryption { get; init; }
 
+    /// <inheritdoc cref="SmbServerOptions.OffersChannels"/>
+    public bool OffersChannels { get; init; } = true;
+
     public bool AllowsAnonymousList { get; init; }
 
     /// <summary>Offers FSCTL_SMBTORTURE, which only test suites need.</summary>

@@ -33,6 +33,10 @@ internal sealed class SmbSettings
         "smb-signing MODE", "SMB signing: required, or enabled (the client decides)", "required or enabled", true, TryParseSigning,
         "required");
 
+    private readonly Setting<bool> _offersChannels = new(
+        "smb-multichannel", "SMB clients may use several connections; set it to false behind address translation", "true or false", true,
+        SettingParsers.Flag, "on");
+
     private readonly Setting<bool> _allowsAnonymousList = new(
         "allow-anonymous-list", "anonymous clients may list the SMB shares", "true or false", false, SettingParsers.Flag);
 
@@ -42,7 +46,7 @@ internal sealed class SmbSettings
     public IEnumerable<Option> Options =>
     [
         _port.Option, _shares.Option, _encryption.Option, _signingRequired.Option, _allowsAnonymousList.Option,
-        _offersTestControls.Option,
+        _offersChannels.Option, _offersTestControls.Option,
     ];
 
     public SmbOptions Read(ParseResult parse, SettingSources sources) => new()
@@ -51,6 +55,7 @@ internal sealed class SmbSettings
         Shares = ShareSettings.Read(_shares, parse, sources),
         Encryption = _encryption.Read(parse, sources),
         SigningRequired = _signingRequired.Read(parse, sources),
+        OffersChannels = _offersChannels.Read(parse, sources),
         AllowsAnonymousList = _allowsAnonymousList.Read(parse, sources),
         OffersTestControls = _offersTestControls.Read(parse, sources),
     };

@@ -14,6 +14,9 @@ internal sealed record SmbServerOptions
 
     public EncryptionPolicy Encryption { get; init; } = EncryptionPolicy.Off;
 
+    /// <summary>A session may have several connections, also to other addresses of the server.</summary>
+    public bool OffersChannels { get; init; } = true;
+
     /// <summary>Anonymous clients may list the shares, and nothing else.</summary>
     public bool AllowsAnonymousList { get; init; }
 

@@ -83,6 +83,7 @@ spec:
             - --config=/etc/nasgate/nasgate.json
             - --listen=$(POD_IP)
             - --smb-port=445
+            - --smb-multichannel=false
             - --portmap=true
             - --ready-port=9000
             - --metrics-port=9464

@@ -53,7 +53,7 @@ internal static class IoctlServer
     /// <summary>MS-SMB2 3.3.5.15.11.</summary>
     private static NtStatus QueryNetworkInterfaces(IoctlCall call)
     {
-        if (call.Request.Connection.Dialect < Smb2Dialect.Smb300) return NtStatus.NotSupported;
+        if (!call.Request.Server.Options.OffersChannels) return NtStatus.NotSupported;
 
         var interfaces = ChannelAddresses.List(call.Request.Server.ListenAddress, call.Request.Connection.Local.Address);
         var fitting = Math.Min(interfaces.Count, call.OutputMax / NetworkInterfaceAddress.Bytes);

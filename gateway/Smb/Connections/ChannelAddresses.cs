@@ -37,7 +37,10 @@ internal static class ChannelAddresses
             found.AddRange(addresses.Select(address => new NetworkInterfaceAddress(index, capability, speed, address)));
         }
 
-        return found;
+        // macOS gives up its mount at a reconnect unless the address that it has dialled is listed. First, because the list may be cut.
+        var own = found.Find(entry => entry.Address.Equals(reached)) ?? new NetworkInterfaceAddress(
+            found.Select(entry => entry.Index).DefaultIfEmpty().Max() + 1, NetworkInterfaceCapability.None, BitsPerSecondDefault, reached);
+        return [own, .. found.Where(entry => entry != own)];
     }
 
     /// <summary>
@@ -46,6 +49,7 @@ internal static class ChannelAddresses
     /// </summary>
     internal static bool IsOffered(IPAddress address, IPAddress listen, IPAddress reached)
     {
+        if (address.Equals(reached)) return true;
         if (address.IsIPv6LinkLocal || IPAddress.IsLoopback(address) != IPAddress.IsLoopback(reached)) return false;
         if (listen.Equals(IPAddress.Any)) return address.AddressFamily == AddressFamily.InterNetwork;
         return listen.Equals(IPAddress.IPv6Any) || listen.Equals(address);

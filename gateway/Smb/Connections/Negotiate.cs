@@ -134,8 +134,8 @@ internal static class Negotiate
         if (dialect >= Smb2Dialect.Smb210) ours |= Smb2Capabilities.Leasing | Smb2Capabilities.LargeMtu;
         if (!dialect.IsSmb3) return ours;
 
-        ours |= asked & (Smb2Capabilities.MultiChannel | Smb2Capabilities.DirectoryLeasing);
-
+        ours |= asked & Smb2Capabilities.DirectoryLeasing;
+        if (server.Options.OffersChannels) ours |= asked & Smb2Capabilities.MultiChannel;
         if (server.OffersPersistent) ours |= asked & Smb2Capabilities.PersistentHandles;
 
         // 3.1.1 has a context instead.

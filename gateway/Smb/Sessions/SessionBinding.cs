@@ -23,7 +23,7 @@ internal static class SessionBinding
         request.ResponseSigner = found.Signer;
         var status = CheckConnection(request.Connection.Negotiation, found);
         if (status != NtStatus.Success) return status;
-        if (found.State == SmbSessionState.InProgress) return NtStatus.RequestNotAccepted;
+        if (found.State == SmbSessionState.InProgress || !request.Server.Options.OffersChannels) return NtStatus.RequestNotAccepted;
         if (found.State == SmbSessionState.Ended) return NtStatus.UserSessionDeleted;
         if (found.IsExpired) return NtStatus.NetworkSessionExpired;
         if (found.IsAnonymous) return NtStatus.NotSupported;
