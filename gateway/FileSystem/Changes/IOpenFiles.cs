@@ -29,6 +29,9 @@ internal interface IOpenFiles
     /// <summary>Breaks the leases on a directory whose entries an operation without an open changes.</summary>
     void BreakDirectory(InodeId directory);
 
+    /// <summary>Call after an operation without an open has changed an inode: breaks the leases on the directory that lists it.</summary>
+    void BreakParent(InodeId inode);
+
     /// <summary>Call in the mutation that renames an inode: the rows of its persistent opens change in the same journal entry.</summary>
     void RecordMove(MutationContext rows, InodeId inode, (InodeId Directory, byte[] Name) from, (InodeId Directory, byte[] Name) to);
 

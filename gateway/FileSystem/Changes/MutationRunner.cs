@@ -39,6 +39,8 @@ internal sealed class MutationRunner(
         }
 
         foreach (var file in mutation.Destroyed) dropBuffers(file);
+        if (volume.Opens.Count != 0 && !mutation.Caller.IsTrusted && mutation.Result.Status == FileStatus.Ok)
+            BreakListings(mutation.Result);
 
         // If the last open was closed before the mutation was committed, it could not remove the inode.
         if (mutation.Unnamed is { } unnamed) await EndUnnamedAsync(unnamed);
@@ -96,5 +98,19 @@ internal sealed class MutationRunner(
 
             if (found < UnnamedPerRound) return;
         }
+    }
+
+    /// <summary>
+    /// Breaks the leases on the directories whose listings show a change. A break before the change is not enough: its client may get a new
+    /// lease and list again while the change is being committed.
+    /// </summary>
+    private void BreakListings(ChangeResult result)
+    {
+        if (result.Directory.After is { } directory) volume.Opens.BreakDirectory(directory.Inode);
+        if (result.TargetDirectory.After is { } target) volume.Opens.BreakDirectory(target.Inode);
+        if (result.Inode.After is not { } changed) return;
+
+        volume.Opens.BreakParent(changed.Inode);
+        if (changed.Type == InodeType.Directory) volume.Opens.BreakDirectory(changed.Inode);
     }
 }

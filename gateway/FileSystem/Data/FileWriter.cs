@@ -84,6 +84,7 @@ public sealed class FileWriter
     internal void NotifyWritten(InodeId id, in Caller caller)
     {
         _volume.Audit.ReportUse(AuditAction.Write, id, caller, FileStatus.Ok);
+        if (!caller.IsTrusted) _volume.Opens.BreakParent(id);
         if (!_volume.Notices.IsWanted) return;
 
         TreeChange? change = null;

@@ -41,6 +41,13 @@ internal sealed class CommittedNames(IVolumeStore store)
             : null;
     }
 
+    /// <summary>The number of the directory in which an inode got its newest name; null if it never had one.</summary>
+    public ulong? FindDirectoryOf(InodeId inode)
+    {
+        using var rows = store.OpenSnapshot();
+        return NameRows.TryGetPlace(rows, inode.Number, out var directory, out _) ? directory : null;
+    }
+
     /// <summary>True when <paramref name="directory"/> is <paramref name="above"/>, or is below it.</summary>
     public bool IsWithin(InodeId directory, InodeId above)
     {

@@ -75,21 +75,27 @@ public sealed partial class OpenTable
     {
         if (Find(directory) is not { } entry) return;
 
-        var breaks = new BreakList();
+        BreakList? breaks = null;
         lock (entry.Sync)
         {
             if (entry.Find(directory) is not { } content) return;
             foreach (var lease in content.Leases)
             {
                 var own = by?.Caching.Lease is { ParentKey: { } parent } && parent == lease.Key && by.Client == lease.Client;
-                if (!own) lease.Break(LeaseState.None, breaks);
+                if (!own && lease.State != LeaseState.None) lease.Break(LeaseState.None, breaks ??= new BreakList());
             }
         }
 
-        breaks.Send();
+        breaks?.Send();
     }
 
     void IOpenFiles.BreakDirectory(InodeId directory) => BreakDirectory(directory, null);
+
+    void IOpenFiles.BreakParent(InodeId inode)
+    {
+        if (Count != 0 && Names.FindDirectoryOf(inode) is { } number && _files.TryGetValue(number, out var directory))
+            BreakDirectory(directory.Inode, null);
+    }
 
     private async ValueTask<FileStatus> YieldHandlesAsync(
         InodeId file, Open by, Open? spared, Action? pending, CancellationToken cancellation)

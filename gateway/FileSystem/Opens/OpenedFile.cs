@@ -54,7 +54,15 @@ internal sealed class OpenedFile(OpenTable table, InodeId inode)
 
     public List<OpenedName> Names { get; } = [];
 
-    public OpenedContent? Find(InodeId content) => Contents.Find(present => present.Inode == content);
+    public OpenedContent? Find(InodeId content)
+    {
+        foreach (var present in Contents)
+        {
+            if (present.Inode == content) return present;
+        }
+
+        return null;
+    }
 
     /// <summary>The streams that are open. Takes the lock.</summary>
     public InodeId[] ListStreams()

@@ -79,18 +79,27 @@ internal static class NameRows
     /// <summary>The directory and the newest name of an inode; false for a root, and when that name was removed.</summary>
     public static bool TryGetOwn(IRowReader rows, ulong number, out ulong directory, out byte[] name)
     {
-        directory = 0;
         name = [];
-        Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
-        if (!rows.TryGet(RowKeys.One(key, RowKeys.OwnNamePrefix, number), out var row)) return false;
-        if (row.Length != OwnBytes || row[0] != Version) throw new InvalidDataException("A row of the name index by inode is malformed.");
+        if (!TryGetPlace(rows, number, out directory, out var cookie)) return false;
 
-        directory = BinaryPrimitives.ReadUInt64LittleEndian(row[1..]);
-        var cookie = BinaryPrimitives.ReadUInt64LittleEndian(row[9..]);
+        Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         if (!rows.TryGet(RowKeys.Two(key, RowKeys.EntryPrefix, directory, cookie), out var entry)) return false;
         if (InodeRows.ReadEntry(entry, out var written).Inode != number) return false;
 
         name = written.ToArray();
+        return true;
+    }
+
+    /// <summary>Where the newest name of an inode is, or was.</summary>
+    public static bool TryGetPlace(IRowReader rows, ulong number, out ulong directory, out ulong cookie)
+    {
+        (directory, cookie) = (0, 0);
+        Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
+        if (!rows.TryGet(RowKeys.One(key, RowKeys.OwnNamePrefix, number), out var row)) return false;
+        if (row.Length != OwnBytes || row[0] != Version) throw new InvalidDataException("A row of the name index by inode is malformed.");
+
+        directory = BinaryPrimitives.ReadUInt64LittleEndian(row[1..]);
+        cookie = BinaryPrimitives.ReadUInt64LittleEndian(row[9..]);
         return true;
     }
 
