@@ -231,7 +231,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
         _portmap = await PortmapPresence.StartAsync(_options, Programs, Metrics, _time, _loggers, cancellation);
     }
 
-    // Clients that have restarted report it by datagram.
+    // Clients that have restarted report it by datagram, and macOS asks for its locks so.
     private RpcDatagramEndpoint ListenForNotices(IPEndPoint listen)
     {
         try

@@ -23,6 +23,9 @@ internal sealed class GrantCallbacks : IAsyncDisposable
     /// <summary>Messages to one client that wait to be sent; further ones are dropped, and the client retries.</summary>
     public const int MessagesMax = 256;
 
+    /// <summary>Clients with pending callbacks. Messages to further ones are dropped, and those clients retry.</summary>
+    public const int ClientsMax = 4096;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<(IPAddress Address, IPAddress From), ClientCallbacks> _clients = [];
     private readonly CancellationTokenSource _stop = new();
@@ -61,7 +64,10 @@ internal sealed class GrantCallbacks : IAsyncDisposable
     /// <summary>Sends a message to the client's lock manager, once.</summary>
     public void Send(IPAddress address, IPAddress from, Nlm4Procedure procedure, Action<XdrWriter> write)
     {
-        lock (_gate) Client(address, from).Queue(procedure, write);
+        lock (_gate)
+        {
+            if (_clients.Count < ClientsMax || _clients.ContainsKey((address, from))) Client(address, from).Queue(procedure, write);
+        }
     }
 
     public async ValueTask DisposeAsync()

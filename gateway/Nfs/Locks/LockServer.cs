@@ -26,7 +26,7 @@ internal sealed class LockServer : IAsyncDisposable
         Programs = [new Nlm4Program(procedures, new LockAnswers(time), _volumes, callbacks), new NsmProgram(_volumes)];
     }
 
-    /// <summary>NLM and NSM, to be served with the other programs; NSM over UDP too.</summary>
+    /// <summary>NLM and NSM, to be served with the other programs, and over UDP too.</summary>
     public IReadOnlyList<IRpcProgram> Programs { get; }
 
     /// <summary>Hosts that hold locks.</summary>

@@ -70,6 +70,9 @@ internal sealed class LockVolumes(ExportTable exports, GrantCallbacks callbacks,
         return FileStatus.Ok;
     }
 
+    /// <summary>True if an export of some volume admits the host.</summary>
+    public bool AnyAdmits(RpcPeer peer) => exports.VolumesOf(peer).Any();
+
     // Anybody can send a name. Only hosts that may use the volume free locks with it.
     private bool Admits(ClientMonitors volume, RpcPeer peer) => exports.VolumesOf(peer).Any(tree => tree.Monitors == volume.Hosts);
 }

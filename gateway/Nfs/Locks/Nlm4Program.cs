@@ -18,6 +18,9 @@ internal sealed class Nlm4Program(
 
     public string Name => "nlm";
 
+    /// <summary>The lock daemon of macOS sends its messages by UDP, whatever the mount uses. It accepts the results by TCP.</summary>
+    public bool TakesDatagrams => true;
+
     public ValueTask<RpcAcceptStatus> DispatchAsync(RpcContext call) => (Nlm4Procedure)call.Procedure switch
     {
         Nlm4Procedure.Null => new(RpcAcceptStatus.Success),
@@ -29,7 +32,9 @@ internal sealed class Nlm4Program(
         Nlm4Procedure.GrantedResult => GrantedResultAsync(call),
         Nlm4Procedure.Share => ShareAsync(call, ends: false),
         Nlm4Procedure.Unshare => ShareAsync(call, ends: true),
-        Nlm4Procedure.FreeAll => FreeAllAsync(call),
+
+        // It needs no file handle, so a forged sender would be enough to free the locks of a host.
+        Nlm4Procedure.FreeAll when !call.Peer.IsDatagram => FreeAllAsync(call),
 
         // We never request locks from other hosts, so we do not accept grants or results.
         _ => new(RpcAcceptStatus.ProcedureUnavailable),
@@ -40,6 +45,10 @@ internal sealed class Nlm4Program(
         if (!TryRead(call, out var wanted)) return RpcAcceptStatus.GarbageArguments;
 
         var (status, conflict) = await procedures.TestAsync(call, wanted);
+        var (svid, ownerHandle) = conflict is null ? (0, []) : LockOwners.Read(conflict.Owner);
+
+        // The reply to a datagram must not be longer than the call.
+        if (call.Peer.IsDatagram && ownerHandle.Length > wanted.OwnerHandle.Length) ownerHandle = [];
         if (call.Procedure == (uint)Nlm4Procedure.Test)
         {
             Write(call.Output);
@@ -50,7 +59,6 @@ internal sealed class Nlm4Program(
 
         void Write(XdrWriter writer)
         {
-            var (svid, ownerHandle) = conflict is null ? (0, []) : LockOwners.Read(conflict.Owner);
             new Nlm4TestResult
             {
                 Cookie = wanted.Cookie,
@@ -183,6 +191,12 @@ internal sealed class Nlm4Program(
     // The message itself gets an empty reply: some clients wait for one, and the others ignore it.
     private RpcAcceptStatus Message(RpcContext call, LockCall wanted, Nlm4Procedure procedure, Action<XdrWriter> write)
     {
+        // The volume is at another gateway, where the client's next message will arrive. A result would fail its lock.
+        if (call.IsDisconnecting) return RpcAcceptStatus.Success;
+
+        // The sender of a datagram may be forged, so strangers are not called.
+        if (call.Peer.IsDatagram && !volumes.AnyAdmits(call.Peer)) return RpcAcceptStatus.Success;
+
         callbacks.Send(wanted.Address, call.Peer.LocalAddress, procedure, write);
         return RpcAcceptStatus.Success;
     }

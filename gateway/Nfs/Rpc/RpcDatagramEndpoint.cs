@@ -4,7 +4,7 @@ using Gateway.Protocol.Wire;
 
 namespace Gateway.Nfs.Rpc;
 
-/// <summary>Serves RPC programs over UDP, one datagram per call and per reply: the port mapper, and restart notifications.</summary>
+/// <summary>Serves RPC programs over UDP, one datagram per call and per reply: the port mapper, locks, notifications and quotas.</summary>
 /// <remarks>
 /// Threading: one loop receives. Calls that do not end at once are bounded by <see cref="RunningMax"/>; further
 /// datagrams are then dropped, as UDP may.
@@ -84,7 +84,10 @@ internal sealed class RpcDatagramEndpoint : IAsyncDisposable
         call.ReserveRequest(datagram.Length);
         datagram.CopyTo(call.RequestFree);
         call.AdvanceRequest(datagram.Length);
-        call.Peer = new RpcPeer(0, remote, new IPEndPoint(reached.Address, LocalEndPoint.Port), isDatagram: true);
+        call.Peer = new RpcPeer(0, remote, new IPEndPoint(reached.Address, LocalEndPoint.Port), isDatagram: true)
+        {
+            IsKnownByName = _server.KnowsHostsByName,
+        };
         call.Aborted = _stop.Token;
         switch (_programs.Route(call, _credentials, out var program))
         {

@@ -39,6 +39,9 @@ internal sealed class LockClientHost(RpcHost server, IPAddress address, int port
 
     public int State { get; set; } = 3;
 
+    /// <summary>Where calls go by UDP; null to call by TCP.</summary>
+    public IPEndPoint? Datagrams { get; set; }
+
     /// <summary>The transaction id of the next call.</summary>
     public uint NextXid { get; set; } = 1;
 
@@ -128,28 +131,23 @@ internal sealed class LockClientHost(RpcHost server, IPAddress address, int port
 
     public async Task NotifyByDatagramAsync(IPEndPoint monitor, int state)
     {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        socket.Bind(new IPEndPoint(Address, 0));
         using var writer = new XdrWriter();
         WriteNotice(writer, state, null);
         var call = RpcSocket.Call(1, NsmProtocol.Program, 1, (uint)NsmProcedure.Notify, writer.WrittenSpan.ToArray());
-        await socket.SendToAsync(call, monitor);
-        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(10));
-        var reply = new byte[100];
-        var received = await socket.ReceiveFromAsync(reply, monitor, patience.Token);
-        Assert.That(RpcReplyHeader.TryParse(reply.AsSpan(0, received.ReceivedBytes), out var header));
-        Assert.That(header.Succeeded);
+        Assert.That((await CallByDatagramAsync(monitor, call)).Header.Succeeded);
     }
 
     public async Task<(RpcReplyHeader Header, byte[] Results)> CallAsync(
         uint program, uint version, uint procedure, Action<XdrWriter>? write = null)
     {
-        _socket ??= await Server.ConnectAsync(Address);
         using var writer = new XdrWriter();
         write?.Invoke(writer);
         var caller = RpcCredentials.Sys(0, 0, [], name);
-        await _socket.SendAsync(RpcSocket.Marked(
-            RpcSocket.Call(NextXid++, program, version, procedure, writer.WrittenSpan.ToArray(), caller)));
+        var call = RpcSocket.Call(NextXid++, program, version, procedure, writer.WrittenSpan.ToArray(), caller);
+        if (Datagrams is { } port) return await CallByDatagramAsync(port, call);
+
+        _socket ??= await Server.ConnectAsync(Address);
+        await _socket.SendAsync(RpcSocket.Marked(call));
         return await _socket.ReplyAsync();
     }
 
@@ -163,6 +161,19 @@ internal sealed class LockClientHost(RpcHost server, IPAddress address, int port
     {
         Disconnect();
         if (_own is not null) await _own.DisposeAsync();
+    }
+
+    private async Task<(RpcReplyHeader Header, byte[] Results)> CallByDatagramAsync(IPEndPoint port, byte[] call)
+    {
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+        socket.Bind(new IPEndPoint(Address, 0));
+        await socket.SendToAsync(call, port);
+        using var patience = new CancellationTokenSource(TimeSpan.FromSeconds(10));
+        var reply = new byte[2000];
+        var length = (await socket.ReceiveFromAsync(reply, port, patience.Token)).ReceivedBytes;
+        Assert.That(length, Is.LessThanOrEqualTo(call.Length), "a reply to a datagram is no longer than its call");
+        Assert.That(RpcReplyHeader.TryParse(reply.AsSpan(0, length), out var header));
+        return (header, reply[header.HeaderBytes..length]);
     }
 
     private async Task<Nlm4Status> ResultAsync(Nlm4Procedure procedure, Action<XdrWriter> write)

@@ -22,6 +22,8 @@ public abstract class LockFixture
 
     private protected LockServer Server { get; private set; } = null!;
 
+    private protected ExportTable Exports { get; private set; } = null!;
+
     private protected RpcHost Host => _host;
 
     private protected MemoryVolumeStore Store => _store;
@@ -92,7 +94,7 @@ public abstract class LockFixture
     {
         Tree = await FileTree.OpenAsync(
             _store, new FileTreeOptions { BackgroundPeriod = TimeSpan.Zero }, TimeProvider.System, NullLogger.Instance);
-        var exports = new ExportTable([Export], new Dictionary<string, FileTree> { ["files"] = Tree });
+        Exports = new ExportTable([Export], new Dictionary<string, FileTree> { ["files"] = Tree });
         var timings = new GrantTimings
         {
             AttemptMax = TimeSpan.FromSeconds(2),
@@ -105,7 +107,7 @@ public abstract class LockFixture
             PortmapPort = _portmapPort,
             RelayPort = RelayPort,
         };
-        Server = new LockServer(exports, callbacks, TimeProvider.System, NullLoggerFactory.Instance);
+        Server = new LockServer(Exports, callbacks, TimeProvider.System, NullLoggerFactory.Instance);
         Assert.That(await LockServer.PrepareAsync(Tree), Is.EqualTo(FileStatus.Ok));
         Server.Open(Tree);
         await LockServer.TidyAsync(Tree);
