@@ -33,8 +33,7 @@ internal sealed partial class OpenAttempt
     /// <summary>Creates a stream of an existing file.</summary>
     private async ValueTask<Step> MakeStreamAsync(WalkResult walk, Place place, CancellationToken cancellation)
     {
-        var (status, maximal) = await OpenRights.MaximalAsync(
-            table.Tree, request, walk.Attributes, place.Name.Length == 0 ? null : place.Directory, cancellation);
+        var (status, maximal) = await MaximalAsync(walk.Attributes, place, cancellation);
         if (status == FileStatus.Stale) return Step.Again;
 
         AccessMask granted = default;

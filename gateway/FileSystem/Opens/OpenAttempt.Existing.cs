@@ -19,6 +19,7 @@ internal sealed partial class OpenAttempt
         if (status == FileStatus.Ok && overwrites && !HasSpace(content.Used)) status = FileStatus.NoSpace;
         if (status != FileStatus.Ok) return new OpenResult(status);
 
+        if (HasParentKey(content.Inode, place)) request = request with { Caching = CachingRequest.None };
         var entered = await EnterAsync(file, content.Inode, place, granted);
         if (entered.Open is not { } open) return StepOf(entered);
 
@@ -42,6 +43,10 @@ internal sealed partial class OpenAttempt
             status = StoreStatus.Of(await table.RecordAsync(open.Content.File));
         return await FinishAsync(open, action, maximal, status, cancellation);
     }
+
+    private bool HasParentKey(InodeId content, Place place) =>
+        request is { IgnoresParentKey: true, Caching.Level: OplockLevel.Lease } && content != place.Directory
+        && table.FindLease(request.Client, request.Caching.Key)?.Content.Inode == place.Directory;
 
     private ValueTask<Admission> EnterAsync(
         InodeAttributes file, InodeId content, Place place, AccessMask granted) =>

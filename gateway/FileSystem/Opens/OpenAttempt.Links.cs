@@ -18,7 +18,7 @@ internal sealed partial class OpenAttempt
         {
             var wanted = AccessCheck.MapGeneric(request.Access);
             return (request.Options & (OpenOptions.OpenReparsePoint | OpenOptions.DeleteOnClose)) != 0
-                || request.Disposition == OpenDisposition.Create
+                || (request.Disposition == OpenDisposition.Create && !WantsStream)
                 || ((wanted & AccessMask.Delete) != 0 && (wanted & ~NameRights) == 0);
         }
     }
@@ -45,6 +45,13 @@ internal sealed partial class OpenAttempt
     {
         var (status, rights) = await OpenRights.MaximalAsync(
             table.Tree, request, file, place.Name.Length == 0 ? null : place.Directory, cancellation);
+        if (status == FileStatus.Ok && WantsStream && file.Type == InodeType.SymbolicLink)
+        {
+            // The mode of a link allows everything to everybody. Its streams are for those who could replace it.
+            (status, var around) = await OpenRights.GrantedAsync(table.Tree, place.Directory, null, request.Token, cancellation);
+            if ((around & AccessMask.WriteData) == 0) rights &= ~OpenRights.Writes;
+        }
+
         if (status != FileStatus.Ok || _link is not { } link) return (status, rights);
 
         (status, var own) = await OpenRights.GrantedAsync(table.Tree, link.Inode, link.Directory, request.Token, cancellation);

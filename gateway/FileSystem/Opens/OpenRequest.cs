@@ -57,6 +57,12 @@ public sealed record OpenRequest
 
     public CachingRequest Caching { get; init; }
 
+    /// <summary>
+    /// A request with the lease key of the file's directory gets no lease, instead of InvalidArgument. macOS sends that key when it sets
+    /// the attributes of a file by name.
+    /// </summary>
+    public bool IgnoresParentKey { get; init; }
+
     /// <summary>The ClientGuid of the connection, which scopes lease keys.</summary>
     public Guid Client { get; init; }
 

@@ -4,7 +4,7 @@ using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Tables;
 
-/// <summary>The named streams of files and directories.</summary>
+/// <summary>The named streams of files, directories and symbolic links.</summary>
 /// <remarks>
 /// <code>
 /// 'E' | inode BE | folded name     0x01 | inode of the stream LE | name
@@ -15,8 +15,9 @@ internal static class StreamRows
     private const byte Version = 1;
     private const int HeadBytes = 1 + 8;
 
-    /// <summary>Files and directories may have streams; their streams may not.</summary>
-    public static bool AreAllowed(in Inode inode) => (inode.IsFile || inode.IsDirectory) && !inode.IsStream;
+    /// <summary>macOS keeps extended attributes in streams, also those of symbolic links. Streams have no streams.</summary>
+    public static bool AreAllowed(in Inode inode) =>
+        inode.Type is InodeType.File or InodeType.Directory or InodeType.SymbolicLink && !inode.IsStream;
 
     public static bool TryGet(IRowReader rows, ulong file, ReadOnlySpan<byte> name, out StreamLink link)
     {

@@ -30,9 +30,10 @@ internal static class NfsAccessEntries
     }
 
     /// <summary>True for an ACL that has only such entries. Storing it would deny all access.</summary>
-    public static bool AreAll(SecurityDescriptor given)
+    /// <param name="isApple">An empty ACL counts too: on macOS it means that the mode decides.</param>
+    public static bool AreAll(SecurityDescriptor given, bool isApple)
     {
-        if (given.Dacl is not { Entries.Length: > 0 } list) return false;
+        if (given.Dacl is not { } list || (list.Entries.Length == 0 && !isApple)) return false;
         foreach (var entry in list.Entries)
         {
             if (!IsNfs(entry.Sid)) return false;

@@ -52,7 +52,7 @@ internal static class CreateSettings
     /// <summary>A descriptor whose ACL contains only a mode is ignored, so that the file inherits its ACL.</summary>
     private static SecurityDescriptor? WithoutMode(CreateCall call, SecurityDescriptor given)
     {
-        if (NfsAccessEntries.AreAll(given)) return null;
+        if (NfsAccessEntries.AreAll(given, call.Request.Session.IsApple)) return null;
         return call.Request.Session.IsApple ? NfsAccessEntries.Take(given, out _) : given;
     }
 }

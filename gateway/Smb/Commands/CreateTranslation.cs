@@ -22,6 +22,11 @@ internal static class CreateTranslation
         if (call.Path.NamesData)
             options |= OpenOptions.NonDirectory;
 
+        // macOS removes an extended attribute of a directory with the options of the directory.
+        var isApple = call.Request.Session.IsApple;
+        if (isApple && !call.Path.Stream.IsEmpty && call.Disposition == CreateDisposition.Open)
+            options &= ~OpenOptions.Directory;
+
         // MS-FSA 2.1.5.1, phase 7: the name takes precedence over the option.
         if (call.Path.NamesIndex && (options & OpenOptions.Directory) == 0)
             options = (options & ~OpenOptions.NonDirectory) | OpenOptions.Directory;
@@ -44,6 +49,7 @@ internal static class CreateTranslation
             Token = tree.Token,
             ReadOnlyShare = tree.Share.IsReadOnly,
             Caching = call.Past is null ? call.Caching : CachingRequest.None,
+            IgnoresParentKey = isApple,
             Client = call.Request.Connection.ClientGuid,
             Holder = open,
             Pending = wait.Begin,

@@ -20,7 +20,14 @@ internal static class SetBasicInformation
             && FileBasicInformation.IsSettable(basic.LastAccessTime)
             && FileBasicInformation.IsSettable(basic.LastWriteTime)
             && FileBasicInformation.IsSettable(basic.ChangeTime);
-        var misfit = open.File!.Type == InodeType.Directory ? Smb2FileAttributes.Temporary : Smb2FileAttributes.Directory;
+        var misfit = open.File!.Type switch
+        {
+            InodeType.Directory => Smb2FileAttributes.Temporary,
+
+            // A link to a directory is listed as a directory, and clients send back what they were shown.
+            InodeType.SymbolicLink => Smb2FileAttributes.None,
+            _ => Smb2FileAttributes.Directory,
+        };
         if (!settable || (basic.FileAttributes & misfit) != 0) return new(NtStatus.InvalidParameter);
         return SetAsync(open, open.File, basic);
     }

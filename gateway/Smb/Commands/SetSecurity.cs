@@ -22,7 +22,7 @@ internal static class SetSecurity
         if (takesOwner && !AccessCheck.AllowsOwner(given.Owner!, file.Token)) return new(NtStatus.InvalidOwner);
         if ((parts & SecurityInformation.Dacl) == 0) return SetAsync(request, file, given, parts);
 
-        if (NfsAccessEntries.AreAll(given)) parts &= ~SecurityInformation.Dacl;
+        if (NfsAccessEntries.AreAll(given, request.Session.IsApple)) parts &= ~SecurityInformation.Dacl;
 
         // Linux with the mount option modefromsid keeps such entries in the ACL, beside others.
         uint? mode = null;

@@ -25,6 +25,9 @@ internal sealed class DirectoryListing
     /// <summary>Set when symbolic links are followed.</summary>
     public ListedLinks? Links { get; init; }
 
+    /// <summary>False for macOS, which follows links by itself, and takes the times in the listing for those of the link.</summary>
+    public bool ShowsTargets { get; init; } = true;
+
     /// <summary>Set for clients that have enabled READDIR_ATTR.</summary>
     public AppleListing? Apple { get; init; }
 
@@ -36,7 +39,7 @@ internal sealed class DirectoryListing
     public bool TryFollow(ReadOnlySpan<byte> name, in InodeAttributes entry, out InodeAttributes? target)
     {
         var found = entry.Type == InodeType.SymbolicLink ? Links?.Find(name) : null;
-        target = found?.Attributes;
+        target = ShowsTargets ? found?.Attributes : null;
         return Reader is null || found is not { IsReadable: false };
     }
 
@@ -63,8 +66,9 @@ internal sealed class DirectoryListing
             Links = share.FollowsLinks
                 ? new ListedLinks(directory.Tree.Paths, request.Tree.Root, directory.File, request.Tree.Token)
                 : null,
+            ShowsTargets = !request.Session.IsApple,
             Apple = open.ReadsAppleAttributes && informationClass == FileInformationClass.IdBothDirectory
-                ? new AppleListing(directory, share.IsReadOnly)
+                ? new AppleListing(directory, share.IsReadOnly, share.HasAppleModes)
                 : null,
         };
     }
