@@ -11,4 +11,9 @@ public enum NameMatch
     /// name.
     /// </summary>
     IgnoreCase,
+
+    /// <summary>
+    /// The same, and a path walk also finds a name with decomposed letters by its composed form. For macOS, which sends only that.
+    /// </summary>
+    IgnoreCaseAndForm,
 }

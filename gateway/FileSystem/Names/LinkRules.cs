@@ -27,9 +27,9 @@ internal sealed record LinkRules
     public IReadOnlyList<byte[]>? RootPath { get; init; }
 
     /// <summary>The rules for opens: case is ignored, and PathNotFound is as in MS-FSA.</summary>
-    public static LinkRules OfOpens(SecurityToken? token) => new()
+    public static LinkRules OfOpens(SecurityToken? token, NameMatch match = NameMatch.IgnoreCase) => new()
     {
-        Match = NameMatch.IgnoreCase,
+        Match = match,
         Token = token,
         MissingDirectory = FileStatus.PathNotFound,
         TooLong = FileStatus.PathNotFound,

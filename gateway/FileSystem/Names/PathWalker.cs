@@ -16,6 +16,7 @@ public sealed class PathWalker
     private const int LevelsMax = 4096;
 
     private readonly ShortNameIndex _shortNames = new();
+    private readonly ComposedNameIndex _composedNames = new();
 
     internal PathWalker(IVolumeStore store, VolumeContext volume)
     {
@@ -106,7 +107,8 @@ public sealed class PathWalker
         var status = FileName.Check(name.Span);
         if (status != FileStatus.Ok) return status;
         if (!NameRows.TryFind(rows, directory, name, match, out var link, out stored)
-            && !(match == NameMatch.IgnoreCase && _shortNames.TryFind(rows, directory, name.Span, out link, out stored)))
+            && !(match != NameMatch.Exact && _shortNames.TryFind(rows, directory, name.Span, out link, out stored))
+            && !(match == NameMatch.IgnoreCaseAndForm && _composedNames.TryFind(rows, directory, name.Span, out link, out stored)))
         {
             return FileStatus.NoEntry;
         }

@@ -6,6 +6,9 @@ namespace Gateway.FileSystem.Opens;
 /// </summary>
 public interface IOpenHolder
 {
+    /// <summary>How the names that its client sends are found.</summary>
+    NameMatch NameMatch => NameMatch.IgnoreCase;
+
     /// <summary>
     /// False while the client cannot be reached. A recall then closes the open, unless it is persistent or resilient. Read under the lock
     /// of the file, so it must not take a lock.

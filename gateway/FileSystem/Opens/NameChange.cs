@@ -96,7 +96,7 @@ internal sealed class NameChange(Open open, InodeId to, ReadOnlyMemory<byte> nam
         if (to != _from.Directory && (rights & needed) == 0) return FileStatus.AccessDenied;
         if (Table.IsDeletePending(to)) return FileStatus.DeletePending;
 
-        var walk = await open.Tree.Paths.WalkAsync(to, [name], NameMatch.IgnoreCase, null, cancellation);
+        var walk = await open.Tree.Paths.WalkAsync(to, [name], open.Holder.NameMatch, null, cancellation);
         if (walk.Status == FileStatus.NoEntry) return TakeFree();
         if (walk.Status != FileStatus.Ok) return walk.Status;
 

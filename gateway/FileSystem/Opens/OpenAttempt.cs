@@ -22,6 +22,8 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
     /// <summary>The symbolic link at the end of the path, if it was followed.</summary>
     private FollowedLink? _link;
 
+    private NameMatch Match => request.Holder.NameMatch;
+
     private bool WantsStream => !request.Stream.IsEmpty;
 
     private bool Makes => request.Disposition is not (OpenDisposition.Open or OpenDisposition.Overwrite);
@@ -71,11 +73,11 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
 
     private async ValueTask<Step> TryAsync(CancellationToken cancellation)
     {
-        var walk = await table.Tree.Paths.WalkAsync(request.Root, request.Path, NameMatch.IgnoreCase, request.Token, cancellation);
+        var walk = await table.Tree.Paths.WalkAsync(request.Root, request.Path, Match, request.Token, cancellation);
         if (!MeetsLink(walk)) return await TryAsync(walk, request.Path.Count == 0 ? default : request.Path[^1], cancellation);
 
         var linked = await LinkWalk.RunAsync(
-            table.Tree.Paths, request.Root, request.Path, FollowsLast, LinkRules.OfOpens(request.Token), cancellation);
+            table.Tree.Paths, request.Root, request.Path, FollowsLast, LinkRules.OfOpens(request.Token, Match), cancellation);
         _link = linked.Link;
 
         // The row of a persistent open does not record the link, so in the next epoch the target would be deleted instead.

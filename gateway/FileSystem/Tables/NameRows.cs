@@ -73,7 +73,7 @@ internal static class NameRows
     {
         stored = name;
         if (InodeRows.TryGetLink(rows, directory, name.Span, out link)) return true;
-        return match == NameMatch.IgnoreCase && TryFindFolded(rows, directory, name.Span, out link, out stored);
+        return match != NameMatch.Exact && TryFindFolded(rows, directory, name.Span, out link, out stored);
     }
 
     /// <summary>The directory and the newest name of an inode; false for a root, and when that name was removed.</summary>

@@ -23,6 +23,8 @@ internal sealed class HistoryPath(
     /// <summary>The last name is created if it is missing, and the share is writable.</summary>
     public bool MayCreate { get; init; }
 
+    public NameMatch Match { get; init; } = NameMatch.IgnoreCase;
+
     /// <summary>False for nearly all paths, which then need no further check.</summary>
     public static bool IsMeant(IReadOnlyList<ReadOnlyMemory<byte>> names)
     {
@@ -73,11 +75,11 @@ internal sealed class HistoryPath(
         var path = names.Take(index + 1).ToArray();
         if (!followsLinks)
         {
-            var walk = await present.Paths.WalkAsync(root, path, NameMatch.IgnoreCase, token, cancellation);
+            var walk = await present.Paths.WalkAsync(root, path, Match, token, cancellation);
             return (walk.Status, walk.Directory.Inode);
         }
 
-        var linked = await LinkWalk.RunAsync(present.Paths, root, path, last: true, LinkRules.OfOpens(token), cancellation);
+        var linked = await LinkWalk.RunAsync(present.Paths, root, path, last: true, LinkRules.OfOpens(token, Match), cancellation);
 
         // A name in the target of a link may be missing too.
         var isOther = linked.Walk.Status == FileStatus.NoEntry && !linked.Missing.Span.SequenceEqual(names[index].Span);
@@ -108,7 +110,7 @@ internal sealed class HistoryPath(
 
         directory = present.History.FindIn(past, directory);
         var above = names.Take(folder).ToArray();
-        var then = await past.Paths.WalkAsync(root, above, NameMatch.IgnoreCase, token, cancellation);
+        var then = await past.Paths.WalkAsync(root, above, Match, token, cancellation);
         var rest = names.Skip(folder + 2);
         return then.Status == FileStatus.Ok && then.Attributes.Inode == directory
             ? (FileStatus.Ok, new HistoryPlace(past, root, [.. above, .. rest]))
@@ -122,7 +124,7 @@ internal sealed class HistoryPath(
         var tree = present.History!.DeletedIn(directory);
         for (var at = first; at < names.Count; at++)
         {
-            var walk = await tree.Paths.WalkAsync(tree.Root, [names[at]], NameMatch.IgnoreCase, token, cancellation);
+            var walk = await tree.Paths.WalkAsync(tree.Root, [names[at]], Match, token, cancellation);
             if (walk.Status == FileStatus.NoEntry && at < names.Count - 1) return (FileStatus.PathNotFound, null);
             if (walk.Status != FileStatus.Ok) return (walk.Status, null);
             if (present.History.EnterDeleted(walk.Attributes) is { } entered) (tree, directory) = entered;

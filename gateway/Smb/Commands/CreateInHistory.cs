@@ -4,6 +4,7 @@ using Gateway.FileSystem.History;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Trees;
 using Gateway.Protocol.Smb2;
+using Gateway.Smb.Apple;
 
 namespace Gateway.Smb.Commands;
 
@@ -69,6 +70,7 @@ internal static class CreateInHistory
         var tree = call.Request.Tree;
         var path = new HistoryPath(tree.Files, tree.Root, call.Path.Names, tree.Token, tree.Share.FollowsLinks)
         {
+            Match = AppleNames.MatchOf(call.Request.Session),
             MayCreate = Makes(call.Disposition) && !tree.Share.IsReadOnly,
         };
         return path.FindAsync(makes: call.Disposition == CreateDisposition.Create, call.Request.Aborted);

@@ -82,7 +82,7 @@ internal static class SetNames
     /// <summary>True if the request was already executed, and only its response was lost.</summary>
     private static async ValueTask<bool> IsLinkedAsync(Open file, InodeId directory, SmbPath path)
     {
-        var found = await file.Tree.Paths.WalkAsync(directory, [path.Names[^1]], NameMatch.IgnoreCase, null);
+        var found = await file.Tree.Paths.WalkAsync(directory, [path.Names[^1]], file.Holder.NameMatch, null);
         return found.Status == FileStatus.Ok && found.Attributes.Inode == file.File;
     }
 
@@ -103,12 +103,13 @@ internal static class SetNames
 
         var names = new ReadOnlyMemory<byte>[path.Names.Count - 1];
         for (var index = 0; index < names.Length; index++) names[index] = path.Names[index];
-        var walk = await file.Tree.Paths.WalkAsync(request.Tree.Root, names, NameMatch.IgnoreCase, file.Token, request.Aborted);
+        var match = file.Holder.NameMatch;
+        var walk = await file.Tree.Paths.WalkAsync(request.Tree.Root, names, match, file.Token, request.Aborted);
         var meetsLink = walk.Status == FileStatus.StoppedOnSymbolicLink || walk.Attributes.Type == InodeType.SymbolicLink;
         if (meetsLink && request.Tree.Share.FollowsLinks)
         {
             walk = (await LinkWalk.RunAsync(
-                file.Tree.Paths, request.Tree.Root, names, last: true, LinkRules.OfOpens(file.Token), request.Aborted)).Walk;
+                file.Tree.Paths, request.Tree.Root, names, last: true, LinkRules.OfOpens(file.Token, match), request.Aborted)).Walk;
         }
 
         return walk.Status switch

@@ -16,6 +16,9 @@ internal sealed class DirectoryListing
     /// <summary>The attributes of the directory if it is the root of the share. The entry ".." then shows them too.</summary>
     public InodeAttributes? ShareRoot { get; init; }
 
+    /// <summary>How a pattern without wildcards is looked up.</summary>
+    public NameMatch Match { get; init; } = NameMatch.IgnoreCase;
+
     /// <summary>Names that are shown as hidden.</summary>
     public HiddenNames Hidden { get; init; } = HiddenNames.None;
 
@@ -60,6 +63,7 @@ internal sealed class DirectoryListing
         {
             InformationClass = informationClass,
             SingleEntry = singleEntry,
+            Match = open.NameMatch,
             ShareRoot = root,
             Hidden = share.Hidden,
             Reader = share.IsAccessBased ? request.Session.Token : null,

@@ -112,7 +112,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
         var stored = SmbNames.FromWire(name);
         var isName = stored.Length is > 0 and <= FileSystemLimits.NameBytesMax;
         var walk = isName
-            ? await files.Paths.WalkAsync(directory, [stored], NameMatch.IgnoreCase, null, cancellation)
+            ? await files.Paths.WalkAsync(directory, [stored], _listing.Match, null, cancellation)
             : default(WalkResult) with { Status = FileStatus.NoEntry };
         if (walk.Status is not (FileStatus.Ok or FileStatus.NoEntry)) return walk.Status;
 

@@ -6,6 +6,9 @@ namespace Gateway.Smb.Opens;
 // The CHANGE_NOTIFY state of an open, and how its share shows the file.
 internal sealed partial class SmbOpen
 {
+    /// <inheritdoc/>
+    public NameMatch NameMatch => AppleNames.MatchOf(Session);
+
     public DirectoryWatch Changes { get; } = new();
 
     /// <summary>The share hides files of this name.</summary>

@@ -22,4 +22,19 @@ public sealed class DeletedFileTests : HistoryHost
         Assert.That(BitConverter.ToInt64(record, 70), Is.EqualTo(4));
         Assert.That(record[78..86], Is.EqualTo("TEXTttxt"u8.ToArray()));
     }
+
+    [Test]
+    public void Decomposed_names_are_found_in_the_history()
+    {
+        Session.CloseFile(Session.CreateDirectory("a\u0308"));
+        Session.WriteAll("a\u0308\\o\u0308", "old"u8);
+        var then = Later();
+        Advance(1);
+        Session.CloseFile(Session.CreateFile("a\u0308\\o\u0308", 0x10000, OpenOnly, options: 0x1000));
+        Later();
+
+        MacHost.Greeted(Session);
+        Assert.That(Read("\u00E4\\\u00F6", then), Is.EqualTo("old"));
+        Assert.That(Read("\u00E4\\.snapshots\\deleted\\\u00F6"), Is.EqualTo("old"));
+    }
 }
