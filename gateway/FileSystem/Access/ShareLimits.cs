@@ -63,7 +63,7 @@ internal sealed class ShareLimits
         if (inode.IsDirectory) return In(rows, number);
         if (inode.IsStream) return InodeRows.TryGet(rows, inode.StreamOf, out var file) ? Of(rows, inode.StreamOf, file) : null;
 
-        return NameRows.TryGetDirectory(rows, number, out var directory) ? In(rows, directory)
+        return NameRows.TryGetPlace(rows, number, out var directory, out _) ? In(rows, directory)
             : Tombstone.TryGet(rows, number, out var tombstone) ? In(rows, tombstone.Directory)
             : null;
     }

@@ -69,7 +69,7 @@ internal static class Following
     {
         if (!PosixInheritance.MayChangeOrigin(before, after, inode.IsDirectory)) return after with { Origin = before.Origin };
 
-        var passedOn = NameRows.TryGetDirectory(rows, number, out var directory) && InodeRows.TryGet(rows, directory, out var parent)
+        var passedOn = NameRows.TryGetPlace(rows, number, out var directory, out _) && InodeRows.TryGet(rows, directory, out var parent)
             ? volume.Access.AclsOf(rows, directory, parent).Default
             : null;
         return after with { Origin = PosixInheritance.Classify(after, passedOn, inode.IsDirectory) };

@@ -11,9 +11,6 @@ internal interface IOpenFiles
     /// <summary>True while a file or one of its streams is open: it then outlives its last name.</summary>
     bool IsOpen(InodeId file);
 
-    /// <summary>True if writes must not advance the write time of a file, because a client has set it.</summary>
-    bool KeepsWriteTime(ulong inode);
-
     /// <summary>The write time to report while a newer one is held back. Null to report the file's own.</summary>
     Timestamp? HeldWriteTime(InodeId file);
 
@@ -31,6 +28,9 @@ internal interface IOpenFiles
 
     /// <summary>Breaks the leases on a directory whose entries an operation without an open changes.</summary>
     void BreakDirectory(InodeId directory);
+
+    /// <summary>Call after an operation without an open has changed an inode: breaks the leases on the directory that lists it.</summary>
+    void BreakParent(InodeId inode);
 
     /// <summary>Call in the mutation that renames an inode: the rows of its persistent opens change in the same journal entry.</summary>
     void RecordMove(MutationContext rows, InodeId inode, (InodeId Directory, byte[] Name) from, (InodeId Directory, byte[] Name) to);

@@ -33,8 +33,7 @@ internal sealed partial class OpenAttempt
     /// <summary>Creates a stream of an existing file.</summary>
     private async ValueTask<Step> MakeStreamAsync(WalkResult walk, Place place, CancellationToken cancellation)
     {
-        var (status, maximal) = await OpenRights.MaximalAsync(
-            table.Tree, request, walk.Attributes, place.Name.Length == 0 ? null : place.Directory, cancellation);
+        var (status, maximal) = await MaximalAsync(walk.Attributes, place, cancellation);
         if (status == FileStatus.Stale) return Step.Again;
 
         AccessMask granted = default;
@@ -94,7 +93,7 @@ internal sealed partial class OpenAttempt
     private NewInode Describe(in InodeAttributes directory, SecurityDescriptor parent, ReadOnlyMemory<byte> name)
     {
         var group = (directory.Mode & Permissions.SetGid) != 0 ? table.Tree.Sids.OfGroup(directory.Gid) : null;
-        var attributes = request.Attributes & ~DosAttributes.Sparse;
+        var attributes = (request.Attributes & ~DosAttributes.Sparse) | (directory.Dos & DosAttributes.Integrity);
         var given = request.Descriptor is null ? null : ClientSids.Take(request.Descriptor, null, request.Token);
         return new NewInode
         {

@@ -19,6 +19,7 @@ internal sealed partial class OpenAttempt
         if (status == FileStatus.Ok && overwrites && !HasSpace(content.Used)) status = FileStatus.NoSpace;
         if (status != FileStatus.Ok) return new OpenResult(status);
 
+        if (HasParentKey(content.Inode, place)) request = request with { Caching = CachingRequest.None };
         var entered = await EnterAsync(file, content.Inode, place, granted);
         if (entered.Open is not { } open) return StepOf(entered);
 
@@ -33,7 +34,7 @@ internal sealed partial class OpenAttempt
         {
             var replaces = request.Disposition == OpenDisposition.Supersede;
             action = replaces ? OpenAction.Superseded : OpenAction.Overwritten;
-            status = await OverwriteAsync(open, cancellation);
+            status = await OverwriteAsync(open, file.Dos, cancellation);
         }
 
         // Recorded only when the file is in the state that the response describes.
@@ -42,6 +43,10 @@ internal sealed partial class OpenAttempt
             status = StoreStatus.Of(await table.RecordAsync(open.Content.File));
         return await FinishAsync(open, action, maximal, status, cancellation);
     }
+
+    private bool HasParentKey(InodeId content, Place place) =>
+        request is { IgnoresParentKey: true, Caching.Level: OplockLevel.Lease } && content != place.Directory
+        && table.FindLease(request.Client, request.Caching.Key)?.Content.Inode == place.Directory;
 
     private ValueTask<Admission> EnterAsync(
         InodeAttributes file, InodeId content, Place place, AccessMask granted) =>
@@ -61,23 +66,17 @@ internal sealed partial class OpenAttempt
     /// Replaces content, extended attributes and streams, except streams that are open. Caches of the content were broken when the open
     /// was admitted.
     /// </summary>
-    private async ValueTask<FileStatus> OverwriteAsync(Open open, CancellationToken cancellation)
+    private async ValueTask<FileStatus> OverwriteAsync(Open open, DosAttributes before, CancellationToken cancellation)
     {
         if (open.IsStream) return await open.Attributes.SetAsync(new AttributeChanges { Size = 0 }, cancellation);
-
-        InodeId[] kept;
-        lock (open.Content.Sync)
-        {
-            kept = [.. open.Content.File.Contents.Where(content => content.IsStream).Select(content => content.Inode)];
-        }
 
         var replaced = await table.Tree.Inodes.ReplaceAsync(
             new ReplaceRequest
             {
                 Inode = open.File,
-                Dos = request.Attributes | DosAttributes.Archive,
+                Dos = request.Attributes | DosAttributes.Archive | (before & DosAttributes.Integrity),
                 ExtendedAttributes = request.ExtendedAttributes,
-                KeptStreams = kept,
+                KeptStreams = open.Content.File.ListStreams(),
             },
             open.Caller,
             cancellation);

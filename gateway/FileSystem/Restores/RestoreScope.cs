@@ -58,7 +58,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     public ulong FindLastDirectory(ulong number)
     {
         using var rows = store.OpenSnapshot();
-        return NameRows.TryGetDirectory(rows, number, out var directory) ? directory
+        return NameRows.TryGetPlace(rows, number, out var directory, out _) ? directory
             : Tombstone.TryGet(rows, number, out var tombstone) ? tombstone.Directory
             : 0;
     }

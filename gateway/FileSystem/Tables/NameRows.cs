@@ -73,28 +73,16 @@ internal static class NameRows
     {
         stored = name;
         if (InodeRows.TryGetLink(rows, directory, name.Span, out link)) return true;
-        return match == NameMatch.IgnoreCase && TryFindFolded(rows, directory, name.Span, out link, out stored);
-    }
-
-    /// <summary>The directory of the newest name of an inode, also if that name was removed. False for a root.</summary>
-    public static bool TryGetDirectory(IRowReader rows, ulong number, out ulong directory)
-    {
-        Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
-        var isFound = rows.TryGet(RowKeys.One(key, RowKeys.OwnNamePrefix, number), out var row);
-        directory = isFound ? BinaryPrimitives.ReadUInt64LittleEndian(CheckOwn(row)[1..]) : 0;
-        return isFound;
+        return match != NameMatch.Exact && TryFindFolded(rows, directory, name.Span, out link, out stored);
     }
 
     /// <summary>The directory and the newest name of an inode; false for a root, and when that name was removed.</summary>
     public static bool TryGetOwn(IRowReader rows, ulong number, out ulong directory, out byte[] name)
     {
-        directory = 0;
         name = [];
-        Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
-        if (!rows.TryGet(RowKeys.One(key, RowKeys.OwnNamePrefix, number), out var row)) return false;
+        if (!TryGetPlace(rows, number, out directory, out var cookie)) return false;
 
-        directory = BinaryPrimitives.ReadUInt64LittleEndian(CheckOwn(row)[1..]);
-        var cookie = BinaryPrimitives.ReadUInt64LittleEndian(row[9..]);
+        Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         if (!rows.TryGet(RowKeys.Two(key, RowKeys.EntryPrefix, directory, cookie), out var entry)) return false;
         if (InodeRows.ReadEntry(entry, out var written).Inode != number) return false;
 
@@ -102,9 +90,18 @@ internal static class NameRows
         return true;
     }
 
-    private static ReadOnlySpan<byte> CheckOwn(ReadOnlySpan<byte> row) => row.Length == OwnBytes && row[0] == Version
-        ? row
-        : throw new InvalidDataException("A row of the name index by inode is malformed.");
+    /// <summary>Where the newest name of an inode is, or was.</summary>
+    public static bool TryGetPlace(IRowReader rows, ulong number, out ulong directory, out ulong cookie)
+    {
+        (directory, cookie) = (0, 0);
+        Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
+        if (!rows.TryGet(RowKeys.One(key, RowKeys.OwnNamePrefix, number), out var row)) return false;
+        if (row.Length != OwnBytes || row[0] != Version) throw new InvalidDataException("A row of the name index by inode is malformed.");
+
+        directory = BinaryPrimitives.ReadUInt64LittleEndian(row[1..]);
+        cookie = BinaryPrimitives.ReadUInt64LittleEndian(row[9..]);
+        return true;
+    }
 
     private static bool TryFindFolded(
         IRowReader rows, ulong directory, ReadOnlySpan<byte> name, out NameLink link, out ReadOnlyMemory<byte> stored)

@@ -1,6 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.FileSystem.Security;
+using Gateway.Protocol.Smb2;
 using Gateway.Smb.Opens;
 
 namespace Gateway.Smb.Commands;
@@ -21,6 +22,11 @@ internal static class CreateTranslation
         if (call.Path.NamesData)
             options |= OpenOptions.NonDirectory;
 
+        // macOS removes an extended attribute of a directory with the options of the directory.
+        var isApple = call.Request.Session.IsApple;
+        if (isApple && !call.Path.Stream.IsEmpty && call.Disposition == CreateDisposition.Open)
+            options &= ~OpenOptions.Directory;
+
         // MS-FSA 2.1.5.1, phase 7: the name takes precedence over the option.
         if (call.Path.NamesIndex && (options & OpenOptions.Directory) == 0)
             options = (options & ~OpenOptions.NonDirectory) | OpenOptions.Directory;
@@ -36,13 +42,14 @@ internal static class CreateTranslation
             Disposition = (OpenDisposition)call.Disposition,
             Options = options,
             Links = call.Links,
-            Attributes = call.Attributes.ToDos(),
+            Attributes = call.Attributes.ToDos() | (DosAttributes)(call.Attributes & Smb2FileAttributes.IntegrityStream),
             AllocationBytes = call.AllocationBytes,
             Descriptor = descriptor,
             ExtendedAttributes = extendedAttributes,
             Token = (OpenDisposition)call.Disposition == OpenDisposition.Open ? tree.Token.ToOpen((AccessMask)call.Access) : tree.Token,
             ReadOnlyShare = tree.Share.IsReadOnly,
             Caching = call.Past is null ? call.Caching : CachingRequest.None,
+            IgnoresParentKey = isApple,
             Client = call.Request.Connection.ClientGuid,
             Holder = open,
             Pending = wait.Begin,

@@ -16,6 +16,9 @@ internal sealed class DirectoryListing
     /// <summary>The attributes of the directory if it is the root of the share. The entry ".." then shows them too.</summary>
     public InodeAttributes? ShareRoot { get; init; }
 
+    /// <summary>How a pattern without wildcards is looked up.</summary>
+    public NameMatch Match { get; init; } = NameMatch.IgnoreCase;
+
     /// <summary>Names that are shown as hidden.</summary>
     public HiddenNames Hidden { get; init; } = HiddenNames.None;
 
@@ -24,6 +27,9 @@ internal sealed class DirectoryListing
 
     /// <summary>Set when symbolic links are followed.</summary>
     public ListedLinks? Links { get; init; }
+
+    /// <summary>False for macOS, which follows links by itself, and takes the times in the listing for those of the link.</summary>
+    public bool ShowsTargets { get; init; } = true;
 
     /// <summary>Set for clients that have enabled READDIR_ATTR.</summary>
     public AppleListing? Apple { get; init; }
@@ -36,7 +42,7 @@ internal sealed class DirectoryListing
     public bool TryFollow(ReadOnlySpan<byte> name, in InodeAttributes entry, out InodeAttributes? target)
     {
         var found = entry.Type == InodeType.SymbolicLink ? Links?.Find(name) : null;
-        target = found?.Attributes;
+        target = ShowsTargets ? found?.Attributes : null;
         return Reader is null || found is not { IsReadable: false };
     }
 
@@ -57,14 +63,16 @@ internal sealed class DirectoryListing
         {
             InformationClass = informationClass,
             SingleEntry = singleEntry,
+            Match = open.NameMatch,
             ShareRoot = root,
             Hidden = share.Hidden,
             Reader = share.IsAccessBased ? request.Session.Token : null,
             Links = share.FollowsLinks
                 ? new ListedLinks(directory.Tree.Paths, request.Tree.Root, directory.File, request.Tree.Token)
                 : null,
+            ShowsTargets = !request.Session.IsApple,
             Apple = open.ReadsAppleAttributes && informationClass == FileInformationClass.IdBothDirectory
-                ? new AppleListing(directory, share.IsReadOnly)
+                ? new AppleListing(directory, share.IsReadOnly, share.HasAppleModes)
                 : null,
         };
     }

@@ -29,6 +29,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
     private DirectoryRecordWriter _writer;
     private Memory<byte> _output;
     private int _visited;
+    private ulong? _endCookie;
 
     /// <summary>The cookie of the last entry that was returned.</summary>
     public ulong Cookie { get; private set; }
@@ -71,6 +72,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
         Pattern = new WildcardPattern(pattern);
         SoleName = isSole ? pattern.ToString() : null;
         Cookie = 0;
+        _endCookie = null;
         IsAtEnd = false;
     }
 
@@ -110,7 +112,7 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
         var stored = SmbNames.FromWire(name);
         var isName = stored.Length is > 0 and <= FileSystemLimits.NameBytesMax;
         var walk = isName
-            ? await files.Paths.WalkAsync(directory, [stored], NameMatch.IgnoreCase, null, cancellation)
+            ? await files.Paths.WalkAsync(directory, [stored], _listing.Match, null, cancellation)
             : default(WalkResult) with { Status = FileStatus.NoEntry };
         if (walk.Status is not (FileStatus.Ok or FileStatus.NoEntry)) return walk.Status;
 
@@ -127,6 +129,8 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
         IsAtEnd = !isShown || AddSole(shownName.Span, found);
         return FileStatus.Ok;
     }
+
+    public override ulong ChooseEnd(ulong proposed) => _endCookie ??= proposed;
 
     public override bool Visit(in DirectoryEntry entry)
     {
@@ -146,7 +150,18 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
 
     /// <summary>The pattern is tried on the short name too (MS-FSA 2.1.5.6.3.1).</summary>
     private bool IsMatch(ReadOnlySpan<char> name, ReadOnlySpan<byte> stored) =>
-        Pattern!.IsMatch(name) || (_names.ShowShort(stored) is { IsEmpty: false } shortName && Pattern.IsMatch(shortName));
+        Pattern!.IsMatch(name)
+        || (_names.ShowShort(stored) is { IsEmpty: false } shortName && Pattern.IsMatch(shortName))
+        || (stored[^1] is (byte)'.' or (byte)' ' && IsMatchUnmapped(name, (char)stored[^1]));
+
+    /// <summary>A dot or space at the end is listed as a private character, but a client may have created it as it is.</summary>
+    private bool IsMatchUnmapped(ReadOnlySpan<char> name, char last)
+    {
+        Span<char> unmapped = stackalloc char[name.Length];
+        name.CopyTo(unmapped);
+        unmapped[^1] = last;
+        return Pattern!.IsMatch(unmapped);
+    }
 
     // Clients must not see anything above the share's root.
     private InodeAttributes? Attributes(in DirectoryEntry entry) =>
