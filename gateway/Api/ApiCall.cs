@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json;
 using Gateway.Api.Access;
@@ -13,7 +12,6 @@ using Microsoft.AspNetCore.Http;
 namespace Gateway.Api;
 
 /// <summary>One request, as its handler sees it.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "The facade through which handlers reach everything.")]
 internal sealed class ApiCall(HttpContext http, Identity identity, ApiParts api)
 {
     public HttpContext Http => http;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Gateway.Admin;
 using Gateway.Api.Access;
@@ -14,7 +13,6 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Api;
 
 /// <summary>Composes the API of a gateway.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the parts of the API.")]
 internal sealed class ApiParts : IAsyncDisposable
 {
     private readonly SemaphoreSlim _moving = new(1);

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Api.Access;
 using Gateway.Sockets;
 using Gateway.Users;
@@ -8,7 +7,6 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Api;
 
 /// <summary>Takes a request through its steps: routing, authentication, limits, role, forwarding, audit.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names each step of a request.")]
 internal sealed class ApiServer(ApiParts api, ILogger logger)
 {
     public async Task HandleAsync(HttpContext http)

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Cli.Accounts;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Deployment;
@@ -10,7 +9,6 @@ using Gateway.Settings;
 namespace Gateway.Cli;
 
 /// <summary>All commands, in the order of the help.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names all commands.")]
 internal static class Commands
 {
     public static RootCommand Root(Func<string, string?> environment)

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Cluster;
 using Gateway.Kubernetes;
 using k8s;
@@ -8,7 +7,6 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Csi;
 
 /// <summary>Keeps the machines that may mount claims equal to the Nodes of the Kubernetes cluster (ADR 47).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the objects of Kubernetes that it compares.")]
 internal sealed class MachineAdmission : IAsyncDisposable
 {
     /// <summary>An administrator's word that the machine is off. One that is only unreachable may still use its locks.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
@@ -28,7 +27,6 @@ namespace Gateway.Hosting;
 /// and the exports.
 /// </summary>
 /// <remarks>Open, close and dispose from one caller at a time. Any thread may use the rest.</remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "The place where the parts of the protocols are put together.")]
 internal sealed class ProtocolServer : IAsyncDisposable
 {
     private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(1);

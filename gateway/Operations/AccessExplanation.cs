@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Trees;
@@ -11,7 +10,6 @@ namespace Gateway.Operations;
 
 /// <summary>What a user may do with a file or directory, and why. The checks of the file system decide; this finds the words.</summary>
 /// <param name="user">The name of the user; null if nobody can log on with the uid.</param>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Reads both kinds of ACL, and the shares.")]
 internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller caller, string? user, CancellationToken cancellation)
 {
     private const AccessRights Wanted = AccessRights.Read | AccessRights.Lookup | AccessRights.Modify;

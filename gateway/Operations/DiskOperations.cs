@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Hosting;
 using Gateway.Machines;
 using Gateway.Machines.Disks;
@@ -7,7 +6,6 @@ using Gateway.Replication.Owner.Spreading;
 namespace Gateway.Operations;
 
 /// <summary>Lists, adds and removes the disks of this machine.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Joins the disks of the machine with the nodes of its volumes.")]
 internal sealed class DiskOperations(GatewayParts gateway) : IDisposable
 {
     private readonly SemaphoreSlim _changing = new(1);

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
@@ -12,7 +11,6 @@ using Gateway.Users;
 namespace Gateway.Operations;
 
 /// <summary>Changes the permissions of files in volumes that this gateway serves.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Joins the names of users with the files, the history and the shares.")]
 internal sealed class PermissionOperations(GatewayParts gateway)
 {
     /// <summary>An older gateway leaves the job of an interrupted change, and a newer one would finish it at any later time.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Cluster;
 using Gateway.Machines.Certificates;
 using Gateway.Machines.Etcd;
@@ -15,7 +14,6 @@ namespace Gateway.Recovery;
 /// Continues a cluster with some of its machines, or at new addresses (ADR 55). It reads the nodes of all of them, and founds etcd again
 /// with the records that the volumes have saved. Authority, names and content stay as they are.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Nodes, records, certificates and etcd meet here.")]
 internal sealed class ClusterRecovery(RemainingMachines remaining, TimeProvider time) : IRecovery
 {
     private readonly NodeSurvey _nodes = new();

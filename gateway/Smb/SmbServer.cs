@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
@@ -14,7 +13,6 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Smb;
 
 /// <summary>What all connections of the SMB server share (MS-SMB2 3.3.1.5).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "The global objects of MS-SMB2 3.3.1.5 meet here.")]
 internal sealed partial class SmbServer(
     SmbServerOptions options,
     ShareTable shares,

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
@@ -13,7 +12,6 @@ namespace Gateway.Users;
 /// its watch, or when it next reads the users. If the control plane does not answer, logons use the last known list for up to a
 /// day. A longer time would still admit users who were removed elsewhere.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of all operations on users.")]
 internal sealed class UserDirectory
 {
     public const uint FirstUid = 1000;

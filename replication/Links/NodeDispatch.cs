@@ -1,11 +1,9 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Links;
 
 /// <summary>Decodes the requests of one link, except those of the journal, has the node carry them out, and sends the replies.</summary>
 /// <remarks>For one reader at a time. A head is decoded completely before the reader continues.</remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "The one place that names all requests and their replies.")]
 internal sealed class NodeDispatch
 {
     /// <summary>The most bytes of slices on their way in or out of one link.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Links;
 using Gateway.Replication.Quorum;
@@ -14,7 +13,6 @@ namespace Gateway.Replication.Nodes;
 /// It has threads for the journal, for preparing journal segments, for committing slices, and a few for reads. After the first failed
 /// write or flush, or a broken invariant, it acknowledges nothing more and calls <see cref="BackendNodeOptions.Failed"/>.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the parts of a node.")]
 public sealed class BackendNode : IDisposable
 {
     private const int ReadThreads = 3;

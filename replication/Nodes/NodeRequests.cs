@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Links;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Slices;
@@ -10,7 +9,6 @@ namespace Gateway.Replication.Nodes;
 /// Carries out the requests of a node's links. Journal requests wait for the journal thread, written slices for the thread of the slice
 /// store, and reads for a disk thread unless the bytes are in memory.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names all requests of links, and their replies.")]
 internal sealed class NodeRequests(
     NodeIdentity identity, JournalThread journal, SliceStore slices, DiskThreads reads, NodeHealth health, Func<Guid[]> heldVolumes)
     : INodeRequests

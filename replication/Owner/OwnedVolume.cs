@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Nodes;
 using Gateway.Replication.Control;
 using Gateway.Replication.Owner.Epochs;
@@ -23,7 +22,6 @@ namespace Gateway.Replication.Owner;
 /// the volume up in good order. Disposing this object does not close the links and the rows. The rows contain only committed
 /// entries.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "The parts of an owned volume are put together here.")]
 public sealed class OwnedVolume : IAsyncDisposable
 {
     private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(3);

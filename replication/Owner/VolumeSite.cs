@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Control;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Owner.Epochs;
@@ -13,7 +12,6 @@ namespace Gateway.Replication.Owner;
 /// The parts of a volume that this gateway has whether or not it owns the volume: control record, links to the nodes, and rows.
 /// </summary>
 /// <remarks>Only one object writes the rows at a time: the store of an owned volume, or the standby.</remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Holds the parts of a volume that outlast its owners.")]
 internal sealed class VolumeSite : IAsyncDisposable
 {
     private static readonly TimeSpan DamageShown = TimeSpan.FromDays(1);

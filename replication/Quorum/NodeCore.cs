@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Journal;
 
@@ -12,7 +11,6 @@ namespace Gateway.Replication.Quorum;
 /// The host calls <see cref="Step"/> for each request that waits, then <see cref="Flush"/> once, and only then sends the replies (I6).
 /// After any exception the process must end without sending a reply.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names all journal requests and their replies.")]
 public sealed partial class NodeCore
 {
     private readonly INodeStateStore _store;

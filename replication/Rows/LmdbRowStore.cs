@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Disks;
 using Gateway.Replication.Rows.History;
 
@@ -13,7 +12,6 @@ namespace Gateway.Replication.Rows;
 /// The page cache provides the memory. While it stages, the writer has no snapshot of its own, because a map that must grow would wait
 /// for that snapshot. Staged batches should be published every few MiB.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "The file, its runs and the former rows meet here.")]
 public sealed class LmdbRowStore : IRowStore
 {
     /// <summary>Space for the branch pages and the list of free pages of a transaction, with much to spare.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Control;
 using Gateway.Replication.Owner;
 using Gateway.Replication.Rows;
@@ -11,7 +10,6 @@ namespace Gateway.Replication.Standby;
 /// until it is stopped. If the volume is lost, the server stops, but not the process.
 /// </summary>
 /// <remarks>Any thread. One loop does the work and calls the server, one call at a time.</remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "The stages of a gateway's life with a volume meet here.")]
 public sealed class VolumeLifecycle : IAsyncDisposable
 {
     private static readonly TimeSpan ControlPause = TimeSpan.FromMilliseconds(500);

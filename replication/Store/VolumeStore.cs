@@ -23,7 +23,6 @@ namespace Gateway.Replication.Store;
 /// </remarks>
 [SuppressMessage(
     "Usage", "CA2213", Justification = "The semaphore has no wait handle to release, and late callers may still come.")]
-[SuppressMessage("Maintainability", "CA1506", Justification = "Where the parts of a volume's store meet.")]
 public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
 {
     private readonly IRowStore _rows;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Gateway.Api.Access;
 using Gateway.FileSystem;
@@ -14,7 +13,6 @@ namespace Gateway.Api.Files;
 /// <summary>
 /// A volume as one caller sees it. Administrators act as root. Other callers have only the permissions of their own user.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of two vocabularies.")]
 internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken Aborted)
 {
     /// <summary>The owner of files that an administrator creates. If null, or in a private directory, the owner of that.</summary>

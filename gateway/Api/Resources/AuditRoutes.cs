@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Api.Files;
 using Gateway.Api.Transport;
 using Gateway.Audit;
@@ -8,7 +7,6 @@ using Microsoft.AspNetCore.Http;
 namespace Gateway.Api.Resources;
 
 /// <summary>Searches in the audit trails of all gateways.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class AuditRoutes
 {
     private const string Query = "?path&find&did&user&volume&since&before&limit";

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Admin;
 using Gateway.Alerts;
 using Gateway.Api.Transport;
@@ -9,7 +8,6 @@ using Gateway.Users;
 namespace Gateway.Api.Resources;
 
 /// <summary>The health, status and load of the cluster.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class ClusterRoutes
 {
     public static IEnumerable<Route> All =>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Api.Files;
 using Gateway.Operations;
 using Gateway.Users;
@@ -6,7 +5,6 @@ using Gateway.Users;
 namespace Gateway.Api.Resources;
 
 /// <summary>The permissions of files and directories.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class PermissionRoutes
 {
     public static IEnumerable<Route> All => OfOwner.Select(route => route.AtOwner());

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json.Serialization;
 using Gateway.Api.Files;
@@ -10,7 +9,6 @@ using Gateway.Users;
 namespace Gateway.Api.Resources;
 
 /// <summary>Restores files.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class RestoreRoutes
 {
     // The preview is a route of its own. A gateway of an earlier version would ignore an option, and restore.

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Text.Json.Serialization;
 using Gateway.Alerts;
@@ -11,7 +10,6 @@ using Gateway.Users;
 namespace Gateway.Api.Resources;
 
 /// <summary>Settings that change while the gateways run. Secrets are accepted but never returned.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class SettingRoutes
 {
     public static IEnumerable<Route> All =>

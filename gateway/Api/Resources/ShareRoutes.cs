@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Gateway.Api.Files;
 using Gateway.Hosting;
@@ -11,7 +10,6 @@ using Gateway.Users;
 namespace Gateway.Api.Resources;
 
 /// <summary>Shares, and the import of another server.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class ShareRoutes
 {
     public static IEnumerable<Route> All => [.. OfRecords, .. OfOwner.Select(route => route.AtOwner())];

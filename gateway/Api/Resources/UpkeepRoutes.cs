@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using Gateway.Admin;
@@ -10,7 +9,6 @@ using Gateway.Users;
 namespace Gateway.Api.Resources;
 
 /// <summary>Verify, heal and drills. The response is sent when the work is complete.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and answers of its routes.")]
 internal static class UpkeepRoutes
 {
     public static IEnumerable<Route> All =>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 using Gateway.Admin;
 
@@ -47,5 +46,4 @@ internal sealed record UserAnswer(string? Problem, IReadOnlyList<UserReport> Use
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     UseStringEnumConverter = true,
     WriteIndented = true)]
-[SuppressMessage("Maintainability", "CA1506", Justification = "Generated code.")]
 internal sealed partial class UserRequestJson : JsonSerializerContext;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 using Gateway.Admin;
 
@@ -125,5 +124,4 @@ internal sealed record RestoreAnswer(long Files, long At, long Undo);
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     UseStringEnumConverter = true,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
-[SuppressMessage("Maintainability", "CA1506", Justification = "Generated code.")]
 internal sealed partial class VolumeRequestJson : JsonSerializerContext;

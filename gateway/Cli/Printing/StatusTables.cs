@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Gateway.Admin;
 using Gateway.Settings;
@@ -7,7 +6,6 @@ using Spectre.Console;
 namespace Gateway.Cli.Printing;
 
 /// <summary>Prints the status as text.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the reports that it prints.")]
 internal static class StatusTables
 {
     /// <param name="owned">The volumes as their owners see them, as far as those have answered.</param>

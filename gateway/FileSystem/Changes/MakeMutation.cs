@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Quotas;
@@ -8,7 +7,6 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>Creates an inode of any type under a new name: CREATE, MKDIR, SYMLINK, MKNOD (RFC 1813 §3.3.8 to §3.3.11).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "A create involves every rule of the file system.")]
 internal sealed class MakeMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId directory, byte[] name, InodeDraft draft)
     : TreeMutation(volume, caller, reply)

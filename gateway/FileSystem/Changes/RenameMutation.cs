@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Quotas;
@@ -8,7 +7,6 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>RENAME with the rules of POSIX (RFC 1813 §3.3.14).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "A rename involves every rule of the file system.")]
 internal sealed class RenameMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId from, byte[] fromName, InodeId to, byte[] toName)
     : TreeMutation(volume, caller, reply)

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Tables;
@@ -7,7 +6,6 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Changes;
 
 /// <summary>SETATTR (RFC 1813 §3.3.2), with the permission rules of POSIX.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Applies the rules of all attributes.")]
 internal sealed class SetAttributesMutation(
     VolumeContext volume, Caller caller, RecordedReply? reply, InodeId id, AttributeChanges changes, Timestamp? guard,
     DataAccess access)

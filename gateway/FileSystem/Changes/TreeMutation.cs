@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Notices;
 using Gateway.FileSystem.Quotas;
@@ -10,7 +9,6 @@ namespace Gateway.FileSystem.Changes;
 /// <summary>
 /// A change of names or attributes. With a <see cref="RecordedReply"/> it takes effect only once.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "The base of all changes of names and attributes.")]
 internal abstract class TreeMutation(VolumeContext volume, Caller caller, RecordedReply? reply) : Mutation
 {
     private List<ulong>? _destroyed;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Notices;
@@ -10,7 +9,6 @@ using Gateway.Replication.Wire;
 namespace Gateway.FileSystem.Data;
 
 /// <summary>Writes the content of files, and makes it durable. Thread-safe.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "A write involves rights, buffers, slices and rows.")]
 public sealed class FileWriter
 {
     private readonly IVolumeStore _store;

@@ -18,7 +18,6 @@ namespace Gateway.FileSystem.Data;
 /// durable stays, and is tried again until it is durable or the epoch ends.
 /// </remarks>
 [SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle; writes may outlive the tree.")]
-[SuppressMessage("Maintainability", "CA1506", Justification = "Moves data between memory, slices and rows.")]
 internal sealed partial class WriteBack(
     IVolumeStore store, FileTreeOptions options, TimeProvider clock, ILogger logger, DirtyFiles dirty, VolumeContext volume,
     ContentChanges content, Settler settler)

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Security;
@@ -12,7 +11,6 @@ namespace Gateway.FileSystem.Grants;
 /// Walks the tree of a job, and changes each inode. A directory is changed before it is listed, so what is created meanwhile inherits the
 /// new permissions. One thread runs it; any may read <see cref="Progress"/>.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Reads current and earlier rows, and makes three kinds of changes.")]
 internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
 {
     /// <summary>The inodes that are changed together, so that they share flushes of the journal.</summary>

@@ -14,7 +14,6 @@ namespace Gateway.FileSystem.Opens;
 /// All members of all parts may be called from any thread. The lock of the opened file guards mutable state. Reads and writes take it
 /// only when other clients cache or lock. Parts without state are structs, and cost no allocation.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the parts that provide the operations.")]
 public sealed class Open
 {
     private OpenLocks? _locks;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
 
@@ -8,8 +7,6 @@ namespace Gateway.FileSystem.Opens;
 /// One attempt to open (MS-FSA 2.1.5.1). After a wait, or when names have changed meanwhile, it starts again from the path without earlier
 /// results.
 /// </summary>
-[SuppressMessage(
-    "Maintainability", "CA1506", Justification = "An open checks every property of a file.")]
 internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
 {
     /// <summary>If names change this many times during the attempt, the open is refused. Waits do not count.</summary>

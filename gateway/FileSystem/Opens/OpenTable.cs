@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Services;
@@ -16,8 +15,6 @@ namespace Gateway.FileSystem.Opens;
 /// Thread-safe. Each open file has an entry with its own lock, from its first open to its last. Operations without an open, those of
 /// NFS, come here too, so that SMB clients give up conflicting caches. Without any opens that costs one comparison.
 /// </remarks>
-[SuppressMessage(
-    "Maintainability", "CA1506", Justification = "The facade names the arguments and results of all operations.")]
 public sealed partial class OpenTable : IOpenFiles
 {
     /// <summary>

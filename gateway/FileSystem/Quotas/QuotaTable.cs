@@ -1,11 +1,9 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Quotas;
 
 /// <summary>Sets and reads the quotas of a volume. Thread-safe.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of all operations on quotas.")]
 internal sealed class QuotaTable(IVolumeStore store, QuotaGuard guard, TimeProvider clock)
 {
     public const int DirectoriesMax = 10_000;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Notices;
@@ -12,7 +11,6 @@ namespace Gateway.FileSystem.Restores;
 /// <summary>
 /// Executes a batch of steps of a restore. The status is Stale if historical content has been freed; nothing is changed then.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "A restore involves every rule of the file system.")]
 internal sealed class RestoreMutation(VolumeContext volume, List<RestoreStep> steps, RestoredOpens opens)
     : TreeMutation(volume, Caller.Root, null)
 {

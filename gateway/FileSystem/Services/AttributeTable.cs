@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Buffers;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Data;
@@ -8,7 +7,6 @@ using Gateway.Replication.Store;
 namespace Gateway.FileSystem.Services;
 
 /// <summary>The attributes of all inodes, extended ones included, and of the volume. Thread-safe.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of all operations on attributes.")]
 public sealed class AttributeTable
 {
     /// <summary>The least space that a new inode takes, to estimate how many inodes still fit.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Names;
@@ -7,7 +6,6 @@ using Gateway.FileSystem.Tables;
 namespace Gateway.FileSystem.Services;
 
 /// <summary>Creates inodes of all types under new names, and overwrites whole files. Thread-safe.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the arguments and results of all ways to create an inode.")]
 public sealed class InodeMaker
 {
     private readonly MutationRunner _mutations;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Changes;
 using Gateway.FileSystem.Data;
 using Gateway.FileSystem.Locks;
@@ -19,7 +18,6 @@ namespace Gateway.FileSystem.Services;
 /// <para>Names are bytes. With a <see cref="RecordedReply"/> a change takes effect only once. Every operation may return Stale and
 /// Unavailable, and every change NoSpace.</para>
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Composes all operations of the file system.")]
 public abstract class TreeServices : IFileTree
 {
     private protected TreeServices(

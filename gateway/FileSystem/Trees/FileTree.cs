@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Access;
 using Gateway.FileSystem.Audit;
 using Gateway.FileSystem.Buffers;
@@ -20,7 +19,6 @@ namespace Gateway.FileSystem.Trees;
 /// The file system of one volume, over replicated rows and slices. It is the same for all protocols. It composes the operations of
 /// <see cref="TreeServices"/> with opens, history and background work. Thread-safe.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Composes all parts of the file system.")]
 public sealed class FileTree : TreeServices, IAsyncDisposable
 {
     private readonly BackgroundWork _background;

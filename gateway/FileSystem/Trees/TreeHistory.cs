@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Rows.History;
@@ -9,7 +8,6 @@ using Gateway.Replication.Store.History;
 namespace Gateway.FileSystem.Trees;
 
 /// <summary>The history of a file system: its state at any second of the window. Thread-safe.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "The facade of all parts of history.")]
 internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimeProvider clock)
 {
     /// <summary>The default length of the window.</summary>

@@ -7,7 +7,6 @@ namespace Gateway.FileSystem.Trees;
 
 /// <summary>Changes permissions for administrators, one job at a time, and those of moved directories (ADR 56). Thread-safe.</summary>
 [SuppressMessage("Usage", "CA2213", Justification = "None has a timer or a wait handle, and requests may outlive the tree.")]
-[SuppressMessage("Maintainability", "CA1506", Justification = "Joins a job with the history and the rows of its tree.")]
 internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyncDisposable
 {
     private const int RunsMax = 16;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 using Gateway.Cluster;
 using Gateway.Replication.Control;
@@ -59,5 +58,4 @@ internal sealed record RevokedMachine(string Name, string Key, IReadOnlyList<Iss
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
-[SuppressMessage("Maintainability", "CA1506", Justification = "Generated code.")]
 internal sealed partial class CertificateJson : JsonSerializerContext;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 
 namespace Gateway.Machines.Etcd;
@@ -13,7 +12,6 @@ namespace Gateway.Machines.Etcd;
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true,
     UseStringEnumConverter = true)]
-[SuppressMessage("Maintainability", "CA1506", Justification = "Generated code.")]
 internal sealed partial class EtcdJson : JsonSerializerContext;
 
 /// <summary>The file <c>members.json</c>: where this machine last found etcd.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Control;
 using Gateway.Replication.Control.Etcd;
 using Microsoft.Extensions.Logging;
@@ -11,7 +10,6 @@ namespace Gateway.Machines.Etcd;
 /// and its client.
 /// </summary>
 /// <remarks>Any thread. The caller keeps other processes out of the data directory.</remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the member, its client and their upkeep.")]
 internal sealed class ManagedEtcd : IAsyncDisposable
 {
     /// <summary>How long a start waits for a quorum, so that an ordinary one logs no warning about the control plane.</summary>

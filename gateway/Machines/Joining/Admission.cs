@@ -1,5 +1,4 @@
 using System.Collections.ObjectModel;
-using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Gateway.Admin;
 using Gateway.Machines.Certificates;
@@ -15,7 +14,6 @@ namespace Gateway.Machines.Joining;
 /// <remarks>Any thread. Refusals are <see cref="OperationException"/>s, whose message is shown on the new machine.</remarks>
 /// <param name="own">This machine.</param>
 /// <param name="secretKey">The content of the secret file.</param>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Token, rules, records and certificates meet here.")]
 internal sealed class Admission(IControlPlane control, MachineIdentity own, byte[] secretKey, MachineAuthority authority, TimeProvider time)
 {
     private readonly Invitations _invitations = new(control, ClusterSecret.FromKey(secretKey), time);

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Serialization;
 using Gateway.Machines.Certificates;
 
@@ -90,5 +89,4 @@ internal sealed record InvitationRecord(ReadOnlyMemory<byte> Id, DateTimeOffset 
     RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true,
     UseStringEnumConverter = true)]
-[SuppressMessage("Maintainability", "CA1506", Justification = "Generated code.")]
 internal sealed partial class JoinJson : JsonSerializerContext;

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Gateway.FileSystem;
 using Gateway.Nfs.Exports;
@@ -10,7 +9,6 @@ using Gateway.Protocol.Wire;
 namespace Gateway.Nfs.V3;
 
 /// <summary>READ, WRITE and COMMIT: RFC 1813 §3.3.6, §3.3.7, §3.3.21.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Maps between the types of NFS and of the file system.")]
 internal sealed class Nfs3Content(ExportTable exports)
 {
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]

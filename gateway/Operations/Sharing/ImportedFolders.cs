@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
@@ -15,7 +14,6 @@ namespace Gateway.Operations.Sharing;
 /// copied, the list gives nobody more than the directory does. For one request.
 /// </summary>
 /// <param name="existing">The shares of the volume from before the import.</param>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Joins the users with the files and the shares.")]
 internal sealed class ImportedFolders(
     GatewayParts gateway, FileTree tree, ImportedPeople people, IReadOnlyList<ShareOptions> existing, CancellationToken cancellation)
 {

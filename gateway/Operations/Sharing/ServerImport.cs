@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Cluster;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Services;
@@ -13,7 +12,6 @@ using Gateway.Users;
 namespace Gateway.Operations.Sharing;
 
 /// <summary>Makes the shares and exports of another server. What exists is left alone, so it can be repeated.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Joins the shares and exports with the files.")]
 internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRequest request, CancellationToken cancellation)
 {
     private readonly ShareOperations _shares = new(gateway);

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
@@ -10,7 +9,6 @@ using Gateway.Settings;
 namespace Gateway.Operations.Sharing;
 
 /// <summary>Changes the lists of shares in volumes that this gateway serves, and makes them a limit (ADR 56).</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Joins the shares with the files.")]
 internal sealed class ShareListOperations(GatewayParts gateway)
 {
     private const string GuestsName = "user:65534";

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
@@ -12,7 +11,6 @@ using Gateway.Users;
 namespace Gateway.Operations.Sharing;
 
 /// <summary>Makes a directory, its permissions and its share in one request. The directory is closed until it has its list.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Joins the shares with the files.")]
 internal sealed class ShareSetup
 {
     private readonly GatewayParts _gateway;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Opens;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Opens;
@@ -6,7 +5,6 @@ using Gateway.Smb.Opens;
 namespace Gateway.Smb.Commands;
 
 /// <summary>Opens files, directories and their streams for CREATE.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "CREATE touches every kind of file metadata.")]
 internal static class CreateFile
 {
     public static async ValueTask<NtStatus> OpenAsync(CreateCall call)

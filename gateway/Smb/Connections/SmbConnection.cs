@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using Gateway.Protocol.Smb2;
 using Gateway.Smb.Sessions;
@@ -13,7 +12,6 @@ namespace Gateway.Smb.Connections;
 /// <remarks>
 /// Threading: one thread at a time starts messages, in the order of their arrival. They may end on any thread.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "It composes the parts of a connection.")]
 internal sealed partial class SmbConnection : IDisposable
 {
     private readonly TcpConnection _connection;

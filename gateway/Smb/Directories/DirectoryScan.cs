@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Names;
 using Gateway.FileSystem.Security;
@@ -17,7 +16,6 @@ namespace Gateway.Smb.Directories;
 /// Threading: only for a caller that has entered by <see cref="EnterAsync"/>. Two requests on one open run one after the other, because
 /// each begins where the other ended.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "A listing returns every kind of file metadata.")]
 internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
 {
     /// <summary>How many entries are visited in one snapshot. After that, other requests get their turn, and CANCEL is checked.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem;
 using Gateway.FileSystem.Opens;
 using Gateway.Protocol.Smb2;
@@ -13,7 +12,6 @@ namespace Gateway.Smb.Opens;
 /// Threading: any. State changes take the open's own lock, and exactly one caller ends it. The per-open state of each command is in a
 /// separate part of this class.
 /// </remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Each part holds the per-open state of one command.")]
 internal sealed partial class SmbOpen
 {
     private readonly SmbOpenTable _table;

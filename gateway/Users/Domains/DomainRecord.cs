@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using Gateway.FileSystem.Security;
@@ -95,5 +94,4 @@ internal sealed record DomainRecord
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(DomainRecord))]
-[SuppressMessage("Maintainability", "CA1506", Justification = "Generated code.")]
 internal sealed partial class DomainJson : JsonSerializerContext;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Gateway.Replication.Control.Etcd.Api;
 using Grpc.Core;
@@ -8,7 +7,6 @@ namespace Gateway.Replication.Control.Etcd;
 
 /// <summary>The calls that administer etcd, sent to one member. Each is attempted once.</summary>
 /// <remarks>Any thread. All calls throw <see cref="ControlPlaneException"/>; a change may then have happened or not.</remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Names the requests and replies of its calls.")]
 public sealed class EtcdAdministration : IDisposable
 {
     private const int VersionBytesMax = 4096;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Quorum;
@@ -7,8 +6,6 @@ using Gateway.Replication.Store;
 namespace Gateway.Replication.Owner.Epochs;
 
 // One event after another: what it means to the core, and what the core wants done then.
-[SuppressMessage(
-    "Maintainability", "CA1506", Justification = "One switch over all events and one over all effects of the core.")]
 internal sealed partial class OwnerHost
 {
     private void Wake()

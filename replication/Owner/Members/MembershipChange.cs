@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
 using Gateway.Replication.Control;
 using Gateway.Replication.Owner.Epochs;
@@ -15,7 +14,6 @@ namespace Gateway.Replication.Owner.Members;
 /// and the progress. So any later owner of the volume can continue the change.
 /// </summary>
 /// <remarks>One loop makes the changes. Requests and status may come from any thread.</remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Journal, slices, links and control record change together.")]
 internal sealed class MembershipChange
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);

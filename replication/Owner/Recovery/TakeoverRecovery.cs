@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Journal;
 using Gateway.Replication.Owner.Epochs;
 using Gateway.Replication.Owner.Peers;
@@ -18,7 +17,6 @@ internal sealed record RecoveredVolume(
 /// Fences the nodes and recovers the journal, in the epoch that this gateway has claimed. If the journal does not reach back to
 /// the rows, the rows are rebuilt first.
 /// </summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the parts of a recovered volume.")]
 internal sealed class TakeoverRecovery(
     ControlRecord record,
     VolumePeers peers,

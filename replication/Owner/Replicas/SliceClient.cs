@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store;
@@ -9,7 +8,6 @@ namespace Gateway.Replication.Owner.Replicas;
 
 /// <summary>The slices of one volume on its nodes, for use by the store.</summary>
 /// <remarks>Any thread. <see cref="ReplicationOptions"/> has the limits.</remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the parts that write, read and place slices.")]
 internal sealed class SliceClient : ISliceStorage
 {
     private readonly VolumeEpoch _volume;

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Owner.Recovery;
 using Gateway.Replication.Quorum;
 using Gateway.Replication.Trays;
@@ -7,7 +6,6 @@ namespace Gateway.Replication.Owner.Spreading;
 
 /// <summary>One round of <see cref="TrayUpkeep"/>: counts the trays, starts moves, and then attends to the nodes.</summary>
 /// <remarks>One loop. Any thread may read the last count.</remarks>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the parts of the upkeep of trays.")]
 internal sealed class TrayRound
 {
     /// <summary>A forced recovery may go back to rows that do not know all shard numbers. So each era begins with its own.</summary>

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Diagnostics.CodeAnalysis;
 using Gateway.Replication.Owner.Peers;
 using Gateway.Replication.Owner.Recovery;
 using Gateway.Replication.Owner.Replicas;
@@ -11,7 +10,6 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Replication.Owner.Upkeep;
 
 /// <summary>The background work of a served volume: heal, scrub, housekeeping.</summary>
-[SuppressMessage("Maintainability", "CA1506", Justification = "Composes the background work of a volume.")]
 internal sealed class VolumeWork : IAsyncDisposable
 {
     private const int NodesAtOnce = 12;
