@@ -71,7 +71,9 @@ public sealed class SambaImportTests : OfficeFixture
         using (var nfs = Mount())
         {
             var home = nfs.MkDir(nfs.MkDir(nfs.Root, "home").Handle!.Value, "ann").Handle!.Value;
-            foreach (var handle in new[] { nfs.Create(home, "doc").Handle!.Value, home }) nfs.SetAttributes(handle, new Nfs3SetAttributes { UserId = uid });
+            var doc = nfs.Create(home, "doc").Handle!.Value;
+            nfs.Write(doc, 0, "x"u8, Nfs3Stability.FileSync);
+            foreach (var handle in new[] { doc, home }) nfs.SetAttributes(handle, new Nfs3SetAttributes { UserId = uid });
         }
 
         await ImportAsync("[people]\npath = /srv/home/%U\nvalid users = %U\nwritable = yes");
