@@ -44,7 +44,8 @@ internal sealed class LinkMutation(
         var before = parent.Before();
         var inodeBefore = inode.Before();
         if (meets) Unlink(context, ref parent, stored, met, target);
-        InodeRows.Link(context, directory.Number, ref parent, name, id.Number, inode.Type, meets ? met.CookieFor(stored.Span, name) : null);
+        var cookie = meets ? met.CookieFor(context, stored.Span, name) : null;
+        InodeRows.Link(context, directory.Number, ref parent, name, id.Number, inode.Type, cookie);
         if (HasListeners) Notify(OfName(TreeChangeKind.Added, id, inode.Type, directory, name));
         inode.Links++;
         QuotaDirectories.Adopt(context, directory.Number, parent, id.Number, ref inode);

@@ -157,7 +157,7 @@ internal sealed class RenameMutation(
         if (_hasTarget) Replace(context);
         if (HasListeners) NotifyRenamed();
 
-        var cookie = _hasTarget ? _targetLink.CookieFor(_targetName.Span, toName) : null;
+        var cookie = _hasTarget ? _targetLink.CookieFor(context, _targetName.Span, toName) : null;
         InodeRows.Link(context, to.Number, ref _to, toName, _link.Inode, _moved.Type, cookie);
         if (_moved.IsDirectory)
         {

@@ -159,10 +159,11 @@ internal readonly record struct NameLink(ulong Inode, ulong Cookie, InodeType Ty
 {
     /// <summary>
     /// The cookie of a name that replaces this one; null for a new one. A file that is saved by rename keeps its place, so that a running
-    /// listing has it exactly once. A directory does not: a walk that has passed the place would miss its whole tree.
+    /// listing has it exactly once. A directory does not: a walk that has passed the place would miss its whole tree. Nor does
+    /// a file while permissions of a tree are changed: it could keep the old ones behind the walk.
     /// </summary>
-    public ulong? CookieFor(ReadOnlySpan<byte> own, ReadOnlySpan<byte> name) =>
-        Type != InodeType.Directory && own.SequenceEqual(name) ? Cookie : null;
+    public ulong? CookieFor(IRowReader rows, ReadOnlySpan<byte> own, ReadOnlySpan<byte> name) =>
+        Type != InodeType.Directory && own.SequenceEqual(name) && !rows.TryGet(RowKeys.PermissionJob, out _) ? Cookie : null;
 }
 
 /// <summary>Counters of the volume.</summary>

@@ -36,6 +36,19 @@ public sealed class TreePermissionsTests : TreeFixture
     }
 
     [Test]
+    public async Task A_rename_cannot_hide_a_file_behind_a_running_job()
+    {
+        var top = await MakeDirectoryAsync(Tree.Root, "top");
+        foreach (var name in "passed ahead last".Split(' ')) await CreateAsync(top, name);
+        await Store.ExecuteAsync(new PermissionJobMutation(new PermissionJob(top, "/top") { IsRecursive = true, Grants = [BobWrites] }));
+
+        await OkAsync(Tree.Names.RenameAsync(top, "ahead"u8, top, "passed"u8, Root));
+
+        using var rows = Store.OpenSnapshot();
+        Assert.That(InodeRows.ListEntries(rows, top.Number, 9, 0).Select(entry => entry.Name), Is.EqualTo(new[] { Bytes("last"), Bytes("passed") }));
+    }
+
+    [Test]
     public async Task A_row_keeps_every_field()
     {
         var job = new PermissionJob(new InodeId(5, 6), "/ä")
