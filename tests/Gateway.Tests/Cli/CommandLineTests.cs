@@ -184,7 +184,7 @@ public sealed class CommandLineTests
     [TestCase("--data d usr list", "unknown command 'usr'; did you mean 'user'?")]
     [TestCase("--data d --json user", "'user' needs a command")]
     [TestCase("--data d", "specify a command")]
-    [TestCase("group set staff", "'group' has add, list, show, remove; to change its members, use 'user set")]
+    [TestCase("group set staff", "'group' has add, list, show, remove, add-member, remove-member; to change its members, use 'user set")]
     [TestCase("token edit a", "'token' has add, list, show, remove; a token cannot be changed")]
     [TestCase("group passwd a", "'group' has add, list, show, remove")]
     [TestCase("file versions /a", "'file get PATH --at TIME'")]
@@ -312,7 +312,7 @@ public sealed class CommandLineTests
             "tls-ca", "tls-cert", "tls-key", "https-cert", "https-key", "nfs-cert", "nfs-key", "nfs-client-ca", "nfs-names",
         ];
         // What a command is asked for is no setting.
-        string[] asked = ["at", "to", "since", "volume", "limit", "find", "path", "with", "did", "user", "before", "csv", "nfs", "fingerprint", "password-stdin", "token-stdin"];
+        string[] asked = ["at", "to", "since", "volume", "limit", "find", "path", "with", "did", "user", "before", "csv", "nfs", "fingerprint", "password-stdin", "token-stdin", "keep-permissions"];
         var root = Commands.Root(_ => null);
         var tested = Settings.Select(setting => (setting.Command, setting.Name));
 

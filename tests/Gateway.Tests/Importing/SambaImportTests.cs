@@ -70,16 +70,16 @@ public sealed class SambaImportTests : OfficeFixture
         var uid = (uint)(await AskAsync("GET users")).AsArray().Single(user => $"{user!["name"]}" == "ann")!["uid"]!;
         using (var nfs = Mount())
         {
-            var home = nfs.MkDir(nfs.MkDir(nfs.Root, "home").Handle!.Value, "ann").Handle!.Value;
+            var home = nfs.MkDir(nfs.MkDir(nfs.Root, "staff").Handle!.Value, "ann").Handle!.Value;
             var doc = nfs.Create(home, "doc").Handle!.Value;
             nfs.Write(doc, 0, "x"u8, Nfs3Stability.FileSync);
             foreach (var handle in new[] { doc, home }) nfs.SetAttributes(handle, new Nfs3SetAttributes { UserId = uid });
         }
 
-        await ImportAsync("[people]\npath = /srv/home/%U\nvalid users = %U\nwritable = yes");
+        await ImportAsync("[people]\npath = /srv/staff/%U\nvalid users = %U\nwritable = yes");
 
-        Assert.That((Try("files", @"home\ann\doc", "dora"), Try("people", "doc", "ann")), Is.EqualTo(("dora none", "ann write")));
-        Assert.That(await StatusAsync("GET volumes/files/content?path=/home/ann/doc", token: await LogOnAsync("dora")), Is.EqualTo(403));
+        Assert.That((Try("files", @"staff\ann\doc", "dora"), Try("people", "doc", "ann")), Is.EqualTo(("dora none", "ann write")));
+        Assert.That(await StatusAsync("GET volumes/files/content?path=/staff/ann/doc", token: await LogOnAsync("dora")), Is.EqualTo(403));
     }
 
     [Test]

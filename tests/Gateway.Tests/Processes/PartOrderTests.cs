@@ -21,7 +21,7 @@ public sealed class PartOrderTests : IDisposable
         "exports and shares", "users", "user watch", "formats", "domain", "read domain", "cluster settings", "known machines", "known gateways", "audit trail", "file server",
         "readiness answers", "sharing watch", "claim access", "personal folders", "service addresses", "address watch", "copy of the records", "majority reads", "disk watch",
         "volumes", "gateway",
-        "domain upkeep", "volume metrics", "certificate metrics", "metrics port", "operations", "discovery", "API", "HTTP requests",
+        "domain upkeep", "account upkeep", "volume metrics", "certificate metrics", "metrics port", "operations", "discovery", "announced name", "API", "HTTP requests",
     ];
 
     private readonly string _directory = Directory.CreateTempSubdirectory("nasgate-order").FullName;
