@@ -174,7 +174,9 @@ public sealed class BothMountsTests
     {
         Assert.That(await _guest.RunAsync($"fallocate -l 1P {Smb("huge")} 2>&1"), Does.Contain("No space left on device"));
         await _guest.RunAsync($"fallocate -l 1M {Smb("fits")}");
-        Assert.That(await _guest.RunAsync($"stat --cached=never -c '%s %b' {Smb("fits")}"), Is.EqualTo("1048576 2048\n"));
+
+        // The kernel closes a leased file seconds later, and keeps its own count of blocks until then, even for stat --cached=never.
+        Assert.That(await _guest.RunAsync("uncached stat -c '%s %b' fits"), Is.EqualTo("1048576 2048\n"));
         Assert.That(await _guest.RunAsync($"truncate -s 1P {Smb("holes")} 2>&1; stat -c %s {Smb("holes")}; rm {Smb("holes")}"), Is.EqualTo($"{1L << 50}\n"));
     }
 

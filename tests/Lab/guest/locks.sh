@@ -54,6 +54,14 @@ mount_smb() {
   mount -t cifs "//$LAB_HOST/files" /mnt/smb -o "credentials=$LAB_CREDENTIALS,vers=3.1.1,hard"
 }
 
+# uncached COMMAND...: runs it in a new SMB mount with a connection of its own, so that it sees what the server says.
+uncached() {
+  mkdir -p /mnt/uncached
+  mount -t cifs "//$LAB_HOST/files" /mnt/uncached -o "credentials=$LAB_CREDENTIALS,vers=3.1.1,nosharesock,nolease" || return
+  (cd /mnt/uncached && "$@")
+  umount /mnt/uncached
+}
+
 start > "$LAB_WORK/start.log" 2>&1
 mark ready
 next=1
