@@ -29,7 +29,7 @@ internal sealed class LimitedAccess(SidMap sids, ShareLimits limits) : InodeAcce
 
     public override AccessMask Limit(IRowReader rows, ulong number, ulong directory, SecurityToken token, AccessMask rights)
     {
-        if (token.Caller.BypassesChecks || !InodeRows.TryGet(rows, number, out var inode)) return rights;
+        if (!limits.MayExist || token.Caller.BypassesChecks || !InodeRows.TryGet(rows, number, out var inode)) return rights;
 
         // A file with hard links may have its newest name elsewhere.
         var chain = directory == 0 || inode.IsDirectory ? limits.Of(rows, number, inode) : limits.In(rows, directory);
@@ -50,7 +50,7 @@ internal sealed class LimitedAccess(SidMap sids, ShareLimits limits) : InodeAcce
 
     private ulong? FindRefusing(IRowReader rows, LimitChain? chain, ulong number, bool isDirectory, in Caller caller, uint wanted)
     {
-        // Whoever runs a program reads it.
+        // Running a program reads it.
         if (!isDirectory) wanted = Replace(wanted, Permissions.Execute, Permissions.Read);
         for (; chain is not null; chain = chain.Outer)
         {

@@ -55,6 +55,13 @@ internal sealed class ShareLimits
         rows.Put(RowKeys.Limits, row);
     }
 
+    /// <summary>Call in a mutation that has removed one of several names of a file.</summary>
+    public void NoteUnlink(MutationContext rows, ulong number, ulong directory)
+    {
+        if (In(rows, directory) is { } chain && !NameRows.TryGetOwn(rows, number, out var newest, out _) && newest == directory)
+            NameRows.PutLimit(rows, number, directory, chain.Directory);
+    }
+
     /// <summary>The limits of an inode, which for a directory include its own. A file is where its newest or last name is.</summary>
     /// <param name="rows">Current rows.</param>
     public LimitChain? Of(IRowReader rows, ulong number, in Inode inode)
@@ -63,7 +70,7 @@ internal sealed class ShareLimits
         if (inode.IsDirectory) return In(rows, number);
         if (inode.IsStream) return InodeRows.TryGet(rows, inode.StreamOf, out var file) ? Of(rows, inode.StreamOf, file) : null;
 
-        return NameRows.TryGetPlace(rows, number, out var directory, out _) ? In(rows, directory)
+        return NameRows.TryGetLimited(rows, number, out var directory) ? In(rows, directory)
             : Tombstone.TryGet(rows, number, out var tombstone) ? In(rows, tombstone.Directory)
             : null;
     }

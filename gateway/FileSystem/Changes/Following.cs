@@ -44,6 +44,8 @@ internal static class Following
     /// <returns>True if its permissions have changed.</returns>
     public static bool AfterMove(MutationContext rows, VolumeContext volume, ulong number, ref Inode inode, ulong directory, Caller mover)
     {
+        if (EndIfUnreadable(rows, volume, number, ref inode, mover)) return true;
+
         // The other names of a file may be in places that give less.
         if (!inode.HasAcl || (!inode.IsDirectory && inode.Links > 1)) return false;
 
@@ -51,16 +53,28 @@ internal static class Following
         if (!before.Origin.Follows || InodePermissions.Find(rows, directory) is not { } parent) return false;
 
         var after = Inherit(before, parent, volume.Access.Sids, inode.IsDirectory) ?? before;
-
-        // Whoever may only drop files in a folder must not get to read them by moving them out.
-        if (after != before && !mover.IsRoot && (before.ToCheck(volume.Access.Sids, inode.IsDirectory)(mover) & Permissions.Read) == 0)
-            after = before.With(ListOrigin.Client);
         if (after != before) after.Write(rows, volume, number, ref inode);
 
         // A directory that has the right list may come from one whose content is still being changed.
         if (inode.IsDirectory && inode.Entries > 0 && (after != before || MovedRows.FindNext(rows, 0) is not null))
             MovedRows.Put(rows, number);
         return after != before;
+    }
+
+    /// <summary>
+    /// Makes the list of an inode its own when a user who cannot read it moves or links it. Otherwise a user who may only drop files in a
+    /// folder could read them by moving them out, alone or later with their new directory. The caller writes the inode.
+    /// </summary>
+    /// <returns>True if it has stopped following.</returns>
+    public static bool EndIfUnreadable(MutationContext rows, VolumeContext volume, ulong number, ref Inode inode, Caller mover)
+    {
+        if (!inode.HasAcl || mover.IsRoot) return false;
+
+        var own = InodePermissions.Read(rows, number, inode);
+        if (!own.Origin.Follows || (own.ToCheck(volume.Access.Sids, inode.IsDirectory)(mover) & Permissions.Read) != 0) return false;
+
+        own.With(ListOrigin.Client).Write(rows, volume, number, ref inode);
+        return true;
     }
 
     /// <summary>The ACLs that a client has set, with their origin.</summary>

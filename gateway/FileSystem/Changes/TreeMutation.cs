@@ -143,6 +143,7 @@ internal abstract class TreeMutation(VolumeContext volume, Caller caller, Record
         {
             inode.Touch(context.ClockNanoseconds);
             InodeRows.Put(context, number, inode);
+            volume.Limits.NoteUnlink(context, number, directory);
             return;
         }
 

@@ -10,7 +10,7 @@ internal sealed class FollowMutation(VolumeContext volume, InodeId id, Permissio
 {
     public override InodePermissions? Decide(IRowReader rows, ulong number, in Inode inode, InodePermissions before)
     {
-        if (inode.Type == InodeType.SymbolicLink || !NameRows.TryGetPlace(rows, number, out var directory, out _)
+        if (inode.Type == InodeType.SymbolicLink || !NameRows.TryGetOwn(rows, number, out var directory, out _)
             || InodePermissions.Find(rows, directory) is not { } parent)
         {
             return before;

@@ -22,6 +22,9 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
     /// <summary>The job has nothing to change below the inode.</summary>
     public bool EndsWalk { get; protected set; }
 
+    /// <summary>The name by which a file was found. If its newest name is gone, this one decides its parent and its limit.</summary>
+    public (ulong Directory, NameLink Link)? FoundAs { get; set; }
+
     protected PermissionJob Job => job;
 
     protected SidMap Sids => Volume.Access.Sids;
@@ -30,6 +33,7 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
     {
         if (!InodeRows.TryGet(context, id, out var inode)) return new ChangeResult { Status = FileStatus.Stale };
 
+        if (FoundAs is var (directory, link)) NameRows.Repair(context, directory, link);
         var before = InodePermissions.Read(context, id.Number, inode);
         if (Decide(context, id.Number, inode, before) is not { } after) return new ChangeResult { Status = FileStatus.TooManyLinks };
 

@@ -30,7 +30,8 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
     public async Task<FileStatus> RunAsync(CancellationToken cancellation)
     {
         var left = new Stack<(Item Directory, ulong Cookie)>();
-        var status = await ChangeAsync([new Item(job.Top, 0, job.Path, job.IsRecursive, IsPrivate: false)], left, cancellation);
+        var top = new Item(job.Top, 0, job.Path, job.IsRecursive, IsPrivate: false) { FoundAs = FindTopFile() };
+        var status = await ChangeAsync([top], left, cancellation);
         _progress = _progress with { Done = 1, Total = job.IsOfMove ? 0 : ListTree(cancellation).LongCount() };
         while (status == FileStatus.Ok && left.TryPop(out var place))
         {
@@ -110,6 +111,18 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
     private bool IsExcluded(IRowReader rows, in NameLink link) =>
         _excluded.Contains(link.Inode) || (link.Type == InodeType.Directory && link.Inode == ClaimRows.Top(rows));
 
+    private (ulong Directory, NameLink Link)? FindTopFile()
+    {
+        using var rows = tree.Store.OpenSnapshot();
+        var (directory, link) = (0ul, new NameLink(InodeId.RootInode, 0, InodeType.Directory));
+        foreach (var name in job.IsRecursive ? [] : PathNames.Split(job.Path))
+        {
+            if (!InodeRows.TryGetLink(rows, directory = link.Inode, name, out link)) return null;
+        }
+
+        return link.Type != InodeType.Directory && link.Inode == job.Top.Number ? (directory, link) : null;
+    }
+
     private void Keep(string path, KeptReason reason) => _progress = _progress.Keep(path, reason);
 
     private List<Item> List(Item directory, ulong cookie, out int count, out ulong next)
@@ -122,7 +135,10 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
             if (!InodeRows.TryGet(rows, link.Inode, out var inode)) continue;
 
             var (id, path) = (new InodeId(link.Inode, inode.Generation), InodePath.Join(directory.Path, name));
-            var item = new Item(id, directory.Id.Number, path, inode.IsDirectory, directory.IsPrivate);
+            var item = new Item(id, directory.Id.Number, path, inode.IsDirectory, directory.IsPrivate)
+            {
+                FoundAs = inode.IsDirectory ? null : (directory.Id.Number, link),
+            };
             if (IsExcluded(rows, link)) Keep(path, KeptReason.Share);
             else if (inode.IsDirectory || inode.Links == 1) items.Add(item);
             else if (Meet(item, inode.Links) is { } complete) items.Add(complete);
@@ -147,6 +163,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         var status = Plan(items, out var mutations);
         if (status != FileStatus.Ok) return status;
 
+        foreach (var (item, mutation) in items.Zip(mutations)) mutation.FoundAs = item.FoundAs;
         var results = await Task.WhenAll(mutations.Select(mutation => tree.Mutations.RunAsync(mutation, cancellation).AsTask()));
         foreach (var (item, mutation, result) in items.Zip(mutations, results))
         {
@@ -190,5 +207,9 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         InodeRows.TryGet(rows, id, out var inode) ? InodePermissions.Read(rows, id.Number, inode) : null;
 
     /// <param name="IsPrivate">It is in a directory that has its own list.</param>
-    private sealed record Item(InodeId Id, ulong Directory, string Path, bool IsWalked, bool IsPrivate);
+    private sealed record Item(InodeId Id, ulong Directory, string Path, bool IsWalked, bool IsPrivate)
+    {
+        /// <inheritdoc cref="GrantMutation.FoundAs"/>
+        public (ulong Directory, NameLink Link)? FoundAs { get; init; }
+    }
 }

@@ -163,7 +163,8 @@ internal readonly record struct NameLink(ulong Inode, ulong Cookie, InodeType Ty
     /// a file while permissions of a tree are changed: it could keep the old ones behind the walk.
     /// </summary>
     public ulong? CookieFor(IRowReader rows, ReadOnlySpan<byte> own, ReadOnlySpan<byte> name) =>
-        Type != InodeType.Directory && own.SequenceEqual(name) && !rows.TryGet(RowKeys.PermissionJob, out _) ? Cookie : null;
+        Type != InodeType.Directory && own.SequenceEqual(name)
+        && !rows.TryGet(RowKeys.PermissionJob, out _) && MovedRows.FindNext(rows, 0) is null ? Cookie : null;
 }
 
 /// <summary>Counters of the volume.</summary>

@@ -11,13 +11,15 @@ namespace Gateway.FileSystem.Tables;
 /// 'B' | inode BE                                          0x01 | directory LE | cookie LE
 /// </code>
 /// A name that is its own folded form, as most are, has no <c>F</c> row: its <c>N</c> row finds it. The <c>B</c> row
-/// refers to the newest name. It dangles when that name is removed and older ones remain.
+/// refers to the newest name. It dangles when that name is removed and older ones remain. Below a share's limit, its cookie then
+/// becomes <see cref="LimitFlag"/> and the directory of that limit. No entry has such a cookie.
 /// </remarks>
 internal static class NameRows
 {
     private const byte Version = 1;
     public const int FoldedBytes = 1 + 1 + 8;
     private const int OwnBytes = 1 + 8 + 8;
+    private const ulong LimitFlag = 1ul << 63;
 
     public static void PutFolded(MutationContext rows, ulong directory, ReadOnlySpan<byte> name, in NameLink link)
     {
@@ -60,6 +62,17 @@ internal static class NameRows
         rows.Put(RowKeys.One(key, RowKeys.OwnNamePrefix, link.Inode), row);
     }
 
+    /// <summary>Notes the limit above a removed newest name, because its directory may be removed too.</summary>
+    public static void PutLimit(MutationContext rows, ulong number, ulong directory, ulong limit) =>
+        PutOwn(rows, directory, new NameLink(number, LimitFlag | limit, InodeType.File));
+
+    /// <summary>Lets a dangling row refer to another name, if the inode still has that.</summary>
+    public static void Repair(MutationContext rows, ulong directory, in NameLink link)
+    {
+        if (!TryGetOwn(rows, link.Inode, out _, out _) && TryGetName(rows, link.Inode, directory, link.Cookie, out _))
+            PutOwn(rows, directory, link);
+    }
+
     public static void DeleteOwn(MutationContext rows, ulong number)
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
@@ -80,13 +93,15 @@ internal static class NameRows
     public static bool TryGetOwn(IRowReader rows, ulong number, out ulong directory, out byte[] name)
     {
         name = [];
+        return TryGetPlace(rows, number, out directory, out var cookie) && TryGetName(rows, number, directory, cookie, out name);
+    }
+
+    /// <summary>The directory of the newest name, or that of the limit above it if both the name and its directory were removed.</summary>
+    public static bool TryGetLimited(IRowReader rows, ulong number, out ulong directory)
+    {
         if (!TryGetPlace(rows, number, out directory, out var cookie)) return false;
 
-        Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
-        if (!rows.TryGet(RowKeys.Two(key, RowKeys.EntryPrefix, directory, cookie), out var entry)) return false;
-        if (InodeRows.ReadEntry(entry, out var written).Inode != number) return false;
-
-        name = written.ToArray();
+        if ((cookie & LimitFlag) != 0 && !InodeRows.TryGet(rows, directory, out _)) directory = cookie & ~LimitFlag;
         return true;
     }
 
@@ -100,6 +115,17 @@ internal static class NameRows
 
         directory = BinaryPrimitives.ReadUInt64LittleEndian(row[1..]);
         cookie = BinaryPrimitives.ReadUInt64LittleEndian(row[9..]);
+        return true;
+    }
+
+    private static bool TryGetName(IRowReader rows, ulong number, ulong directory, ulong cookie, out byte[] name)
+    {
+        name = [];
+        Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
+        if (!rows.TryGet(RowKeys.Two(key, RowKeys.EntryPrefix, directory, cookie), out var entry)) return false;
+        if (InodeRows.ReadEntry(entry, out var written).Inode != number) return false;
+
+        name = written.ToArray();
         return true;
     }
 

@@ -88,17 +88,50 @@ public sealed class FollowingTests : ListFixture
     }
 
     [Test]
-    public async Task What_is_moved_out_of_a_drop_box_stays_unreadable_for_the_mover()
+    public async Task A_file_follows_the_folder_that_it_is_in_after_a_link_was_removed([Values("/docs", "/docs/file")] string path)
+    {
+        var share = await ShareAsync(Tree.Root, "share", AliceWrites, BobWrites);
+        var (docs, other) = (await FolderAsync(share, "docs"), await FolderAsync(share, "other"));
+        var file = await FileAsync(docs, "file");
+        await RunAsync(new PermissionJob(other, "/") { Grants = [BobWrites], Replaces = true });
+        await OkAsync(Tree.Names.LinkAsync(file, other, Bytes("link"), Bob));
+        await OkAsync(Tree.Names.RemoveAsync(other, Bytes("link"), Bob));
+
+        await RunAsync(new PermissionJob(path == "/docs" ? docs : file, "/share" + path) { Inherits = true, IsRecursive = path == "/docs" });
+
+        Assert.That(await LevelAsync(file, Alice), Is.EqualTo(AccessLevel.Write));
+    }
+
+    [Test]
+    public async Task What_is_moved_out_of_a_drop_box_stays_unreadable_for_the_mover([Values("alone", "moved", "linked")] string way)
     {
         var share = await ShareAsync(Tree.Root, "share", AliceWrites, BobWrites);
         var (box, list) = (await FolderAsync(share, "box"), new GrantList(PosixAcl.OfMode(0x1C0), 0));
         list.Set(BobWrites.Trustee, 3);
         await OkAsync(Tree.Security.SetPosixAclsAsync(box, new PosixAclChanges { SetsAccess = true, Access = list.ToAcl(), SetsDefault = true, Default = list.ToAcl() }, Root));
-        var file = await FileAsync(box, "file");
+        var (file, own) = (await FileAsync(box, "file"), await FolderAsync(box, "own", Bob));
+        if (way == "moved") await OkAsync(Tree.Names.RenameAsync(box, Bytes("file"), own, Bytes("file"), Bob));
+        if (way == "linked") await OkAsync(Tree.Names.LinkAsync(file, own, Bytes("file"), Bob));
+        if (way == "linked") await OkAsync(Tree.Names.RemoveAsync(box, Bytes("file"), Bob));
 
-        await OkAsync(Tree.Names.RenameAsync(box, Bytes("file"), share, Bytes("file"), Bob));
+        await OkAsync(Tree.Names.RenameAsync(box, Bytes(way == "alone" ? "file" : "own"), share, Bytes("out"), Bob));
+        await Tree.RunBackgroundRoundAsync();
 
         Assert.That((await Tree.Security.AccessAsync(file, AccessRights.Read, Bob)).Granted, Is.EqualTo(AccessRights.None));
+    }
+
+    [Test]
+    public async Task A_rename_cannot_hide_a_file_from_the_walk_after_a_move()
+    {
+        var (from, to) = (await ShareAsync(Tree.Root, "from", AliceWrites), await ShareAsync(Tree.Root, "to", BobWrites));
+        var folder = await FolderAsync(from, "tree");
+        foreach (var name in "passed ahead last".Split(' ')) await FileAsync(folder, name);
+        await MoveAsync(from, "tree", to);
+
+        await OkAsync(Tree.Names.RenameAsync(folder, Bytes("ahead"), folder, Bytes("passed"), Root));
+
+        using var rows = Store.OpenSnapshot();
+        Assert.That(InodeRows.ListEntries(rows, folder.Number, 9).Select(entry => entry.Name), Is.EqualTo(new[] { Bytes("last"), Bytes("passed") }));
     }
 
     [Test]

@@ -1,6 +1,7 @@
 using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
 
 namespace Gateway.Tests.FileSystem.Access;
 
@@ -45,6 +46,38 @@ public sealed class ShareLimitsTests : ListFixture
         Tree.Security.Limits.Share(["outer", "outer/inner"]);
         Assert.That(await LevelAsync(file, Bob), Is.EqualTo(AccessLevel.Write));
         Tree.Security.Limits.Share(["outer"]);
+        Assert.That(await LevelAsync(file, Bob), Is.EqualTo(AccessLevel.Read));
+    }
+
+    [Test]
+    public async Task A_file_keeps_its_limit_when_the_folder_of_its_newest_name_is_gone([Values] bool isReplaced)
+    {
+        var share = await ShareAsync(Tree.Root, "share", AliceWrites, BobWrites);
+        var (file, copy) = (await FileAsync(share, "file", Bob), await FolderAsync(share, "copy"));
+        await OkAsync(Tree.Names.LinkAsync(file, copy, Bytes("file"), Bob));
+        if (isReplaced) await FileAsync(copy, "other");
+        if (isReplaced) await OkAsync(Tree.Names.RenameAsync(copy, Bytes("other"), copy, Bytes("file"), Root));
+        await OkAsync(Tree.Names.RemoveAsync(copy, Bytes("file"), Root));
+        await OkAsync(Tree.Names.RemoveDirectoryAsync(share, Bytes("copy"), Root));
+        await RunAsync(new PermissionJob(share, "/share") { Grants = [BobReads] });
+        await ReopenAsync();
+
+        Assert.That(await LevelAsync(file, Bob), Is.EqualTo(AccessLevel.Read));
+        Assert.That((await Tree.Names.LinkAsync(file, Tree.Root, Bytes("link"), Root)).Status, Is.EqualTo(FileStatus.CrossDevice));
+        await OkAsync(Tree.Names.LinkAsync(file, share, Bytes("link"), Root));
+    }
+
+    [Test]
+    public async Task A_new_limit_reaches_a_file_that_lost_its_newest_name_before()
+    {
+        var top = await FolderAsync(Tree.Root, "top");
+        var (file, copy) = (await FileAsync(top, "file", Bob), await FolderAsync(Tree.Root, "copy"));
+        await OkAsync(Tree.Names.LinkAsync(file, copy, Bytes("file"), Bob));
+        await OkAsync(Tree.Names.RemoveAsync(copy, Bytes("file"), Root));
+        await RunAsync(new PermissionJob(top, "/top") { Grants = [BobReads], Replaces = true });
+
+        await RunAsync(new PermissionJob(top, "/top") { IsRecursive = true, Limit = ShareLimit.ByList });
+
         Assert.That(await LevelAsync(file, Bob), Is.EqualTo(AccessLevel.Read));
     }
 
