@@ -30,8 +30,8 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         user ??= gateway.Users.Known.Newest.Users.Values.FirstOrDefault(known => known.Uid == trustee.Id);
         await gateway.Users.Lookup.LearnAsync([trustee.Id], cancellation);
         var account = user is null ? await gateway.Users.Lookup.FindUserAsync(trustee.Id, cancellation) : AuthenticatedUser.Of(user);
-        var caller = account?.ToCaller() ?? new Caller(trustee.Id, Caller.Nobody);
-        var admitted = account is not null && gateway.Users.IsCurrent(account) ? account.Name : null;
+        var current = account is null ? null : gateway.Users.Renew(account);
+        var (caller, admitted) = ((current ?? account)?.ToCaller() ?? new Caller(trustee.Id, Caller.Nobody), current?.Name);
         var shares = SmbPresence.OfferedIn(gateway.Options.Smb, volume);
         return await new AccessExplanation(tree, trustees, caller, admitted, cancellation).ExplainAsync(
             path, shares, admitted is null && NeedsTicket(gateway, volume, path));

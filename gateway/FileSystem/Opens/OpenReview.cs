@@ -26,6 +26,10 @@ internal static class OpenReview
         return isOwn || (open.Access & ~Unlisted & ~rights) == 0 ? FileStatus.Ok : FileStatus.AccessDenied;
     }
 
+    /// <summary>The token may pass the directories above the name that was opened. False if that name is gone.</summary>
+    public static bool IsReachable(Open open, SecurityToken token) =>
+        open.OpenedName.Place is (var directory, { Length: > 0 }) && Reaches(open, directory, token);
+
     private static bool IsOwner(Open open, SecurityToken token)
     {
         using var rows = open.Tree.Paths.Store.OpenSnapshot();

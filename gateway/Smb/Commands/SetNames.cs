@@ -69,6 +69,10 @@ internal static class SetNames
 
     private static async ValueTask<NtStatus> LinkAsync(SmbRequest request, Open file, SmbPath path, bool replaces)
     {
+        // An administrator's open may have passed closed directories, but only to reach the permissions (ADR 57).
+        if (file.Token is { PassesAll: true, IsAdministrator: false } && !OpenReview.IsReachable(file, request.Tree.Token))
+            return NtStatus.AccessDenied;
+
         var (status, directory) = await FindDirectoryAsync(request, file, path);
         if (status != NtStatus.Success) return status;
 
@@ -103,13 +107,13 @@ internal static class SetNames
 
         var names = new ReadOnlyMemory<byte>[path.Names.Count - 1];
         for (var index = 0; index < names.Length; index++) names[index] = path.Names[index];
-        var match = file.Holder.NameMatch;
-        var walk = await file.Tree.Paths.WalkAsync(request.Tree.Root, names, match, file.Token, request.Aborted);
+        var (match, token) = (file.Holder.NameMatch, file.Token.PassesAll ? request.Tree.Token : file.Token);
+        var walk = await file.Tree.Paths.WalkAsync(request.Tree.Root, names, match, token, request.Aborted);
         var meetsLink = walk.Status == FileStatus.StoppedOnSymbolicLink || walk.Attributes.Type == InodeType.SymbolicLink;
         if (meetsLink && request.Tree.Share.FollowsLinks)
         {
             walk = (await LinkWalk.RunAsync(
-                file.Tree.Paths, request.Tree.Root, names, last: true, LinkRules.OfOpens(file.Token, match), request.Aborted)).Walk;
+                file.Tree.Paths, request.Tree.Root, names, last: true, LinkRules.OfOpens(token, match), request.Aborted)).Walk;
         }
 
         return walk.Status switch

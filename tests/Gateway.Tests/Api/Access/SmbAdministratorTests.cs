@@ -37,6 +37,21 @@ public sealed class SmbAdministratorTests : JoinedFixture
 
         Allow(adam, Open(adam, "a", Managing).Require(NtStatus.Success).FileId, WellKnownSids.Administrators);
         Assert.That(adam.ReadAll(folder, 4), Is.EqualTo("text"u8.ToArray()));
+        Assert.That($"{(await AskAsync("GET volumes/files/access?path=/a&user=adam"))["access"]}", Is.EqualTo("write"));
+    }
+
+    [Test]
+    public async Task A_hard_link_does_not_lead_past_a_closed_folder()
+    {
+        var closed = MakeClosed("linked");
+        await AddPersonAsync("lena", "administrator");
+        using var lena = OpenSmb("lena");
+        lena.WriteAll("own", "text"u8);
+
+        Assert.That((Link(closed, "way out"), Link("own", "second")), Is.EqualTo((NtStatus.AccessDenied, NtStatus.Success)));
+
+        NtStatus Link(string from, string to) => lena.Ask(
+            Smb2Command.SetInfo, Bodies.SetInfo(Open(lena, from, (uint)AccessMask.ReadAttributes).Require(NtStatus.Success).FileId, 1, 11, Bodies.RenameContent(to, replace: false))).Status;
     }
 
     [Test]
