@@ -41,7 +41,7 @@ internal sealed class TokenMakers(GatewayParts gateway)
         return _users.FactorOf(user) == FactorState.Missing ? Role.None : (Role)Math.Min((int)token.Role, (int)user.Role);
     }
 
-    /// <summary>Asks the domain anew about a maker who is one of its users. False if no controller answers.</summary>
+    /// <summary>Reads the account from the domain again if the maker is a domain user. False if no controller answers.</summary>
     public async Task<bool> RefreshAsync(TokenMaker maker, CancellationToken cancellation) =>
         maker.Through is null || gateway.Users.Lookup.Member is null || !gateway.Users.Lookup.Contains(maker.Uid!.Value)
         || (await FollowAsync(maker, cancellation) && await gateway.Users.Standings.RefreshAsync(maker.Uid.Value, cancellation));

@@ -63,7 +63,7 @@ internal sealed class AccountStandings(KnownDomain domain, TimeProvider time)
         }
     }
 
-    /// <summary>The accounts that were found disabled or deleted, each with the time at which that was last noticed anew.</summary>
+    /// <summary>The accounts that were found disabled or deleted, each with the time of its latest change to that state.</summary>
     public IEnumerable<(uint Uid, DateTimeOffset At)> ListLapses()
     {
         lock (_gate) return [.. _entries.Where(one => one.Value.LapsedAt is not null).Select(one => (one.Key, one.Value.LapsedAt!.Value))];
@@ -126,7 +126,6 @@ internal sealed class AccountStandings(KnownDomain domain, TimeProvider time)
         lock (_gate)
         {
             var before = entry.Known;
-            if (answer.Gids is null && before is { Gids: [_, ..] }) answer = before with { IsEnabled = answer.IsEnabled };
             if (before?.IsSameAs(answer) == true) return;
 
             entry.Known = answer;

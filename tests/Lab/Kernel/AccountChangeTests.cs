@@ -59,6 +59,16 @@ public sealed class AccountChangeTests
         Assert.That(status, Does.Match(@"given out RIDs below \d{4},").And.Contain("cifs/nasgate.local open").And.Not.Contain("warning"));
         Assert.That(await nasgate.ShellAsync("nasgate domain find robert"), Does.Contain(@"CORP\bob"));
 
+        domain.Administer("user", "rename", "ann", "--upn=ann.lee@example.test");
+        await nasgate.ShellAsync($$"""
+            key=$(nasgate console 2>&1 | grep -oE '[0-9a-f]{64}')
+            unset NASGATE_SECRET_FILE
+            login() { echo "$1" | nasgate login https://{{LabNetwork.HostAddress}}:8443 --user ann.lee@example.test --password-stdin --fingerprint "$key"; }
+            if login wrong-password; then exit 1; fi
+            login {{LabDomain.Password}}
+            rm "$NASGATE_LOGIN"
+            """);
+
         var (ann, bob, chief) = (domain.Kinit("ann"), domain.Kinit("bob"), domain.Kinit("Administrator"));
         foreach (var name in new[] { "NASGATE", "nasgate.local" })
             Assert.That(await AsAsync(ann, $"smbclient //{name}/pay -I {LabNetwork.HostAddress} -c 'put small'"), Does.Contain("putting file"), name);

@@ -58,6 +58,18 @@ public sealed class AccountStandingsTests : RealmFixture
     }
 
     [Test]
+    public async Task Tickets_count_again_once_the_groups_are_hidden()
+    {
+        _accounts.SetUser(Ann, "ann", Staff, 401_999);
+        Assert.That((await LogOnAsync())!.Groups, Has.Member(401_999));
+
+        _accounts.HidesGroups = true;
+
+        Assert.That((await LogOnAsync())!.Groups, Has.No.Member(401_999));
+        Assert.That(Users.Standings.AreGroupsHidden);
+    }
+
+    [Test]
     public async Task Who_joins_a_blocked_group_is_blocked()
     {
         var user = (await LogOnAsync())!;

@@ -16,6 +16,8 @@ internal sealed class FakeAccounts : IDomainAccounts
 
     public bool IsAway { get; set; }
 
+    public bool HidesGroups { get; set; }
+
     public DateTimeOffset TicketEnd { get; set; } = TimeProvider.System.GetUtcNow().AddHours(10);
 
     public uint AddGroup(string name) => Add(name, isGroup: true, []);
@@ -52,7 +54,7 @@ internal sealed class FakeAccounts : IDomainAccounts
     public async Task<AccountStanding> AskStandingAsync(uint uid) => await FindStandingAsync(uid, default);
 
     public ValueTask<AccountStanding> FindStandingAsync(uint uid, CancellationToken cancellation) =>
-        new(Ask(one => one.Id == uid) is [] ? AccountStanding.Absent : new AccountStanding(!_disabled.ContainsKey(uid), _all[uid].Groups));
+        new(Ask(one => one.Id == uid) is [] ? AccountStanding.Absent : new AccountStanding(!_disabled.ContainsKey(uid), HidesGroups ? null : _all[uid].Groups));
 
     public async ValueTask<AuthenticatedUser?> LogOnAsync(string name, string password, IPAddress client, CancellationToken cancellation) =>
         await FindAsync(name, cancellation) is { IsGroup: false } user && password == "correct horse"
