@@ -6,7 +6,7 @@ internal static class BsdExports
 {
     private static readonly string[] OwnOptions = ["network", "mask", "maproot", "mapall", "alldirs"];
 
-    /// <summary>False for a line that Linux can read too. It then gets the defaults of Linux, which allow no more.</summary>
+    /// <summary>False if the line is also valid on Linux. It then gets the Linux defaults, which are at least as strict.</summary>
     public static bool IsMeant(List<string> words) =>
         words is [_, ['/', ..], ..] || OptionsOf(words).Any(one => OwnOptions.Contains(one.Name));
 

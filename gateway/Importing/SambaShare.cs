@@ -158,7 +158,7 @@ internal sealed class SambaShare(string name, Dictionary<string, SambaValue> val
             _item.Losses.Add($"'{value.Name}' looks like a misspelled restriction, which Samba ignores");
     }
 
-    // In a share with a folder for each user, %S and %U are whoever connects.
+    // In a share with a folder for each user, %S and %U stand for the connected user.
     private List<string> Names(string key)
     {
         var words = ConfigText.SplitWords(Take(key)?.Text ?? "", Separators);

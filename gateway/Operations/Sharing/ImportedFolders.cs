@@ -14,8 +14,10 @@ namespace Gateway.Operations.Sharing;
 /// copied, the list gives nobody more than the directory does. For one request.
 /// </summary>
 /// <param name="existing">The shares of the volume from before the import.</param>
+/// <param name="served">The directories of all shares and exports of the volume, also of those in this import.</param>
 internal sealed class ImportedFolders(
-    GatewayParts gateway, FileTree tree, ImportedPeople people, IReadOnlyList<ShareOptions> existing, CancellationToken cancellation)
+    GatewayParts gateway, FileTree tree, ImportedPeople people, IReadOnlyList<ShareOptions> existing, IReadOnlySet<string> served,
+    CancellationToken cancellation)
 {
     private const uint GroupReads = Permissions.Read << 3;
 
@@ -44,7 +46,7 @@ internal sealed class ImportedFolders(
         if (hasContent) return await LimitAsync(item, change, found.Attributes.Inode, forced);
 
         item.Notes.Add($"/{directory} has no files yet; copying them with their permissions would replace its list, so copy them first");
-        return new FolderPlan(change, Limits: !item.Share.ReadOnly);
+        return new FolderPlan(change, ShouldLimit(item, isWhole: true));
     }
 
     public async Task ApplyAsync(ImportedItem item, FolderPlan plan)
@@ -52,7 +54,11 @@ internal sealed class ImportedFolders(
         var (_, job) = await _permissions.PlanAsync(item.Share.Volume, "/" + item.Share.Directory, plan.Change, cancellation);
         job = job with { Limit = plan.Limits ? ShareListOperations.LimitOf(item.Share) : ShareLimit.None };
         if (await _permissions.RunAsync(tree, job, marksUndo: true, cancellation) is { Undo: { } undo })
-            item.Notes.Add($"nasgate permission restore has its earlier permissions at {PointInTimeText.Format(undo.ToUnixTimeSeconds())}");
+        {
+            item.Notes.Add($"its earlier permissions come back with: nasgate permission restore {ShellWord.Quote(job.Path)} "
+                + $"--at {PointInTimeText.Format(undo.ToUnixTimeSeconds())} --volume {item.Share.Volume}");
+        }
+
         if (!item.Share.PerUser) return;
 
         // There, nobody reached the folder of another user, whatever its mode was. Here, other shares and the console would.
@@ -60,10 +66,14 @@ internal sealed class ImportedFolders(
         {
             if (tree.Security.Find(number) is not { } open || (open.Mode & PosixAcl.ModeBits & ~Permissions.OfOwner) == 0) continue;
 
-            var closing = new PermissionJob(tree.Paths.IdOf(number), tree.Paths.TextOf(number)) { Replaces = true };
-            await _permissions.RunAsync(tree, closing, marksUndo: false, cancellation);
+            // Without an owner, the job would give root the folder of a user who loses the write access of a group.
+            var closing = new PermissionJob(tree.Paths.IdOf(number), tree.Paths.TextOf(number)) { Replaces = true, Owner = open.Uid };
+            if (served.Contains(closing.Path[1..])) item.Notes.Add($"{closing.Path} keeps its permissions, because it is shared itself");
+            else await _permissions.RunAsync(tree, closing, marksUndo: false, cancellation);
         }
     }
+
+    private static bool HasReaders(ImportedItem item) => item is { Read: [_, ..], Share: { ReadOnly: false, PerUser: false } };
 
     private static PermissionChange ToChange(ImportedItem item)
     {
@@ -93,7 +103,7 @@ internal sealed class ImportedFolders(
         var forced = await people.FindUserAsync(name);
         item.Notes.Add(forced is null
             ? $"not kept: force user, as {name} does not exist here"
-            : "force user: files belong to whoever makes them, and those that exist keep their permissions");
+            : "force user: new files belong to the user who creates them, and existing files keep their permissions");
         return forced;
     }
 
@@ -117,9 +127,7 @@ internal sealed class ImportedFolders(
     /// <param name="forced">The user whose permissions count there for all.</param>
     private async Task<FolderPlan?> LimitAsync(ImportedItem item, PermissionChange change, InodeId directory, Caller? forced)
     {
-        // Only a limit keeps readers from writing where the files allow it.
-        var hasReaders = item is { Read: [_, ..], Share: { ReadOnly: false, PerUser: false } };
-        if (change.Write.Concat(change.Read).Contains(ImportedItem.Everyone) && !hasReaders && !item.Share.PerUser && forced is null)
+        if (change.Write.Concat(change.Read).Contains(ImportedItem.Everyone) && !HasReaders(item) && !item.Share.PerUser && forced is null)
         {
             // Without valid users, Samba lets the permissions decide.
             item.Write.Clear();
@@ -132,7 +140,18 @@ internal sealed class ImportedFolders(
         if (item.Share.PerUser) item.Notes.Add("the folders in it are closed to all but their owners");
 
         var isWhole = lowered.Write.Count == change.Write.Count && lowered.Read.Count == change.Read.Count;
-        return new FolderPlan(lowered, hasReaders || (isWhole && !item.Share.ReadOnly));
+        return new FolderPlan(lowered, ShouldLimit(item, isWhole));
+    }
+
+    /// <param name="isWhole">The list gives all users of the share what it gave them.</param>
+    private bool ShouldLimit(ImportedItem item, bool isWhole)
+    {
+        // Samba does not check the users of the outer share in an inner one. But only a limit keeps readers from writing.
+        var inner = served.Where(other => other.StartsWith(item.Share.Directory + "/", StringComparison.Ordinal)).Order().ToList();
+        if (!HasReaders(item)) return isWhole && !item.Share.ReadOnly && inner.Count == 0;
+
+        item.Notes.AddRange(inner.Select(other => $"its list also limits /{other}, unless that is a share with a limit of its own"));
+        return true;
     }
 
     // Nobody gets more on the directory than its permissions give.

@@ -92,7 +92,7 @@ internal sealed class ImportedPeople(GatewayParts gateway, Trustees trustees, Ca
                 || Users.Any(user => IsIn(user, group) && wide.Exists(one => IsIn(user, one)) && !listed.Contains(Trustee.User(user.Uid))
                     && people.LevelOf(one => IsIn(user, one)) == AccessLevel.Read);
             if (isCertain) item.Losses.Add($"read list: members of {group} would write as {string.Join(" or ", wide.Select(Describe))}");
-            else item.Notes.Add($"whoever joins both {group} and {string.Join(" or ", wide)} will write here");
+            else item.Notes.Add($"a user who is added to both {group} and {string.Join(" or ", wide)} will be able to write");
         }
 
         static string Describe(string name) => name == ImportedItem.Everyone ? "everyone does" : $"members of {name}";

@@ -40,7 +40,10 @@ internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRe
         var import = new ServerImport(gateway, tree, request, cancellation) { Volume = volume, Root = root, Maker = maker };
         var existing = (await import._shares.ListAsync(cancellation)).Where(share => share.Volume == volume).ToList();
         var people = new ImportedPeople(gateway, await Trustees.ReadAsync(gateway, [], cancellation), cancellation);
-        var lists = new ImportedFolders(gateway, tree, people, existing, cancellation);
+        var served = (await import._exports.ListAsync(cancellation)).Where(one => one.Volume == volume).Select(one => one.Directory)
+            .Concat(existing.Select(share => share.Directory)).Select(directory => string.Join('/', PathNames.Of(directory)))
+            .Concat(items.Where(item => item.Refusal is null && import.IsBelowRoot(item)).Select(import.DirectoryOf)).ToHashSet();
+        var lists = new ImportedFolders(gateway, tree, people, existing, served, cancellation);
         var steps = new List<ImportStep>();
         foreach (var item in items) steps.Add(await import.RunAsync(item, lists));
         return new ImportReport("/" + string.Join('/', root), steps) { Warnings = [.. import.ListBypasses(existing, steps)] };
@@ -61,11 +64,15 @@ internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRe
         .Where(item => item.Refusal is null && item.Path.Length > 0).Select(item => PathNames.Of(item.Path).SkipLast(1).ToArray())
         .DefaultIfEmpty([]).Aggregate((one, other) => one[..one.AsSpan().CommonPrefixLength(other)]);
 
+    private bool IsBelowRoot(ImportedItem item) => item.Path.Length == 0 || PathNames.Of(item.Path).AsSpan().StartsWith(Root);
+
+    private string DirectoryOf(ImportedItem item) =>
+        item.Path.Length == 0 ? Share.HomesName : string.Join('/', PathNames.Of(item.Path).Skip(Root.Length));
+
     private async Task<ImportStep> RunAsync(ImportedItem item, ImportedFolders lists)
     {
-        var names = PathNames.Of(item.Path);
-        if (!names.AsSpan().StartsWith(Root) && item.Path.Length > 0) item.Refusal ??= $"{item.Path} is not below the root";
-        var directory = item.Path.Length == 0 ? Share.HomesName : string.Join('/', names.Skip(Root.Length));
+        if (!IsBelowRoot(item)) item.Refusal ??= $"{item.Path} is not below the root";
+        var directory = DirectoryOf(item);
         var state = ImportState.Skipped;
         try
         {

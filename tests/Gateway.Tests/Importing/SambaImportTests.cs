@@ -65,21 +65,48 @@ public sealed class SambaImportTests : OfficeFixture
     }
 
     [Test]
-    public async Task Home_folders_stay_private_whatever_their_mode_was()
+    public async Task Home_folders_stay_private_whatever_their_mode_was([Values("755", "770", "777")] string mode)
     {
-        var uid = (uint)(await AskAsync("GET users")).AsArray().Single(user => $"{user!["name"]}" == "ann")!["uid"]!;
+        var (uid, name) = ((uint)(await AskAsync("GET users")).AsArray().Single(user => $"{user!["name"]}" == "ann")!["uid"]!, $"staff{mode}");
         using (var nfs = Mount())
         {
-            var home = nfs.MkDir(nfs.MkDir(nfs.Root, "staff").Handle!.Value, "ann").Handle!.Value;
+            var home = nfs.MkDir(nfs.MkDir(nfs.Root, name).Handle!.Value, "ann", Convert.ToUInt32(mode, 8)).Handle!.Value;
             var doc = nfs.Create(home, "doc").Handle!.Value;
             nfs.Write(doc, 0, "x"u8, Nfs3Stability.FileSync);
-            foreach (var handle in new[] { doc, home }) nfs.SetAttributes(handle, new Nfs3SetAttributes { UserId = uid });
+            foreach (var handle in new[] { doc, home }) nfs.SetAttributes(handle, new Nfs3SetAttributes { UserId = uid, GroupId = 200 });
         }
 
-        await ImportAsync("[people]\npath = /srv/staff/%U\nvalid users = %U\nwritable = yes");
+        await ImportAsync($"[{name}]\npath = /srv/{name}/%U\nvalid users = %U\nwritable = yes");
 
-        Assert.That((Try("files", @"staff\ann\doc", "dora"), Try("people", "doc", "ann")), Is.EqualTo(("dora none", "ann write")));
-        Assert.That(await StatusAsync("GET volumes/files/content?path=/staff/ann/doc", token: await LogOnAsync("dora")), Is.EqualTo(403));
+        Assert.That((Try("files", $@"{name}\ann\doc", "dora", "bob"), Try(name, "doc", "ann")), Is.EqualTo(("dora none, bob none", "ann write")));
+        Assert.That(await StatusAsync($"GET volumes/files/content?path=/{name}/ann/doc", token: await LogOnAsync("dora")), Is.EqualTo(403));
+    }
+
+    [Test]
+    public async Task A_share_within_another_keeps_its_users([Values("", "/%U")] string ending, [Values] bool exists)
+    {
+        var name = Copy(hasFiles: true);
+        using (var nfs = Mount())
+        {
+            var inner = nfs.MkDir(nfs.Lookup(nfs.Root, name).Handle, "public", 0b111_111_111).Handle!.Value;
+            nfs.Write(nfs.Create(inner, "f", 0b110_110_110).Handle!.Value, 0, "x"u8, Nfs3Stability.FileSync);
+        }
+
+        var section = $"[{name}-public]\npath = /srv/{name}/public\nwritable = yes\n";
+        if (exists) await ImportAsync(section);
+        await ImportAsync($"[{name}]\npath = /srv/{name}{ending}\nvalid users = @sales\nwritable = yes\n{(exists ? "" : section)}");
+
+        Assert.That((Try($"{name}-public", "f", "dora"), Try("files", $@"{name}\f", "dora")), Is.EqualTo(("dora write", "dora none")));
+    }
+
+    [Test]
+    public async Task A_limit_for_readers_names_the_shares_that_it_reaches()
+    {
+        var name = Copy(hasFiles: true);
+        var steps = await ImportAsync($"[{name}]\npath = /srv/{name}\nvalid users = @sales\nwrite list = ann\n[{name}-in]\npath = /srv/{name}/in");
+
+        Assert.That($"{steps[0]!["notes"]}", Does.Contain($"also limits /{name}/in"));
+        Assert.That(Try(name, "f", "bob"), Is.EqualTo("bob read"));
     }
 
     [Test]
