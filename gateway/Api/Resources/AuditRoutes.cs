@@ -23,7 +23,7 @@ internal static class AuditRoutes
     [
         new Route("GET audit" + Query, Role.Operator, "audit", "Search the audit trail, newest first").Answers(FindAsync),
         new Route("GET audit.csv" + Query, Role.Operator, "audit", "Search the audit trail, as CSV") { Answer = typeof(Stream) }.Does(
-            async call => await Results.Text(AuditCsv.Format((await FindAsync(call)).Items), "text/csv; charset=utf-8")
+            async call => await Results.Text(AuditCsv.Format((await FindAsync(call)).Items, isPlain: false), "text/csv; charset=utf-8")
                 .ExecuteAsync(call.Http)),
     ];
 

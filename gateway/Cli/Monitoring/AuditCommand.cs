@@ -45,7 +45,7 @@ internal sealed class AuditCommand(Verbs verbs)
         if (run.Get(_find) is [_, ..] find)
             search = FormattableStringFactory.Create($"{search.Format}&find={{{search.ArgumentCount}}}", [.. search.GetArguments(), find]);
         var found = await run.AskAsync<Gathered<AuditRecord>>(search);
-        if (run.Get(_csv)) Console.Out.Write(AuditCsv.Format(found.Items));
+        if (run.Get(_csv)) Console.Out.Write(AuditCsv.Format(found.Items, isPlain: true));
         else run.Print(found, "time,user,address,protocol,action,result,volume,details", found.Items.Select(Row));
         Invocation.WarnOfUnreachable(found.Silent);
         if (found.Items.Count == 0 && user is [_, ..] && DomainSuggestion.IsBare(user)

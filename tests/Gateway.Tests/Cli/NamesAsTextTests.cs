@@ -45,6 +45,6 @@ public sealed class NamesAsTextTests
     public void The_audit_trail_for_spreadsheets_has_one_line_for_a_record()
     {
         var record = new AuditRecord(1, default, "gw", "SMB", "ann", "", "create", "ok", Path: Odd);
-        Assert.That(AuditCsv.Format([record]), Does.Contain(Shown));
+        Assert.That(AuditCsv.Format([record], isPlain: true), Does.Contain(Shown));
     }
 }
