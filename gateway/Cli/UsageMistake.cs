@@ -78,13 +78,18 @@ internal static class UsageMistake
 
         var missing = command.Arguments.FirstOrDefault(
             argument => argument.Arity.MinimumNumberOfValues > 0 && parse.GetResult(argument) is null or { Tokens.Count: 0 });
-        if (missing is null) return WrongValue(error) ?? error.Message;
+        if (missing is null) return MissingValue(parse) ?? WrongValue(error) ?? error.Message;
 
         // With several arguments, the parser cannot know which one was left out.
         var needed = command.Arguments.Where(argument => argument.Arity.MinimumNumberOfValues > 0);
         return $"'{command.Name}' needs {string.Join("; and ", needed.Select(argument => $"{argument.Name}: {argument.Description}"))}"
             + UsageAdvice.ExampleOf(path);
     }
+
+    /// <summary>The parser takes the next option as the value, and then complains about the value of that one.</summary>
+    private static string? MissingValue(ParseResult parse) => parse.CommandResult.Children.OfType<OptionResult>()
+        .Where(given => given.Tokens.Any(token => parse.CommandResult.Command.Options.Any(option => option.Name == token.Value)))
+        .Select(given => $"{given.Option.Name} needs a value: {given.Option.Description}").FirstOrDefault();
 
     /// <summary>The parser's own messages name a type of the runtime, or take several lines.</summary>
     private static string? WrongValue(ParseError error)

@@ -25,7 +25,7 @@ internal sealed class DeletedCommand(Verbs verbs)
         var (path, first) = (run.Get(_path), run.Get(_since) ?? 0);
         var deleted = await run.AskAsync<List<DeletedReport>>($"GET volumes/{run.Volume}/deleted?path={path}");
         var shown = deleted.Where(one => one.At.ToUnixTimeSeconds() >= first).ToList();
-        var restore = run.FormatVolumeCommand($"restore {ShellWord.Quote(path.TrimEnd('/'))}/NAME --at TIME");
+        var restore = run.FormatVolumeCommand($"restore {ShellWord.Quote(path.TrimEnd('/') + "/")}NAME --at TIME");
         run.Show(shown, console => DeletedTables.Write(console, path, shown, restore));
     }
 }

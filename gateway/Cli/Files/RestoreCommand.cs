@@ -75,6 +75,7 @@ internal sealed class RestoreCommand(Verbs verbs)
                 ? $"file remove {ShellWord.Quote(path)} --recursive"
                 : $"restore {ShellWord.Quote(path)} --at {PointInTimeText.Format(done.Undo.ToUnixTimeSeconds())}";
             if (restore.KeepPermissions && done.Difference is not { Replaces: false }) undo += " --keep-permissions";
+            lines.Add("An undo also takes back all later changes there.");
             lines.Add($"Undo: {run.FormatVolumeCommand(undo)}");
         }
 

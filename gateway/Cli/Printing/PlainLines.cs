@@ -4,7 +4,7 @@ using Spectre.Console;
 
 namespace Gateway.Cli.Printing;
 
-/// <summary>Prints lines whose values are text, whoever has chosen them.</summary>
+/// <summary>Prints lines with the control characters of their values replaced.</summary>
 internal static class PlainLines
 {
     /// <param name="line">The literal parts may have markup.</param>
