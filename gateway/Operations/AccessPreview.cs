@@ -2,7 +2,7 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.Operations;
 
-/// <summary>What a change of a list would mean, for whoever is about to make it.</summary>
+/// <summary>The effects that a change of a list would have.</summary>
 internal sealed record AccessPreview
 {
     /// <summary>Who would get more or less on the file or directory itself.</summary>
@@ -25,7 +25,7 @@ internal sealed record AccessPreview
     /// <summary>Reasons why it may not work as intended.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>It does more than was named, so whoever can ask should ask.</summary>
+    /// <summary>The change does more than the request names. Interactive clients ask for confirmation.</summary>
     public bool NeedsConsent => OwnListCount > 0 || !IsComplete || Shares.Count > 0 || Shifts.Any(shift => !shift.IsNamed);
 }
 

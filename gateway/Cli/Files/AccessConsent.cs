@@ -18,17 +18,19 @@ internal static class AccessConsent
         if (await TryAskAsync<AccessPreview>(run, preview, body) is not { } found) return;
 
         // The result names the restrictions too, so only a question needs them now.
-        var asks = Consent.IsOnTerminal && !isConfirmed && found.NeedsConsent;
-        Tell(Describe(asks ? found : found with { Removed = [] }), asks);
+        var asks = MayAsk(run, isConfirmed) && found.NeedsConsent;
         SharingText.Warn(found.Warnings);
+        Tell(Describe(asks ? found : found with { Removed = [] }), asks);
     }
 
     /// <summary>For a change of the options of a share or an export. A script learns from the result what was removed.</summary>
     public static async Task RequireAsync<T>(Invocation run, FormattableString preview, object body, bool isConfirmed)
     {
-        if (Consent.IsOnTerminal && !isConfirmed && await TryAskAsync<SharingChange<T>>(run, preview, body) is { Removed: [_, ..] } found)
+        if (MayAsk(run, isConfirmed) && await TryAskAsync<SharingChange<T>>(run, preview, body) is { Removed: [_, ..] } found)
             Tell(Describe(new AccessPreview { Removed = found.Removed }), asks: true);
     }
+
+    public static bool MayAsk(Invocation run, bool isConfirmed) => Consent.IsOnTerminal && !run.IsJson && !isConfirmed;
 
     /// <exception cref="SettingException">The user did not agree.</exception>
     public static void Tell(IEnumerable<string> lines, bool asks)

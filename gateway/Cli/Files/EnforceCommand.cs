@@ -30,6 +30,7 @@ internal sealed class EnforceCommand(Verbs verbs)
         if (share.WiderCount - share.Wider.Count is > 0 and var rest)
             yield return string.Create(CultureInfo.InvariantCulture, $"share {share.Share}: so do {rest:N0} more");
         if (!share.IsComplete) yield return $"share {share.Share}: it is too large to search to its end";
+        foreach (var warning in share.Warnings) yield return $"share {share.Share}: {warning}";
     }
 
     private async Task RunAsync(Invocation run)
@@ -51,8 +52,8 @@ internal sealed class EnforceCommand(Verbs verbs)
             return;
         }
 
-        var takesAccess = found.Exists(one => one.Share is not { WiderCount: 0, IsComplete: true });
-        AccessConsent.Tell(lines, takesAccess && Consent.IsOnTerminal && !run.Get(_yes));
+        var takesAccess = found.Exists(one => one.Share is not { WiderCount: 0, IsComplete: true, Warnings: [] });
+        AccessConsent.Tell(lines, takesAccess && AccessConsent.MayAsk(run, run.Get(_yes)));
         var done = new List<string>();
         foreach (var (volume, share) in found) done.AddRange(await EnforceAsync(run, volume, share.Share));
         run.Report(report, done);

@@ -15,10 +15,13 @@ internal sealed class HomeCommands(Verbs verbs)
     private readonly Option<string> _directory =
         Verbs.Option<string>("--directory", $"where the folders are; the default is {Share.HomesName}", "PATH");
 
+    private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
+
     public Command Homes() => verbs.MakeWithDefault(
         "homes", "Show whether each user has a home folder", "show", [verbs.Json], ShowAsync,
         verbs.Make(
-            "on", "Give each user a private folder, or change its limit", [_people.Quota, _directory, verbs.Volume, verbs.Json], OnAsync),
+            "on", "Give each user a private folder, or change its limit",
+            [_people.Quota, _directory, _yes, verbs.Volume, verbs.Json], OnAsync),
         verbs.Change("off", "Stop sharing the home folders; their files are kept", [], OffAsync, _ => "home folders are off"));
 
     private static async Task<ShareOptions?> FindAsync(Invocation run) =>
@@ -46,7 +49,7 @@ internal sealed class HomeCommands(Verbs verbs)
         {
             var share = new ShareOptions { Name = Share.HomesName, Volume = run.Volume, Directory = directory, PerUser = true };
             var asked = new NewShare { Share = share with { TimeMachine = false, UserQuota = quota ?? 0 } };
-            await AccessConsent.RequireAsync(run, $"POST volumes/{run.Volume}/shares/preview", asked, isConfirmed: false);
+            await AccessConsent.RequireAsync(run, $"POST volumes/{run.Volume}/shares/preview", asked, run.Get(_yes));
             SharingText.Warn((await run.AskAsync<ShareMade>($"POST volumes/{run.Volume}/shares", asked)).Warnings);
         }
         else if (directory.Length > 0 && directory.Trim('/') != known.Directory)

@@ -107,21 +107,36 @@ internal sealed class SharePeople
             throw new SettingException("--read: each user has their own folder; use --write");
 
         people ??= new PermissionChange();
-        var update = new
+        var update = new ShareUpdate
         {
-            Share = fields,
-            people.Write,
-            people.Read,
-            people.Deny,
-            people.Remove,
-            Guests = guests is null ? (AccessLevel?)null : Enum.Parse<AccessLevel>(guests, ignoreCase: true),
+            Write = people.Write,
+            Read = people.Read,
+            Deny = people.Deny,
+            Remove = people.Remove,
+            Guests = guests is null ? null : Enum.Parse<AccessLevel>(guests, ignoreCase: true),
             WithoutUndo = run.Get(Yes),
         };
-        var volume = (string?)fields["volume"] ?? known.Volume;
-        await AccessConsent.RequireAsync(run, $"POST volumes/{volume}/shares/{known.Name}/preview", update, run.Get(Yes));
-        var done = await run.AskAsync<ShareUpdated>($"PATCH volumes/{volume}/shares/{known.Name}", update);
-        await ReportAsync(run, known, done, people.Remove);
+        await ReportAsync(run, known, await UpdateAsync(run, known, fields, update), people.Remove);
         return true;
+    }
+
+    private static async Task<ShareUpdated> UpdateAsync(Invocation run, ShareOptions known, JsonObject fields, ShareUpdate update)
+    {
+        var volume = (string?)fields["volume"] ?? known.Volume;
+        var body = new { Share = fields, update.Write, update.Read, update.Deny, update.Remove, update.Guests, update.WithoutUndo };
+        await AccessConsent.RequireAsync(run, $"POST volumes/{volume}/shares/{known.Name}/preview", body, update.WithoutUndo);
+        try
+        {
+            return await run.AskAsync<ShareUpdated>($"PATCH volumes/{volume}/shares/{known.Name}", body);
+        }
+        catch (OperationException error) when (error.Code == ErrorCode.Unsupported)
+        {
+            // During an upgrade, the owner of the volume may be of an earlier version. That takes two requests.
+            var (share, removed, warnings) = await run.AskAsync<SharingChange<ShareOptions>>($"PATCH shares/{known.Name}", fields);
+            var job = await run.AskAsync<PermissionJobReport>(
+                $"PATCH volumes/{share.Volume}/permissions?path={share.Directory}", update.ToPermissionChange(share));
+            return new ShareUpdated(share, removed, warnings, job);
+        }
     }
 
     private static async Task ReportAsync(Invocation run, ShareOptions before, ShareUpdated done, IReadOnlyList<string> removed)

@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
+using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Trees;
@@ -94,9 +95,9 @@ internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyn
             Writers = [.. before.Entries.Select(entry => entry.Trustee).Where(before.Writes)],
             Demoted = demoted.Select(user => user.Uid).Concat(named.Select(grant => grant.Trustee.Id)).Concat(job.Demoted).ToHashSet(),
 
-            // Without a replacement, only from an owner who loses nothing that the list gives today.
-            TakesTop = job.TakesTop
-                && (job.Replaces || known.Exists(user => user.Uid == owner && after.LevelOf(user) == AccessLevel.Write)),
+            // Without a replacement or a new limit, only from an owner who loses nothing that the list gives today.
+            TakesTop = job.TakesTop && (job.Replaces || job.Limit != ShareLimit.None
+                || known.Exists(user => user.Uid == owner && after.LevelOf(user) == AccessLevel.Write)),
         };
     }
 

@@ -11,8 +11,6 @@ namespace Gateway.Operations.Sharing;
 /// <summary>Changes the lists of shares in volumes that this gateway serves, and makes them a limit (ADR 56).</summary>
 internal sealed class ShareListOperations(GatewayParts gateway)
 {
-    private const string GuestsName = "user:65534";
-
     private readonly ShareOperations _shares = new(gateway);
     private readonly PermissionOperations _permissions = new(gateway);
 
@@ -58,18 +56,21 @@ internal sealed class ShareListOperations(GatewayParts gateway)
             var callers = await ListCallersAsync(top.ToList(tree.Sids), cancellation);
             var wider = await Task.Run(() => new PermissionSurvey(tree, job, goesOn, cancellation).FindWider(callers), cancellation);
             var paths = wider.First.Select(one => new WiderPath(one.Path, NameOf(one.Detail, trustees)));
-            found.Add(new UnenforcedShare(share.Name, [.. paths], wider.Count, wider.IsComplete));
+            var warnings = await new InnerShares(gateway, volume, tree).WarnAsync(job, cancellation);
+            if (top.Uid != 0)
+                warnings.Add($"root gets {job.Path} from {trustees.NameOf(Trustee.User(top.Uid))}, so that its list applies");
+            found.Add(new UnenforcedShare(share.Name, [.. paths], wider.Count, wider.IsComplete, warnings));
         }
 
         return new UnenforcedShares(found);
     }
 
-    /// <summary>Makes the list of a share a limit, and stores what follows it. No list changes.</summary>
+    /// <summary>Makes the list of a share a limit, and stores what follows it. No list changes, but root gets the top.</summary>
     public async Task<PermissionJobReport> EnforceAsync(string volume, string name, CancellationToken cancellation)
     {
         var share = await FindAsync(volume, name, cancellation);
         var (tree, job) = await _permissions.PlanAsync(volume, "/" + share.Directory, !share.PerUser, cancellation);
-        return await _permissions.RunAsync(tree, job with { Limit = LimitOf(share) }, marksUndo: true, cancellation);
+        return await _permissions.RunAsync(tree, job with { Limit = LimitOf(share), TakesTop = true }, marksUndo: true, cancellation);
     }
 
     public static ShareLimit LimitOf(ShareOptions share) => share.PerUser ? ShareLimit.PerUser : ShareLimit.ByList;
@@ -119,20 +120,7 @@ internal sealed class ShareListOperations(GatewayParts gateway)
         if (share.PerUser && update.Read.Count > 0)
             throw OperationException.Invalid("each user has their own folder, so name who may write");
 
-        // Those with a folder of their own only read the directory above it.
-        var (write, read) = share.PerUser ? ([], update.Write) : (update.Write, update.Read);
-        var people = new PermissionChange
-        {
-            Write = [.. write, .. Guests(AccessLevel.Write)],
-            Read = [.. read, .. Guests(AccessLevel.Read)],
-            Deny = update.Deny,
-            Remove = [.. update.Remove, .. Guests(AccessLevel.None)],
-            Recursive = !share.PerUser,
-            WithoutUndo = update.WithoutUndo,
-        };
-        var (tree, job) = await _permissions.PlanAsync(volume, "/" + share.Directory, people, cancellation);
+        var (tree, job) = await _permissions.PlanAsync(volume, "/" + share.Directory, update.ToPermissionChange(share), cancellation);
         return (review, tree, job);
-
-        string[] Guests(AccessLevel level) => update.Guests == level ? [GuestsName] : [];
     }
 }

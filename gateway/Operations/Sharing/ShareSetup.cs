@@ -2,6 +2,7 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Grants;
 using Gateway.FileSystem.Security;
 using Gateway.FileSystem.Services;
+using Gateway.FileSystem.Tables;
 using Gateway.FileSystem.Trees;
 using Gateway.Hosting;
 using Gateway.Settings;
@@ -43,7 +44,9 @@ internal sealed class ShareSetup
         if (found.Status != FileStatus.Ok) return new AccessPreview();
 
         var job = await PlanAsync(tree, grants, await RequireUsableAsync(tree, found.Attributes));
-        return await _permissions.PreviewAsync(_share.Volume, tree, job, _cancellation);
+        var preview = await _permissions.PreviewAsync(_share.Volume, tree, job, _cancellation);
+        var inner = await new InnerShares(_gateway, _share.Volume, tree).WarnAsync(job, _cancellation);
+        return preview with { Warnings = [.. preview.Warnings, .. inner] };
     }
 
     /// <param name="origin">For the audit trail.</param>
@@ -141,8 +144,12 @@ internal sealed class ShareSetup
         var wasPerUser = _share.PerUser && !isShared && found.Uid == 0 && (found.Mode & PosixInheritance.SharedWrite) == 0;
         if (stored == Path && (!isUsed || wasPerUser || _asked.Share.Directory.Length > 0)) return isUsed;
 
+        // The folder of a removed share still has its list, and a replacement would open the private folders in it.
+        var option = $"--directory {ShellWord.Quote(stored[1..])}";
+        var keeping = $"to share it with the list that it has, run: nasgate share add {ShellWord.Quote(_share.Name)} {option}; ";
+        var hasList = tree.Security.Find(found.Inode.Number)?.Limit == ShareLimit.ByList;
         throw OperationException.Conflict(
-            $"the directory {stored} exists", $"to share it and replace its permissions, name it: --directory '{stored[1..]}'");
+            $"the directory {stored} exists", $"{(hasList ? keeping : "")}to share it and replace its permissions, name it: {option}");
     }
 }
 

@@ -6,6 +6,8 @@ namespace Gateway.Operations.Sharing;
 /// <summary>A change of the people of a share. The lists are those of a <see cref="PermissionChange"/>.</summary>
 internal sealed record ShareUpdate
 {
+    private const string GuestsName = "user:65534";
+
     /// <summary>The options that change too. Only the fields that a request names count.</summary>
     public ShareOptions? Share { get; init; }
 
@@ -25,6 +27,23 @@ internal sealed record ShareUpdate
 
     public ShareOptions ApplyTo(ShareOptions share) =>
         Guests is { } level ? share with { Guest = level == AccessLevel.Read, GuestWrite = level == AccessLevel.Write } : share;
+
+    public PermissionChange ToPermissionChange(ShareOptions share)
+    {
+        // Those with a folder of their own only read the directory above it.
+        var (write, read) = share.PerUser ? ([], Write) : (Write, Read);
+        return new PermissionChange
+        {
+            Write = [.. write, .. GuestsAt(AccessLevel.Write)],
+            Read = [.. read, .. GuestsAt(AccessLevel.Read)],
+            Deny = Deny,
+            Remove = [.. Remove, .. GuestsAt(AccessLevel.None)],
+            Recursive = !share.PerUser,
+            WithoutUndo = WithoutUndo,
+        };
+
+        string[] GuestsAt(AccessLevel level) => Guests == level ? [GuestsName] : [];
+    }
 
     /// <summary>For the audit trail.</summary>
     public string Describe() => new PermissionChange { Write = Write, Read = Read, Deny = Deny, Remove = Remove }.Describe();

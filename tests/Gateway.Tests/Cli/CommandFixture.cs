@@ -9,15 +9,15 @@ public abstract class CommandFixture : ApiFixture
     /// <summary>Standard error of the last command.</summary>
     protected string Errors { get; private set; } = "";
 
-    protected Task<string> RunAsync(string line, string input = "", int code = 0) =>
+    protected Task<string> RunAsync(string line, string input = "", int? code = 0) =>
         RunAsync($"{line} --data {Options.Process.DataDirectory} --http-port {Options.HttpPort}", _ => null, input, code);
 
     /// <summary>Adds no options that select the gateway.</summary>
-    protected async Task<string> RunAsync(string line, Func<string, string?> environment, string input = "", int code = 0)
+    protected async Task<string> RunAsync(string line, Func<string, string?> environment, string input = "", int? code = 0)
     {
         using StringWriter output = new(), errors = new();
         var exit = await TestConsole.RunAsync(() => CommandLine.RunAsync(line.Split(' '), environment), output, errors, input);
-        Assert.That(exit, Is.EqualTo(code), $"{line}: {errors}");
+        if (code is not null) Assert.That(exit, Is.EqualTo(code), $"{line}: {errors}");
         Errors = errors.ToString();
         return output.ToString().TrimEnd();
     }

@@ -31,6 +31,22 @@ public sealed class LastingPermissionsTests : OfficeFixture
     }
 
     [Test]
+    public async Task The_advice_for_a_removed_share_keeps_its_private_folders()
+    {
+        await RunAsync("share add Again --write sales --read auditors");
+        await PutAsync("/Again/Payroll/", "/Again/Payroll/f", "/Again/f");
+        await RunAsync("permission set /Again/Payroll --write sales --replace --recursive");
+        await RunAsync("share remove Again");
+
+        await RunAsync("share add Again --write --read auditors", code: ExitCode.Usage);
+        Assert.That(Errors, Does.Contain("--write needs a value"));
+        await RunAsync("share add Again --write sales --read auditors", code: ExitCode.Failure);
+        await RunAsync(Regex.Match(Errors, "run: nasgate ([^;]*);").Groups[1].Value);
+
+        Assert.That((Try("Again", @"Payroll\f"), Try("Again", "f", "carl")), Is.EqualTo((SalesOnly, "carl read")));
+    }
+
+    [Test]
     public async Task A_read_only_folder_gets_no_writers_from_its_share()
     {
         await RunAsync("share add Forms --write sales");
@@ -213,13 +229,46 @@ public sealed class LastingPermissionsTests : OfficeFixture
         await RunAsync("share add Old --directory Old");
 
         Assert.That(await RunAsync("share enforce --dry-run"), Does.Contain("share Old: /Old/Open gives carl more than its list").And.Not.Contain("/Old/Open/f"));
+        Assert.That(await CheckAsync(), Does.Contain("/Old/Open gives carl more than its list").And.Contain("nasgate share enforce Old"));
         Assert.That(Try("Old", @"Open\f", "carl"), Is.EqualTo("carl write"));
         var said = await RunAsync("share enforce Old");
+        Assert.That(await CheckAsync(), Does.Contain("health").And.Not.Contain("Old"));
         Assert.That(Try("Old", @"Open\f"), Is.EqualTo("ann write, bob write, carl read, dora none"));
         Assert.That(await RunAsync("share enforce Old"), Is.EqualTo("There is nothing to enforce."));
 
         await RunAsync(Regex.Match(said, "Undo: nasgate (.*--recursive)").Groups[1].Value);
         Assert.That(Try("Old", @"Open\f", "carl"), Is.EqualTo("carl write"));
+
+        // The exit code also depends on the machine that runs the test.
+        Task<string> CheckAsync() => RunAsync("check", code: null);
+    }
+
+    [Test]
+    public async Task A_new_limit_names_the_shares_and_exports_that_it_reaches([Values] bool isEnforced)
+    {
+        var top = $"Dept{isEnforced}";
+        await PutAsync($"/{top}/", $"/{top}/Scans/", $"/{top}/Backup/", $"/{top}/Own/");
+        await RunAsync($"share add {top}Scans --directory {top}/Scans");
+        await RunAsync($"share add {top}Own --directory {top}/Own --write carl");
+        await RunAsync($"export add /{top}Backup --directory {top}/Backup --client 10.0.0.5");
+        if (isEnforced) await RunAsync($"share add {top} --directory {top}");
+
+        var said = await RunAsync(isEnforced ? $"share enforce {top} --dry-run" : $"share add {top} --directory {top} --write sales") + Errors;
+
+        Assert.That(said, Does.Contain($"also limit the share {top}Scans").And.Contain($"also limit the export /{top}Backup").And.Not.Contain($"limit the share {top}Own"));
+    }
+
+    [Test]
+    public async Task The_owner_of_the_folder_is_not_above_an_enforced_list()
+    {
+        await PutAsync("/Hers/", "/Hers/f");
+        await RunAsync("permission set /Hers --write auditors --owner ann --replace --recursive");
+        await RunAsync("share add Hers --directory Hers");
+
+        await RunAsync("share enforce Hers");
+
+        Assert.That(Errors, Does.Contain("root gets /Hers from ann"));
+        Assert.That(Try("Hers", "f", "ann", "carl"), Is.EqualTo("ann none, carl write"));
     }
 
     [Test]

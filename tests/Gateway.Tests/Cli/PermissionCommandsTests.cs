@@ -51,7 +51,7 @@ public sealed class PermissionCommandsTests : OfficeFixture
             ("share add A --write sale", 1, "did you mean 'sales'"), ("share add A --write ann,", 2, "a name is empty"),
             ("share add A --write ann --read ann", 1, "named twice"), ("share add A --write ann --directory /", 1, "not for the whole volume"),
             ("share add A --guests read --options encrypt", 1, "no key"), ("share add A --write ann --quota 1G", 1, "no folder for each"),
-            ("share add used --write ann", 1, "--directory 'Used'"), ("share set files --write ann", 2, "whole volume"),
+            ("share add used --write ann", 1, "--directory Used"), ("share set files --write ann", 2, "whole volume"),
             ("permission set /Used --deny sales", 1, "only users can be denied"), ("permission set /Used", 1, "nothing to change"),
             ("permission set /Used --write 1000", 1, "user:1000"),
         ];

@@ -65,6 +65,23 @@ public sealed class RollingUpgradeTests
         await AssertNothingIsLostAsync();
     }
 
+    [Test]
+    public async Task ThePeopleOfAShareChangeWhileItsOwnerIsOlder()
+    {
+        _cluster = new LabGateways { Program = await ReleasedProgram.BuildAsync("8dbc575") };
+        await _cluster.StartAsync();
+        var standby = 1 - await _cluster.OwnerAsync("files", StepMax);
+        await _cluster.StopAsync(standby);
+        _cluster.Program = LabRun.Program;
+        _cluster.Serve(standby);
+        await _cluster[standby].LineAsync("nasgate: ready", Nasgate.StartMax);
+
+        await RunAsync(standby, "share", "add", "team", "--write", "everyone");
+        var changed = await RunAsync(standby, "share", "set", "team", "--remove", "everyone", "--guests", "read", "--comment", "for visitors");
+
+        Assert.That(changed, Does.Contain("for visitors").And.Contain("read: guests").And.Not.Contain("write: everyone"));
+    }
+
     private void StartClient(int owner)
     {
         using var share = _cluster.Network.Mount(0x100, LabGateways.PortOf(owner));
