@@ -25,6 +25,7 @@ public sealed class RollingUpgradeTests
     public void TearDown()
     {
         _client?.Dispose();
+        _client = null;
         _cluster.Dispose();
     }
 
@@ -77,7 +78,7 @@ public sealed class RollingUpgradeTests
         await _cluster[standby].LineAsync("nasgate: ready", Nasgate.StartMax);
 
         await RunAsync(standby, "share", "add", "team", "--write", "everyone");
-        var changed = await RunAsync(standby, "share", "set", "team", "--remove", "everyone", "--guests", "read", "--comment", "for visitors");
+        var changed = await RunAsync(standby, "share", "set", "team", "--remove", "everyone", "--guests", "read", "--comment", "for visitors", "--yes");
 
         Assert.That(changed, Does.Contain("for visitors").And.Contain("read: guests").And.Not.Contain("write: everyone"));
     }
