@@ -9,7 +9,7 @@
 #   domain.sh DIR keytab                gives files.corp.test new keys in DIR/files.keytab, for `nasgate domain keytab import`
 #
 # Clients use DIR/krb5.conf and DIR/resolv.conf; the machine ws1.corp.test has DIR/ws1.keytab. Administrator, ann and bob have the password
-# below. In Active Directory, ann and bob are in staff, and ann is in payroll.
+# below. In Active Directory, ann and bob are in staff, ann is in payroll, and example.test is a suffix for principal names.
 set -euo pipefail
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin DC=${DC:-10.77.0.100} PASSWORD='Lab-pass-1'
 dir=$(realpath -m "$1")
@@ -52,6 +52,7 @@ for user in 'ann', 'bob':
 for group, members in ('staff', ['ann', 'bob']), ('payroll', ['ann']):
     db.newgroup(group)
     db.add_remove_group_members(group, members)
+db.modify_ldif(f'dn: CN=Partitions,{db.get_config_basedn()}\\nchangetype: modify\\nadd: uPNSuffixes\\nuPNSuffixes: example.test\\n')
 computer('ws1', 'host')
 for name, address in ('files', '$1'), ('nas', '$1'), ('ws1', '10.77.0.2'):
     db.add({'dn': f'DC={name},DC=corp.test,CN=MicrosoftDNS,DC=DomainDnsZones,DC=corp,DC=test', 'objectClass': 'dnsNode',
