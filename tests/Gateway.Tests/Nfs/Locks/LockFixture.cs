@@ -22,8 +22,6 @@ public abstract class LockFixture
 
     private protected LockServer Server { get; private set; } = null!;
 
-    private protected GrantCallbacks Callbacks { get; private set; } = null!;
-
     private protected ExportTable Exports { get; private set; } = null!;
 
     private protected RpcHost Host => _host;
@@ -104,12 +102,12 @@ public abstract class LockFixture
             RetryMax = TimeSpan.FromMilliseconds(100),
             AttemptsMax = 8,
         };
-        Callbacks = new GrantCallbacks(timings, clock ?? TimeProvider.System, NullLogger<GrantCallbacks>.Instance)
+        var callbacks = new GrantCallbacks(timings, clock ?? TimeProvider.System, NullLogger<GrantCallbacks>.Instance)
         {
             PortmapPort = _portmapPort,
             RelayPort = RelayPort,
         };
-        Server = new LockServer(Exports, Callbacks, TimeProvider.System, NullLoggerFactory.Instance);
+        Server = new LockServer(Exports, callbacks, TimeProvider.System, NullLoggerFactory.Instance);
         Assert.That(await LockServer.PrepareAsync(Tree), Is.EqualTo(FileStatus.Ok));
         Server.Open(Tree);
         await LockServer.TidyAsync(Tree);
