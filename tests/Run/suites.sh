@@ -30,17 +30,22 @@ scripts() {
   step scripts shellcheck --check-sourced .ci/run "${files[@]}"
 }
 
-# unit [NAME]: the unit suites, or the tests whose names contain NAME.
+# unit [NAME]: the unit suites, or the tests whose names contain NAME. A plain ./test leaves the slow ones to the gate.
 unit() {
-  local name=${1:-} project
+  local name=${1:-} project filter
+  filter=${name:+(FullyQualifiedName~$name|Name~$name)}
+  if [ "$command" = basics ]; then
+    local -x MODEL_SEEDS=${MODEL_SEEDS:-1}
+    filter='TestCategory!=Slow'
+  fi
   local -x DOTNET_EnableWriteXorExecute=0
   need_packages "${packages_unit[@]}" || failed=$((failed + 1))
   need_exportfs
   any_name=$name
   for project in "${unit_suites[@]}"; do
-    suite "$project" "${name:+(FullyQualifiedName~$name|Name~$name)}"
+    suite "$project" "$filter"
   done
-  [ -z "$name" ] || suite Simulation "(FullyQualifiedName~$name|Name~$name)"
+  [ -z "$name" ] || suite Simulation "$filter"
   any_name=
 }
 

@@ -6,6 +6,7 @@ using Gateway.Protocol.Nfs3;
 namespace Gateway.Tests.Cli;
 
 /// <summary>The last node of a spread volume is in the directory <c>node1</c>, and the layout has another node of that name.</summary>
+[Category("Slow")]
 public sealed class RecoverSpreadTests : DisasterFixture
 {
     [Test]

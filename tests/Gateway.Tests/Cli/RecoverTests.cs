@@ -8,6 +8,7 @@ using Gateway.Released;
 namespace Gateway.Tests.Cli;
 
 /// <summary>The disasters of <c>up</c> that lose no node.</summary>
+[Category("Slow")]
 public sealed class RecoverTests : DisasterFixture
 {
     private const string Password = "a password that is long enough\n";

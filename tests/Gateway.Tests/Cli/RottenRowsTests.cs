@@ -6,6 +6,7 @@ using Gateway.Tests.Nfs.Rpc;
 namespace Gateway.Tests.Cli;
 
 /// <summary>A volume of an earlier version, whose gateway has copied a rotten row into both checkpoints.</summary>
+[Category("Slow")]
 public sealed class RottenRowsTests : DisasterFixture
 {
     private int _tokens;

@@ -4,6 +4,7 @@ using Gateway.Tests.Nfs.Rpc;
 namespace Gateway.Tests.Cli;
 
 /// <summary>The volume of <c>up</c> is spread and coded by commands, and is then extracted and recovered.</summary>
+[Category("Slow")]
 public sealed class SpreadVolumeTests : DisasterFixture
 {
     private string ControlText => File.ReadAllText(Path.Combine(ClusterControl.DirectoryIn(Data), "control.json"));

@@ -12,6 +12,7 @@ namespace Gateway.Tests.Hosting;
 /// <summary>The space that <c>up</c> reports to clients on small disks, and how much really fits.</summary>
 [Parallelizable(ParallelScope.Children)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Slow")]
 public sealed class SmallDiskTests
 {
     private const long BlockBytes = 1 << 20;

@@ -7,6 +7,7 @@ namespace Gateway.Replication.Tests.Standby;
 
 /// <summary>Gateways that share a volume on three nodes with real disks, and various failures.</summary>
 [Parallelizable(ParallelScope.All), FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Slow")]
 public sealed class VolumeLifecycleTests : IAsyncDisposable
 {
     private readonly List<TestGateway> _gateways = [];

@@ -11,6 +11,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Gateway.Tests.Machines.Certificates;
 
+[Category("Slow")]
 public sealed class CertificateUpkeepTests
 {
     private readonly Dictionary<string, MachineIdentity> _machines = [];

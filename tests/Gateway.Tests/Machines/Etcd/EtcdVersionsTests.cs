@@ -4,6 +4,7 @@ namespace Gateway.Tests.Machines.Etcd;
 
 /// <summary>With real members. Other versions are stand-ins: the installed etcd behind a script that reports another number.</summary>
 [Parallelizable(ParallelScope.All)]
+[Category("Slow")]
 public sealed class EtcdVersionsTests
 {
     private static readonly Version Installed = EtcdProgram.Find().Version;

@@ -8,6 +8,7 @@ namespace Gateway.Tests.Machines.Etcd;
 
 /// <summary>With real members. The tests mostly wait, so they run together.</summary>
 [Parallelizable(ParallelScope.All)]
+[Category("Slow")]
 public sealed class ManagedEtcdTests
 {
     [Test]

@@ -18,6 +18,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Gateway.Tests.Machines.Joining;
 
 /// <summary>Both sides of <c>join</c>, over TLS on loopback.</summary>
+[Category("Slow")]
 public sealed class JoinerTests
 {
     private InvitingCluster _cluster = null!;

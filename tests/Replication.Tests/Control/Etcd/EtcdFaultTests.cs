@@ -7,6 +7,7 @@ namespace Gateway.Replication.Tests.Control.Etcd;
 
 /// <summary>Uses a real etcd, whose members are killed, paused and restored.</summary>
 [Parallelizable(ParallelScope.All), FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Slow")]
 public sealed class EtcdFaultTests
 {
     /// <summary>The time in which etcd must have recovered, even on a busy machine.</summary>

@@ -8,6 +8,7 @@ namespace Gateway.Replication.Tests.Owner.Members;
 
 /// <summary>Changes the members of volumes while clients write, on nodes with real disks.</summary>
 [Parallelizable(ParallelScope.All), FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[Category("Slow")]
 public sealed class MembershipChangeTests : IAsyncDisposable
 {
     private readonly List<(SliceRef Slice, byte[] Bytes)> _written = [];

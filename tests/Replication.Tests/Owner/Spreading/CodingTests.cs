@@ -7,6 +7,7 @@ namespace Gateway.Replication.Tests.Owner.Spreading;
 
 /// <summary>Volumes whose cold trays are coded, on nodes with real disks.</summary>
 [Parallelizable(ParallelScope.All)]
+[Category("Slow")]
 public sealed class CodingTests
 {
     [Test]

@@ -7,6 +7,7 @@ namespace Gateway.Replication.Tests.Owner.Spreading;
 
 /// <summary>Volumes with trays of copies, on nodes with real disks.</summary>
 [Parallelizable(ParallelScope.All)]
+[Category("Slow")]
 public sealed class SpreadingTests
 {
     [Test]
