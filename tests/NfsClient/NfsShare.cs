@@ -59,7 +59,9 @@ public sealed class NfsShare : IDisposable
 
     public uint NextXid() => unchecked(_xid++);
 
-    public NewObjectRes Create(in Nfs3Handle directory, string name, uint mode = 0x1A4)
+    public NewObjectRes Create(in Nfs3Handle directory, string name, uint mode = 0x1A4) => Create(directory, Encoding.UTF8.GetBytes(name), mode);
+
+    public NewObjectRes Create(in Nfs3Handle directory, byte[] name, uint mode)
     {
         var args = new CreateArgs
         {
@@ -72,7 +74,9 @@ public sealed class NfsShare : IDisposable
         return NewObjectRes.TryParse(Finish(start), out var parsed) ? parsed : throw Garbled("CREATE");
     }
 
-    public NewObjectRes MkDir(in Nfs3Handle directory, string name, uint mode = 0x1ED)
+    public NewObjectRes MkDir(in Nfs3Handle directory, string name, uint mode = 0x1ED) => MkDir(directory, Encoding.UTF8.GetBytes(name), mode);
+
+    public NewObjectRes MkDir(in Nfs3Handle directory, byte[] name, uint mode)
     {
         var args = new MkDirArgs
         {
@@ -200,8 +204,9 @@ public sealed class NfsShare : IDisposable
 
     public void Dispose() => Connection.Dispose();
 
-    public static DirOpArgs Where(in Nfs3Handle directory, string name) =>
-        new() { Directory = directory.Span.ToArray(), Name = Encoding.UTF8.GetBytes(name) };
+    public static DirOpArgs Where(in Nfs3Handle directory, string name) => Where(directory, Encoding.UTF8.GetBytes(name));
+
+    private static DirOpArgs Where(in Nfs3Handle directory, byte[] name) => new() { Directory = directory.Span.ToArray(), Name = name };
 
     private static IOException Garbled(string procedure) => new($"The result of {procedure} does not parse.");
 

@@ -31,10 +31,10 @@ internal sealed record ArchiveScope(string Path, IReadOnlyList<string> Names)
         {
             if (names.Length == 0) throw ApiException.Invalid("a name of the selection is empty");
 
-            var prefix = string.Concat(names[..^1].Select(name => name + "/"));
-            var path = $"{Path.TrimEnd('/')}/{prefix}{names[^1]}";
+            var path = $"{Path.TrimEnd('/')}/{string.Join('/', names)}";
             var place = await visit.LocateAsync(path);
-            var folder = new ScannedFolder(place.Directory.Inode, Path, prefix, IsEnterable: true);
+            var above = Array.ConvertAll(names[..^1], Encoding.UTF8.GetBytes);
+            var folder = new ScannedFolder(place.Directory.Inode, Path, above, IsEnterable: true);
             yield return new ArchiveEntry(folder, place.Name.ToArray(), place.RequirePresent(path).Type);
         }
     }
@@ -67,11 +67,15 @@ internal sealed record ArchiveScope(string Path, IReadOnlyList<string> Names)
     }
 
     /// <summary>Opens a chosen directory for a scan.</summary>
-    public async Task<ScannedFolder> OpenAsync(FileVisit visit, ArchiveEntry entry) =>
-        await ScannedFolder.OpenAsync(visit, $"{Path.TrimEnd('/')}/{entry.Path}") with { Root = Path, Prefix = entry.Path + "/" };
+    public async Task<ScannedFolder> OpenAsync(FileVisit visit, ArchiveEntry entry)
+    {
+        var opened = await ScannedFolder.OpenAsync(visit, $"{Path.TrimEnd('/')}/{entry.Folder.PathOf(entry.Name)}");
+        return new ScannedFolder(opened.Inode, Path, [.. entry.Folder.Names, entry.Name], opened.IsEnterable);
+    }
 }
 
 internal sealed record ArchiveEntry(ScannedFolder Folder, byte[] Name, InodeType Type)
 {
-    public string Path => Folder.Prefix + Encoding.UTF8.GetString(Name);
+    /// <summary>Its name in the archive.</summary>
+    public string Path { get; } = ArchiveNames.Of([.. Folder.Names, Name]);
 }

@@ -10,7 +10,7 @@ namespace Gateway.Api.Files;
 /// </summary>
 internal sealed class ArchiveWriter(ZipArchive archive, ArchiveStream stream, long memoryBytesMax)
 {
-    private const string ReportName = "NOT-IN-THIS-ARCHIVE.txt";
+    private const string ReportStem = "NOT-IN-THIS-ARCHIVE";
     private const int ReportLengthMax = 256 << 10;
     private const uint PermissionBits = 0b111_111_111;
     private const uint UnixFile = 0x8000;
@@ -21,6 +21,10 @@ internal sealed class ArchiveWriter(ZipArchive archive, ArchiveStream stream, lo
     private static readonly long SecondMax = new DateTimeOffset(2107, 12, 31, 0, 0, 0, TimeSpan.Zero).ToUnixTimeSeconds();
 
     private readonly StringBuilder _report = new();
+
+    /// <summary>The names that the report must avoid. A folder that was unpacked from an archive may contain an earlier one.</summary>
+    private readonly HashSet<string> _taken = new(StringComparer.OrdinalIgnoreCase);
+
     private int _unreported;
     private long _memoryBytes;
 
@@ -30,10 +34,6 @@ internal sealed class ArchiveWriter(ZipArchive archive, ArchiveStream stream, lo
         var archive = await ZipArchive.CreateAsync(stream, ZipArchiveMode.Create, leaveOpen: true, entryNameEncoding: null);
         return new ArchiveWriter(archive, stream, memoryBytesMax);
     }
-
-    /// <summary>On Windows, a backslash or a drive would let a name leave the folder that the archive is unpacked in.</summary>
-    public static string SafeNameOf(string path) =>
-        string.Concat(path.Select((letter, at) => letter == '\\' || char.IsControl(letter) || (letter, at) == (':', 1) ? '_' : letter));
 
     public void AddDirectory(string path, in InodeAttributes directory) => Add(path + "/", directory, UnixDirectory);
 
@@ -49,7 +49,9 @@ internal sealed class ArchiveWriter(ZipArchive archive, ArchiveStream stream, lo
     {
         if (_report.Length > 0)
         {
-            await using var report = await archive.CreateEntry(ReportName).OpenAsync();
+            var name = $"{ReportStem}.txt";
+            for (var number = 2; _taken.Contains(name); number++) name = $"{ReportStem}-{number}.txt";
+            await using var report = await archive.CreateEntry(name).OpenAsync();
             await report.WriteAsync(Encoding.UTF8.GetBytes(_unreported == 0 ? $"{_report}" : $"{_report}and {_unreported} more\n"));
         }
 
@@ -61,7 +63,8 @@ internal sealed class ArchiveWriter(ZipArchive archive, ArchiveStream stream, lo
     {
         if ((_memoryBytes += ArchiveScope.MemoryBytesOf(path.Length)) > memoryBytesMax) throw ArchiveScope.TooLarge();
 
-        var entry = archive.CreateEntry(SafeNameOf(path), CompressionLevel.NoCompression);
+        if (path.StartsWith(ReportStem, StringComparison.OrdinalIgnoreCase)) _taken.Add(path.Split('/', 2)[0]);
+        var entry = archive.CreateEntry(path, CompressionLevel.NoCompression);
         entry.LastWriteTime = DateTimeOffset.FromUnixTimeSeconds(Math.Clamp(inode.ModifyTime.Seconds, SecondMin, SecondMax));
 
         // An ACL may have granted what the owner's bits do not, and the caller will be the owner.

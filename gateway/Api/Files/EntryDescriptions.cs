@@ -33,7 +33,7 @@ internal sealed class EntryDescriptions(ApiCall call, FileVisit present, FileVis
 
     private async Task<Fate?> CompareAsync(ChosenEntry entry, InodeAttributes then)
     {
-        var now = await present.WalkAsync($"{entry.Folder.Root}/{entry.Folder.Prefix}");
+        var now = await present.WalkAsync(entry.Folder.Root, entry.Folder.Names);
         if (now.Status == FileStatus.Unavailable) ApiException.Require(now.Status, entry.Folder.Root);
         if (now.Status == FileStatus.AccessDenied) return null;
 

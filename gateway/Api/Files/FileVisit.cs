@@ -54,11 +54,13 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
         };
 
     /// <summary>Symbolic links are not followed.</summary>
-    public async ValueTask<WalkResult> WalkAsync(string path)
+    /// <param name="below">Further names, from a listing.</param>
+    public async ValueTask<WalkResult> WalkAsync(string path, params byte[][] below)
     {
+        ReadOnlyMemory<byte>[] names = [.. Split(path), .. below];
         var token = Caller.IsRoot ? null : SecurityToken.Of(Caller, Tree.Sids);
-        if (Within is not null) return await Within.WalkAsync(Tree, Split(path), token, Aborted);
-        return await Tree.Paths.WalkAsync(Tree.Root, Split(path), NameMatch.Exact, token, Aborted);
+        if (Within is not null) return await Within.WalkAsync(Tree, names, token, Aborted);
+        return await Tree.Paths.WalkAsync(Tree.Root, names, NameMatch.Exact, token, Aborted);
     }
 
     public async Task<InodeAttributes> FindAsync(string path)

@@ -5,16 +5,21 @@ namespace Gateway.Api.Files;
 
 /// <summary>A directory that a <see cref="TreeScan"/> lists.</summary>
 /// <param name="Root">The path of the request.</param>
-/// <param name="Prefix">The path from there to its entries: empty, or with a slash at the end.</param>
+/// <param name="Names">The path from there to the directory, as it is stored. Names need not be UTF-8.</param>
 /// <param name="IsEnterable">If false, the caller may know only the names and types of the entries.</param>
-internal sealed record ScannedFolder(InodeId Inode, string Root, string Prefix, bool IsEnterable)
+internal sealed record ScannedFolder(InodeId Inode, string Root, byte[][] Names, bool IsEnterable)
 {
+    public byte[][] Names { get; } = Names;
+
+    /// <summary>The path from <see cref="Root"/> to its entries, for display: empty, or with a slash at the end.</summary>
+    public string Prefix { get; } = string.Concat(Names.Select(name => Encoding.UTF8.GetString(name) + "/"));
+
     public static async Task<ScannedFolder> OpenAsync(FileVisit visit, string path)
     {
         var directory = (await visit.FindAsync(path)).Inode;
         var status = await EnterAsync(visit, directory);
         if (status != FileStatus.AccessDenied) ApiException.Require(status, path);
-        return new ScannedFolder(directory, path, "", status == FileStatus.Ok);
+        return new ScannedFolder(directory, path, [], status == FileStatus.Ok);
     }
 
     /// <summary>Ok if the caller may look up names in a directory.</summary>
@@ -33,7 +38,7 @@ internal sealed record ScannedFolder(InodeId Inode, string Root, string Prefix, 
         if (found.Attributes.Into is not null) return found with { Status = FileStatus.NoEntry };
         if (found.Status != FileStatus.Ok || visit.Caller.IsRoot) return found;
 
-        var walked = await visit.WalkAsync($"{Root}/{PathOf(name)}");
+        var walked = await visit.WalkAsync(Root, [.. Names, name]);
         if (walked.Status == FileStatus.Ok && walked.Attributes.Inode == found.Attributes.Inode) return found;
         return found with { Status = walked.Status == FileStatus.Unavailable ? walked.Status : FileStatus.AccessDenied };
     }

@@ -105,10 +105,11 @@ internal sealed class TreeScan(ScannedFolder top, EntryAction take) : DirectoryV
         var entered = found.Status == FileStatus.Ok ? await ScannedFolder.EnterAsync(visit, found.Attributes.Inode) : found.Status;
         if (entered == FileStatus.Unavailable) return entered;
 
-        var prefix = level.Folder.PathOf(level.Below.Dequeue()) + "/";
+        byte[][] names = [.. level.Folder.Names, level.Below.Dequeue()];
+        var prefix = level.Folder.PathOf(names[^1]) + "/";
         if (found.Status == FileStatus.AccessDenied || _levels.Count == DepthMax || prefix.Length > PathLengthMax) Skipped?.Invoke(prefix);
         else if (found is { Status: FileStatus.Ok, Attributes.Type: InodeType.Directory })
-            _levels.Push(new Level(new ScannedFolder(found.Attributes.Inode, top.Root, prefix, entered == FileStatus.Ok)));
+            _levels.Push(new Level(new ScannedFolder(found.Attributes.Inode, top.Root, names, entered == FileStatus.Ok)));
         return FileStatus.Ok;
     }
 

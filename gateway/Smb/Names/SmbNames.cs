@@ -85,6 +85,12 @@ internal static class SmbNames
         return buffer[..written].ToArray();
     }
 
+    /// <summary>The character that stands for a byte.</summary>
+    public static char Escape(byte stored) => (char)(EscapedBytes + stored);
+
+    /// <summary>True for the characters that can stand for another one or for a byte.</summary>
+    public static bool IsReserved(int character) => IsOurs(character) || character is >= EscapedBytes and < EscapedBytes + 0x80;
+
     private static char ShowAscii(char unit, bool atEnd)
     {
         if (unit < 0x20)
@@ -107,7 +113,7 @@ internal static class SmbNames
 
         if (!Wtf8.TryReadSurrogate(name, out var surrogate))
         {
-            destination[0] = (char)(EscapedBytes + name[0]);
+            destination[0] = Escape(name[0]);
             name = name[1..];
             return 1;
         }
@@ -131,7 +137,7 @@ internal static class SmbNames
     private static int Escape(ReadOnlySpan<byte> bytes, Span<char> destination)
     {
         for (var index = 0; index < bytes.Length; index++)
-            destination[index] = (char)(EscapedBytes + bytes[index]);
+            destination[index] = Escape(bytes[index]);
         return bytes.Length;
     }
 
