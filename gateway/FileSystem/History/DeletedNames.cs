@@ -30,7 +30,7 @@ internal sealed class DeletedNames(IVolumeStore store)
             {
                 var link = InodeRows.ReadLink(gone.Value);
                 var isMoved = InodeRows.TryGet(present, link.Inode, out var inode) && (inode.Flags & InodeFlags.IsUnnamed) == 0;
-                if (isMoved) continue;
+                if (isMoved || UploadRow.IsName(gone.Key.AsSpan(RowKeys.OneNumberBytes))) continue;
 
                 var last = link.Type == InodeType.Directory ? FindEmptied(past, link.Inode, gone.Gone, ref directories) : gone.Gone;
                 if (!Moment.TryFindFirst(present, moment => moment.Number >= last, out var end)) continue;

@@ -40,6 +40,7 @@ internal sealed class DeletedRows
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         var found = past.FindGone(RowKeys.One(key, RowKeys.NamePrefix, directory), CountMax)
+            .Where(row => gone != 0 || !UploadRow.IsName(row.Key.AsSpan(RowKeys.OneNumberBytes)))
             .Select(row => (Row: row, Link: InodeRows.ReadLink(row.Value)))
             .ToList();
         var count = found.Count;

@@ -29,6 +29,8 @@ internal sealed record UploadRow(UInt128 Key, InodeId Directory, InodeId File, u
 
     public static byte[] NameOf(ulong tag) => Encoding.ASCII.GetBytes($".nasgate-upload-{tag:x16}");
 
+    public static bool IsName(ReadOnlySpan<byte> name) => name.StartsWith(".nasgate-upload-"u8);
+
     public static UploadRow? Find(IRowReader rows, UInt128 key) => rows.TryGet(KeyOf(key), out var row) ? Read(key, row) : null;
 
     /// <summary>The uploads from a key on, in order.</summary>

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text;
 using System.Text.Json.Nodes;
 using Gateway.Protocol.Nfs3;
 using Gateway.Tests.Cli;
@@ -171,7 +172,43 @@ public sealed class BrowsingTests : CommandFixture
         using var nfs = Mount();
         var odd = nfs.MkDir(nfs.Root, "odd").Handle!.Value;
         foreach (var name in new[] { @"..\..\evil", "C:evil", "two\nlines", "Bär 12:00" }) nfs.Create(odd, name);
-        Assert.That((await UnpackAsync("/odd")).Keys, Is.EquivalentTo([".._.._evil", "C_evil", "two_lines", "Bär 12:00"]));
+        Assert.That((await UnpackAsync("/odd")).Keys, Is.EquivalentTo(["..\uF026..\uF026evil", "C\uF022evil", "two\uF00Alines", "Bär 12:00"]));
+    }
+
+    [Test]
+    public async Task Each_file_has_its_own_entry_in_an_archive([Values] bool isAdministrator)
+    {
+        byte[][] names =
+        [
+            [0xEC, 0xE0, 0xE9], [0xEC, 0xE8, 0xF0], [0xED, 0xA0, 0x80], [0xE2, 0x82], [0xE2, 0x83],
+            .. new[] { @"a\b", "a_b", "a\uF026b", "a\u007Fb", "a\uF77Fb", "a\u0085b", "\uFFFD", "\uF7EC\uF7E0\uF7E9", Report }.Select(Encoding.UTF8.GetBytes),
+        ];
+        using var nfs = Mount();
+        var top = nfs.MkDir(nfs.Root, $"bytes{isAdministrator}", 0b111_101_101).Handle!.Value;
+        foreach (var directory in new[] { top, nfs.MkDir(top, [0xE4], 0b111_101_101).Handle!.Value, nfs.MkDir(top, [0xF6], 0b111_101_101).Handle!.Value })
+        {
+            foreach (var name in names) nfs.Write(nfs.Create(directory, name, 0b110_100_100).Handle!.Value, 0, "content"u8.ToArray(), Nfs3Stability.FileSync);
+        }
+
+        nfs.SymLink(top, "link", "elsewhere");
+
+        var archive = await UnpackAsync($"/bytes{isAdministrator}", isAdministrator ? null : _eve);
+
+        Assert.That(archive.Values.Count(content => content == "content"), Is.EqualTo(3 * names.Length));
+        Assert.That(archive["NOT-IN-THIS-ARCHIVE-2.txt"], Is.EqualTo("link: it is a symbolic link or a special file\n"));
+    }
+
+    [Test]
+    public async Task The_temporary_name_of_an_upload_is_not_among_the_deleted_files()
+    {
+        using var nfs = Mount();
+        var folder = nfs.MkDir(nfs.Root, "uploaded").Handle!.Value;
+        string[] names = [".nasgate-upload-0123456789abcdef", "report"];
+        foreach (var name in names) nfs.Create(folder, name);
+        await RunAsync("snapshot add uploaded");
+        foreach (var name in names) nfs.Remove(folder, name);
+
+        Assert.That(await RunAsync("deleted /uploaded"), Does.Contain("report").And.Not.Contain(names[0]));
     }
 
     [Test]
