@@ -21,13 +21,17 @@ internal sealed class HistoryAccess(IVolumeStore store, InodeAccess current, His
 
     private delegate bool Check(IRowReader rows, ulong number, in Inode inode);
 
-    public override bool Allows(IRowReader rows, ulong number, in Inode inode, in Caller caller, uint wanted)
+    public override bool Allows(IRowReader rows, ulong number, in Inode inode, in Caller caller, uint wanted) =>
+        Allows(rows, number, inode, caller, wanted, ancestry: null);
+
+    /// <param name="ancestry">Shared by the checks of one walk through the tree of a point in time.</param>
+    public bool Allows(IRowReader rows, ulong number, in Inode inode, in Caller caller, uint wanted, Ancestry? ancestry)
     {
         if (!base.Allows(rows, number, inode, caller, wanted)) return false;
         var who = caller;
         return caller.BypassesChecks || AllowsNow(
             rows, number, who.Uid, Passes(who),
-            (IRowReader latest, ulong one, in Inode present) => current.Allows(latest, one, present, who, wanted));
+            (IRowReader latest, ulong one, in Inode present) => current.Allows(latest, one, present, who, wanted), ancestry);
     }
 
     public override bool AllowsData(
@@ -74,23 +78,23 @@ internal sealed class HistoryAccess(IVolumeStore store, InodeAccess current, His
     private bool AllowsNow(IRowReader rows, ulong number, SecurityToken token, Check allows) =>
         token.IsAdministrator || AllowsNow(rows, number, token.Caller.Uid, Passes(token), allows);
 
-    private bool AllowsNow(IRowReader rows, ulong number, uint uid, Check passes, Check allows)
+    private bool AllowsNow(IRowReader rows, ulong number, uint uid, Check passes, Check allows, Ancestry? ancestry = null)
     {
-        if (folder is null) return AllowsSuccessors(rows, number, uid, passes, allows);
+        if (folder is null) return AllowsSuccessors(rows, number, uid, passes, allows, ancestry ?? new Ancestry());
         if (folder.SourceOf(number) is not var (time, source)) return true;
 
         using var then = HistoricalRows.Open(store, time, out _);
-        return AllowsSuccessors(then, source, uid, passes, allows);
+        return AllowsSuccessors(then, source, uid, passes, allows, new Ancestry());
     }
 
-    private bool AllowsSuccessors(IRowReader then, ulong number, uint uid, Check passes, Check allows)
+    private bool AllowsSuccessors(IRowReader then, ulong number, uint uid, Check passes, Check allows, Ancestry ancestry)
     {
         if (!InodeRows.TryGet(then, number, out var inode)) return false;
-        if (inode.IsStream) return AllowsSuccessors(then, inode.StreamOf, uid, passes, allows);
+        if (inode.IsStream) return AllowsSuccessors(then, inode.StreamOf, uid, passes, allows, ancestry);
 
         using var present = store.OpenSnapshot();
         var latest = new LatestRows(present, then as IHistoryView);
-        var found = new Successors(then, latest, names, number, inode);
+        var found = new Successors(then, latest, names, ancestry, number, inode);
         return found.AreReached(uid, directory => InodeRows.TryGet(latest, directory, out var one) && passes(latest, directory, one))
             && found.Inodes.TrueForAll(one => allows(latest, one.Number, one.Inode));
     }

@@ -15,12 +15,11 @@ internal sealed class Successors
     private readonly IRowReader _then;
     private readonly LatestRows _latest;
     private readonly HistoryNames _names;
+    private readonly Ancestry _ancestry;
     private readonly bool _isDirectory;
 
-    /// <summary>
-    /// The ancestors of the historical inode, nearest first. Empty unless it had exactly one name, and that name is known.
-    /// </summary>
-    private readonly List<ulong> _above = [];
+    /// <summary>The directory of the historical inode. 0 unless it had exactly one name, and that name is known.</summary>
+    private readonly ulong _parent;
 
     /// <summary>The current or last directories of the inodes.</summary>
     private readonly HashSet<ulong> _directories = [];
@@ -28,21 +27,19 @@ internal sealed class Successors
     /// <summary>The owners of files whose directory is not known, because only older hard links are left.</summary>
     private readonly List<uint> _owners = [];
 
-    public Successors(IRowReader then, LatestRows latest, HistoryNames names, ulong number, in Inode inode)
+    public Successors(IRowReader then, LatestRows latest, HistoryNames names, Ancestry ancestry, ulong number, in Inode inode)
     {
-        (_then, _latest, _names, _isDirectory) = (then, latest, names, inode.IsDirectory);
+        (_then, _latest, _names, _ancestry, _isDirectory) = (then, latest, names, ancestry, inode.IsDirectory);
         var holders = new List<(ulong Number, ulong Directory, byte[] Name)>();
         foreach (var (directory, name) in names.Of(then, number))
         {
-            foreach (var above in FindDirectories(directory))
+            foreach (var above in ancestry.Holders.Of(then, directory, FindHolders))
             {
                 if (latest.FindHolder(above, name) is { } holder) holders.Add((holder, above, name));
             }
         }
 
-        if (inode.IsDirectory) _above.AddRange(Ascend(then, inode.Parent));
-        else if (inode.Links == 1) _above.AddRange(names.Of(then, number).Take(1).SelectMany(one => Ascend(then, one.Directory)));
-
+        _parent = inode.IsDirectory ? inode.Parent : inode.Links == 1 ? names.Of(then, number).FirstOrDefault().Directory : 0;
         foreach (var (holder, directory, name) in holders.OrderByDescending(one => IsAt(one.Number, one.Directory, one.Name)))
             Add(holder, directory, name);
         Add(number, 0, []);
@@ -58,30 +55,28 @@ internal sealed class Successors
     /// <param name="passes">True if the caller may look up names in a directory.</param>
     public bool AreReached(uint uid, Func<ulong, bool> passes)
     {
-        var starts = _above.TakeWhile(passes).Concat(_isDirectory ? _above.Take(1) : []).ToHashSet();
-        starts.IntersectWith(Enumerable.Reverse(_above).TakeWhile(HasStayed));
-        return _owners.TrueForAll(owner => owner == uid)
-            && _directories.All(directory => Ascend(_latest, directory).TakeWhile(one => !starts.Contains(one)).All(passes));
-    }
+        return _owners.TrueForAll(owner => owner == uid) && _directories.All(IsReached);
 
-    private static IEnumerable<ulong> Ascend(IRowReader rows, ulong directory) => Ancestors.Of(rows, directory).Select(one => one.Number);
-
-    private bool HasStayed(ulong directory) =>
-        InodeRows.TryGet(_then, directory, out var then) && InodeRows.TryGet(_latest, directory, out var latest)
-        && then.Parent == latest.Parent;
-
-    /// <summary>A historical directory, and those that have taken over its name or its path.</summary>
-    private HashSet<ulong> FindDirectories(ulong directory)
-    {
-        HashSet<ulong> found = [];
-        foreach (var step in Ascend(_then, directory).Reverse())
+        bool IsReached(ulong directory)
         {
-            var name = _names.Of(_then, step).FirstOrDefault().Name;
-            found = name is null ? [step] : [step, .. found.Select(above => _latest.FindHolder(above, name) ?? step)];
+            var now = _ancestry.LatestPassage.Of(_latest, directory, Descend);
+            if (now.Closed == 0 || (_isDirectory && now.Closed == _parent && HasStayed(_parent))) return true;
+
+            return now.Top != 0 && now.Top == _ancestry.HistoricalPassage.Of(_then, _parent, Descend).Top && HasStayed(now.Top);
         }
 
-        return found;
+        Passage Descend(Passage above, ulong directory) =>
+            !passes(directory) ? new Passage(0, directory) : above.Top == 0 ? above with { Top = directory } : above;
     }
+
+    private bool HasStayed(ulong directory) => _ancestry.HasStayed.Of(_then, directory, (above, one) =>
+        above && InodeRows.TryGet(_then, one, out var then) && InodeRows.TryGet(_latest, one, out var latest)
+        && then.Parent == latest.Parent);
+
+    private HashSet<ulong> FindHolders(HashSet<ulong> parents, ulong directory) =>
+        _names.Of(_then, directory).FirstOrDefault().Name is { } name
+            ? [directory, .. parents.Select(parent => _latest.FindHolder(parent, name) ?? directory)]
+            : [directory];
 
     private bool IsAt(ulong number, ulong directory, ReadOnlySpan<byte> name) =>
         InodeRows.TryGetLink(_latest.Present, directory, name, out var link) && link.Inode == number;

@@ -1,4 +1,5 @@
 using Gateway.FileSystem.Access;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Services;
 using Gateway.FileSystem.Tables;
 
@@ -9,7 +10,7 @@ namespace Gateway.FileSystem.Restores;
 /// who may run a restore may also undo it. Thread-safe.
 /// </summary>
 /// <param name="history">The access rules of earlier versions.</param>
-internal sealed class RestoreRights(TreeServices tree, InodeAccess history, Caller caller)
+internal sealed class RestoreRights(TreeServices tree, HistoryAccess history, Caller caller)
 {
     private const uint Everything = Permissions.Read | Permissions.Write | Permissions.Execute;
 
@@ -42,7 +43,8 @@ internal sealed class RestoreRights(TreeServices tree, InodeAccess history, Call
         MayRead(scope, source, Permissions.Read) && MayRead(scope, source, Permissions.Execute) && IsWritable(past);
 
     private bool MayRead(RestoreScope scope, ulong source, uint wanted) =>
-        InodeRows.TryGet(scope.Historical, source, out var then) && history.Allows(scope.Historical, source, then, caller, wanted);
+        InodeRows.TryGet(scope.Historical, source, out var then)
+        && history.Allows(scope.Historical, source, then, caller, wanted, scope.UseAncestry());
 
     /// <summary>An owner may always replace a file. A program that runs as somebody else must not come back through another user.</summary>
     private bool IsWritable(InodeVersion version)

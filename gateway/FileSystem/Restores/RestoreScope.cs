@@ -10,12 +10,17 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 {
     private const int EntriesPerRead = 500;
 
+    private Ancestry _ancestry = new();
+
     public RestoreJob Job => job;
 
     public IRowReader Historical => past;
 
     /// <summary>The current directory that is restored. Its number is 0 until there is one.</summary>
     public RestoredInode Top { get; set; } = new();
+
+    /// <summary>For the check of one entry.</summary>
+    public Ancestry UseAncestry() => _ancestry = _ancestry.Renew();
 
     public InodeVersion ReadHistory(ulong number) =>
         InodeVersion.Read(past, number) ?? throw new InvalidDataException("A directory entry refers to a missing inode.");

@@ -143,7 +143,8 @@ public sealed class FileTree : TreeServices, IAsyncDisposable
         var opens = new OpenTable(store, options.Opens, identity, clock, options.Allows);
         var dirty = new DirtyFiles(store, clock);
         var limits = origin?.Trees.Present.Security.Limits ?? new ShareLimits(store);
-        var access = origin?.Trees.AccessIn(origin.Folder) ?? new LimitedAccess(sids ?? new SidMap(identity.VolumeId), limits);
+        var access = origin?.Trees.AccessIn(origin.Folder)
+            ?? (InodeAccess)new LimitedAccess(sids ?? new SidMap(identity.VolumeId), limits);
         var volume = new VolumeContext(store, identity, access, opens, dirty, new TreeChanges(), options.LinksMax, origin)
         {
             Limits = limits,

@@ -77,7 +77,7 @@ internal sealed class HistoryTrees(
 
     /// <summary>The access rules for a historical tree.</summary>
     /// <param name="folder">Null for that of a point in time.</param>
-    public InodeAccess AccessIn(HistoryFolder? folder) => new HistoryAccess(store, present.Mutations.Volume.Access, _names, folder);
+    public HistoryAccess AccessIn(HistoryFolder? folder) => new(store, present.Mutations.Volume.Access, _names, folder);
 
     /// <inheritdoc cref="TreeHistory.ListVersions"/>
     public IReadOnlyList<long>? ListVersions(InodeId inode, bool isDirectory, int countMax)

@@ -1,5 +1,7 @@
 using Gateway.FileSystem;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Restores;
+using Gateway.Replication.Rows;
 using Gateway.Tests.FileSystem.Quotas;
 
 namespace Gateway.Tests.FileSystem.Restores;
@@ -25,5 +27,50 @@ public sealed class RestoreRightsTests : QuotaFixture
 
         Assert.That((done.Status, done.Undo != 0, done.Changes.Refused), Is.EqualTo((FileStatus.AccessDenied, true, "/own/foreign")));
         Assert.That(await LookupStatusAsync(foreign, "kept"), Is.EqualTo(FileStatus.Ok));
+    }
+
+    [Test]
+    public async Task The_checks_of_a_deep_tree_grow_with_its_size([Values] bool isMoved)
+    {
+        var (shallow, deep) = (await CountReadsAsync("shallow", 30, isMoved), await CountReadsAsync("deep", 300, isMoved));
+
+        Assert.That(deep, Is.InRange(5 * shallow, 11 * shallow));
+    }
+
+    private async Task<int> CountReadsAsync(string name, int levels, bool isMoved)
+    {
+        var top = await MakeDirectoryAsync(Tree.Root, name, Root, 0x1FF);
+        for (var (directory, level) = (top, 0); level < levels; level++)
+            await CreateAsync(directory = await MakeDirectoryAsync(directory, "d", Alice), "f", Alice);
+        var then = Later();
+        Advance(10);
+        if (isMoved) await MoveAsync(top, "d", await MakeDirectoryAsync(top, "elsewhere", Alice), "d");
+
+        using var present = Store.OpenSnapshot();
+        Assert.That(PointInTime.TryFind(present, then, out var time));
+        var job = new RestoreJob(time.Moment, then, top.Number, InodeId.RootInode, $"/{name}", IsCopy: false)
+        {
+            KeepsPermissions = true,
+            Rights = new RestoreRights(Tree, new HistoryAccess(Store, Tree.Mutations.Volume.Access, new HistoryNames(), null), Alice),
+        };
+        Store.OpenHistory(time.Moment, out var opened);
+        using var past = opened;
+        var counted = new CountedRows(past!);
+        var plan = new RestorePlan(new RestoreScope(Store, counted, job), Tree.Sids);
+        Assert.That((plan.Steps(default).ToList().Count > 0, plan.Outcome), Is.EqualTo((isMoved, FileStatus.Ok)));
+        return counted.Reads;
+    }
+
+    private sealed class CountedRows(IRowReader rows) : IRowReader
+    {
+        public int Reads { get; private set; }
+
+        public bool TryGet(ReadOnlySpan<byte> key, out ReadOnlySpan<byte> value)
+        {
+            Reads++;
+            return rows.TryGet(key, out value);
+        }
+
+        public IRowCursor OpenCursor() => rows.OpenCursor();
     }
 }
