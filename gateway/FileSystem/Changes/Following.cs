@@ -44,13 +44,11 @@ internal static class Following
     /// <returns>True if its permissions have changed.</returns>
     public static bool AfterMove(MutationContext rows, VolumeContext volume, ulong number, ref Inode inode, ulong directory, Caller mover)
     {
-        if (EndIfUnreadable(rows, volume, number, ref inode, mover)) return true;
+        if (FindFollowing(rows, number, inode) is not { } before) return false;
+        if (EndIfUnreadable(rows, volume, number, ref inode, mover, before)) return true;
 
         // The other names of a file may be in places that give less.
-        if (!inode.HasAcl || (!inode.IsDirectory && inode.Links > 1)) return false;
-
-        var before = InodePermissions.Read(rows, number, inode);
-        if (!before.Origin.Follows || InodePermissions.Find(rows, directory) is not { } parent) return false;
+        if ((!inode.IsDirectory && inode.Links > 1) || InodePermissions.Find(rows, directory) is not { } parent) return false;
 
         var after = Inherit(before, parent, volume.Access.Sids, inode.IsDirectory) ?? before;
         if (after != before) after.Write(rows, volume, number, ref inode);
@@ -61,21 +59,10 @@ internal static class Following
         return after != before;
     }
 
-    /// <summary>
-    /// Makes the list of an inode its own when a user who cannot read it moves or links it. Otherwise a user who may only drop files in a
-    /// folder could read them by moving them out, alone or later with their new directory. The caller writes the inode.
-    /// </summary>
+    /// <summary>A file keeps its list when it gets another name. The caller writes the inode.</summary>
     /// <returns>True if it has stopped following.</returns>
-    public static bool EndIfUnreadable(MutationContext rows, VolumeContext volume, ulong number, ref Inode inode, Caller mover)
-    {
-        if (!inode.HasAcl || mover.IsRoot) return false;
-
-        var own = InodePermissions.Read(rows, number, inode);
-        if (!own.Origin.Follows || (own.ToCheck(volume.Access.Sids, inode.IsDirectory)(mover) & Permissions.Read) != 0) return false;
-
-        own.With(ListOrigin.Client).Write(rows, volume, number, ref inode);
-        return true;
-    }
+    public static bool AfterLink(MutationContext rows, VolumeContext volume, ulong number, ref Inode inode, Caller linker) =>
+        FindFollowing(rows, number, inode) is { } own && EndIfUnreadable(rows, volume, number, ref inode, linker, own);
 
     /// <summary>The ACLs that a client has set, with their origin.</summary>
     public static PosixAcls AfterChange(
@@ -87,6 +74,20 @@ internal static class Following
             ? volume.Access.AclsOf(rows, directory, parent).Default
             : null;
         return after with { Origin = PosixInheritance.Classify(after, passedOn, inode.IsDirectory) };
+    }
+
+    private static InodePermissions? FindFollowing(IRowReader rows, ulong number, in Inode inode) =>
+        inode.HasAcl && InodePermissions.Read(rows, number, inode) is { Origin.Follows: true } own ? own : null;
+
+    // Makes the list of an inode its own when a user who cannot read it moves or links it. Otherwise a user who may only drop files in a
+    // folder could read them by moving them out, alone or later with their new directory.
+    private static bool EndIfUnreadable(
+        MutationContext rows, VolumeContext volume, ulong number, ref Inode inode, Caller mover, InodePermissions own)
+    {
+        if (mover.IsRoot || (own.ToCheck(volume.Access.Sids, inode.IsDirectory)(mover) & Permissions.Read) != 0) return false;
+
+        own.With(ListOrigin.Client).Write(rows, volume, number, ref inode);
+        return true;
     }
 
     private static InodePermissions? InheritEntries(

@@ -48,10 +48,11 @@ internal sealed class LinkMutation(
         InodeRows.Link(context, directory.Number, ref parent, name, id.Number, inode.Type, cookie);
         if (HasListeners) Notify(OfName(TreeChangeKind.Added, id, inode.Type, directory, name));
         inode.Links++;
-        Following.EndIfUnreadable(context, Volume, id.Number, ref inode, Caller);
+        var isListChanged = Following.AfterLink(context, Volume, id.Number, ref inode, Caller);
         QuotaDirectories.Adopt(context, directory.Number, parent, id.Number, ref inode);
         inode.Touch(context.ClockNanoseconds, KeepsDeclared);
         InodeRows.Put(context, id.Number, inode);
+        if (isListChanged) NotifyChange(context, id, inode, ChangedParts.Security);
         return new ChangeResult
         {
             Status = FileStatus.Ok,
