@@ -146,10 +146,20 @@ internal sealed class ShareSetup
 
         // The folder of a removed share still has its list, and a replacement would open the private folders in it.
         var option = $"--directory {ShellWord.Quote(stored[1..])}";
-        var keeping = $"to share it with the list that it has, run: nasgate share add {ShellWord.Quote(_share.Name)} {option}; ";
-        var hasList = tree.Security.Find(found.Inode.Number)?.Limit == ShareLimit.ByList;
+        var keeping = $"to share it with the list that it has, run: {FormatPlainAdd(option)}; ";
+        var hasList = !_share.PerUser && tree.Security.Find(found.Inode.Number)?.Limit == ShareLimit.ByList;
         throw OperationException.Conflict(
             $"the directory {stored} exists", $"{(hasList ? keeping : "")}to share it and replace its permissions, name it: {option}");
+    }
+
+    // Without people and --guests, the command leaves the permissions alone.
+    private string FormatPlainAdd(string directoryOption)
+    {
+        List<string> words = ["nasgate share add", ShellWord.Quote(_share.Name), directoryOption];
+        if (_share.Volume != GatewayOptions.FirstVolume) words.Add($"--volume {_share.Volume}");
+        if (ShareSettings.OptionsOf(_share) is { Length: > 0 } options) words.Add($"--options {ShellWord.Quote(options)}");
+        if (_share.Comment.Length > 0) words.Add($"--comment {ShellWord.Quote(_share.Comment)}");
+        return string.Join(' ', words);
     }
 }
 
