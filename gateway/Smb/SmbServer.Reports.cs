@@ -46,7 +46,11 @@ internal sealed partial class SmbServer
     public void ReportRefusal(SmbConnection connection, SmbRefusal cause)
     {
         Metrics.SmbRefused(cause);
-        if (connection.IsFirst(cause)) Logger.SmbRefused(connection.Id, connection.Remote.Address, cause);
+        if (!connection.IsFirst(cause)) return;
+
+        var isBySetting = cause == SmbRefusal.Unsigned && Options.SigningRequired;
+        var advice = isBySetting ? " Enable signing on the client, or start the gateways with --smb-signing enabled." : "";
+        Logger.SmbRefused(connection.Id, connection.Remote.Address, cause, advice);
     }
 
     public void ReportEnd(SmbRequest request, NtStatus status)

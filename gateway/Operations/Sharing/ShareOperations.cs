@@ -59,8 +59,12 @@ internal sealed class ShareOperations(GatewayParts gateway)
     public Task WaitUntilServedAsync(string name, CancellationToken cancellation) =>
         _list.WaitUntilAsync(shares => shares.Any(share => share.IsNamed(name)), cancellation);
 
-    private static SharingChange<ShareOptions> Review(SharingEdit<ShareOptions> edit) =>
-        SharingReview.Of(edit.Before, edit.After, edit.All);
+    private SharingChange<ShareOptions> Review(SharingEdit<ShareOptions> edit)
+    {
+        var change = SharingReview.Of(edit.Before, edit.After, edit.All);
+        var obstacles = SharingReview.GuestObstacles(edit.Before, edit.After, gateway.Options.Smb);
+        return change with { Warnings = [.. change.Warnings, .. obstacles] };
+    }
 
     private Func<ShareOptions?, ShareOptions> Changing(string name, Func<ShareOptions, ShareOptions> change) =>
         _list.Changing(name, before =>

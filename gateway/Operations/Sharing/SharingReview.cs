@@ -2,6 +2,7 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.Security;
 using Gateway.Nfs.Exports;
 using Gateway.Settings;
+using Gateway.Smb;
 
 namespace Gateway.Operations.Sharing;
 
@@ -56,6 +57,22 @@ internal static class SharingReview
             where Gains(export, other with { Clients = [.. other.Clients.Where(client => !client.IsLocal())] }).Any()
             select $"the export {other.Path} has the same files, for more clients or with fewer restrictions";
         return new(export, [.. removed], [.. Doubts(export), .. wider, .. Bypasses(export, all)]);
+    }
+
+    /// <summary>A guest cannot sign or encrypt. Some clients give up as soon as the server demands signing, before they log on.</summary>
+    public static IEnumerable<string> GuestObstacles(ShareOptions? before, ShareOptions share, SmbOptions smb)
+    {
+        if (share.GuestAccess() == AccessLevel.None || before?.GuestAccess() > AccessLevel.None) yield break;
+
+        if (smb.Encryption == EncryptionPolicy.Required)
+        {
+            yield return "guests cannot connect, because of --smb-encrypt required";
+        }
+        else if (smb.SigningRequired)
+        {
+            yield return "players and apps built on libsmb2 or smbj cannot be guests while signing is required; give them a user, or start "
+                + "the gateways with --smb-signing enabled, which also lets users connect without signing";
+        }
     }
 
     /// <summary>The rules of an export do not apply to SMB, and the default share has the whole volume.</summary>

@@ -56,6 +56,9 @@ internal sealed class LogonAttempt
     public LogonFailure Verify(ReadOnlySpan<byte> ntHash)
     {
         if (!NtlmAuthenticate.TryParse(_authenticate, out var message)) return LogonFailure.Malformed;
+
+        // smbclient -N tries the user's name without any response first. That is no sign of an old device.
+        if (message.NtResponse.IsEmpty && !message.LmResponse.ContainsAnyExcept((byte)0)) return LogonFailure.WrongPassword;
         if (message.NtResponse.Length <= NtlmV2Response.LegacyBytes) return LogonFailure.LegacyResponse;
         if (!NtlmV2Response.TryParse(message.NtResponse, out var response)) return LogonFailure.Malformed;
 

@@ -78,6 +78,9 @@ internal sealed class NtlmLogons(Authenticator authenticator, GatewayMetrics met
     private async ValueTask<bool> IsGuestAsync(LogonAttempt attempt, CancellationToken cancellation)
     {
         if (!authenticator.AdmitsGuests) return false;
+
+        // Some libraries compute a response for the empty name, instead of logging on anonymously.
+        if (attempt.User.Length == 0) return true;
         if (!attempt.User.Equals(AuthenticatedUser.GuestName, StringComparison.OrdinalIgnoreCase)) return false;
         try
         {

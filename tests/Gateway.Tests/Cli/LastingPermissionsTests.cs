@@ -47,6 +47,33 @@ public sealed class LastingPermissionsTests : OfficeFixture
     }
 
     [Test]
+    public async Task The_advice_for_a_removed_share_keeps_its_volume_and_options()
+    {
+        const string Add = "share add Twice --write sales --guests read --options accessbased --comment Plans --volume second";
+        await RunAsync("volume add second");
+        await RunAsync(Add);
+        await RunAsync("file mkdir /Twice/used --volume second");
+        var before = await RunAsync("share show Twice");
+        await RunAsync("share remove Twice");
+
+        await RunAsync(Add, code: ExitCode.Failure);
+        await RunAsync(Regex.Match(Errors, "run: nasgate ([^;]*);").Groups[1].Value.Replace("'", "", StringComparison.Ordinal));
+
+        Assert.That(await RunAsync("share show Twice"), Is.EqualTo(before).And.Contain("volume second").And.Contain("guest"));
+    }
+
+    [Test]
+    public async Task Admitting_guests_names_what_some_clients_need_besides()
+    {
+        await RunAsync("share add Films --write sales");
+        Assert.That(Errors, Does.Not.Contain("signing"));
+        await RunAsync("share set Films --guests read");
+        Assert.That(Errors, Does.Contain("--smb-signing enabled, which also lets users connect without signing"));
+        await RunAsync("share set Films --guests write");
+        Assert.That(Errors, Does.Not.Contain("signing"));
+    }
+
+    [Test]
     public async Task A_read_only_folder_gets_no_writers_from_its_share()
     {
         await RunAsync("share add Forms --write sales");

@@ -164,6 +164,21 @@ public sealed class LogonExchangeTests
         Assert.That(_metrics.LogonFailuresOf(LogonFailure.LegacyResponse), Is.EqualTo(1));
     }
 
+    [Test]
+    public async Task A_logon_without_a_response_is_not_taken_for_version_1()
+    {
+        var (step, _) = await LogOnAsync(new NtlmClient { User = "alice", SendsResponse = false });
+        Assert.That((step.Status, _metrics.LogonFailuresOf(LogonFailure.WrongPassword)), Is.EqualTo((NtStatus.LogonFailure, 1L)));
+    }
+
+    [Test]
+    public async Task A_response_for_the_empty_name_is_a_guest_where_guests_are_admitted([Values] bool admitsGuests)
+    {
+        _authenticator.AdmitsGuests = admitsGuests;
+        var (step, _) = await LogOnAsync(new NtlmClient());
+        Assert.That((step.Status, step.User), Is.EqualTo(admitsGuests ? (NtStatus.Success, AuthenticatedUser.Guest) : (NtStatus.LogonFailure, null)));
+    }
+
     [TestCase(63, "a flag")]
     [TestCase(72, "the MIC")]
     [TestCase(60, "the first flag")]

@@ -32,6 +32,8 @@ internal sealed class NtlmClient
 
     public bool UsesNtlmV1 { get; init; }
 
+    public bool SendsResponse { get; init; } = true;
+
     /// <summary>Changes the last message before it is sent.</summary>
     public Action<byte[]> Spoil { get; init; } = _ => { };
 
@@ -113,7 +115,7 @@ internal sealed class NtlmClient
         var encryptedKey = new byte[16];
         NtlmV2.TryExportKey(NtlmFlags.KeyExchange, baseKey, SessionKey, encryptedKey);
 
-        byte[] response = UsesNtlmV1 ? new byte[24] : [.. proof, .. blob];
+        byte[] response = !SendsResponse ? [] : UsesNtlmV1 ? new byte[24] : [.. proof, .. blob];
         var message = Authenticate(response, encryptedKey);
         if (SendsMic)
         {
