@@ -45,7 +45,7 @@ internal sealed class DiskSteps(ClusterLife life)
     private async Task FillAsync()
     {
         var machine = await life.PickAsync(Duty.Standby);
-        var fillsVolume = await NeedsEveryNodeAsync();
+        var fillsVolume = !machine.IsWitness && await NeedsEveryDataNodeAsync();
         machine.Disk.Fill();
         machine.IsFaulty = true;
 
@@ -56,10 +56,14 @@ internal sealed class DiskSteps(ClusterLife life)
         machine.IsFaulty = false;
     }
 
-    // A spread volume takes only what fits with all its copies.
-    private async Task<bool> NeedsEveryNodeAsync()
+    // A spread volume takes only what fits with all its copies. Beside a witness, each of the two data nodes must take it.
+    private async Task<bool> NeedsEveryDataNodeAsync()
     {
-        if (life.Protection is null) return false;
+        if (life.Protection is null)
+        {
+            var volume = await life.Administrator.AwaitAsync("the nodes are known", ["volume", "show", "files"], _ => true);
+            return volume.GetProperty("nodes").EnumerateArray().Count(node => node.GetProperty("role").GetString() == "member") == 2;
+        }
 
         var layout = (await life.Administrator.AwaitLayoutAsync("the layout is known", _ => true)).GetProperty("layout");
         return layout.GetProperty("protection").GetString() == $"{layout.GetProperty("nodes").GetArrayLength()}";
