@@ -19,10 +19,7 @@ internal sealed class Ancestry
 
     public AncestorValues<Passage> LatestPassage { get; } = new(default);
 
-    /// <summary>
-    /// This one, or an empty one after many uses. So a long walk needs little memory, and notices changes above it. Climbing again costs no
-    /// more than the uses before it.
-    /// </summary>
+    /// <summary>This one, or an empty one after many uses, to limit the memory. Climbing again costs no more than those uses.</summary>
     public Ancestry Renew() => ++_uses > UsesMin + Holders.Count ? new Ancestry() : this;
 }
 

@@ -12,6 +12,7 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
     private readonly RestoredOpens _opens = new(opens);
     private readonly RestoredQuotas _quotas = new(tree, job);
     private List<RestoreStep> _batch = [];
+    private RestoreScope? _scope;
     private int _bytes;
 
     public RestoreChanges Changes { get; private set; } = new();
@@ -41,7 +42,7 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
         if (past is null) return StoreStatus.Of(outcome);
         if (!InodeRows.TryGet(past, job.Source, out _)) return FileStatus.Stale;
 
-        var plan = new RestorePlan(new RestoreScope(tree.Store, past, job), tree.Sids);
+        var plan = new RestorePlan(_scope = new RestoreScope(tree.Store, past, job), tree.Sids);
         Changes = plan.Changes;
         foreach (var step in plan.Steps(cancellation))
         {
@@ -92,6 +93,7 @@ internal sealed class RestoreRun(TreeServices tree, OpenTable opens, RestoreJob 
         var mutation = new RestoreMutation(tree.Mutations.Volume, _batch, _opens) { KeepsPermissions = job.KeepsPermissions };
         var result = await tree.Mutations.RunAsync(mutation, cancellation);
         (_batch, _bytes) = ([], 0);
+        _scope!.ForgetAncestry();
         if (result.Status == FileStatus.Ok) await _opens.FollowAsync();
         return result.Status;
     }

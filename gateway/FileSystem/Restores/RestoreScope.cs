@@ -22,6 +22,9 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     /// <summary>For the check of one entry.</summary>
     public Ancestry UseAncestry() => _ancestry = _ancestry.Renew();
 
+    /// <summary>Call after each wait, so that a directory that was closed or moved meanwhile stops a user's restore.</summary>
+    public void ForgetAncestry() => _ancestry = new Ancestry();
+
     public InodeVersion ReadHistory(ulong number) =>
         InodeVersion.Read(past, number) ?? throw new InvalidDataException("A directory entry refers to a missing inode.");
 

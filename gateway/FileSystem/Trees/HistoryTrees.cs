@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using Gateway.FileSystem.Access;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;

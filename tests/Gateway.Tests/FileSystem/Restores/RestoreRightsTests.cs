@@ -2,6 +2,7 @@ using Gateway.FileSystem;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Restores;
 using Gateway.Replication.Rows;
+using Gateway.Replication.Store;
 using Gateway.Tests.FileSystem.Quotas;
 
 namespace Gateway.Tests.FileSystem.Restores;
@@ -27,6 +28,32 @@ public sealed class RestoreRightsTests : QuotaFixture
 
         Assert.That((done.Status, done.Undo != 0, done.Changes.Refused), Is.EqualTo((FileStatus.AccessDenied, true, "/own/foreign")));
         Assert.That(await LookupStatusAsync(foreign, "kept"), Is.EqualTo(FileStatus.Ok));
+    }
+
+    [Test]
+    public async Task A_restore_stops_when_its_directory_is_closed()
+    {
+        var top = await MakeDirectoryAsync(Tree.Root, "open", Root, 0x1FF);
+        await MakeDirectoryAsync(top, "moved", Alice);
+        await CreateAsync(top, "last", Alice);
+        var then = Later();
+        Advance(10);
+        await MoveAsync(top, "moved", top, "away");
+        await MoveAsync(top, "last", top, "renamed");
+
+        // The directory is moved back in a mutation of its own.
+        Store.Interfere = call =>
+        {
+            using var rows = Store.OpenSnapshot();
+            if (call != StoreCall.Execute || RestoreJob.Find(rows) is null) return null;
+
+            Store.Interfere = null;
+            ChmodAsync(top, 0x1C0).GetAwaiter().GetResult();
+            return null;
+        };
+        var done = await RestoreAsync(new RestoreOrder("open", then) { IsByRoot = false, OnBehalfOf = Alice });
+
+        Assert.That((done.Status, done.Undo != 0, done.Changes.Refused), Is.EqualTo((FileStatus.AccessDenied, true, "/open/last")));
     }
 
     [Test]
