@@ -10,25 +10,23 @@ namespace Gateway.Api.Files;
 /// </summary>
 internal static class ArchiveNames
 {
-    public static string Of(IEnumerable<byte[]> names)
+    /// <param name="isFirst">The name begins a path.</param>
+    public static string Of(ReadOnlySpan<byte> name, bool isFirst)
     {
-        var path = new StringBuilder();
-        foreach (var name in names) Append(path.Length == 0 ? path : path.Append('/'), name);
-        return path.ToString();
-    }
-
-    private static void Append(StringBuilder path, ReadOnlySpan<byte> name)
-    {
+        var text = new StringBuilder(name.Length);
         while (!name.IsEmpty)
         {
             var isText = Rune.DecodeFromUtf8(name, out var letter, out var length) == OperationStatus.Done;
 
             // Windows reads a backslash as a separator, and a colon after the first letter as a drive.
-            if (letter.Value is < ' ' or '\\' || (letter.Value == ':' && path.Length == 1)) path.Append(SmbNames.ToWire(name[..1]));
-            else if (isText && !Rune.IsControl(letter) && !SmbNames.IsReserved(letter.Value)) path.Append(letter.ToString());
-            else foreach (var one in name[..length]) path.Append(SmbNames.Escape(one));
+            var isDrive = letter.Value == ':' && isFirst && text.Length == 1;
+            if (letter.Value is < ' ' or '\\' || isDrive) text.Append(SmbNames.ToWire(name[..1]));
+            else if (isText && !Rune.IsControl(letter) && !SmbNames.IsReserved(letter.Value)) text.Append(letter.ToString());
+            else foreach (var one in name[..length]) text.Append(SmbNames.Escape(one));
 
             name = name[length..];
         }
+
+        return text.ToString();
     }
 }

@@ -61,7 +61,7 @@ internal sealed record ArchiveScope(string Path, IReadOnlyList<string> Names)
 
         void Count(ScannedFolder folder, in DirectoryEntry entry)
         {
-            bytes += MemoryBytesOf(folder.Prefix.Length + entry.Name.Length);
+            bytes += MemoryBytesOf(folder.ArchivePrefix.Length + entry.Name.Length);
             if (bytes > MemoryBytesMax) throw TooLarge();
         }
     }
@@ -77,5 +77,5 @@ internal sealed record ArchiveScope(string Path, IReadOnlyList<string> Names)
 internal sealed record ArchiveEntry(ScannedFolder Folder, byte[] Name, InodeType Type)
 {
     /// <summary>Its name in the archive.</summary>
-    public string Path { get; } = ArchiveNames.Of([.. Folder.Names, Name]);
+    public string Path => field ??= Folder.ArchivePrefix + ArchiveNames.Of(Name, isFirst: Folder.Names.Length == 0);
 }

@@ -14,6 +14,9 @@ internal sealed record ScannedFolder(InodeId Inode, string Root, byte[][] Names,
     /// <summary>The path from <see cref="Root"/> to its entries, for display: empty, or with a slash at the end.</summary>
     public string Prefix { get; } = string.Concat(Names.Select(name => Encoding.UTF8.GetString(name) + "/"));
 
+    /// <summary>The same within an archive.</summary>
+    public string ArchivePrefix => field ??= string.Concat(Names.Select((name, at) => ArchiveNames.Of(name, isFirst: at == 0) + "/"));
+
     public static async Task<ScannedFolder> OpenAsync(FileVisit visit, string path)
     {
         var directory = (await visit.FindAsync(path)).Inode;
