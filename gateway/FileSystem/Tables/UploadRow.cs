@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Globalization;
 using System.Text;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
@@ -16,6 +17,7 @@ namespace Gateway.FileSystem.Tables;
 internal sealed record UploadRow(UInt128 Key, InodeId Directory, InodeId File, ulong Tag, long TouchedNanoseconds)
 {
     private const byte Version = 1;
+    private const int TagDigits = 16;
     private const int IdBytes = 8 + 4;
     private const int RowBytes = 1 + (2 * IdBytes) + (4 * 8);
 
@@ -29,7 +31,10 @@ internal sealed record UploadRow(UInt128 Key, InodeId Directory, InodeId File, u
 
     public static byte[] NameOf(ulong tag) => Encoding.ASCII.GetBytes($".nasgate-upload-{tag:x16}");
 
-    public static bool IsName(ReadOnlySpan<byte> name) => name.StartsWith(".nasgate-upload-"u8);
+    public static bool IsName(ReadOnlySpan<byte> name) =>
+        name.Length > TagDigits
+        && ulong.TryParse(name[^TagDigits..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var tag)
+        && name.SequenceEqual(NameOf(tag));
 
     public static UploadRow? Find(IRowReader rows, UInt128 key) => rows.TryGet(KeyOf(key), out var row) ? Read(key, row) : null;
 

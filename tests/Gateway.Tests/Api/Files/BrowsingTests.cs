@@ -203,12 +203,12 @@ public sealed class BrowsingTests : CommandFixture
     {
         using var nfs = Mount();
         var folder = nfs.MkDir(nfs.Root, "uploaded").Handle!.Value;
-        string[] names = [".nasgate-upload-0123456789abcdef", "report"];
+        string[] names = [".nasgate-upload-0123456789abcdef", ".nasgate-upload-notes"];
         foreach (var name in names) nfs.Create(folder, name);
         await RunAsync("snapshot add uploaded");
         foreach (var name in names) nfs.Remove(folder, name);
 
-        Assert.That(await RunAsync("deleted /uploaded"), Does.Contain("report").And.Not.Contain(names[0]));
+        Assert.That(await RunAsync("deleted /uploaded"), Does.Contain(names[1]).And.Not.Contain(names[0]));
     }
 
     [Test]
