@@ -48,8 +48,9 @@ internal sealed partial class SmbServer
         Metrics.SmbRefused(cause);
         if (!connection.IsFirst(cause)) return;
 
-        var isBySetting = cause == SmbRefusal.Unsigned && Options.SigningRequired;
-        var advice = isBySetting ? " Enable signing on the client, or start the gateways with --smb-signing enabled." : "";
+        var advice = cause == SmbRefusal.Unsigned
+            ? " Enable signing on the client. With --smb-signing enabled, it is optional except for tickets and parts of SMB 3.1.1."
+            : "";
         Logger.SmbRefused(connection.Id, connection.Remote.Address, cause, advice);
     }
 

@@ -30,6 +30,9 @@ internal sealed class LogonAttempt
 
     public required bool IsAnonymous { get; init; }
 
+    /// <summary>False for <c>smbclient -N</c>, which first tries the user's name without a password.</summary>
+    public required bool HasResponse { get; init; }
+
     /// <summary>The exported session key, set once the proof is verified.</summary>
     public byte[] SessionKey { get; } = new byte[NtlmV2.KeyBytes];
 
@@ -49,6 +52,7 @@ internal sealed class LogonAttempt
                 Workstation = message.Workstation,
                 Flags = message.Flags,
                 IsAnonymous = message.IsAnonymous,
+                HasResponse = !message.NtResponse.IsEmpty || message.LmResponse.ContainsAnyExcept((byte)0),
             }
             : null;
 
@@ -56,9 +60,7 @@ internal sealed class LogonAttempt
     public LogonFailure Verify(ReadOnlySpan<byte> ntHash)
     {
         if (!NtlmAuthenticate.TryParse(_authenticate, out var message)) return LogonFailure.Malformed;
-
-        // smbclient -N tries the user's name without any response first. That is no sign of an old device.
-        if (message.NtResponse.IsEmpty && !message.LmResponse.ContainsAnyExcept((byte)0)) return LogonFailure.WrongPassword;
+        if (!HasResponse) return LogonFailure.WrongPassword;
         if (message.NtResponse.Length <= NtlmV2Response.LegacyBytes) return LogonFailure.LegacyResponse;
         if (!NtlmV2Response.TryParse(message.NtResponse, out var response)) return LogonFailure.Malformed;
 

@@ -40,7 +40,7 @@ internal sealed class NtlmLogons(Authenticator authenticator, GatewayMetrics met
             return new LogonResult(NtStatus.Success, admitted, attempt.SessionKey);
         }
 
-        if (failure is LogonFailure.UnknownUser or LogonFailure.WrongPassword)
+        if (attempt.HasResponse && failure is LogonFailure.UnknownUser or LogonFailure.WrongPassword)
             authenticator.Users.Tickets.AdviseOnPassword(attempt.User, attempt.Domain, client, isOwnUser: user is not null);
         return Refuse(attempt, client, failure, _throttle.Failed(throttled, client));
     }

@@ -115,7 +115,8 @@ public sealed class OfficeTests
         await ConsolePage.PressAsync(page.Dialog, "Cancel");
         await page.DoAsync(page.Main, "Add share", "Name=Accounting", "accounting=write", "auditors=read");
         Assert.That(page.Commands[^1], Is.EqualTo("nasgate share add Accounting --write accounting --read auditors"));
-        await page.DoAsync(page.Main, "Add share", "Name=Scans", "accounting=write", "dora=read", "Guests=write");
+        var warned = await page.TryAsync(page.Main, "Add share", "Name=Scans", "accounting=write", "dora=read", "Guests=write");
+        Assert.That(warned, Does.Contain("--smb-signing enabled"));
         await page.DoAsync(
             page.Main, "Add share", "Name=Backups", "ann=write", "Time Machine: give each person a private folder for backups=on", "Limit for each person=1G");
         await page.DoAsync(page.Card("Home folders"), "Turn on", "Limit for each person=20M");
