@@ -19,7 +19,10 @@ internal sealed class Ancestry
 
     public AncestorValues<Passage> LatestPassage { get; } = new(default);
 
-    /// <summary>This one, or an empty one after many uses, to limit the memory. Climbing again costs no more than those uses.</summary>
+    /// <summary>
+    /// Counts a use, and returns an empty cache after many uses. That limits its memory. A larger cache takes longer to fill again, so it
+    /// is kept for more uses.
+    /// </summary>
     public Ancestry Renew() => ++_uses > UsesMin + Holders.Count ? new Ancestry() : this;
 }
 

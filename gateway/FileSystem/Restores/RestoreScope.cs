@@ -22,7 +22,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     /// <summary>For the check of one entry.</summary>
     public Ancestry UseAncestry() => _ancestry = _ancestry.Renew();
 
-    /// <summary>Call after each wait, so that a directory that was closed or moved meanwhile stops a user's restore.</summary>
+    /// <summary>Call after each commit, so that a directory that was closed or moved meanwhile stops a user's restore.</summary>
     public void ForgetAncestry() => _ancestry = new Ancestry();
 
     public InodeVersion ReadHistory(ulong number) =>
