@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Gateway.Replication.Links;
+using Gateway.Replication.Links.Tls;
 
 namespace Gateway.Api.Transport;
 
@@ -22,7 +23,11 @@ internal static class SelfMadeCertificate
         try
         {
             using var kept = File.Exists(file) ? X509Certificate2.CreateFromPem(File.ReadAllText(file)) : null;
-            if (kept is not null && IsCurrent(kept, names, now)) return kept.CopyWithPrivateKey(key);
+            if (kept is not null && IsCurrent(kept, names, now))
+            {
+                if (names is null ? Issuers.IsSelfSigned(kept) : IsIssued(kept, secret, now)) return kept.CopyWithPrivateKey(key);
+                warn("its signature is not valid");
+            }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
@@ -46,6 +51,12 @@ internal static class SelfMadeCertificate
         certificate.NotAfter - now > RenewedBefore && names?.AreIn(certificate) != false;
 
     public static X509EnhancedKeyUsageExtension ForServers() => new([new Oid("1.3.6.1.5.5.7.3.1", "serverAuth")], critical: false);
+
+    private static bool IsIssued(X509Certificate2 certificate, ClusterSecret secret, DateTimeOffset now)
+    {
+        using var authority = X509Certificate2.CreateFromPem(DerivedAuthority.Console.Export(secret, now));
+        return Issuers.HasIssued(authority, certificate);
+    }
 
     private static X509Certificate2 Make(ECDsa key, ClusterSecret secret, ConsoleNames names, DateTimeOffset now)
     {

@@ -33,6 +33,18 @@ public sealed class ConsoleCertificatesTests
     }
 
     [Test]
+    public void A_self_made_certificate_with_a_damaged_signature_is_replaced([Values] bool isFromNetwork)
+    {
+        var damaged = Choose().RawData;
+        damaged[^1] ^= 1;
+        File.WriteAllText(Directory.GetFiles(_directory, "*.crt").Single(), PemEncoding.WriteString("CERTIFICATE", damaged));
+        var replacement = Choose().RawData;
+        Assert.That(replacement, Is.Not.EqualTo(damaged).And.EqualTo(Choose().RawData));
+
+        X509Certificate2 Choose() => isFromNetwork ? Named("nas.local", "10.0.0.5") : Open(new()).Choose("").TargetCertificate;
+    }
+
+    [Test]
     public void A_given_certificate_is_for_browsers_and_follows_its_file()
     {
         var file = Path.Combine(_directory, "given.pem");
