@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
+using Gateway.Replication.Control;
 using Gateway.Replication.Disks;
+using Gateway.Replication.Links.Tls;
 using Gateway.Settings;
 
 namespace Gateway.Cli;
@@ -33,7 +35,8 @@ internal static class CommandLine
             return Fail(error.Code, error.Message, ExitCode.Usage);
         }
         catch (Exception error)
-            when (error is StartException or OperationException or DiskException or IOException or UnauthorizedAccessException)
+            when (error is StartException or OperationException or DiskException or IOException or UnauthorizedAccessException
+                or CertificateException or ControlPlaneException)
         {
             var exitCode = parse.CommandResult.Command is StartingCommand ? ExitCode.Usage : ExitCode.Failure;
             return Fail(Failure.CodeOf(error), error.Message, exitCode);

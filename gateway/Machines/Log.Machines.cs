@@ -29,6 +29,9 @@ internal static partial class Log
     [LoggerMessage(5005, LogLevel.Warning, "The certificates of this machine had expired. It uses temporary ones until they are renewed.")]
     public static partial void RenewedLocally(ILogger logger);
 
+    [LoggerMessage(5023, LogLevel.Warning, "{File} is damaged or out of date, and cannot be written again: {Cause}")]
+    public static partial void NotRepaired(ILogger logger, string file, string cause);
+
     [LoggerMessage(5006, LogLevel.Information, "No volume uses node {Node} any more. Deleted {Directory}.")]
     public static partial void NodeDropped(ILogger logger, string node, string directory);
 }

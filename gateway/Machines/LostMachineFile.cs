@@ -1,9 +1,10 @@
 using Gateway.Machines.Certificates;
+using Gateway.Machines.Etcd;
 using Gateway.Machines.Joining;
 
 namespace Gateway.Machines;
 
-/// <summary>Detects a member that has lost its identity, its key or a certificate. Without them it cannot reach the cluster.</summary>
+/// <summary>Detects a member whose identity, key or certificate is missing or damaged. Without them it cannot reach the cluster.</summary>
 internal static class LostMachineFile
 {
     public const string Advice =
@@ -11,12 +12,30 @@ internal static class LostMachineFile
         + "directory; if the other machines are lost for good, run nasgate recover";
 
     /// <summary>Describes the loss; null if the directory is complete, or is not that of a member.</summary>
-    /// <inheritdoc cref="MachineDirectory.ReadIdentity" path="/exception"/>
+    /// <exception cref="StartException">A file cannot be read, or does not match its checksum.</exception>
     public static string? Describe(MachineDirectory directory)
     {
-        var missing = directory.ReadIdentity() is { } identity
-            ? new CertificateFiles(directory).ListRequired(identity.Own).FirstOrDefault(file => !File.Exists(file))
-            : ControlMove.IsRetired(directory.DataDirectory) ? directory.IdentityFile : null;
-        return missing is null ? null : $"this machine belongs to a cluster, but {missing} is missing";
+        if (directory.ReadIdentity() is not { } identity)
+            return ControlMove.IsRetired(directory.DataDirectory) ? Describe(directory.IdentityFile, "missing") : null;
+
+        var files = new CertificateFiles(directory);
+        if (files.ListRequired(identity.Own).FirstOrDefault(file => !File.Exists(file)) is { } missing) return Describe(missing, "missing");
+
+        try
+        {
+            // Reading verifies their checksums.
+            files.ReadRevoked();
+            new EtcdFiles(directory).ReadMemory();
+            return files.FindDamaged(identity.Own) is { } damaged ? Describe(damaged, "damaged") : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new StartException(error.Message, error);
+        }
     }
+
+    /// <summary>For a file that <c>recover</c> reads too, and can do without.</summary>
+    public static StartException Damaged(string file) => new($"{Describe(file, "damaged")}: {Advice} after moving the file away");
+
+    private static string Describe(string file, string state) => $"this machine belongs to a cluster, but {file} is {state}";
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
 using Gateway.Cluster;
 using Gateway.Replication.Disks;
 
@@ -53,13 +54,13 @@ internal sealed class MachineDirectory(string data)
     public string DirectoryOf(MachineNode node) => Path.Combine(data, MachineNode.NameOf(node.Slot));
 
     /// <summary>Returns null if the data directory does not belong to a member.</summary>
-    /// <exception cref="StartException">The file cannot be read.</exception>
+    /// <exception cref="StartException">The file is damaged or cannot be read.</exception>
     public MachineIdentity? ReadIdentity()
     {
         if (!IsMember) return null;
         try
         {
-            var identity = JsonSerializer.Deserialize(File.ReadAllText(IdentityFile), MachineJson.Default.MachineIdentity);
+            var identity = JsonSerializer.Deserialize(ReadJson(IdentityFile), MachineJson.Default.MachineIdentity);
             return identity?.Format == MachineIdentity.FormatNow
                 ? identity
                 : throw new StartException($"{IdentityFile} has a format that this version of nasgate does not support");
@@ -71,8 +72,31 @@ internal sealed class MachineDirectory(string data)
     }
 
     /// <inheritdoc cref="Replace(string, string)" path="/exception"/>
-    public void WriteIdentity(MachineIdentity identity) =>
-        Replace(IdentityFile, ClusterJson.Write(identity, MachineJson.Default.MachineIdentity) + "\n");
+    public void WriteIdentity(MachineIdentity identity) => WriteJson(IdentityFile, identity, MachineJson.Default.MachineIdentity);
+
+    /// <summary>Returns the text of a file that <see cref="WriteJson"/> or an earlier version has written.</summary>
+    /// <exception cref="StartException">It does not match its checksum.</exception>
+    /// <exception cref="IOException">It cannot be read.</exception>
+    public static string ReadJson(string file)
+    {
+        var text = File.ReadAllText(file);
+        return JsonChecksum.IsIntact(text) ? text : throw LostMachineFile.Damaged(file);
+    }
+
+    /// <summary>Writes a record with its checksum.</summary>
+    /// <inheritdoc cref="Replace(string, string)" path="/exception"/>
+    public void WriteJson<T>(string file, T value, JsonTypeInfo<T> type)
+    {
+        var json = ClusterJson.Write(value, type);
+        try
+        {
+            Replace(file, JsonChecksum.Add(json + "\n"));
+        }
+        catch (IOException) when (File.Exists(file) && File.ReadAllText(file).TrimEnd() == json)
+        {
+            // An earlier version has written the same record. Its checksum can wait until the disk has space.
+        }
+    }
 
     /// <summary>Writes an identity whose address the cluster has too, which ends a move.</summary>
     /// <exception cref="IOException">The disk is full or broken.</exception>

@@ -52,6 +52,7 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
         host.AddStep("open nodes", _ => nodes.Value.OpenAsync(_files.ReadRevoked().Keys));
         twinParts.AddGuard(twins, nodes);
         host.Add("node metrics", () => new NodeMetrics(nodes.Value.Copies, time));
+        host.AddStep("revocation list", RepairRevocationList);
         var etcd = host.Add("etcd", StartEtcdAsync).FailsBy(etcd => etcd.Failure, Log.EtcdFailed);
         var control = host.Add("control plane", () => ClusterControl.Borrow(etcd.Value.Plane, Identity.Cluster, time, host.Loggers));
         var updates = host.Add("machine updates", () => new MachineUpdates(
@@ -84,6 +85,19 @@ internal sealed class MachineParts(ProcessHost host, MachineDirectory directory,
 
         await ControlMove.RetireAsync(directory.DataDirectory, Identity.Cluster, stop);
         revoke(_files.ReadRevoked().Keys);
+    }
+
+    // A machine must start with a full disk too. The watch of the certificates tries again.
+    private void RepairRevocationList()
+    {
+        try
+        {
+            _files.RepairRevocationList();
+        }
+        catch (IOException error)
+        {
+            Machines.Log.NotRepaired(host.Logger, directory.RevocationFile, error.Message);
+        }
     }
 
     private async Task<ManagedEtcd> StartEtcdAsync(CancellationToken stop) =>

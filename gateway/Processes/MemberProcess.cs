@@ -87,15 +87,8 @@ internal static class MemberProcess
 
     private static MachineAuthority OpenAuthority(ProcessHost host, CertificateFiles files, MachineRecord own, ClusterSecret secret)
     {
-        try
-        {
-            if (files.RenewIfExpired(own, secret, host.Loops.Time.GetUtcNow())) Machines.Log.RenewedLocally(host.Logger);
-            return files.OpenAuthority(secret);
-        }
-        catch (CertificateException error)
-        {
-            throw new StartException(error.Message, error);
-        }
+        if (files.RenewIfExpired(own, secret, host.Loops.Time.GetUtcNow())) Machines.Log.RenewedLocally(host.Logger);
+        return files.OpenAuthority(secret);
     }
 
     // It could take a volume over, and no client would reach it there.

@@ -61,6 +61,7 @@ internal sealed class ClusterRecovery(RemainingMachines remaining, TimeProvider 
 
         var certificates = new RecoveredCertificates(remaining, authority, time.GetUtcNow());
         certificates.SaveOwn();
+        _files.RepairRevocationList();
         var identity = machines.SaveIdentity();
         await EtcdFounding.RunHiddenAsync(new EtcdSite(remaining.Directory, identity, new BackgroundLoops(time)), FillAsync, cancellation);
         return null;
@@ -107,6 +108,9 @@ internal sealed class ClusterRecovery(RemainingMachines remaining, TimeProvider 
 
         _lock = DirectoryLock.TryTake(directory.Root)
             ?? throw OperationException.Conflict($"{directory.DataDirectory} is in use by a running nasgate: stop it on this machine only");
+
+        // Damage must show before anything is changed.
+        new EtcdFiles(directory).ReadMemory();
         _nodes.LockOwn(directory.DataDirectory);
         _nodes.NameOwn([.. own.Nodes.Select(node => node.Name)]);
         _tls = LinkTls.Open(

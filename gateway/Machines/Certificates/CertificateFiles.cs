@@ -31,9 +31,12 @@ internal sealed class CertificateFiles(MachineDirectory directory)
     /// <summary>The files without which the machine cannot start.</summary>
     public IEnumerable<string> ListRequired(MachineRecord own) =>
     [
-        directory.KeyFile, directory.AuthorityFile, FileOf(Machine), RevokedFile, directory.RevocationFile,
-        .. own.Nodes.Select(node => FileOf(NameOf(node))), .. own.Witness ? [] : (string[])[FileOf(Gateway), SealedKeyFile],
+        directory.KeyFile, directory.AuthorityFile, RevokedFile, directory.RevocationFile, .. ListCertificates(own),
+        .. own.Witness ? [] : (string[])[SealedKeyFile],
     ];
+
+    /// <summary>The key or the first certificate that is damaged; null if none is.</summary>
+    public string? FindDamaged(MachineRecord own) => CertificateDamage.Find(directory, own.Key, ListCertificates(own));
 
     /// <summary>Returns a new key, which is not saved yet, if the machine has none.</summary>
     public ECDsa LoadOrCreateKey()
@@ -55,8 +58,17 @@ internal sealed class CertificateFiles(MachineDirectory directory)
     public string ReadAuthority() => File.ReadAllText(directory.AuthorityFile);
 
     /// <inheritdoc cref="MachineAuthority.Open" path="/exception"/>
-    public MachineAuthority OpenAuthority(ClusterSecret secret) =>
-        MachineAuthority.Open(new AuthorityRecord(ReadAuthority(), File.ReadAllText(SealedKeyFile)), secret);
+    public MachineAuthority OpenAuthority(ClusterSecret secret)
+    {
+        try
+        {
+            return MachineAuthority.Open(new AuthorityRecord(ReadAuthority(), File.ReadAllText(SealedKeyFile)), secret);
+        }
+        catch (CertificateException error)
+        {
+            throw new CertificateException($"{SealedKeyFile} is damaged, or is of another cluster: {error.Message}", error);
+        }
+    }
 
     /// <summary>Saves the certificates that are better than those in the files.</summary>
     /// <param name="key">The <see cref="MachineRecord.Key"/> of this machine.</param>
@@ -74,8 +86,9 @@ internal sealed class CertificateFiles(MachineDirectory directory)
             using var authority = Parse(ReadAuthority(), directory.AuthorityFile);
             if (!IsOwn(certificate))
                 throw new CertificateException($"the new {name}.crt is not from this cluster, or not for this machine");
-            if (present is null || Judge(name, old => !IsOwn(old) || CertificateDates.IsBetter(certificate, old, issued, now)))
-                directory.Replace(FileOf(name), pem);
+            var isKept = present is not null && CertificateDamage.IsIssued(directory, FileOf(name))
+                && Judge(name, old => IsOwn(old) && !CertificateDates.IsBetter(certificate, old, issued, now));
+            if (!isKept) directory.Replace(FileOf(name), pem);
 
             bool IsOwn(X509Certificate2 one) => KeyHash.Of(one.PublicKey) == key && Issuers.HasIssued(authority, one);
         }
@@ -92,18 +105,23 @@ internal sealed class CertificateFiles(MachineDirectory directory)
         directory.Replace(FileOf(Machine), issued.Certificates[Machine]);
     }
 
-    /// <summary>Saves the list unless the files have a later one.</summary>
+    /// <summary>Saves the list unless the files have a later one that is intact.</summary>
     public void Install(RevocationRecord revoked)
     {
-        if (File.Exists(RevokedFile) && ReadRevoked().Number > revoked.Number) return;
+        if (FindRevoked()?.Number > revoked.Number) return;
 
+        directory.WriteJson(RevokedFile, revoked, CertificateJson.Default.RevocationRecord);
         directory.Replace(directory.RevocationFile, revoked.List.Span);
-        directory.Replace(RevokedFile, ClusterJson.Write(revoked, CertificateJson.Default.RevocationRecord));
     }
+
+    /// <summary>Writes the list for etcd again if it is damaged, or a crash has left the one before.</summary>
+    /// <inheritdoc cref="ReadRevoked" path="/exception"/>
+    public void RepairRevocationList() => directory.Replace(directory.RevocationFile, ReadRevoked().List.Span);
 
     /// <exception cref="StartException">The file is damaged.</exception>
     public RevocationRecord ReadRevoked() => ClusterJson.Read(
-        "revoked.json", new ControlValue(0, File.ReadAllText(RevokedFile)), CertificateJson.Default.RevocationRecord, directory.Root);
+        "revoked.json", new ControlValue(0, MachineDirectory.ReadJson(RevokedFile)), CertificateJson.Default.RevocationRecord,
+        directory.Root);
 
     /// <summary>
     /// Replaces certificates that have expired while the machine was switched off, or are about to. Without valid ones, it could not
@@ -112,7 +130,8 @@ internal sealed class CertificateFiles(MachineDirectory directory)
     /// <returns>Whether they were replaced.</returns>
     public bool RenewIfExpired(MachineRecord own, ClusterSecret secret, DateTimeOffset now)
     {
-        var names = Names.Where(name => File.Exists(FileOf(name))).ToList();
+        // The certificate of a former node stays in the directory, and its damage must not stop the machine.
+        var names = Names.Where(name => File.Exists(FileOf(name)) && CertificateDamage.IsIssued(directory, FileOf(name))).ToList();
         if (names.All(name => Judge(name, present => CertificateDates.IsUsable(present, now)))) return false;
 
         using var authority = OpenAuthority(secret);
@@ -146,6 +165,22 @@ internal sealed class CertificateFiles(MachineDirectory directory)
             throw new CertificateException($"{source}: {error.Message}", error);
         }
     }
+
+    private RevocationRecord? FindRevoked()
+    {
+        try
+        {
+            return File.Exists(RevokedFile) ? ReadRevoked() : null;
+        }
+        catch (StartException)
+        {
+            // It is damaged, so the caller replaces it.
+            return null;
+        }
+    }
+
+    private IEnumerable<string> ListCertificates(MachineRecord own) =>
+        [FileOf(Machine), .. own.Nodes.Select(node => FileOf(NameOf(node))), .. own.Witness ? [] : (string[])[FileOf(Gateway)]];
 
     private string FileOf(string name) => Path.Combine(directory.Root, name + ".crt");
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Gateway.Cluster;
 using Gateway.Replication.Control;
 using Gateway.Replication.Control.Etcd;
 
@@ -27,12 +26,14 @@ internal sealed class EtcdFiles(MachineDirectory directory)
         ? [.. Directory.EnumerateDirectories(directory.EtcdDirectory, AsidePrefix + "*").OrderByDescending(NumberOf)]
         : [];
 
-    /// <exception cref="StartException">The file cannot be read.</exception>
+    /// <exception cref="StartException">The file is damaged or cannot be read.</exception>
     public EtcdMemory? ReadMemory()
     {
         try
         {
-            return File.Exists(MemoryFile) ? JsonSerializer.Deserialize(File.ReadAllText(MemoryFile), EtcdJson.Default.EtcdMemory) : null;
+            return File.Exists(MemoryFile)
+                ? JsonSerializer.Deserialize(MachineDirectory.ReadJson(MemoryFile), EtcdJson.Default.EtcdMemory)
+                : null;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
         {
@@ -41,7 +42,7 @@ internal sealed class EtcdFiles(MachineDirectory directory)
     }
 
     /// <exception cref="IOException">The disk is full or broken.</exception>
-    public void Save(EtcdMemory memory) => directory.Replace(MemoryFile, ClusterJson.Write(memory, EtcdJson.Default.EtcdMemory) + "\n");
+    public void Save(EtcdMemory memory) => directory.WriteJson(MemoryFile, memory, EtcdJson.Default.EtcdMemory);
 
     /// <summary>Null if the member's database has none or cannot be read. etcd must not run.</summary>
     public Version? ReadClusterVersion()

@@ -113,11 +113,30 @@ public sealed class LastMachineTests
             File.Move(file + ".lost", file);
         }
 
+        foreach (var name in (string[])["machine.crt", "machine.json"])
+        {
+            var file = Path.Combine(machines.DataOf(machine), "machine", name);
+            var intact = FlipBit(file);
+            Assert.That((await machines.TryAsync(machine, "up")).Output, Does.Contain($"{file} is damaged: restore it"));
+            File.WriteAllBytes(file, intact);
+        }
+
+        var revocations = Path.Combine(machines.DataOf(machine), "machine/revoked.crl");
+        var list = FlipBit(revocations);
         machines.PowerOn(machine);
         var isAdvised = await Poll.UntilAsync(
             async () => (await machines.TryAsync(machine, "status")).Output.Contains("start m1, m3", StringComparison.Ordinal), LabMachines.StepMax);
         Assert.That(isAdvised, Is.True, () => machines.Tails);
         machines.PowerOff(machine);
+        Assert.That(File.ReadAllBytes(revocations), Is.EqualTo(list));
+    }
+
+    // Returns the bytes from before.
+    private static byte[] FlipBit(string file)
+    {
+        var intact = File.ReadAllBytes(file);
+        File.WriteAllBytes(file, [.. intact[..200], (byte)(intact[200] ^ 1), .. intact[201..]]);
+        return intact;
     }
 
     /// <summary>A command that prints the HTTP status which the CSI driver's token gets.</summary>
