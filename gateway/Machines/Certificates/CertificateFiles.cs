@@ -1,3 +1,4 @@
+using System.Numerics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Gateway.Cluster;
@@ -105,10 +106,11 @@ internal sealed class CertificateFiles(MachineDirectory directory)
         directory.Replace(FileOf(Machine), issued.Certificates[Machine]);
     }
 
-    /// <summary>Saves the list unless the files have a later one that is intact.</summary>
+    /// <summary>Saves the list unless the files have a later one.</summary>
+    /// <exception cref="StartException">The record of the later one is damaged.</exception>
     public void Install(RevocationRecord revoked)
     {
-        if (FindRevoked()?.Number > revoked.Number) return;
+        if (HasListAfter(revoked.Number)) return;
 
         directory.WriteJson(RevokedFile, revoked, CertificateJson.Default.RevocationRecord);
         directory.Replace(directory.RevocationFile, revoked.List.Span);
@@ -166,15 +168,29 @@ internal sealed class CertificateFiles(MachineDirectory directory)
         }
     }
 
-    private RevocationRecord? FindRevoked()
+    private bool HasListAfter(long number)
     {
         try
         {
-            return File.Exists(RevokedFile) ? ReadRevoked() : null;
+            return File.Exists(RevokedFile) && ReadRevoked().Number > number;
         }
         catch (StartException)
         {
-            // It is damaged, so the caller replaces it.
+            // The record is damaged, but the list for etcd has its number too. An earlier list would let removed machines in again.
+            if (FindListNumber() > number) throw;
+            return false;
+        }
+    }
+
+    private BigInteger? FindListNumber()
+    {
+        try
+        {
+            CertificateRevocationListBuilder.Load(File.ReadAllBytes(directory.RevocationFile), out var number);
+            return number;
+        }
+        catch (Exception error) when (error is CryptographicException or FileNotFoundException)
+        {
             return null;
         }
     }

@@ -81,6 +81,22 @@ public sealed class LostMachineFileTests
     }
 
     [Test]
+    public void An_earlier_list_does_not_replace_a_damaged_record_of_revocations()
+    {
+        var (file, files) = (Path.Combine(Member.Root, "revoked.json"), _cluster.FilesOf("b"));
+        var earlier = files.ReadRevoked();
+        using var authority = files.OpenAuthority(InvitingCluster.Secret);
+        var later = authority.Revoke(earlier, [new RevokedMachine("c", "its key", [])], _cluster.Time.GetUtcNow());
+        files.Install(later);
+        File.WriteAllBytes(file, Flip(File.ReadAllBytes(file), 807));
+
+        Assert.That(() => files.Install(earlier), Throws.TypeOf<StartException>().With.Message.Contains($"{file} is damaged"));
+        Assert.That(File.ReadAllBytes(Member.RevocationFile), Is.EqualTo(later.List.ToArray()));
+        files.Install(later);
+        Assert.That(files.ReadRevoked().Keys, Is.EquivalentTo(later.Keys));
+    }
+
+    [Test]
     public void The_damaged_certificate_of_a_former_node_is_ignored()
     {
         File.WriteAllText(Path.Combine(Member.Root, "node7.crt"), "damaged");
