@@ -4,10 +4,10 @@ namespace Gateway.Tests.Model;
 /// Two users and an administrator take random steps over NFS, SMB and the API, and a model says what each must get. <c>MODEL_SEEDS</c>
 /// chooses other seeds: <c>7</c>, <c>100-199</c>, or <c>7,100-199</c>.
 /// </summary>
-[Parallelizable(ParallelScope.Children)]
+/// <remarks>The seeds run one after another. Each keeps a core busy, so together they would reach the time limit of a test.</remarks>
 public sealed class ModelTests
 {
-    /// <summary>The first four, and those that have found a fault. Eight run at the same time, so a ninth would double the time.</summary>
+    /// <summary>The first four, and those that have found a fault.</summary>
     private const string UsualSeeds = "1-4,6-7,17,36";
 
     private static IEnumerable<int> Seeds() => Dice.ReadSeeds(UsualSeeds);
