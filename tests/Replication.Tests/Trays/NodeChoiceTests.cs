@@ -12,7 +12,8 @@ public sealed class NodeChoiceTests
         for (var seed = 0; seed < 50; seed++) Assert.That(new NodeChoice(map, new Random(seed)).Choose(Protection.Copies(3), [], 3, _ => 0), Does.Contain("n3").And.Contain("n4"));
     }
 
-    [Test]
+    // It computes for seconds on one thread, which gets little of a busy core beside the many threads of other tests.
+    [Test, NonParallelizable]
     public void A_hundred_unequal_disks_fill_evenly_and_a_tray_stays_among_neighbours()
     {
         var random = new Random(1);
