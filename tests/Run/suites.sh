@@ -30,13 +30,16 @@ scripts() {
   step scripts shellcheck --check-sourced .ci/run "${files[@]}"
 }
 
-# unit [NAME]: the unit suites, or the tests whose names contain NAME. A plain ./test leaves the slow ones to the gate.
+# unit [NAME]: the unit suites, or the tests whose names contain NAME. A plain ./test leaves the slow ones to the gate, and the gate
+# leaves most seeds of the models to their own part.
 unit() {
   local name=${1:-} project filter
   filter=${name:+(FullyQualifiedName~$name|Name~$name)}
   if [ "$command" = basics ]; then
     local -x MODEL_SEEDS=${MODEL_SEEDS:-1}
     filter='TestCategory!=Slow'
+  elif [ "$command" = gate ]; then
+    local -x MODEL_SEEDS=${MODEL_SEEDS:-1-2}
   fi
   local -x DOTNET_EnableWriteXorExecute=0
   need_packages "${packages_unit[@]}" || failed=$((failed + 1))
@@ -48,6 +51,8 @@ unit() {
   [ -z "$name" ] || suite Simulation "$filter"
   any_name=
 }
+
+model_seeds() { suite Gateway.Tests 'FullyQualifiedName~.Model.' model-seeds; }
 
 # repeat TIMES: finds the tests that fail now and then. The first failure ends it, so its logs stay.
 repeat() {

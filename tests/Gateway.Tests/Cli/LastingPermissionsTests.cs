@@ -6,6 +6,7 @@ using Gateway.SmbClient;
 namespace Gateway.Tests.Cli;
 
 /// <summary>What was closed stays closed through ordinary changes (ADR 56).</summary>
+[Category("Slow")]
 public sealed class LastingPermissionsTests : OfficeFixture
 {
     private const string SalesOnly = "ann write, bob write, carl none, dora none";

@@ -12,6 +12,7 @@ using NodeOptions = Gateway.Settings.NodeOptions;
 namespace Gateway.Tests.Cli;
 
 /// <summary>Disasters of separate gateways and nodes. Node 2 is a witness.</summary>
+[Category("Slow")]
 public sealed class RecoverClusterTests : DisasterFixture
 {
     private int[] _ports = [];

@@ -4,6 +4,7 @@ using Gateway.Replication.Quorum;
 namespace Gateway.Tests.Cli;
 
 /// <summary><c>up</c> loses two of its three nodes.</summary>
+[Category("Slow")]
 public sealed class RecoverFromTests : DisasterFixture
 {
     [Test]

@@ -5,6 +5,7 @@ namespace Gateway.Tests.Model;
 /// chooses other seeds: <c>7</c>, <c>100-199</c>, or <c>7,100-199</c>.
 /// </summary>
 /// <remarks>The seeds run one after another. Each keeps a core busy, so together they would reach the time limit of a test.</remarks>
+[Category("Slow")]
 public sealed class ModelTests
 {
     /// <summary>The first four, and those that have found a fault.</summary>

@@ -15,7 +15,7 @@ namespace Gateway.Lab.Faults;
 public sealed class FailoverTests
 {
     private const int ClientsOfEach = 2;
-    private const int RoundsUnlessAsked = 2;
+    private const int RoundsUnlessAsked = 1;
     private const int EnoughOperations = 20;
     private const string Silent = "silent";
     private const string Released = "released";

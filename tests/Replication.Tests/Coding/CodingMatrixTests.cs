@@ -4,6 +4,7 @@ namespace Gateway.Replication.Tests.Coding;
 
 /// <summary>Runs once for each kernel that this processor has.</summary>
 [TestFixtureSource(nameof(Kernels))]
+[Category("Slow")]
 public sealed class CodingMatrixTests(string name)
 {
     private static readonly string[] Kernels = [.. CodingMatrix.Kernels.Select(kernel => $"{kernel}")];

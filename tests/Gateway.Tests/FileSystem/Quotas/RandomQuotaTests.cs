@@ -4,6 +4,7 @@ using Gateway.FileSystem.Tables;
 namespace Gateway.Tests.FileSystem.Quotas;
 
 /// <summary>Random operations while quotas come and go, compared with what a client finds by walking the tree.</summary>
+[Category("Slow")]
 public sealed class RandomQuotaTests : QuotaFixture
 {
     [Test]

@@ -7,6 +7,7 @@ namespace Gateway.Tests.FileSystem.Restores;
 
 /// <summary>Restores of files from history.</summary>
 [TestFixture]
+[Category("Slow")]
 public sealed class TreeRestoreTests : QuotaFixture
 {
     [Test]

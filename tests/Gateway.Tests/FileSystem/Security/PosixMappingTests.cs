@@ -5,6 +5,7 @@ using static Gateway.Tests.FileSystem.Security.Descriptors;
 namespace Gateway.Tests.FileSystem.Security;
 
 /// <summary>POSIX ACLs and descriptors grant the same users the same rights, whichever was set.</summary>
+[Category("Slow")]
 internal sealed class PosixMappingTests
 {
     private const uint Uid = 1000;

@@ -13,6 +13,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Gateway.Tests.Machines.Joining;
 
 /// <summary>The cluster's side of a change of address. The witness <c>w</c> asks for it.</summary>
+[Category("Slow")]
 public sealed class AddressChangeTests
 {
     private InvitingCluster _cluster = null!;
