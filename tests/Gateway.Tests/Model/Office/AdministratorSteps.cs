@@ -1,4 +1,5 @@
 using Gateway.Tests.Model.Clients;
+using Gateway.Tests.Model.Rules;
 
 namespace Gateway.Tests.Model.Office;
 
@@ -69,7 +70,7 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
     public List<Item> AddShare()
     {
         var old = Random.Pick(Plan.Tops.Where(top => !office.Shares.ContainsKey(top.Name)));
-        if (old is null && Plan.Tops.Count() == 3) return [];
+        if (old is null && Plan.Tops.Count() >= 3) return [];
 
         var (top, list) = (old ?? new Item(office.NewName("Share"), null, IsFolder: true), PickList());
         var share = new { top.Name, directory = old is null ? "" : top.Name };
@@ -79,6 +80,30 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
         office.Order($"POST {Volume}/shares", request);
         (office.Plan, office.Shares[top.Name]) = (Plan.With(top).Replaced(top, list), Level.None);
         return Finish(top);
+    }
+
+    /// <summary>Root copies a folder from a Samba server, with its modes, and its share is imported.</summary>
+    public List<Item> Import()
+    {
+        if (Plan.Tops.Count() >= 4) return [];
+
+        var (name, there) = (office.NewName("Share"), PickList().With(AccessList.Everyone, null));
+        var writers = there.NamesWith(Level.Write);
+
+        // Samba lets a user write who is on the write list by any name.
+        var list = office.Desks.Select(desk => desk.Member).Where(one => there.Entries.ContainsKey(one.Name) && one.Groups.Any(writers.Contains))
+            .Aggregate(there, (all, one) => all.With(one.Name, Level.Write));
+        var (top, closed) = (new Item(name, null, IsFolder: true, list), new Item(office.NewName("folder"), name, IsFolder: true, AccessList.Empty));
+        Item[] items = [top, closed, new(office.NewName("file"), name, IsFolder: false), new(office.NewName("file"), name, IsFolder: false, AccessList.Empty)];
+        office.Report.Step($"import {name} {there} with {string.Join(", ", items.Skip(1).Select(item => item.Name))}");
+        Copy(items);
+
+        var smbConf = $"[{name}]\npath = /srv/{name}\nvalid users = {Spell(there.Entries.Keys)}\nwrite list = {Spell(writers)}\n";
+        office.Order($"POST {Volume}/import", new { smbConf, root = "/srv" });
+        office.Shares[name] = Level.None;
+        return Finish(top);
+
+        static string Spell(IEnumerable<string> names) => string.Join(' ', names.Select(one => AccessList.Groups.Contains(one) ? "@" + one : one));
     }
 
     public List<Item> RemoveShare()
@@ -153,6 +178,19 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
     }
 
     private static int[] GidsOf(Member member) => [.. member.Groups.Select(group => FirstGid + AccessList.Groups.ToList().IndexOf(group))];
+
+    // Only the users of the share kept others out, except from what only root may open.
+    private void Copy(IEnumerable<Item> items)
+    {
+        using var root = office.Gateway.Mount("/files", "", Person.Admin);
+        foreach (var item in items)
+        {
+            office.Plan = Plan.With(item);
+            var mode = item.Own is { Entries.IsEmpty: true } ? 0b111_000_000u : 0b111_111_111u;
+            if (item.IsFolder) root.MakeDirectory(Plan.PathOf(item), mode);
+            else root.Write(Plan.PathOf(item), new Content(1, Content.HeadBytes), mode & 0b110_110_110);
+        }
+    }
 
     private List<string> PickGroups() => [.. AccessList.Groups.Where(_ => Random.Chance(45))];
 

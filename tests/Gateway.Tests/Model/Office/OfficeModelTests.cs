@@ -1,10 +1,10 @@
 namespace Gateway.Tests.Model.Office;
 
 /// <summary>
-/// A year of an office: accounts, shares and lists change, and files are moved and restored. After each step, SMB, NFS, the API and
+/// A year of an office: accounts, shares and lists change, and files are imported, moved and restored. After each step, SMB, NFS, the API and
 /// <c>permission explain</c> must agree with what the administrator meant. <c>MODEL_SEEDS</c> chooses other seeds.
 /// </summary>
-[Parallelizable(ParallelScope.Children)]
+/// <inheritdoc cref="ModelTests" path="/remarks"/>
 public sealed class OfficeModelTests
 {
     private const string UsualSeeds = "1-4";
@@ -38,7 +38,7 @@ public sealed class OfficeModelTests
         [
             (2, admin.Hire), (4, admin.Regroup), (1, admin.Dismiss), (3, admin.AddShare), (2, admin.RemoveShare), (3, admin.AdmitGuests),
             (7, admin.ChangeShare), (4, admin.Reconsider), (4, admin.ChangeFolder), (7, admin.Close), (2, admin.Inherit), (5, admin.TakeSnapshot),
-            (14, users.MakeFile), (8, users.MakeFolder), (10, users.Move), (4, users.Delete), (8, users.Restore),
+            (14, users.MakeFile), (8, users.MakeFolder), (10, users.Move), (4, users.Delete), (8, users.Restore), (3, admin.Import),
         ];
         var steps = weighted.SelectMany(one => Enumerable.Repeat(one.Step, one.Weight)).ToList();
 
