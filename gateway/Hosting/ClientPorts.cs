@@ -39,7 +39,7 @@ internal static class ClientPorts
         {
             Try(PortUse.Nfs, options.NfsPort, SocketType.Stream, SocketType.Dgram);
             if (options.Smb.Port is > 0 and var smb) Try(PortUse.Smb, smb, SocketType.Stream);
-            if (options.Portmap) Try(PortUse.Portmap, PortmapProtocol.Port, SocketType.Stream, SocketType.Dgram);
+            if (options.Portmap == true) Try(PortUse.Portmap, PortmapProtocol.Port, SocketType.Stream, SocketType.Dgram);
         }
         catch (StartException problem) when (options.Id is not null)
         {

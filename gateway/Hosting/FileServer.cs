@@ -54,7 +54,7 @@ internal sealed class FileServer(
     /// <inheritdoc cref="ProtocolServer.GroupNames"/>
     public Func<IReadOnlyDictionary<string, uint>>? GroupNames { private get; init; }
 
-    /// <summary>Lists the background work of the volumes.</summary>
+    /// <summary>Lists the background work of the volumes and protocols.</summary>
     public BackgroundLoops Loops { private get; init; } = new(time, loggers.CreateLogger<FileTree>());
 
     /// <inheritdoc cref="FileTreeOptions.Allows"/>
@@ -462,6 +462,7 @@ internal sealed class FileServer(
         var created = new ProtocolServer(_options, secret, users, time, loggers)
         {
             ShareMissed = NoteMissedShare,
+            Loops = Loops,
             Audit = Audit,
             TlsIdentities = TlsIdentities,
             GroupNames = GroupNames,

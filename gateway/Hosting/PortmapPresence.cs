@@ -11,82 +11,96 @@ using Microsoft.Extensions.Logging;
 namespace Gateway.Hosting;
 
 /// <summary>
-/// Lets a plain <c>mount</c> find this gateway. Registers it with the rpcbind of this machine if one runs. With <c>--portmap</c>
-/// the gateway answers on port 111 itself.
+/// Lets a plain <c>mount</c> find this gateway. It answers on port 111 if it can, and otherwise stays registered with the rpcbind of this
+/// machine, which may start, restart or stop at any time (ADR 4).
 /// </summary>
 internal sealed class PortmapPresence : IAsyncDisposable
 {
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan UnregisterTimeout = TimeSpan.FromSeconds(1);
 
-    private readonly RpcbindRegistration? _registration;
-    private readonly RpcConnectionHandler? _connections;
-    private readonly ClientPort? _stream;
-    private readonly RpcDatagramEndpoint? _datagrams;
+    private readonly GatewayOptions _options;
+    private readonly Func<Task<PortmapServer>> _listen;
+    private readonly RpcbindRegistration _registration;
+    private readonly BackgroundLoop _loop;
+    private readonly ILogger _logger;
+    private volatile PortmapServer? _server;
+    private bool _wasFree;
 
-    private PortmapPresence(RpcbindRegistration registration) => _registration = registration;
-
-    private PortmapPresence(RpcConnectionHandler connections, ClientPort stream, RpcDatagramEndpoint datagrams) =>
-        (_connections, _stream, _datagrams) = (connections, stream, datagrams);
+    private PortmapPresence(
+        GatewayOptions options, IReadOnlyList<IRpcProgram> programs, GatewayMetrics metrics, BackgroundLoops loops, ILoggerFactory loggers)
+    {
+        var services = PortmapService.Of(programs, options.NfsPort);
+        (_options, _logger) = (options, loggers.CreateLogger<PortmapPresence>());
+        _listen = () => PortmapServer.StartAsync(EndPointOf(options), services, metrics, loops.Time, loggers);
+        _registration = new RpcbindRegistration(services, options.Listen, loggers.CreateLogger<RpcbindRegistration>());
+        _loop = new BackgroundLoop("register with the port mapper", loops, _logger);
+    }
 
     /// <summary>Whether a plain <c>mount</c> finds this gateway.</summary>
-    public bool LeadsHere => _registration is null || _registration.IsComplete;
+    public bool LeadsHere => _server is not null || _registration.IsComplete;
+
+    /// <summary>Whether a gateway with these options would take port 111 now.</summary>
+    /// <remarks>One on another NFS port is usually the second server of its machine, and leaves the port to the first.</remarks>
+    public static bool CanAnswer(GatewayOptions options) => (options.Portmap ?? options.NfsPort == PortUse.Nfs.UsualPort)
+        && PortUse.IsFree(EndPointOf(options), SocketType.Stream);
 
     /// <exception cref="StartException">With <c>--portmap</c>: port 111 is in use or not allowed.</exception>
     public static async Task<PortmapPresence> StartAsync(
         GatewayOptions options,
         IReadOnlyList<IRpcProgram> programs,
         GatewayMetrics metrics,
-        TimeProvider time,
+        BackgroundLoops loops,
         ILoggerFactory loggers,
         CancellationToken stop)
     {
-        var services = PortmapService.Of(programs, options.NfsPort);
-        if (options.Portmap) return await AnswerAsync(options, services, metrics, time, loggers);
-
-        var registration = new RpcbindRegistration(
-            services, options.Listen, loggers.CreateLogger<RpcbindRegistration>());
-        await registration.RegisterAsync(stop);
-        return new PortmapPresence(registration);
+        var presence = new PortmapPresence(options, programs, metrics, loops, loggers);
+        await presence.StartAsync(stop);
+        return presence;
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (_registration is not null)
-        {
-            using var timeout = new CancellationTokenSource(UnregisterTimeout);
-            await _registration.UnregisterAsync(timeout.Token);
-        }
-
-        if (_datagrams is not null) await _datagrams.DisposeAsync();
-        if (_stream is not null) await _stream.DisposeAsync();
-        _connections?.Dispose();
+        await _loop.DisposeAsync();
+        using var timeout = new CancellationTokenSource(UnregisterTimeout);
+        await _registration.UnregisterAsync(timeout.Token);
+        if (_server is not null) await _server.DisposeAsync();
     }
 
-    private static async Task<PortmapPresence> AnswerAsync(
-        GatewayOptions options,
-        IReadOnlyList<PortmapService> services,
-        GatewayMetrics metrics,
-        TimeProvider time,
-        ILoggerFactory loggers)
-    {
-        var logger = loggers.CreateLogger<RpcConnectionHandler>();
-        IRpcProgram[] programs = [new PortmapProgram(new PortmapRegistry(services), time)];
-        var limits = new RpcLimits { ConnectionsMax = 1024 };
+    private static IPEndPoint EndPointOf(GatewayOptions options) => new(options.Listen, PortmapProtocol.Port);
 
-        // The port mapper has its own memory for its small messages, so that clients need not wait for transfers to find the port.
-        var memory = new TransferMemory();
-        var connections = new RpcConnectionHandler(programs, limits, memory, metrics, time, logger);
-        var listen = new IPEndPoint(options.Listen, PortmapProtocol.Port);
-        var stream = ClientPort.Listen(PortUse.Portmap, listen, connections.ServeAsync, loggers);
+    // The port comes first: an rpcbind that did not get it still takes registrations on its local socket, but no client can ask it.
+    private async Task StartAsync(CancellationToken stop)
+    {
+        if (_options.Portmap == true) _server = await _listen();
+        if (_server is not null || (CanAnswer(_options) && await TryAnswerAsync())) return;
+
+        await _registration.RegisterAsync(stop);
+        _loop.Start(LookAsync, Period);
+    }
+
+    private async Task<TimeSpan> LookAsync(CancellationToken stop)
+    {
+        // An rpcbind that is only restarting must get its port back, so the port must be free twice in a row.
+        var isFree = CanAnswer(_options);
+        if (isFree && _wasFree && await TryAnswerAsync()) return BackgroundLoop.Finished;
+
+        _wasFree = isFree;
+        await _registration.RegisterAsync(stop);
+        return Period;
+    }
+
+    private async Task<bool> TryAnswerAsync()
+    {
         try
         {
-            var state = new RpcServerState(new RpcPrograms(programs, metrics), limits, memory, metrics, time, logger);
-            return new PortmapPresence(connections, stream, new RpcDatagramEndpoint(state, listen));
+            _server = await _listen();
+            return true;
         }
-        catch (SocketException error)
+        catch (StartException problem)
         {
-            await stream.DisposeAsync();
-            throw PortUse.Portmap.Refusal(listen, error);
+            _logger.PortmapNotAnswered(problem.Message);
+            return false;
         }
     }
 }

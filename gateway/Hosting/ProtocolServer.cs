@@ -98,6 +98,8 @@ internal sealed class ProtocolServer : IAsyncDisposable
     /// </summary>
     public Action<string, IPAddress>? ShareMissed { private get; init; }
 
+    public required BackgroundLoops Loops { get; init; }
+
     public AuditTrail? Audit { private get; init => _security.Reports.Audit = field = value; }
 
     /// <inheritdoc cref="RpcTls.Identities"/>
@@ -208,7 +210,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
         await _endpoint!.DisposeAsync();
         ListenForNfs();
         if (_smb is not null) await _smb.MoveAsync(_options, _loggers);
-        _portmap = await PortmapPresence.StartAsync(_options, Programs, Metrics, _time, _loggers, CancellationToken.None);
+        _portmap = await PortmapPresence.StartAsync(_options, Programs, Metrics, Loops, _loggers, CancellationToken.None);
     }
 
     private void ListenForNfs()
@@ -226,7 +228,7 @@ internal sealed class ProtocolServer : IAsyncDisposable
         if (_smb is not null && GroupNames is not null) _smb.Server.GroupNames = GroupNames;
         if (_options.IsRehearsal) return;
 
-        _portmap = await PortmapPresence.StartAsync(_options, Programs, Metrics, _time, _loggers, cancellation);
+        _portmap = await PortmapPresence.StartAsync(_options, Programs, Metrics, Loops, _loggers, cancellation);
     }
 
     // Clients that have restarted report it by datagram, and macOS asks for its locks so.

@@ -48,6 +48,9 @@ internal sealed record ReadyNote
     /// <inheritdoc cref="GatewayOptions.CommandOf"/>
     public required Func<string, string> Command { get; init; }
 
+    /// <inheritdoc cref="NetworkChoice.Advise"/>
+    public required string NetworkAdvice { get; init; }
+
     /// <summary>Describes the first volume, or another one that is served here. Returns null if none is served.</summary>
     public static async Task<ReadyNote?> TryMakeAsync(
         GatewayOptions options, FileServer server, GatewayVolumes volumes, KnownUsers users, string? firstPassword)
@@ -71,6 +74,7 @@ internal sealed record ReadyNote
                 .ThenBy(user => user.Uid).FirstOrDefault()?.Name,
             FirstPassword = firstPassword,
             Command = options.CommandOf,
+            NetworkAdvice = NetworkChoice.Advise(options),
         };
     }
 
@@ -91,7 +95,7 @@ internal sealed record ReadyNote
         if (IPAddress.IsLoopback(Nfs.Address))
         {
             note.AppendLine();
-            Append(note, $"Only this machine is served. To serve the network: --listen 0.0.0.0");
+            Append(note, $"Only this machine is served. To serve the network, {NetworkAdvice}");
         }
 
         return note.ToString().TrimEnd();
@@ -117,21 +121,24 @@ internal sealed record ReadyNote
 
     private void AppendNfs(StringBuilder note)
     {
-        foreach (var path in Exports) Append(note, $"  {MountCommand.Nfs(Place, path, ProtectedExports)}");
+        // The kernel of the server's own machine cannot take locks here (ADR 4).
+        var isLocal = IPAddress.IsLoopback(Nfs.Address);
+        foreach (var path in Exports)
+        {
+            var command = HasPortmap && !isLocal
+                ? MountCommand.NfsWithLocks(Place, path, ProtectedExports)
+                : MountCommand.Nfs(Place, path, ProtectedExports);
+            Append(note, $"  {command}");
+        }
+
         if (Exports.Count == 0) Append(note, $"It cannot be mounted over NFS, because it has no export. Claims need none.");
         note.AppendLine();
         if (Root is { } root) Append(note, $"{Writers(root)}");
-        if (Exports.Count == 0) return;
+        if (Exports.Count == 0 || isLocal) return;
 
-        if (!HasPortmap)
-        {
-            Append(note, $"Locks are local to each client. For locks between clients, run rpcbind on this machine or use --portmap.");
-            return;
-        }
-
-        note.AppendLine();
-        Append(note, $"With locks between clients:");
-        foreach (var path in Exports) Append(note, $"  {MountCommand.NfsWithLocks(Place, path, ProtectedExports)}");
+        note.AppendLine(HasPortmap
+            ? "To mount on this machine itself, add the option nolock."
+            : "No port mapper leads here, so clients must name the ports, and locks stay local. Run rpcbind, or --portmap as root.");
     }
 
     private void AppendSmb(StringBuilder note, IPEndPoint smb, string share)

@@ -42,11 +42,7 @@ internal sealed class FoundingChecks(GatewayParts gateway)
     {
         var given = wanted.Address is { } text ? Parse(text) : null;
         if (IPAddress.IsLoopback(options.Listen) && (given is null || !IPAddress.IsLoopback(given)))
-        {
-            throw OperationException.Conflict(
-                "this gateway serves only its own machine",
-                options.MayChooseNetwork ? $"run {options.CommandOf("setting network on")} first" : "start it with --listen 0.0.0.0");
-        }
+            throw OperationException.Conflict("this gateway serves only its own machine", NetworkChoice.Advise(options));
 
         if (HostAddresses.List().Any(known => known.IsService && known.Address.Equals(given)))
             throw OperationException.Invalid($"{given} is a service address, which moves: use a fixed address of this machine");

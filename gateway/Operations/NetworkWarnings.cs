@@ -1,6 +1,7 @@
 using System.Net;
 using Gateway.Hosting;
 using Gateway.Realms;
+using Gateway.Settings;
 
 namespace Gateway.Operations;
 
@@ -17,7 +18,7 @@ internal sealed class NetworkWarnings(GatewayParts gateway)
     {
         if (gateway.Users.Domain.Newest is not { Keytab: not null, Record: var domain }) return [];
         if (IPAddress.IsLoopback(gateway.Options.Listen))
-            return [DomainCheck.Warning("network", "only this machine is served", "run: nasgate setting set network on")];
+            return [DomainCheck.Warning("network", "only this machine is served", NetworkChoice.Advise(gateway.Options))];
 
         return DomainCheck.OfAnnounced(AnnouncedName, domain) is { } unknown ? [unknown] : [];
     }

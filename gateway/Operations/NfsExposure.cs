@@ -8,6 +8,9 @@ namespace Gateway.Operations;
 /// <summary>Finds exports that let whole networks past the permissions. NFSv3 trusts the user id that a computer sends.</summary>
 internal static class NfsExposure
 {
+    /// <summary>What follows when a gateway with the default export begins to serve the network.</summary>
+    public const string OfDefault = "Over NFS, every computer in a private network will be able to read and change all files, as root.";
+
     private const string Advice = "Name the computers that need NFS, or turn it off: nasgate setting set nfs";
 
     /// <summary>Null if there is none, or if the gateway does not serve NFS to other machines.</summary>

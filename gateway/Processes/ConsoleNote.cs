@@ -1,11 +1,12 @@
 using System.Net;
 using Gateway.Api;
 using Gateway.Api.Access;
+using Gateway.Operations;
 using Gateway.Users;
 
 namespace Gateway.Processes;
 
-/// <summary>The end of the start-up text: the name of the server, and how to open the console.</summary>
+/// <summary>The end of the start-up text: a warning of open exports, the name of the server, and how to open the console.</summary>
 internal static class ConsoleNote
 {
     /// <param name="isFirstStart">Adds a link that logs its user in as an administrator.</param>
@@ -18,8 +19,11 @@ internal static class ConsoleNote
         var how = isFirstStart
             ? "The link works once and expires in an hour"
             : $"{api.Gateway.Options.CommandOf("console")} prints a link that logs you in";
-        return $"{FoundAs(api)}{RemoteUse(api)}Open the console in a browser. {how}:\n  {api.LocalAddress}/{code}{network}";
+        return $"{Exposure(api)}{FoundAs(api)}{RemoteUse(api)}Open the console in a browser. {how}:\n  {api.LocalAddress}/{code}{network}";
     }
+
+    private static string Exposure(ApiParts api) =>
+        NfsExposure.Describe(api.Gateway.Options, api.Gateway.Server.Volumes) is { } text ? $"{PlainText.Of(text)}\n\n" : "";
 
     private static string FoundAs(ApiParts api) => api.Presence.LocalName is { } name
         ? $"Computers in this network find the server as {name}. To rename it: {api.Gateway.Options.CommandOf("setting set name NAME")}\n\n"
@@ -34,7 +38,7 @@ internal static class ConsoleNote
         var tunnel = "For a browser on another computer, run this there first: "
             + $"ssh -L {options.HttpPort}:127.0.0.1:{options.HttpPort} {Dns.GetHostName()}\n";
         return options.MayChooseNetwork && options.Https.Port != 0
-            ? $"{tunnel}Or serve the network: {options.CommandOf("setting network on")} && {options.CommandOf("console")}\n"
+            ? $"{tunnel}Or serve the network, and then run: {options.CommandOf("console")}\n"
             : tunnel;
     }
 }

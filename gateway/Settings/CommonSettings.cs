@@ -65,7 +65,8 @@ internal sealed class CommonSettings
         "the calling user, also through sudo; 1000 for root or a service");
 
     public Setting<bool> Portmap { get; } = new(
-        "portmap", "answer on port 111 instead of registering with rpcbind", "true or false", false, SettingParsers.Flag);
+        "portmap", "answer on port 111 instead of registering with rpcbind", "true or false", false, SettingParsers.Flag,
+        "if the port is free");
 
     /// <summary>The options at the end of the list of every command that starts a server.</summary>
     public IEnumerable<Option> ProcessOptions => [MetricsPort.Option, LogLevel.Option, LogOutput.Option, Config];

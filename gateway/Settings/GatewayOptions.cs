@@ -58,8 +58,8 @@ internal sealed record GatewayOptions
 
     public string AuditDirectory => Path.Combine(Process.DataDirectory, "audit");
 
-    /// <summary>Answer portmap requests on port 111 instead of registering with a running rpcbind.</summary>
-    public required bool Portmap { get; init; }
+    /// <summary>Whether to answer on port 111 instead of registering with rpcbind. Null: if the port can be used.</summary>
+    public required bool? Portmap { get; init; }
 
     /// <summary>The nodes. Empty for <c>up</c>, which starts its own, and when the control plane knows them.</summary>
     public required IReadOnlyList<NodeEndPoint> Nodes { get; init; }

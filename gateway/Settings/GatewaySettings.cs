@@ -32,7 +32,7 @@ internal sealed class GatewaySettings(CommonSettings common, Func<string, string
         NfsPort = common.NfsPort.Read(parse, sources),
         HttpPort = common.HttpPort.Read(parse, sources),
         ReadsByMajority = _majorityReads.Read(parse, sources),
-        Portmap = common.Portmap.Read(parse, sources),
+        Portmap = common.Portmap.IsSet(parse, sources) ? common.Portmap.Read(parse, sources) : null,
         Memory = _memory.Read(parse, sources),
         Nodes = nodes,
         MayAnnounce = true,

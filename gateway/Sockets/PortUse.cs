@@ -27,24 +27,17 @@ internal sealed record PortUse(string Purpose, string Setting, int UsualPort = 0
 
     public static PortUse Node { get; } = new("the node", "--listen");
 
-    /// <summary>The port mapper, whose port is fixed. Without <c>--portmap</c>, rpcbind on that port is told where NFS is.</summary>
+    /// <summary>The port mapper, whose port is fixed.</summary>
     public static PortUse Portmap { get; } = new("the port mapper", "", 111, "rpcbind");
+
+    /// <summary>Whether this process could use the port now.</summary>
+    public static bool IsFree(IPEndPoint listen, SocketType type) => FindError(listen, type) is null;
 
     /// <summary>Binds the port and releases it again, to find problems early.</summary>
     /// <exception cref="StartException">The port cannot be used.</exception>
     public void Try(IPEndPoint listen, SocketType type)
     {
-        using var socket = new Socket(listen.AddressFamily, type, type == SocketType.Stream ? ProtocolType.Tcp : ProtocolType.Udp);
-        try
-        {
-            // Binds without listening, so that nobody can connect meanwhile.
-            if (listen.AddressFamily == AddressFamily.InterNetworkV6) socket.DualMode = listen.Address.Equals(IPAddress.IPv6Any);
-            socket.Bind(listen);
-        }
-        catch (SocketException error)
-        {
-            throw Refusal(listen, error);
-        }
+        if (FindError(listen, type) is { } error) throw Refusal(listen, error);
     }
 
     /// <summary>Explains why the port cannot be used, and what to do.</summary>
@@ -66,6 +59,22 @@ internal sealed record PortUse(string Purpose, string Setting, int UsualPort = 0
     }
 
     private string Other => Setting.Length == 0 ? "Omit --portmap" : $"Choose another port with {Setting}";
+
+    private static SocketException? FindError(IPEndPoint listen, SocketType type)
+    {
+        using var socket = new Socket(listen.AddressFamily, type, type == SocketType.Stream ? ProtocolType.Tcp : ProtocolType.Udp);
+        try
+        {
+            // Binds without listening, so that nobody can connect meanwhile.
+            if (listen.AddressFamily == AddressFamily.InterNetworkV6) socket.DualMode = listen.Address.Equals(IPAddress.IPv6Any);
+            socket.Bind(listen);
+            return null;
+        }
+        catch (SocketException error)
+        {
+            return error;
+        }
+    }
 
     private string InUse(int port)
     {

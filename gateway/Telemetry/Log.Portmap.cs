@@ -16,4 +16,7 @@ internal static partial class Log
 
     [LoggerMessage(1103, LogLevel.Warning, "Request to rpcbind failed: {Reason}")]
     public static partial void RpcbindFailed(this ILogger logger, string reason);
+
+    [LoggerMessage(1104, LogLevel.Debug, "Leaving port 111 to another program: {Reason}")]
+    public static partial void PortmapNotAnswered(this ILogger logger, string reason);
 }

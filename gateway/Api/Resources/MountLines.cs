@@ -18,7 +18,7 @@ internal static class MountLines
         place = place with { Host = HostOfVisitor(call, volume.Name) ?? place.Host };
         var isLocal = IPAddress.TryParse(place.Host, out var address) && IPAddress.IsLoopback(address);
         var nfs = (isLocal ? volume.Exports : server.NetworkPathsOf(volume.Name)).Select(path => new MountLine(
-            "Linux", "NFS", path, protocols.IsInPortmap
+            "Linux", "NFS", path, protocols.IsInPortmap && !isLocal
                 ? MountCommand.NfsWithLocks(place, path, volume.ProtectedExports ?? [])
                 : MountCommand.Nfs(place, path, volume.ProtectedExports ?? [])));
         if (protocols.SmbAddress is not { Port: var port }) return [.. nfs];

@@ -1,15 +1,45 @@
+using System.Runtime.InteropServices;
+
 namespace Gateway.Cli.Calls;
 
 /// <summary>Asks a question that is answered with yes or no.</summary>
-internal static class Consent
+internal static partial class Consent
 {
+    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(50);
+
     /// <summary>A script may have the terminal as its input too, so all three streams count.</summary>
     public static bool IsOnTerminal => !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
+
+    /// <summary>The kernel stops a background job that reads its terminal.</summary>
+    public static bool IsInForeground => IsOnTerminal && ForegroundGroupOf(0) == ProcessGroup();
 
     /// <summary>Any other answer than yes is a no, and so is the end of the input.</summary>
     public static bool Ask(string question, TextReader input, TextWriter output)
     {
-        output.Write(PlainText.Of($"{question} [y/N] "));
-        return input.ReadLine()?.Trim().ToLowerInvariant() is "y" or "yes";
+        Prompt(question, output);
+        return IsYes(input.ReadLine());
     }
+
+    /// <summary>Asks on the terminal. Null if nobody has begun to answer in that time.</summary>
+    public static async Task<bool?> AskAsync(string question, TimeSpan patience, CancellationToken stop)
+    {
+        Prompt(question, Console.Error);
+        for (var wait = new BoundedWait(patience, LookAgain, TimeProvider.System); await wait.TryPauseAsync(stop);)
+        {
+            if (Console.KeyAvailable) return IsYes(await Task.Run(Console.ReadLine, stop).WaitAsync(stop));
+        }
+
+        Console.Error.WriteLine();
+        return null;
+    }
+
+    private static void Prompt(string question, TextWriter output) => output.Write(PlainText.Of($"{question} [y/N] "));
+
+    private static bool IsYes(string? answer) => answer?.Trim().ToLowerInvariant() is "y" or "yes";
+
+    [LibraryImport("libc", EntryPoint = "tcgetpgrp")]
+    private static partial int ForegroundGroupOf(int descriptor);
+
+    [LibraryImport("libc", EntryPoint = "getpgrp")]
+    private static partial int ProcessGroup();
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Gateway.Hosting;
 using Gateway.Protocol.Portmap;
 using Gateway.Settings;
 using Gateway.Sockets;
@@ -16,16 +17,18 @@ internal static class PortChecks
         yield return Try(PortUse.Administration, IPAddress.Loopback, options.HttpPort);
         yield return Try(PortUse.Nfs, options.Listen, options.NfsPort);
         if (options.Smb.Port != 0) yield return Try(PortUse.Smb, options.Listen, options.Smb.Port, SmbOptions.StandardPort);
-        if (options.Portmap) yield return Try(PortUse.Portmap, options.Listen, PortmapProtocol.Port);
+        if (options.Portmap == true) yield return Try(PortUse.Portmap, options.Listen, PortmapProtocol.Port);
         if (options.Process.MetricsPort is { } metrics) yield return Try(PortUse.Metrics, options.Listen, metrics);
         if (options.Https.Port != 0 && !IPAddress.IsLoopback(options.Listen))
             yield return Try(PortUse.Console, options.Listen, options.Https.Port, HttpsOptions.UsualPort);
     }
 
-    public static Finding CheckPortmap(GatewayOptions options) =>
-        options.Portmap || IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(one => one.Port == PortmapProtocol.Port)
+    public static Finding CheckPortmap(GatewayOptions options) => options.Portmap == true || PortmapPresence.CanAnswer(options)
+        || IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(one => one.Port == PortmapProtocol.Port)
             ? new(Verdict.Ok, "rpcbind", "a port mapper is available to NFS clients")
-            : new(Verdict.Warning, "rpcbind", "NFS locks are local to each client", "sudo apt-get install rpcbind, or --portmap");
+            : new(
+                Verdict.Warning, "rpcbind", "without a port mapper, NFS clients must name the ports, and their locks stay local",
+                "sudo apt-get install rpcbind, or --portmap as root");
 
     /// <param name="asked">Null if the gateway takes another port when the usual one is in use.</param>
     private static Finding Try(PortUse use, IPAddress address, int? asked, int usual = 0)

@@ -22,13 +22,14 @@ internal sealed class ServingCommands(CommonSettings common, Func<string, string
     {
         var command = GatewayCommand("up", "Start a gateway and its backend nodes in this process");
         foreach (var option in _nodes.OwnOptions) command.Options.Add(option);
-        command.SetAction((parse, stop) =>
+        command.SetAction(async (parse, stop) =>
         {
             var sources = common.OpenServerSources(parse, environment);
             var options = UpSettings.Read(parse, sources);
             var (count, witness) = _nodes.ReadOwn(parse, sources);
             command.WarnOfUnusedKeys(sources, "exports", "shares");
-            return UpProcess.RunAsync(options, count, witness, stop);
+            if (parse.GetValue(common.Listen.Option) is not null) await ListenConsent.RequireAsync(options, stop);
+            return await UpProcess.RunAsync(options, count, witness, stop);
         });
         return command;
     }

@@ -33,7 +33,7 @@ internal sealed class UpSettings(CommonSettings common, GatewaySettings gateway,
         if (new MachineDirectory(data).ReadIdentity() is { } member)
             sources = sources.WithDefaults(SharedSettings.For(member.Settings, member.Address));
         else if (FormerSettings.Read(data) is { } former)
-            sources = sources.WithDefaults(former);
+            sources = sources.WithDefaults(former.Where(SharedSettings.IsChosen).ToDictionary());
 
         // Everything that `up` creates is in one directory, so that it can be moved as a whole. The secret is there too, unless the
         // user names another file.

@@ -1,9 +1,7 @@
 using System.CommandLine;
-using Gateway.Alerts;
 using Gateway.Api;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
-using Gateway.Cli.Printing;
 using Gateway.Operations.Sharing;
 using Gateway.Users;
 
@@ -28,8 +26,8 @@ internal sealed class SettingCommands(Verbs verbs)
                 new SyslogCommand(verbs).Make(),
                 Switch("audit-reads", "Record reads in the audit trail too"),
                 SecondFactor(),
-                Switch("network", "Make nasgate up serve the network (on) or only this machine (off)"),
-                Nfs(),
+                new NetworkCommands(verbs).Network(),
+                new NetworkCommands(verbs).Nfs(),
                 Name(),
                 Switch("discovery", "Announce the server to Finder, Explorer and Linux desktops"),
                 Switch("balance", "Move volumes that have their own address between gateways, by load"),
@@ -79,7 +77,7 @@ internal sealed class SettingCommands(Verbs verbs)
             "webhook" => Plain(false),
             "audit-reads" => Plain(all.AuditsReads),
             "network" => Plain(all.ServesNetwork),
-            "nfs" => (Summarize(all.Nfs) != "off", all.Nfs, all.Nfs is null ? [] : Describe(all.Nfs)),
+            "nfs" => (Summarize(all.Nfs) != "off", all.Nfs, all.Nfs is null ? [] : NetworkCommands.Describe(all.Nfs)),
             "discovery" => Plain(all.Discovery),
             "balance" => Plain(all.Balances),
             "majority-reads" => Plain(all.MajorityReads),
@@ -117,31 +115,10 @@ internal sealed class SettingCommands(Verbs verbs)
     private Command Switch(string name, string description)
     {
         var state = Verbs.Argument("STATE", "on or off").AcceptOnlyFromAmong("on", "off");
-        return verbs.Change(name, description, [state], async run =>
-        {
-            await run.SendAsync($"PUT settings/{name}", new Switch(run.Get(state) == "on"));
-            if (name == "network" && (await run.AskAsync<Health>($"GET health")).Warning is { } warning) SharingText.Warn([warning]);
-        });
-    }
-
-    private Command Nfs()
-    {
-        var clients = Verbs.Argument("ADDRESS,…", "the computers, whose root is squashed; or off for only this machine");
-        return verbs.Make("nfs", "Choose the computers that may mount whole volumes over NFS", [clients, verbs.Json], async run =>
-        {
-            var choice = new NfsChoice(run.Get(clients) == "off" ? [] : run.Get(clients).Split(',', StringSplitOptions.TrimEntries));
-            var report = await run.AskAsync<NfsReport>($"PUT settings/nfs", choice);
-            run.Report(report, Describe(report));
-        });
+        return verbs.Change(name, description, [state], run => run.SendAsync($"PUT settings/{name}", new Switch(run.Get(state) == "on")));
     }
 
     private static string Summarize(NfsReport? report) => report is null or { Clients: [], OtherExports: [] }
         ? "off"
         : string.Join(", ", report.Clients.Concat(report.OtherExports.Select(path => $"the clients of {path}")));
-
-    private static IEnumerable<string> Describe(NfsReport report) =>
-    [
-        $"NFS clients of the volumes' own exports: {string.Join(", ", report.Clients.Prepend("this machine"))}",
-        .. report.OtherExports.Select(path => $"the export {path} has clients of its own; see nasgate export list"),
-    ];
 }

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using Gateway.Nfs.Rpc;
+using Gateway.Protocol.Nfs3;
+using Gateway.Protocol.Nlm4;
 using Gateway.Protocol.Nsm;
 using Gateway.Protocol.Portmap;
 using Gateway.Protocol.Rquota;
@@ -13,8 +15,8 @@ namespace Gateway.Nfs.Portmap;
 /// <summary>Registers our programs with this machine's rpcbind, and unregisters them at shutdown.</summary>
 /// <remarks>
 /// rpcbind lets only this machine register: over its local socket, or over loopback TCP from a reserved port. A program that another
-/// responsive server has registered is left alone: a machine that is a client too has its own status monitor and lock manager. Threading:
-/// one call at a time.
+/// responsive server has registered is left alone: a machine that is a client too has its own status monitor. Threading:
+/// one call at a time; any thread may read the properties.
 /// </remarks>
 internal sealed class RpcbindRegistration(
     IReadOnlyList<PortmapService> services, IPAddress listen, ILogger<RpcbindRegistration> logger)
@@ -24,7 +26,11 @@ internal sealed class RpcbindRegistration(
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
 
-    private readonly List<RpcbindMapping> _registered = [];
+    private readonly HashSet<uint> _taken = [];
+    private readonly HashSet<RpcbindMapping> _refused = [];
+    private volatile RpcbindMapping[] _registered = [];
+    private bool _hasReplaced;
+    private bool _isFailing;
 
     /// <summary>Where rpcbind listens locally.</summary>
     public string SocketPath { get; init; } = "/run/rpcbind.sock";
@@ -33,30 +39,32 @@ internal sealed class RpcbindRegistration(
     public IPEndPoint TcpEndPoint { get; init; } = new(IPAddress.Loopback, PortmapProtocol.Port);
 
     /// <summary>Number of program versions and transports that rpcbind knows as ours.</summary>
-    public int RegisteredCount => _registered.Count;
+    public int RegisteredCount => _registered.Length;
 
     /// <summary>True if rpcbind directs clients here for all programs that they need. Another status monitor is as good as ours.</summary>
     public bool IsComplete => services.Where(service => service.Program is not (NsmProtocol.Program or RquotaProtocol.Program))
-        .All(service => _registered.Exists(mapping => mapping.Program == service.Program && mapping.Version == service.Version));
+        .All(service => _registered.Any(mapping => mapping.Program == service.Program && mapping.Version == service.Version));
 
-    /// <summary>Registers everything; false when there is no rpcbind. What could not be registered is logged.</summary>
+    /// <summary>Registers what rpcbind does not list; false when there is no rpcbind. Each problem is logged when it begins.</summary>
+    /// <remarks>Only the first registration replaces stale entries, so that two servers never replace each other in turns.</remarks>
     public async Task<bool> RegisterAsync(CancellationToken cancellation)
     {
         using var rpcbind = await TryConnectAsync(cancellation);
-        if (rpcbind is null) return false;
+        if (rpcbind is null)
+        {
+            if (!cancellation.IsCancellationRequested) _registered = [];
+            return false;
+        }
 
         try
         {
-            var taken = await FindTakenAsync(rpcbind, cancellation);
-            foreach (var program in taken) logger.RpcbindProgramTaken(program);
-            foreach (var mapping in services.Where(service => !taken.Contains(service.Program)).SelectMany(MappingsOf))
-                await SetAsync(rpcbind, mapping, cancellation);
-
-            logger.RpcbindRegistered(_registered.Count);
+            await CompleteAsync(rpcbind, cancellation);
+            (_hasReplaced, _isFailing) = (true, false);
         }
         catch (Exception error) when (IsPeerTrouble(error))
         {
-            logger.RpcbindFailed(error.Message);
+            if (!_isFailing && !cancellation.IsCancellationRequested) logger.RpcbindFailed(error.Message);
+            _isFailing = true;
         }
 
         return true;
@@ -65,7 +73,7 @@ internal sealed class RpcbindRegistration(
     /// <summary>Removes what <see cref="RegisterAsync"/> registered.</summary>
     public async Task UnregisterAsync(CancellationToken cancellation)
     {
-        if (_registered.Count == 0) return;
+        if (_registered.Length == 0) return;
 
         using var rpcbind = await TryConnectAsync(cancellation);
         try
@@ -78,7 +86,7 @@ internal sealed class RpcbindRegistration(
             logger.RpcbindFailed(error.Message);
         }
 
-        _registered.Clear();
+        _registered = [];
     }
 
     private static bool IsPeerTrouble(Exception error) =>
@@ -118,13 +126,35 @@ internal sealed class RpcbindRegistration(
     private static RpcbindMapping Mapping(PortmapService service, string network, IPAddress host) =>
         new(service.Program, service.Version, network, UniversalAddress.Format(host, service.Port), "superuser");
 
+    // rpcbind decides on the owner of an entry itself.
+    private static bool IsSame(RpcbindMapping ours, RpcbindMapping listed) => ours == listed with { Owner = ours.Owner };
+
+    private async Task CompleteAsync(RpcClient rpcbind, CancellationToken cancellation)
+    {
+        var (wanted, listed) = (services.SelectMany(MappingsOf).ToList(), await ListAsync(rpcbind, cancellation));
+        _registered = [.. wanted.Where(ours => listed.Exists(one => IsSame(ours, one)))];
+        var missing = wanted.Except(_registered).ToList();
+        var taken = await FindTakenAsync(
+            listed.Where(one => missing.Exists(ours => ours.Program == one.Program) && !wanted.Exists(ours => IsSame(ours, one))),
+            cancellation);
+
+        // A lock manager without an NFS server is that of this machine's NFS client. The locks of our clients would hang there (ADR 4).
+        if (!taken.Contains(Nfs3Protocol.Program) && !IPAddress.IsLoopback(listen)) taken.Remove(Nlm4Protocol.Program);
+        _taken.IntersectWith(taken);
+        foreach (var program in taken.Where(_taken.Add)) logger.RpcbindProgramTaken(program);
+
+        var before = RegisteredCount;
+        foreach (var mapping in missing.Where(ours => !taken.Contains(ours.Program))) await SetAsync(rpcbind, mapping, cancellation);
+        if (RegisteredCount > before) logger.RpcbindRegistered(RegisteredCount);
+    }
+
     private async Task SetAsync(RpcClient rpcbind, RpcbindMapping mapping, CancellationToken cancellation)
     {
-        // The existing entry is stale, or ours from before a crash. SET would refuse to replace it.
+        // SET would refuse to replace an existing entry.
         await ChangeAsync(rpcbind, RpcbindProcedure.Unset, mapping, cancellation);
         if (await ChangeAsync(rpcbind, RpcbindProcedure.Set, mapping, cancellation))
-            _registered.Add(mapping);
-        else
+            _registered = [.. _registered, mapping];
+        else if (_refused.Add(mapping))
             logger.RpcbindRefused(mapping.Program, mapping.Version, mapping.NetworkId);
     }
 
@@ -138,34 +168,33 @@ internal sealed class RpcbindRegistration(
         return answer.Succeeded && new XdrReader(answer.Results.Span).ReadBoolean();
     }
 
-    // Finds those of our programs that another server on this machine has registered, and for which it replies to a NULL call.
-    private async Task<HashSet<uint>> FindTakenAsync(RpcClient rpcbind, CancellationToken cancellation)
+    // A dump, because GETADDR answers for the transport it was asked on, and that is the local socket.
+    private static async Task<List<RpcbindMapping>> ListAsync(RpcClient rpcbind, CancellationToken cancellation)
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         patience.CancelAfter(Patience);
-
-        // A dump, because GETADDR answers for the transport it was asked on, and that is the local socket.
         var answer = await rpcbind.CallAsync(
-            PortmapProtocol.Program,
-            PortmapProtocol.RpcbindVersion4,
-            (uint)RpcbindProcedure.Dump,
-            null,
-            patience.Token);
+            PortmapProtocol.Program, PortmapProtocol.RpcbindVersion4, (uint)RpcbindProcedure.Dump, null, patience.Token);
         var known = new List<RpcbindMapping>();
+        return answer.Succeeded && RpcbindMapping.TryParseList(answer.Results.Span, KnownMax, known)
+            ? known
+            : throw new ProtocolViolationException("Its list of programs cannot be read.");
+    }
+
+    // The programs to leave to other servers. At the first registration, those must be on another port and reply to a NULL call.
+    private async Task<HashSet<uint>> FindTakenAsync(IEnumerable<RpcbindMapping> others, CancellationToken cancellation)
+    {
+        if (_hasReplaced) return [.. others.Select(mapping => mapping.Program)];
+
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        patience.CancelAfter(Patience);
         var taken = new HashSet<uint>();
-        if (!answer.Succeeded || !RpcbindMapping.TryParseList(answer.Results.Span, KnownMax, known)) return taken;
-
-        foreach (var mapping in known.Where(mapping => mapping.NetworkId == UniversalAddress.Tcp))
+        foreach (var mapping in others.Where(mapping => mapping.NetworkId == UniversalAddress.Tcp))
         {
-            if (taken.Contains(mapping.Program)
-                || !services.Any(service => service.Program == mapping.Program)
-                || !UniversalAddress.TryParse(mapping.Address, out var endPoint)
-                || services.Any(service => service.Port == endPoint.Port))
-            {
-                continue;
-            }
+            if (taken.Contains(mapping.Program) || !UniversalAddress.TryParse(mapping.Address, out var endPoint)) continue;
 
-            if (await IsAliveAsync(mapping, endPoint.Port, patience.Token)) taken.Add(mapping.Program);
+            var isElsewhere = services.All(service => service.Port != endPoint.Port);
+            if (isElsewhere && await IsAliveAsync(mapping, endPoint.Port, patience.Token)) taken.Add(mapping.Program);
         }
 
         return taken;

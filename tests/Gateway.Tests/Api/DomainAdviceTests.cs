@@ -9,7 +9,7 @@ public sealed class DomainAdviceTests : JoinedFixture
 
     [Test]
     public async Task A_gateway_on_loopback_says_that_nobody_can_connect() => Assert.That(
-        (await Domain.ReportAsync(tests: false, default)).Checks.Select(check => check.Advice), Has.One.EqualTo("run: nasgate setting set network on"));
+        (await Domain.ReportAsync(tests: false, default)).Checks.Select(check => check.Advice), Has.One.Contain("NFS clients"));
 
     [Test]
     public Task An_empty_name_is_not_the_default() => Assert.ThatAsync(

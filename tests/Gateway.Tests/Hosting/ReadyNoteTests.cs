@@ -21,6 +21,7 @@ public sealed class ReadyNoteTests
         User = "ann",
         FirstPassword = null,
         Command = what => $"./nasgate {what} --http-port 8081",
+        NetworkAdvice = "",
     };
 
     [Test]
@@ -46,9 +47,14 @@ public sealed class ReadyNoteTests
     public void Locks_are_offered_where_a_port_mapper_leads_here()
     {
         const string Bare = "mount -t nfs -o vers=3 10.0.0.50:/files /mnt";
-        Assert.That(Commands(Note with { HasPortmap = true }), Does.Contain(Bare));
+        Assert.That(Commands(Note with { HasPortmap = true }), Does.Contain(Bare).And.None.Contain("nolock"));
         Assert.That(Commands(Note), Does.Not.Contain(Bare));
     }
+
+    [Test]
+    public void The_server_itself_is_not_told_to_mount_with_locks() => Assert.That(
+        Commands(Note with { HasPortmap = true, Nfs = new IPEndPoint(IPAddress.Loopback, 2049) }).Single(line => line.Contains("-t nfs")),
+        Does.Contain("nolock"));
 
     [Test]
     public void Ports_and_families_of_addresses_are_as_each_client_wants_them()

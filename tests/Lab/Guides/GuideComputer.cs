@@ -45,6 +45,16 @@ internal sealed class GuideComputer(string work)
 
     public async Task WriteAsync(string path, string content) => await RunAsync($"cat {await SaveAsync(content)} > {path}");
 
+    /// <summary>Whether this server lists the lock that a client takes on the file <c>shared</c> of a mount.</summary>
+    public async Task<bool> SeesLockAsync(GuideComputer client, string mount)
+    {
+        await client.RunAsync(
+            $"mkfifo /run/held /run/release; (flock {mount}/shared sh -c 'echo > /run/held; cat /run/release'; echo > /run/held) > /dev/null 2>&1 & cat /run/held");
+        var locks = await RunAsync("nasgate locks --json");
+        await client.RunAsync("echo > /run/release; cat /run/held; rm /run/held /run/release");
+        return locks.Contains("/shared", StringComparison.Ordinal);
+    }
+
     private async Task<string> SaveAsync(string content)
     {
         var path = Path.Combine(work, "text." + Path.GetRandomFileName());

@@ -25,8 +25,8 @@ public sealed class GuideTests
     {
         var page = new GuidePage("start/one-machine.md");
         var (server, client) = await StartAsync(page);
-        await server.RunAsync(page["restrict"]);
         await client.RunAsync(page["mount"]);
+        Assert.That(await client.FailAsync("rm /mnt/files/hello.txt"), Does.Contain("Permission denied"));
 
         Assert.That(await server.RunAsync(page["check"]), Does.Contain("hello.txt"));
         Assert.That(await server.RunAsync("nasgate file get /hello.txt"), Is.EqualTo("hello\n"));
@@ -44,19 +44,40 @@ public sealed class GuideTests
         foreach (var (kind, isShared) in new[] { ("with-locks", true), ("without-locks", false) })
         {
             await client.RunAsync(page["mount-" + kind]);
-            Assert.That(await ServerSeesLockAsync(server, client, "/mnt/files"), Is.EqualTo(isShared), kind);
+            Assert.That(await server.SeesLockAsync(client, "/mnt/files"), Is.EqualTo(isShared), kind);
             await client.RunAsync(page["unmount"]);
 
             await client.WriteAsync("/etc/fstab", page["fstab-" + kind]);
             await client.RunAsync(page["mount-all"]);
-            Assert.That(await ServerSeesLockAsync(server, client, "/mnt/files"), Is.EqualTo(isShared), kind);
+            Assert.That(await server.SeesLockAsync(client, "/mnt/files"), Is.EqualTo(isShared), kind);
             await client.RunAsync(page["unmount"]);
         }
 
         await client.WriteAsync("/etc/auto.master.d/nasgate.autofs", page["autofs-master"]);
         await client.WriteAsync("/etc/auto.nasgate", page["autofs-map"]);
         Assert.That(await client.RunAsync(page["autofs-start"]), Is.EqualTo("shared\n"));
-        Assert.That(await ServerSeesLockAsync(server, client, "/mnt/nasgate/files"), Is.True);
+        Assert.That(await server.SeesLockAsync(client, "/mnt/nasgate/files"), Is.True);
+        Assert.That(page.Unused, Is.EqualTo(["use/nfs-clients.md: mount-on-server"]), $"{nameof(PortMapperTests)} runs that one");
+    }
+
+    /// <summary>Neither product runs here. The client makes their calls: Proxmox runs mount.nfs, and Docker calls the kernel directly.</summary>
+    [Test]
+    public async Task ProxmoxAndDocker()
+    {
+        var page = new GuidePage("use/proxmox-docker.md");
+        var (server, client) = await StartAsync(new GuidePage("start/one-machine.md"));
+        await server.RunAsync(page["proxmox-export"] + page["docker-export"]);
+        var storage = Regex.Match(page["proxmox"], @"--server (\S+) --export (\S+)");
+        var volume = Regex.Match(page["docker"], @"--opt o=(\S+) --opt device=(\S+)");
+
+        Assert.That(await client.RunAsync(storage.Result("showmount --no-headers --exports $1")), Does.Contain(storage.Result("$2")));
+        foreach (var mount in new[] { storage.Result("mount -t nfs $1:$2"), volume.Result("mount -i -t nfs -o $1 $2") })
+        {
+            await client.RunAsync($"{mount} /mnt/nas; touch /mnt/nas/shared; chown 999:999 /mnt/nas /mnt/nas/shared");
+            Assert.That(await server.SeesLockAsync(client, "/mnt/nas"), Is.True, mount);
+            await client.RunAsync("umount /mnt/nas");
+        }
+
         Assert.That(page.Unused, Is.Empty);
     }
 
@@ -243,6 +264,12 @@ public sealed class GuideTests
 
         _site.PowerOff(Machines[servers.IndexOf(owner)]);
         Assert.That(await client.RunAsync(page["after-failure"]), Is.EqualTo("hello\nstill here\n"));
+
+        // A machine that has joined answers on port 111 too.
+        await client.RunAsync("umount /mnt/files; showmount -e 10.0.0.50; mount 10.0.0.50:/files /mnt/files");
+        servers.Remove(owner);
+        await servers[0].RunAsync("echo content | nasgate file put /shared; nasgate permission set /shared --write guests");
+        Assert.That(await servers[0].SeesLockAsync(client, "/mnt/files"), Is.True);
         Assert.That(page.Unused.Concat(ports.Unused), Is.Empty);
     }
 
@@ -269,13 +296,14 @@ public sealed class GuideTests
         foreach (var server in servers) await server.RunAsync(page["node-start"] + page["gateway-start"]);
         foreach (var server in servers) await server.AwaitLineAsync("nasgate-gateway", "nasgate: ready");
         await servers[1].RepeatAsync(page["status"].TrimEnd() + " | grep 'mount .* 10.0.0.50:/files'");
-        await servers[2].RepeatAsync(page["configure"]);
         await client.FailAsync("timeout 1 bash -c ': < /dev/tcp/10.0.0.1/2379'");
 
         // The two mounts use different ranges of source ports, so that this also passes on kernels that cannot discard closed connections.
         await client.RunAsync("mkdir -p /mnt/files; mount -o vers=3,noresvport 10.0.0.50:/files /mnt/files");
         await RestartOneAtATimeAsync(servers, client);
-        await client.RunAsync("umount /mnt/files\n" + page["mount"]);
+        await client.RunAsync("umount /mnt/files");
+        await servers[2].RepeatAsync(page["configure"]);
+        await client.RunAsync(page["mount"]);
 
         _site.PowerOff(Machines[servers.IndexOf(await OwnerAsync(servers))]);
         Assert.That(await client.RunAsync(page["after-failure"]), Is.EqualTo("hello\nstill here\n"));
@@ -327,15 +355,7 @@ public sealed class GuideTests
             ? line
             : Regex.Replace(line, @"(?<=10\.0\.0\.|etcd|""n|""gw)1\b", $"{host}")));
 
-    private static async Task<bool> ServerSeesLockAsync(GuideComputer server, GuideComputer client, string mount)
-    {
-        await client.RunAsync(
-            $"mkfifo /run/held /run/release; (flock {mount}/shared sh -c 'echo > /run/held; cat /run/release'; echo > /run/held) > /dev/null 2>&1 & cat /run/held");
-        var locks = await server.RunAsync("nasgate locks --json");
-        await client.RunAsync("echo > /run/release; cat /run/held; rm /run/held /run/release");
-        return locks.Contains("/shared", StringComparison.Ordinal);
-    }
-
+    /// <param name="oneMachine">Without it, the client's root is trusted, so that it can make the files of several users.</param>
     private async Task<(GuideComputer Server, GuideComputer Client)> StartAsync(GuidePage? oneMachine = null)
     {
         var page = oneMachine ?? new GuidePage("start/one-machine.md");
@@ -344,6 +364,7 @@ public sealed class GuideTests
         var client = await _site.AddClientAsync(9);
         await starting;
         await server.RunAsync(page["network"]);
+        if (oneMachine is null) await server.RunAsync("nasgate export set /files --client 10.0.0.9,no_root_squash");
         await client.RepeatAsync("rpcinfo -t 10.0.0.1 nfs 3; rpcinfo -t 10.0.0.1 nlockmgr 4; : < /dev/tcp/10.0.0.1/445");
         return (server, client);
     }

@@ -21,7 +21,7 @@ public sealed class ReadmeTests
         _directory = new LabDirectory();
         _network = new LabNetwork();
         _nasgate = new Nasgate(_network, _directory);
-        _gateway = await _nasgate.UpAsync(_directory["data"], "--portmap");
+        _gateway = await _nasgate.UpAsync(_directory["data"]);
         var told = await _gateway.LineAsync("SMB user nas, password ", TimeSpan.FromSeconds(5));
         _password = told.Split(' ')[4];
         _guest = await LockingGuest.BootAsync(_network, _directory, await _nasgate.AddUserAsync("lab"));
@@ -49,7 +49,7 @@ public sealed class ReadmeTests
     public async Task TheMountLinesThatAreToldAtTheStartWork()
     {
         var lines = MountLines(_gateway.Lines);
-        Assert.That(lines, Has.Count.EqualTo(3), _gateway.Tail);
+        Assert.That(lines, Has.Count.EqualTo(2), _gateway.Tail);
         await MountEachAsync(lines);
     }
 
@@ -72,7 +72,7 @@ public sealed class ReadmeTests
     // A user of a desktop has a group of the same number, and no other that the volume knows.
     private async Task WriteAsAsync(int uid, string volume) => Assert.That(
         await _guest.RunAsync(
-            $"mount -t nfs -o vers=3 {LabNetwork.HostAddress}:/{volume} {Mount} && {As(uid)} mkdir {Mount}/mine && {As(uid)} touch {Mount}/mine/file"
+            $"mount {LabNetwork.HostAddress}:/{volume} {Mount} && {As(uid)} mkdir {Mount}/mine && {As(uid)} touch {Mount}/mine/file"
             + $" && stat -c %u {Mount}/mine/file; umount {Mount}"),
         Is.EqualTo($"{uid}\n"));
 

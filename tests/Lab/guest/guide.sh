@@ -22,8 +22,8 @@ export HOME=/run/home PATH=/usr/local/sbin:$PATH
 cd "$HOME"
 
 install -m 755 "$LAB_WORK/guest/systemctl.sh" /usr/local/sbin/systemctl
-rpcbind
 if [ -n "${LAB_HOST:-}" ]; then
+  rpcbind
   rpc.statd --no-notify -n "$LAB_ADDRESS"
 else
   ln -s "$LAB_PROGRAM" /usr/local/sbin/nasgate

@@ -136,6 +136,25 @@ internal sealed class PortmapProgramTests
     }
 
     [Test]
+    public async Task A_program_that_another_server_has_replaced_is_registered_again_only_when_that_one_has_left()
+    {
+        if (Environment.UserName != "root") Assert.Ignore("Only root may bind a reserved port.");
+        var (first, second) = (Registration(IPAddress.Loopback), Registration(IPAddress.Parse("127.0.0.2")));
+        foreach (var next in new[] { first, second, first, second }) await next.RegisterAsync(default);
+        Assert.That((first.IsComplete, second.IsComplete), Is.EqualTo((false, true)));
+
+        await second.UnregisterAsync(default);
+        await first.RegisterAsync(default);
+        Assert.That(first.IsComplete);
+
+        RpcbindRegistration Registration(IPAddress listen) => new([new(400_200, 1, 12345)], listen, NullLogger<RpcbindRegistration>.Instance)
+        {
+            SocketPath = "/nonexistent/rpcbind.sock",
+            TcpEndPoint = _host.EndPoint,
+        };
+    }
+
+    [Test]
     public async Task Without_a_port_mapper_nothing_is_registered()
     {
         using var closed = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
