@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Gateway.Replication.Store;
+using Gateway.Replication.Tests.Owner;
 
 namespace Gateway.Replication.Tests.Standby;
 
@@ -13,6 +14,7 @@ internal sealed class CountedClient(string name, IReadOnlyList<TestGateway> gate
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
     private int _acknowledged;
+    private int _gateway;
 
     public int Acknowledged => Volatile.Read(ref _acknowledged);
 
@@ -24,6 +26,13 @@ internal sealed class CountedClient(string name, IReadOnlyList<TestGateway> gate
     private string CounterKey => $"count/{name}";
 
     public void Start() => _running = RunAsync();
+
+    /// <summary>Waits for a few more answers. To wait for many would test the speed of the machine.</summary>
+    public Task GoesOnAsync()
+    {
+        var wanted = Acknowledged + 20;
+        return TestCluster.UntilAsync(() => Acknowledged >= wanted, $"{wanted} operations are acknowledged");
+    }
 
     public async Task StopAsync()
     {
@@ -74,16 +83,13 @@ internal sealed class CountedClient(string name, IReadOnlyList<TestGateway> gate
         }
     }
 
-    // A gateway that is cut off or gone does not answer. Then the client tries the next one.
+    // A gateway that is cut off or gone does not answer. Then the client tries the next one, and stays there while that works.
     private async Task<StoreOutcome?> SendAsync(Mutation operation)
     {
-        foreach (var gateway in gateways)
-        {
-            var answer = gateway.Server.ExecuteAsync(operation);
-            if (await Task.WhenAny(answer, Task.Delay(500)) == answer && await answer is { } outcome) return outcome;
-        }
-
-        return null;
+        var answer = gateways[_gateway % gateways.Count].Server.ExecuteAsync(operation);
+        var outcome = await Task.WhenAny(answer, Task.Delay(500)) == answer ? await answer : null;
+        if (outcome != StoreOutcome.Ok) _gateway++;
+        return outcome;
     }
 
     private sealed class CountOnce(string counter, string id) : Mutation

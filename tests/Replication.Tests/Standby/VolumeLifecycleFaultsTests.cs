@@ -58,11 +58,7 @@ public sealed class VolumeLifecycleFaultsTests : IAsyncDisposable
 
     private static async Task ProgressAsync(CountedClient[] clients)
     {
-        foreach (var client in clients)
-        {
-            var before = client.Acknowledged;
-            await TestCluster.UntilAsync(() => client.Acknowledged > before + 20, "it goes on");
-        }
+        foreach (var client in clients) await client.GoesOnAsync();
     }
 
     private async Task FaultAsync()

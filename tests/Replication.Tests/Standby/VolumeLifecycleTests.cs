@@ -66,10 +66,10 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         var (owner, standby) = await StartTwoAsync();
         await using var client = new CountedClient("a", _gateways);
         client.Start();
-        await AcknowledgedAsync(client, 200);
+        await client.GoesOnAsync();
         owner.Kill();
         await TestCluster.UntilAsync(() => standby.Serves, "the standby serves");
-        await AcknowledgedAsync(client, client.Acknowledged + 200);
+        await client.GoesOnAsync();
         await client.StopAsync();
         client.Check(standby.Server.Serving!.Store);
         Assert.That((await standby.LastTakeoverAsync()).Cause, Is.EqualTo("silent"));
@@ -86,11 +86,11 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         var (owner, standby) = await StartTwoAsync();
         await using var client = new CountedClient("a", _gateways);
         client.Start();
-        await AcknowledgedAsync(client, 100);
+        await client.GoesOnAsync();
         var paused = owner.Server.Serving!.Store;
         owner.Pause();
         await TestCluster.UntilAsync(() => standby.Serves, "the standby serves");
-        await AcknowledgedAsync(client, client.Acknowledged + 100);
+        await client.GoesOnAsync();
 
         var late = paused.ExecuteAsync(new TestCluster.PutRow("late", [1])).AsTask();
         var read = paused.ConfirmReadAsync().AsTask();
@@ -111,7 +111,7 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         var (owner, standby) = await StartTwoAsync();
         await using var client = new CountedClient("a", _gateways);
         client.Start();
-        await AcknowledgedAsync(client, 100);
+        await client.GoesOnAsync();
         owner.CutNodes();
         await TestCluster.UntilAsync(() => standby.Serves, "the standby serves");
         await TestCluster.UntilAsync(() => owner.Server.Stops.Count == 1, "the server of the old owner has ended");
@@ -132,7 +132,10 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         client.Start();
         owner.Control.Cut();
         await TestCluster.UntilAsync(() => standby.Status.Owner is null, "its presence has ended");
-        await AcknowledgedAsync(client, client.Acknowledged + 500);
+
+        // A standby that took this for the owner's end would act within that time.
+        await Task.Delay(TimeSpan.FromSeconds(2));
+        await client.GoesOnAsync();
         Assert.That(owner.Serves, Is.True);
         Assert.That(owner.Status.Epoch, Is.EqualTo(1));
         Assert.That(standby.Status.Role, Is.EqualTo("standby"));
@@ -152,7 +155,7 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         var (owner, standby) = await StartTwoAsync();
         await using var client = new CountedClient("a", _gateways);
         client.Start();
-        await AcknowledgedAsync(client, 100);
+        await client.GoesOnAsync();
         owner.CutNodes();
         owner.Control.Cut();
         await TestCluster.UntilAsync(() => standby.Serves, "the standby serves");
@@ -188,7 +191,7 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         var verifier = owner.Server.Serving!.Store.WriteVerifier;
         foreach (var (from, to) in new[] { (owner, standby), (standby, owner), (owner, standby) })
         {
-            foreach (var client in clients) await AcknowledgedAsync(client, client.Acknowledged + 100);
+            foreach (var client in clients) await client.GoesOnAsync();
             await TestCluster.UntilAsync(() => to.StandsBy, "the target is level");
             await ReadyAsync(to);
             Assert.That(await MoveAsync(from, to.Name), Is.EqualTo(MoveOutcome.Moved));
@@ -465,9 +468,6 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(60));
         return await asked.Lifecycle.MoveAsync(to, timeout.Token);
     }
-
-    private static Task AcknowledgedAsync(CountedClient client, int count) =>
-        TestCluster.UntilAsync(() => client.Acknowledged >= count, $"{count} operations are acknowledged");
 
     private static Task CaughtUpAsync(TestGateway standby, TestGateway owner) => TestCluster.UntilAsync(
         () => standby.StandsBy && standby.Status.AppliedIndex >= owner.Status.CommitIndex,
