@@ -15,9 +15,10 @@ namespace Gateway.Operations.Sharing;
 /// </summary>
 /// <param name="existing">The shares of the volume from before the import.</param>
 /// <param name="served">The directories of all shares and exports of the volume, also of those in this import.</param>
+/// <param name="written">Those of them in which somebody may be meant to write.</param>
 internal sealed class ImportedFolders(
     GatewayParts gateway, FileTree tree, ImportedPeople people, IReadOnlyList<ShareOptions> existing, IReadOnlySet<string> served,
-    CancellationToken cancellation)
+    IReadOnlySet<string> written, CancellationToken cancellation)
 {
     private const uint GroupReads = Permissions.Read << 3;
 
@@ -148,11 +149,14 @@ internal sealed class ImportedFolders(
     {
         // Samba does not check the users of the outer share in an inner one. But only a limit keeps readers from writing.
         var inner = served.Where(other => other.StartsWith(item.Share.Directory + "/", StringComparison.Ordinal)).Order().ToList();
-        if (!HasReaders(item)) return isWhole && !item.Share.ReadOnly && inner.Count == 0;
+        if (!HasReaders(item)) return isWhole && inner.Count == 0 && !(item.Share.ReadOnly && IsWritten(item.Share.Directory));
 
         item.Notes.AddRange(inner.Select(other => $"its list also limits /{other}, unless that is a share with a limit of its own"));
         return true;
     }
+
+    private bool IsWritten(string directory) =>
+        written.Any(other => other.Length == 0 || (directory + "/").StartsWith(other + "/", StringComparison.Ordinal));
 
     // Nobody gets more on the directory than its permissions give.
     private async Task<PermissionChange> LowerAsync(ImportedItem item, PermissionChange change, InodeId directory, Caller? forced)

@@ -40,13 +40,24 @@ internal sealed class ServerImport(GatewayParts gateway, FileTree tree, ImportRe
         var import = new ServerImport(gateway, tree, request, cancellation) { Volume = volume, Root = root, Maker = maker };
         var existing = (await import._shares.ListAsync(cancellation)).Where(share => share.Volume == volume).ToList();
         var people = new ImportedPeople(gateway, await Trustees.ReadAsync(gateway, [], cancellation), cancellation);
-        var served = (await import._exports.ListAsync(cancellation)).Where(one => one.Volume == volume).Select(one => one.Directory)
-            .Concat(existing.Select(share => share.Directory)).Select(directory => string.Join('/', PathNames.Of(directory)))
-            .Concat(items.Where(item => item.Refusal is null && import.IsBelowRoot(item)).Select(import.DirectoryOf)).ToHashSet();
-        var lists = new ImportedFolders(gateway, tree, people, existing, served, cancellation);
+        var (served, written) = await import.ListDirectoriesAsync(items, existing);
+        var lists = new ImportedFolders(gateway, tree, people, existing, served, written, cancellation);
         var steps = new List<ImportStep>();
         foreach (var item in items) steps.Add(await import.RunAsync(item, lists));
         return new ImportReport("/" + string.Join('/', root), steps) { Warnings = [.. import.ListBypasses(existing, steps)] };
+    }
+
+    private async Task<(HashSet<string> Served, HashSet<string> Written)> ListDirectoriesAsync(
+        List<ImportedItem> items, List<ShareOptions> existing)
+    {
+        var here = (await _exports.ListAsync(cancellation)).Where(one => one.Volume == Volume).Select(one => one.Directory)
+            .Concat(existing.Select(share => share.Directory)).Select(directory => string.Join('/', PathNames.Of(directory))).ToList();
+        var there = items.FindAll(item => item.Refusal is null && IsBelowRoot(item));
+
+        // The share and the export of the whole volume did not exist there.
+        return (
+            [.. here, .. there.Select(DirectoryOf)],
+            [.. here.Where(directory => directory.Length > 0), .. there.Where(item => !item.Share.ReadOnly).Select(DirectoryOf)]);
     }
 
     // There, users reached only what a share had, and only by its rules.

@@ -53,6 +53,16 @@ public sealed class SambaImportTests : OfficeFixture
         Assert.That(($"{step["state"]}", step["problems"]!.AsArray().Count), Is.EqualTo(("skipped", 1)), $"{step}");
     }
 
+    [TestCase(false, "ann read")]
+    [TestCase(true, "ann write")]
+    public async Task The_files_of_a_read_only_share_are_written_only_if_another_share_allowed_that(bool hasOther, string expected)
+    {
+        var name = Copy(hasFiles: true);
+        await ImportAsync($"[{name}]\npath = /srv/{name}\nvalid users = @sales\n" + (hasOther ? $"[{name}-rw]\npath = /srv/{name}\nwritable = yes" : ""));
+
+        Assert.That(Try("files", $@"{name}\f", "ann"), Is.EqualTo(expected));
+    }
+
     [Test]
     public async Task Guests_write_where_all_act_as_the_owner_of_the_folder()
     {

@@ -121,7 +121,7 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
         if (Random.Pick(Plan.Tops.Where(top => office.Shares.ContainsKey(top.Name))) is not { } top) return [];
 
         var level = (Level)Random.Next(3);
-        office.Order($"PATCH shares/{top.Name}", new { guest = level == Level.Read, guestWrite = level == Level.Write });
+        office.Order($"PATCH shares/{top.Name}", new { guest = level == Level.Read, guestWrite = level == Level.Write, readOnly = false });
         office.Shares[top.Name] = level;
         return Change(top, Member.Guest.Name, level == Level.None ? null : level);
     }
