@@ -136,6 +136,12 @@ domain() {
   fixture "$1"
 }
 
+# with_peers NAME: one class of the lab that needs the servers of Samba and NFS-Ganesha.
+with_peers() {
+  { need_domain && need_packages "${packages_peers[@]}"; } || { fail "$1" "Samba or NFS-Ganesha is missing"; return; }
+  fixture "$1"
+}
+
 # browser NAME: one class of the lab that needs Chromium.
 browser() {
   need_packages "${packages_browser[@]}" || { fail "$1" "Chromium is missing"; return; }

@@ -54,7 +54,9 @@ public sealed class OfficeGuideTests
     {
         var (page, server) = (new GuidePage("start/one-machine.md"), await site.AddServerAsync(1));
         await server.StartAsync(page["up"], "nasgate: ready");
-        await server.RunAsync(page["network"]);
+
+        // Without a choice of NFS clients, which the guide to an office makes later.
+        await server.RunAsync("nasgate setting set network on");
         return server;
     }
 }

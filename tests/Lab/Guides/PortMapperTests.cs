@@ -65,7 +65,10 @@ public sealed class PortMapperTests
     {
         var machine = await _site.AddClientAsync(1);
         await machine.WriteAsync("/usr/local/sbin/nasgate", $"exec {LabRun.Program} \"$@\"\n");
-        await machine.StartAsync("chmod +x /usr/local/sbin/nasgate; nasgate up --nodes 1 --listen 0.0.0.0", "nasgate: ready");
+        await machine.RunAsync("chmod +x /usr/local/sbin/nasgate; nasgate up --nodes 1 --listen 0.0.0.0 > $LAB_WORK/up.log 2>&1 &");
+
+        // Each process that polls takes time from the guest's one processor.
+        await machine.RunAsync("until grep '^nasgate: ready' $LAB_WORK/up.log; do sleep 2; done");
         await machine.RunAsync(new GuidePage("use/nfs-clients.md")["mount-on-server"] + "flock /mnt/files/shared true; umount /mnt/files");
 
         // The kernel registers its own lock manager at the mount, and removes whichever is listed at the unmount.
