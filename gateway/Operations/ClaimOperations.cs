@@ -21,7 +21,7 @@ internal sealed class ClaimOperations(GatewayParts gateway)
         {
             var found = tree.Claims.Table.List(after.Length == 0 ? after : ClaimName.Require(after), limit + 1);
             var items = found.Take(limit).Select(one => ClaimReport.Of(volume, one.Claim, one.Account)).ToList();
-            return new ClaimPage(items, found.Count > limit ? items[^1].Name : null, tree.Store.Space.AvailableBytes);
+            return new ClaimPage(items, found.Count > limit ? items[^1].Name : null, tree.Store.ShownSpace.AvailableBytes);
         },
         cancellation);
 

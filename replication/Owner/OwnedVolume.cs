@@ -46,9 +46,11 @@ public sealed class OwnedVolume : IAsyncDisposable
     private OwnedVolume(VolumeSite site, RecoveredVolume recovered, Housekeeping housekeeping)
     {
         (_site, _recovered, _owner) = (site, recovered, recovered.Owner);
+        var forecast = new SpaceForecast(recovered.Slices, recovered.Store.Released, () => recovered.Slices.WrittenBytes, site.Time);
         var store = new PatientStore(new MajorityReads(recovered.Store, site.Options.ReadsByMajority), site.Time)
         {
             Named = () => recovered.Slices.Trays.Seal(_ => true),
+            Forecast = forecast,
         };
         Store = store;
         _logger = site.Loggers.CreateLogger<OwnedVolume>();

@@ -24,6 +24,8 @@ internal sealed class BatchFlow
 
     public Overlay Overlay { get; } = new();
 
+    public ReleaseTally Released { get; } = new();
+
     /// <summary>The open batch, which collects mutations.</summary>
     public TransactionBatch Open { get; private set; } = new();
 
@@ -100,6 +102,7 @@ internal sealed class BatchFlow
             if (_applied.Count + _inFlight.Count == 0 && Open.Changes == 0) Overlay.Clear(batch);
             else Overlay.Remove(batch);
             discards.AddRange(batch.Discards);
+            Released.Add(batch.Released);
             foreach (var pending in batch.Waiting) answers.Committed(pending);
             batch.Clear();
             _free.Push(batch);

@@ -11,6 +11,9 @@ public readonly record struct ContentSpace(long TotalBytes, long AvailableBytes)
     /// <summary>A node is away, so there may be more space when it is back.</summary>
     public bool IsPartial { get; init; }
 
+    /// <summary>Less than 1 if content is coded, because it then takes less space than the copies of new content.</summary>
+    public double FreedPerByte { get; init; } = 1;
+
     /// <summary>What can be written now.</summary>
     public long UsableBytes => Math.Max(0, Math.Min(AvailableBytes, LimitBytes));
 
@@ -19,4 +22,7 @@ public readonly record struct ContentSpace(long TotalBytes, long AvailableBytes)
 
     /// <summary>The space as clients see it.</summary>
     public StoreSpace ForClients => new(TotalBytes - Math.Max(0, AvailableBytes) + UsableBytes, UsableBytes, UsableBytes);
+
+    /// <summary>About how much more fits when so much content is deleted.</summary>
+    public long FreedBy(long deletedBytes) => (long)(deletedBytes * FreedPerByte);
 }

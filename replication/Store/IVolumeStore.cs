@@ -25,6 +25,9 @@ public interface IVolumeStore
     /// <summary>The space of the volume, as its nodes have reported it.</summary>
     StoreSpace Space { get; }
 
+    /// <summary>The space that clients see, in which deleted content is free at once. It is an estimate, and admits no change.</summary>
+    StoreSpace ShownSpace => Space;
+
     /// <summary>The directories whose files are written with a protection of their own.</summary>
     IReadOnlyList<ContentClass> Classes => [];
 
@@ -34,6 +37,12 @@ public interface IVolumeStore
     /// </summary>
     ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default) =>
         ValueTask.FromResult(Space.AvailableBytes < bytes ? StoreOutcome.NoSpace : StoreOutcome.Ok);
+
+    /// <summary>
+    /// Whether so many bytes fit into <see cref="Space"/>. Waits while they fit only into <see cref="ShownSpace"/>, and frees nothing.
+    /// </summary>
+    ValueTask<bool> HasSpaceAsync(long bytes, CancellationToken cancellation = default) =>
+        ValueTask.FromResult(bytes <= Space.AvailableBytes);
 
     /// <summary>
     /// Runs the mutation in the sequencer and completes when its effects are durable on a majority and visible

@@ -52,7 +52,7 @@ internal sealed class MemoryMutationContext(RowTree tree, MemoryHistory history,
 
     protected override void CheckWritten(SliceRef slice) => slices.CheckWritten(slice);
 
-    protected override void Free(SliceId slice) => Discarded.Add(slice);
+    protected override void Free(SliceRef slice) => Discarded.Add(slice.Id);
 
     private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {

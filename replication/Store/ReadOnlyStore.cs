@@ -14,6 +14,8 @@ public abstract class ReadOnlyStore(IVolumeStore present) : IVolumeStore
 
     public StoreSpace Space => present.Space;
 
+    public StoreSpace ShownSpace => present.ShownSpace;
+
     /// <summary>
     /// True if some rows could not be read because old values are still being loaded. No read is confirmed from then on: another object is
     /// needed later.

@@ -44,6 +44,7 @@ internal sealed class RowApplier(
 
         _replay.Publish();
         flow.Published(answers, _discards);
+        flow.Released.Publish(rows.Applied.Index);
         if (_discards.Count > 0) slices.Discard(CollectionsMarshal.AsSpan(_discards));
         _discards.Clear();
         if (Serving && _dueHash is { } hash) flow.Append(JournalEntryType.StateHash, hash.ToPayload());

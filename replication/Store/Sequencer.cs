@@ -46,6 +46,8 @@ internal sealed class Sequencer
     /// <summary>Called at each tick while serving.</summary>
     public required Action Ticked { get; init; }
 
+    public ReleaseTally Released => _flow.Released;
+
     private bool CanWork => _applier.Serving && _queue.Count > 0 && (!_flow.Open.IsFull || _flow.CanSeal);
 
     /// <summary>Runs until it is stopped. Throws when the rows, the journal or a mutation has broken a rule.</summary>

@@ -1,4 +1,5 @@
 using Gateway.Replication.Rows;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
 using Gateway.Replication.Store.History;
 
@@ -12,6 +13,9 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
     private readonly List<MergedCursor> _cursors = [];
     private IRowSnapshot? _committed;
     private TransactionBatch _batch = null!;
+
+    /// <summary>Null after a snapshot has changed.</summary>
+    private SnapshotTable? _snapshots;
 
     public override ulong Epoch => epoch;
 
@@ -48,11 +52,9 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
         return cursor;
     }
 
-    protected override void PutRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
-        overlay.Set(_batch, _batch.Add(RowChange.Put, key, value));
+    protected override void PutRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) => Change(RowChange.Put, key, value);
 
-    protected override void DeleteRow(ReadOnlySpan<byte> key) =>
-        overlay.Set(_batch, _batch.Add(RowChange.Delete, key, default));
+    protected override void DeleteRow(ReadOnlySpan<byte> key) => Change(RowChange.Delete, key, default);
 
     protected override void KeepOldRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value) =>
         _batch.Add(RowChange.OldValue, key, value);
@@ -64,5 +66,21 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
         // The nodes know, but this thread does not wait for them.
     }
 
-    protected override void Free(SliceId slice) => _batch.Discards.Add(slice);
+    protected override void Free(SliceRef slice)
+    {
+        _batch.Discards.Add(slice.Id);
+        _batch.Released = _batch.Released.Plus(new ReleasedBytes(Window: 0, Discarded: slice.Length));
+    }
+
+    protected override void CountDead(SliceId slice, uint death, int bytes)
+    {
+        _snapshots ??= SnapshotTable.Read(this);
+        if (!_snapshots.Need(slice, death)) _batch.Released = _batch.Released.Plus(new ReleasedBytes(Window: bytes, Discarded: 0));
+    }
+
+    private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
+        if (Snapshot.IsKey(key)) _snapshots = null;
+        overlay.Set(_batch, _batch.Add(change, key, value));
+    }
 }

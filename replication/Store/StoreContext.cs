@@ -71,6 +71,7 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
         if (TryGet(key, out var value) && SystemRows.TryReadDeath(value, out var death))
         {
             DeleteRow(DeadSlice.Key(death, slice.Id));
+            CountDead(slice.Id, death, -slice.Length);
         }
         else
         {
@@ -88,13 +89,14 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
     {
         Span<byte> key = stackalloc byte[SystemRows.LiveSliceKeyBytes];
         SystemRows.WriteLiveSliceKey(slice.Id, key);
-        if (!TryGet(key, out _)) throw new InvalidOperationException($"Slice {slice.Id} is not referenced.");
+        if (!TryGet(key, out var value)) throw new InvalidOperationException($"Slice {slice.Id} is not referenced.");
+        if (SystemRows.TryReadDeath(value, out var death)) CountDead(slice.Id, death, -slice.Length);
 
         // What was never visible is not in the history.
         if (_isSystem || !moments.HasHistory || _new.Contains(slice.Id))
         {
             DeleteRow(key);
-            Free(slice.Id);
+            Free(slice);
             return;
         }
 
@@ -103,6 +105,7 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
         SystemRows.WriteDeadSliceValue(slice, moments.Number, dead);
         PutRow(key, dead);
         PutRow(DeadSlice.Key(moments.Number, slice.Id), DeadSlice.Value(slice.Length));
+        CountDead(slice.Id, moments.Number, slice.Length);
     }
 
     protected abstract void PutRow(ReadOnlySpan<byte> key, ReadOnlySpan<byte> value);
@@ -118,7 +121,12 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
     protected abstract void CheckWritten(SliceRef slice);
 
     /// <summary>The nodes may delete the slice once this mutation is durable.</summary>
-    protected abstract void Free(SliceId slice);
+    protected abstract void Free(SliceRef slice);
+
+    /// <summary>The slice has entered the history, or has left it if the bytes are negative.</summary>
+    protected virtual void CountDead(SliceId slice, uint death, int bytes)
+    {
+    }
 
     private void BeginMomentIfDue()
     {

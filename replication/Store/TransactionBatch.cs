@@ -28,6 +28,8 @@ internal sealed class TransactionBatch
 
     public List<SliceId> Discards { get; } = [];
 
+    public ReleasedBytes Released { get; set; }
+
     public bool IsFull => Length >= StoreLimits.BatchBytes;
 
     public ReadOnlySpan<byte> Slice(int offset, int length) => _bytes.AsSpan(_start + offset, length);
@@ -72,6 +74,7 @@ internal sealed class TransactionBatch
         Rows.Clear();
         Waiting.Clear();
         Discards.Clear();
+        Released = default;
         _bytes = [];
         Length = 0;
     }

@@ -56,6 +56,7 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
             Advanced = journalBytes => _checkpoints.Advance(journalBytes, rows),
             Ticked = () => _checkpoints.Tick(),
         };
+        Released = sequencer.Released;
         _sequencer = new SequencerThread(_inbox, sequencer, time, logger);
         _reads = new ReadConfirmation(journal, Stopped, options.UnavailableAfter, time);
     }
@@ -124,6 +125,8 @@ public sealed class VolumeStore : IVolumeStore, IAsyncDisposable
 
     /// <summary>Writes a checkpoint now. Null when one is being written, or when the nodes do not accept it.</summary>
     public Task<CheckpointManifest?> WriteCheckpointAsync() => _checkpoints.RunAsync();
+
+    internal ReleaseTally Released { get; }
 
     /// <inheritdoc cref="CheckpointSchedule.NextBytes"/>
     internal long NextCheckpointBytes => _checkpoints.NextBytes;

@@ -11,6 +11,9 @@ internal sealed class ContentChanges(IVolumeStore store, Settler settler)
 {
     private const int ReclaimsPerRoundMax = 64;
 
+    /// <summary>A request for the free space waits for at most this many mutations.</summary>
+    private const int HurriedStepsMax = 32;
+
     /// <summary>Attaches written bytes to their file.</summary>
     public async ValueTask<FileStatus> AttachAsync(AttachMutation attach)
     {
@@ -71,21 +74,32 @@ internal sealed class ContentChanges(IVolumeStore store, Settler settler)
     /// <summary>Frees some of what large removes and truncates left behind, including those from before a restart.</summary>
     public async Task ReclaimSomeAsync(CancellationToken stopping)
     {
-        var found = new List<ulong>();
-        using (var rows = store.OpenSnapshot())
-        using (var cursor = rows.OpenCursor())
-        {
-            var more = cursor.Seek([RowKeys.ReclaimPrefix]);
-            for (; more && found.Count < ReclaimsPerRoundMax; more = cursor.MoveNext())
-            {
-                if (!RowKeys.HasPrefix(cursor.Key, RowKeys.ReclaimPrefix)) break;
-                found.Add(RowKeys.FirstNumber(cursor.Key));
-            }
-        }
-
-        foreach (var number in found)
+        foreach (var number in FindReclaims(ReclaimsPerRoundMax))
         {
             if (stopping.IsCancellationRequested || await ReclaimAsync(number) != FileStatus.Ok) return;
         }
+    }
+
+    /// <summary>Frees a bounded part of that now, so that the free space shows a large file that was just removed.</summary>
+    public async ValueTask HurryReclaimsAsync(CancellationToken cancellation)
+    {
+        for (var step = 0; step < HurriedStepsMax && FindReclaims(1) is [var number]; step++)
+        {
+            if (await store.ExecuteAsync(new ReclaimMutation(number), cancellation) != StoreOutcome.Ok) return;
+        }
+    }
+
+    private List<ulong> FindReclaims(int countMax)
+    {
+        var found = new List<ulong>();
+        using var rows = store.OpenSnapshot();
+        using var cursor = rows.OpenCursor();
+        for (var more = cursor.Seek([RowKeys.ReclaimPrefix]); more && found.Count < countMax; more = cursor.MoveNext())
+        {
+            if (!RowKeys.HasPrefix(cursor.Key, RowKeys.ReclaimPrefix)) break;
+            found.Add(RowKeys.FirstNumber(cursor.Key));
+        }
+
+        return found;
     }
 }

@@ -32,7 +32,7 @@ internal sealed partial class WriteBack(
     public async ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation)
     {
         var outcome = await store.FindSpaceAsync(bytes + BufferedBytes, cancellation);
-        if (outcome != StoreOutcome.NoSpace || store.Space.AvailableBytes < bytes) return outcome;
+        if (outcome != StoreOutcome.NoSpace || store.ShownSpace.AvailableBytes < bytes) return outcome;
 
         // That was too much: buffers count with their whole capacity, and twice once their slices are on the nodes.
         return await FlushAllAsync() == FileStatus.Ok ? await store.FindSpaceAsync(bytes + BufferedBytes, cancellation) : outcome;

@@ -16,7 +16,7 @@ internal sealed partial class OpenAttempt
         if (read.Descriptor is not { } parent) return new OpenResult(read.Status);
 
         var status = MayMake(directory.Inode, parent);
-        if (status == FileStatus.Ok && !MakesDirectory && !HasSpace(0)) status = FileStatus.NoSpace;
+        if (status == FileStatus.Ok && !MakesDirectory && !await HasSpaceAsync(0, cancellation)) status = FileStatus.NoSpace;
         if (status != FileStatus.Ok) return new OpenResult(status);
 
         Timestamp? birthTime = null;
@@ -40,7 +40,7 @@ internal sealed partial class OpenAttempt
         if (status == FileStatus.Ok) status = OpenRights.Grant(request, maximal, out granted);
         if (status == FileStatus.Ok && (maximal & AccessMask.WriteData) == 0) status = FileStatus.AccessDenied;
         if (status == FileStatus.Ok && request.ReadOnlyShare) status = FileStatus.AccessDenied;
-        if (status == FileStatus.Ok && !HasSpace(0)) status = FileStatus.NoSpace;
+        if (status == FileStatus.Ok && !await HasSpaceAsync(0, cancellation)) status = FileStatus.NoSpace;
         if (status != FileStatus.Ok) return new OpenResult(status);
 
         var claim = new CreationClaim(table, request, place, walk.Attributes.Type, granted);

@@ -16,7 +16,7 @@ internal sealed partial class OpenAttempt
         AccessMask granted = default;
         if (status == FileStatus.Ok) status = OpenRights.Grant(request, maximal, out granted);
         var overwrites = OpenRights.Overwrites(request.Disposition);
-        if (status == FileStatus.Ok && overwrites && !HasSpace(content.Used)) status = FileStatus.NoSpace;
+        if (status == FileStatus.Ok && overwrites && !await HasSpaceAsync(content.Used, cancellation)) status = FileStatus.NoSpace;
         if (status != FileStatus.Ok) return new OpenResult(status);
 
         if (HasParentKey(content.Inode, place)) request = request with { Caching = CachingRequest.None };

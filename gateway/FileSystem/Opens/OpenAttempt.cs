@@ -175,7 +175,8 @@ internal sealed partial class OpenAttempt(OpenTable table, OpenRequest request)
     };
 
     /// <summary>MS-SMB2 3.3.5.9.3. Checked before anything changes, because the open would fail.</summary>
-    private bool HasSpace(long freed) => request.AllocationBytes - freed <= table.Store.Space.AvailableBytes;
+    private ValueTask<bool> HasSpaceAsync(long freed, CancellationToken cancellation) =>
+        table.Store.HasSpaceAsync(request.AllocationBytes - freed, cancellation);
 
     private Place PlaceOf(WalkResult walk) =>
         walk.Names.Count == 0

@@ -85,14 +85,15 @@ public sealed class AttributeTable
     }
 
     /// <summary>The space of the volume, the number of its inodes, and an estimate of how many more fit.</summary>
-    public ValueTask<StatisticsResult> GetStatisticsAsync(InodeId id, CancellationToken cancellation = default)
+    public async ValueTask<StatisticsResult> GetStatisticsAsync(InodeId id, CancellationToken cancellation = default)
     {
+        await _content.Changes.HurryReclaimsAsync(cancellation);
         StatisticsResult result;
         using (var rows = _store.OpenSnapshot())
         {
             if (InodeRows.TryGet(rows, id, out var inode))
             {
-                var space = _store.Space;
+                var space = _store.ShownSpace;
                 var inodes = InodeRows.GetCounters(rows).Inodes;
                 var free = Math.Max(0, space.AvailableBytes / BytesPerInodeMin);
                 result = new StatisticsResult(
@@ -107,7 +108,7 @@ public sealed class AttributeTable
             }
         }
 
-        return _store.ConfirmAsync(result, new StatisticsResult(FileStatus.Unavailable, default, null), cancellation);
+        return await _store.ConfirmAsync(result, new StatisticsResult(FileStatus.Unavailable, default, null), cancellation);
     }
 
     public ValueTask<ExtendedAttributesResult> ReadExtendedAsync(InodeId id, CancellationToken cancellation = default)

@@ -90,8 +90,8 @@ public sealed class FileRanges
         return status;
     }
 
-    /// <summary>True when that many more bytes fit on the volume now.</summary>
-    public bool HasSpace(long bytes) => bytes <= _store.Space.AvailableBytes;
+    /// <inheritdoc cref="IVolumeStore.HasSpaceAsync"/>
+    public ValueTask<bool> HasSpaceAsync(long bytes, CancellationToken cancellation = default) => _store.HasSpaceAsync(bytes, cancellation);
 
     /// <summary>
     /// Sets the allocation size (MS-FSA 2.1.5.14.1). Less than the size truncates the file. More is not reserved, but the status is NoSpace
@@ -105,7 +105,7 @@ public sealed class FileRanges
         if (status != FileStatus.Ok) return status;
         if (bytes >= inode.Size)
         {
-            if (!HasSpace(bytes - inode.Used)) return FileStatus.NoSpace;
+            if (!await HasSpaceAsync(bytes - inode.Used, cancellation)) return FileStatus.NoSpace;
 
             using var reservation = _quotas.Reserve(id.Number, inode, bytes);
             return reservation.IsRefused ? FileStatus.QuotaExceeded : FileStatus.Ok;

@@ -58,12 +58,15 @@ internal sealed class StorageSurvey(VolumePeers peers, OwedSlices owed, Replicat
         var needed = TrayOpening.CopiesNeeded(peers.Record, layout.Protection);
         if (known.Nodes.Count < needed) return null;
 
-        var used = (long)(map.Nodes.Sum(node => node.UsedBytes) / (DiskPerByte > 0 ? DiskPerByte : layout.Protection.AsCopies.Width));
+        var copies = layout.Protection.AsCopies.Width;
+        var diskPerByte = DiskPerByte is > 0 and var counted ? counted : copies;
+        var used = (long)(map.Nodes.Sum(node => node.UsedBytes) / diskPerByte);
         var fits = known.Fits(layout.Protection);
         return new ContentSpace(used + fits, fits > 0 ? fits : -known.FindLacking(layout.Protection, used))
         {
             IsPartial = map.Nodes.Any(node => node.Node.State != StorageState.Lost && !node.Answers),
             LimitBytes = FindLimit(known, needed),
+            FreedPerByte = Math.Min(1, diskPerByte / copies),
         };
     }
 

@@ -32,7 +32,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private bool _isShortened;
     private long? _stepped;
     private long? _moved;
-    private (ulong Index, long At, TimeSpan Pause) _counted;
+    private (ulong Index, long At, TimeSpan Pause)? _counted;
 
     /// <summary>The present moment, and when it was seen first.</summary>
     private (uint Number, long At)? _seen;
@@ -62,6 +62,9 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     {
         // Disks that are full already must not refuse what the history can free space for, however long the loading takes.
         Writers?.Tell(isKept: FindHistory() is not null, canGive: true, historyBytes: 0);
+
+        // Nor may clients see the history as used space meanwhile.
+        Count();
         await LoadAsync(cancellation);
         while (true)
         {
@@ -88,14 +91,16 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     /// <summary>Does what is due. To be called once a second.</summary>
     public async Task LookAsync(CancellationToken cancellation)
     {
+        // The forecast must know the reports from before a deletion, also if no client has asked.
+        Writers?.Forecast?.Read();
         await Clock.FollowAsync();
         var isAsked = Writers?.Wanted.IsCompleted == true;
         var wantedBytes = isAsked ? Writers!.Begin() : 0;
         var isStep = isAsked || IsOver(_stepped, Period);
         _freed.Follow(slices.ContentSpace?.AvailableBytes ?? 0);
 
-        // The free space that is reported to clients includes the history, and they look at it right after they have deleted something.
-        if (isAsked || _moved is null || (rows.Applied.Index != _counted.Index && IsOver(_counted.At, _counted.Pause))) Count();
+        // Preallocations count the history as free, and may come right after a deletion.
+        if (isAsked || _counted is not { } last || (rows.Applied.Index != last.Index && IsOver(last.At, last.Pause))) Count();
         if (isStep) await StepAsync(isAsked, wantedBytes);
         Tell(wantedBytes);
         if (isStep && !isAsked) await ThinAsync(cancellation);
@@ -156,9 +161,15 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private void Count()
     {
         var (index, began) = (rows.Applied.Index, time.GetTimestamp());
-        using (var present = rows.OpenSnapshot()) _bytes = HistoryBytes.Count(present);
+        _bytes = Writers?.Forecast?.CountHistory(rows) ?? CountPresent();
         var rest = time.GetElapsedTime(began) * RestsPerCount;
         _counted = (index, began, rest < CountRestMax ? rest : CountRestMax);
+    }
+
+    private HistoryBytes CountPresent()
+    {
+        using var present = rows.OpenSnapshot();
+        return HistoryBytes.Count(present);
     }
 
     private HistoryRow? FindHistory()

@@ -9,7 +9,10 @@ using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Owner.Upkeep;
 
-/// <summary>A store of which no change fails on full nodes while the history can give up space. The change waits for that.</summary>
+/// <summary>
+/// A store of which no change fails on full nodes while the history can give up space, or the nodes are about to free enough. The change
+/// waits for that.
+/// </summary>
 /// <remarks>Any thread.</remarks>
 internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVolumeStore
 {
@@ -35,6 +38,9 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
     /// <summary>Called when a snapshot has been taken, to close the open trays. Must not block.</summary>
     public Action? Named { get; init; }
 
+    /// <summary>Null to show only what has been reported and counted.</summary>
+    public SpaceForecast? Forecast { get; init; }
+
     public ulong Epoch => store.Epoch;
 
     public ulong WriteVerifier => store.WriteVerifier;
@@ -52,6 +58,8 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
             };
         }
     }
+
+    public StoreSpace ShownSpace => Forecast?.Read().Space ?? Space;
 
     /// <summary>Completes when a change waits for space, and when the window has changed or a moment has lost its name.</summary>
     public Task Wanted => _wanted.Task;
@@ -81,10 +89,19 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         Volatile.Write(ref _toldLook, Volatile.Read(ref _begunLook));
     }
 
-    public ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default)
+    public ValueTask<StoreOutcome> FindSpaceAsync(long bytes, CancellationToken cancellation = default) =>
+        store.Space.AvailableBytes >= bytes ? ValueTask.FromResult(StoreOutcome.Ok) : FreeSpaceAsync(bytes, cancellation);
+
+    public async ValueTask<bool> HasSpaceAsync(long bytes, CancellationToken cancellation = default)
     {
-        if (store.Space.AvailableBytes >= bytes) return ValueTask.FromResult(StoreOutcome.Ok);
-        return MayGive(bytes, NeededLook) ? FreeSpaceAsync(bytes, cancellation) : ValueTask.FromResult(StoreOutcome.NoSpace);
+        var began = time.GetTimestamp();
+        while (Space.AvailableBytes < bytes)
+        {
+            if (ShownSpace.AvailableBytes < bytes || time.GetElapsedTime(began) >= WaitMax) return false;
+            await Task.Delay(Pause, time, cancellation);
+        }
+
+        return true;
     }
 
     public ValueTask<StoreOutcome> ExecuteAsync(Mutation mutation, CancellationToken cancellation = default)
@@ -93,7 +110,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         if (mutation is SetHistory or DeleteSnapshot) return ChangeHistoryAsync(mutation, cancellation);
         if (mutation is CreateSnapshot) return NameAsync(mutation, cancellation);
         if (!mutation.NeedsSpace) Volatile.Write(ref _neededLook, Volatile.Read(ref _begunLook) + 1);
-        return mutation.NeedsSpace && _isKept && store.Space is { IsNearlyFull: true } or { AvailableBytes: <= 0 }
+        return mutation.NeedsSpace && store.Space is { IsNearlyFull: true } or { AvailableBytes: <= 0 }
             ? ExecuteLaterAsync(mutation, cancellation)
             : store.ExecuteAsync(mutation, cancellation);
     }
@@ -108,9 +125,7 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
 
     public ValueTask<SliceWriteResult> WriteSliceAsync(
         ReadOnlyMemory<byte> data, IPayloadSource? source = null, byte contentClass = 0, CancellationToken cancellation = default) =>
-        _isKept
-            ? WriteLaterAsync(data, source, contentClass, cancellation)
-            : store.WriteSliceAsync(data, source, contentClass, cancellation);
+        WriteLaterAsync(data, source, contentClass, cancellation);
 
     public ValueTask<StoreOutcome> ReadSliceAsync(
         SliceRef slice, int offset, Memory<byte> destination, CancellationToken cancellation = default) =>
@@ -120,6 +135,18 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
 
     private bool MayGive(long bytes, long neededLook) =>
         _isKept && (Volatile.Read(ref _toldLook) < neededLook || _canGive && bytes <= Volatile.Read(ref _limitBytes));
+
+    private bool IsWorthWaiting(long bytes, long neededLook, long began) =>
+        MayGive(bytes, neededLook) || time.GetElapsedTime(began) < WaitMax && IsComing(bytes);
+
+    private bool IsComing(long bytes)
+    {
+        if (Forecast?.Read() is not { } expected) return false;
+
+        // If the bytes seem to fit, the nodes have refused them, and what they have reported is of no use.
+        var free = expected.Space.AvailableBytes - expected.ReclaimableBytes;
+        return expected.ComingBytes >= (free < bytes ? bytes - free : bytes);
+    }
 
     // The disks may be full before the history is scanned the next time.
     private async ValueTask<StoreOutcome> ChangeHistoryAsync(Mutation mutation, CancellationToken cancellation)
@@ -145,10 +172,10 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         while (true)
         {
             // Without space to wait for, the mutation says itself what is refused. The nodes may also become full while it is queued.
-            var waits = store.Space.AvailableBytes <= 0 && MayGive(1, look);
+            var waits = store.Space.AvailableBytes <= 0 && IsWorthWaiting(1, look, began);
             var outcome = waits ? StoreOutcome.NoSpace : await store.ExecuteAsync(mutation, cancellation);
-            if (!waits && (outcome != StoreOutcome.NoSpace || !MayGive(1, look))) return outcome;
-            if (!await WaitAsync(1, began, cancellation)) return StoreOutcome.Unavailable;
+            if (!waits && (outcome != StoreOutcome.NoSpace || !IsWorthWaiting(1, look, began))) return outcome;
+            if (!await WaitAsync(1, look, began, cancellation)) return StoreOutcome.Unavailable;
         }
     }
 
@@ -157,8 +184,9 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         var (began, look) = (time.GetTimestamp(), NeededLook);
         while (store.Space.AvailableBytes < bytes)
         {
-            if (!MayGive(bytes, look)) return StoreOutcome.NoSpace;
-            if (!await WaitAsync(bytes, began, cancellation)) return StoreOutcome.Unavailable;
+            // The space may have come just now.
+            if (!IsWorthWaiting(bytes, look, began) && store.Space.AvailableBytes < bytes) return StoreOutcome.NoSpace;
+            if (!await WaitAsync(bytes, look, began, cancellation)) return StoreOutcome.Unavailable;
         }
 
         return StoreOutcome.Ok;
@@ -172,20 +200,26 @@ internal sealed class PatientStore(IVolumeStore store, TimeProvider time) : IVol
         while (true)
         {
             // The nodes may also refuse what seems to fit: a fast writer fills them between two reports of their space.
-            var written = store.Space.AvailableBytes < data.Length && MayGive(data.Length, look)
+            var waits = store.Space.AvailableBytes < data.Length && IsWorthWaiting(data.Length, look, began);
+            var written = waits
                 ? new SliceWriteResult(StoreOutcome.NoSpace, default)
                 : await store.WriteSliceAsync(data, source, contentClass, cancellation);
-            if (written.Outcome != StoreOutcome.NoSpace || !MayGive(data.Length, look)) return written;
-            if (!await WaitAsync(data.Length, began, cancellation)) return new SliceWriteResult(StoreOutcome.Unavailable, default);
+            if (!waits && (written.Outcome != StoreOutcome.NoSpace || !IsWorthWaiting(data.Length, look, began))) return written;
+            if (!await WaitAsync(data.Length, look, began, cancellation)) return new SliceWriteResult(StoreOutcome.Unavailable, default);
         }
     }
 
-    private async Task<bool> WaitAsync(long bytes, long began, CancellationToken cancellation)
+    private async Task<bool> WaitAsync(long bytes, long neededLook, long began, CancellationToken cancellation)
     {
-        // A larger number that is overwritten here is written again after the pause.
-        if (bytes > Volatile.Read(ref _wantedBytes)) Volatile.Write(ref _wantedBytes, bytes);
-        _wanted.TrySetResult();
-        if (time.GetElapsedTime(began) >= WaitMax) return false;
+        // No history goes for a change that waits only because of the forecast.
+        if (MayGive(bytes, neededLook))
+        {
+            // A larger number that is overwritten here is written again after the pause.
+            if (bytes > Volatile.Read(ref _wantedBytes)) Volatile.Write(ref _wantedBytes, bytes);
+            _wanted.TrySetResult();
+            if (time.GetElapsedTime(began) >= WaitMax) return false;
+        }
+
         await Task.Delay(Pause, time, cancellation);
         return true;
     }

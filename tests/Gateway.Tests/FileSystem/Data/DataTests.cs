@@ -329,6 +329,20 @@ public sealed class DataTests : TreeFixture
     }
 
     [Test]
+    public async Task TheFreeSpaceIncludesAFileOfManyExtentsAtOnce([Values] bool truncates)
+    {
+        var (file, block) = (await CreateAsync(Tree.Root, "f"), Pattern(1, 40_000));
+        for (var at = 0; at < 300; at++) await WriteAsync(file, at * 100_000L, block);
+        await OkAsync(truncates
+            ? Tree.Attributes.SetAsync(file, new AttributeChanges { Size = 0 }, null, Root)
+            : Tree.Names.RemoveAsync(Tree.Root, "f"u8, Root));
+        Assert.That(Store.LiveSlices(), Is.Not.Empty, "One mutation frees only a part.");
+
+        await Tree.Attributes.GetStatisticsAsync(Tree.Root);
+        Assert.That(Store.LiveSlices(), Is.Empty);
+    }
+
+    [Test]
     public async Task AFullVolumeRefusesWritesAndLetsRemovesThrough()
     {
         var file = await CreateAsync(Tree.Root, "f");

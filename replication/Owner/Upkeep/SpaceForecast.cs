@@ -1,0 +1,76 @@
+using Gateway.Replication.Rows;
+using Gateway.Replication.Store;
+using Gateway.Replication.Store.History;
+
+namespace Gateway.Replication.Owner.Upkeep;
+
+/// <summary>
+/// The space that a volume will have once the nodes have freed what was deleted, and the history has given way. Clients see this figure,
+/// because some delete files until it is high enough.
+/// </summary>
+/// <remarks>It is an estimate, so it admits no write and deletes nothing. Any thread.</remarks>
+/// <param name="writtenBytes">All slices of this owner so far, which <paramref name="slices"/> subtracts from its space at once.</param>
+internal sealed class SpaceForecast(ISliceStorage slices, ReleaseTally tally, Func<long> writtenBytes, TimeProvider time)
+{
+    /// <summary>After so many, a count may be wrong by the last commit. The next count corrects that.</summary>
+    private const int AttemptsMax = 50;
+
+    private readonly Lock _gate = new();
+    private readonly ReportLag _available = new(time);
+
+    /// <summary>A node counts a slice as gone some time before its disk has the space back.</summary>
+    private readonly ReportLag _used = new(time);
+    private long _discardedBytes;
+
+    /// <summary>The content of the window that the tally lacks: from earlier owners, and from snapshots that were removed.</summary>
+    private long _untalliedBytes;
+
+    /// <summary>Takes constant time. To be called about once a second, or more often.</summary>
+    public ExpectedSpace Read()
+    {
+        lock (_gate)
+        {
+            // In this order, a write in between cannot look like space that has come back.
+            var written = writtenBytes();
+            if (slices.ContentSpace is not { } now) return new ExpectedSpace(slices.Space, 0, 0);
+
+            var released = tally.Current.Bytes;
+            var (discarded, window) = (released.Discarded - _discardedBytes, Math.Max(0, _untalliedBytes + released.Window));
+            _discardedBytes = released.Discarded;
+
+            var used = now.TotalBytes - Math.Max(0, now.AvailableBytes);
+            used -= window + _used.Follow(written - used, discarded);
+            var coming = _available.Follow(now.AvailableBytes + written, now.FreedBy(discarded));
+            var available = UsableWith(now, coming + now.FreedBy(window));
+            return new ExpectedSpace(
+                new StoreSpace(Math.Max(0, used) + available, available, available),
+                ReclaimableBytes: available - now.UsableBytes,
+                ComingBytes: UsableWith(now, coming) - now.UsableBytes);
+        }
+    }
+
+    /// <summary>Reads a row for each slice of the history, and continues from that result.</summary>
+    public HistoryBytes CountHistory(IRowStore rows)
+    {
+        for (var wait = default(SpinWait); ; wait.SpinOnce())
+        {
+            // The sequencer publishes the rows just before the tally.
+            using var present = rows.OpenSnapshot();
+            var (index, released) = tally.Current;
+            if (index != present.Position.Index && wait.Count < AttemptsMax) continue;
+
+            var counted = HistoryBytes.Count(present);
+            lock (_gate) _untalliedBytes = counted.Window - released.Window;
+            return counted;
+        }
+    }
+
+    private static long UsableWith(ContentSpace space, long freedBytes) =>
+        (space with { AvailableBytes = space.AvailableBytes + freedBytes }).UsableBytes;
+}
+
+/// <summary>The result of a <see cref="SpaceForecast"/>.</summary>
+/// <param name="Space">What clients see.</param>
+/// <param name="ReclaimableBytes">The part of the available space that is not free yet.</param>
+/// <param name="ComingBytes">The part of that for which no history has to go.</param>
+internal readonly record struct ExpectedSpace(StoreSpace Space, long ReclaimableBytes, long ComingBytes);

@@ -1,0 +1,34 @@
+namespace Gateway.Replication.Store;
+
+/// <summary>Adds up the content that the committed mutations of this owner have released. Only reports of free space use it.</summary>
+/// <remarks>The sequencer changes it before it answers the mutations. Any thread may read it.</remarks>
+internal sealed class ReleaseTally
+{
+    private readonly Lock _gate = new();
+    private ReleasedBytes _added;
+    private (ulong Index, ReleasedBytes Bytes) _published;
+
+    /// <summary>The sums, and the last journal entry that they include.</summary>
+    public (ulong Index, ReleasedBytes Bytes) Current
+    {
+        get
+        {
+            lock (_gate) return _published;
+        }
+    }
+
+    public void Add(ReleasedBytes bytes) => _added = _added.Plus(bytes);
+
+    public void Publish(ulong index)
+    {
+        lock (_gate) _published = (index, _added);
+    }
+}
+
+/// <summary>Sizes of slices that neither a file nor a snapshot needs any longer.</summary>
+/// <param name="Window">What the window of the history has gained; negative if it has lost more.</param>
+/// <param name="Discarded">What the nodes may delete.</param>
+internal readonly record struct ReleasedBytes(long Window, long Discarded)
+{
+    public ReleasedBytes Plus(ReleasedBytes other) => new(Window + other.Window, Discarded + other.Discarded);
+}

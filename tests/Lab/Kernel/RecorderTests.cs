@@ -1,0 +1,78 @@
+using System.Globalization;
+
+namespace Gateway.Lab.Kernel;
+
+/// <summary>A Linux client that deletes its oldest clips until <c>df</c> shows enough space, as video recorders do.</summary>
+[TestFixture, Category("Lab")]
+public sealed class RecorderTests
+{
+    private const string NfsMount = "/mnt/nas";
+
+    private const string Functions =
+        """
+        free_mib() { df -m --output=avail . | tail -1; }
+        is_over() { df -k --output=used,size . | awk -v percent=$1 'NR == 2 { exit !($1 * 100 > $2 * percent) }'; }
+        record() { dd if=/dev/zero of=$1 bs=1M count=${2:-20} conv=fsync status=none; }
+        fill() { until is_over $1; do record clip$(date +%s%N) || return; done; }
+        prune() { n=0; for clip in clip*; do is_over $1 || break; rm $clip; n=$((n + 1)); done; echo $n; }
+        gain() { before=$(free_mib); "$@"; echo $(($(free_mib) - before)); }
+        """;
+
+    private LabDirectory _directory = null!;
+    private LabNetwork _network = null!;
+    private Nasgate _nasgate = null!;
+    private HostProcess _gateway = null!;
+    private LockingGuest _guest = null!;
+
+    [SetUp]
+    public async Task BootAsync()
+    {
+        (_directory, _network) = (new LabDirectory(), new LabNetwork());
+        _nasgate = new Nasgate(_network, _directory);
+        _gateway = await _nasgate.UpAsync(Path.Combine(_directory.MountSmall("disk", 4096), "data"), "--portmap", "--smb-port", "445");
+        _guest = await LockingGuest.BootAsync(_network, _directory, await _nasgate.AddUserAsync("camera"));
+    }
+
+    [TearDown]
+    public void Stop()
+    {
+        _guest.Dispose();
+        _gateway.Dispose();
+        _network.Dispose();
+        _directory.Dispose();
+    }
+
+    [Test]
+    public async Task A_recorder_deletes_only_what_it_must([Values("on", "off")] string history)
+    {
+        await _nasgate.RequireAsync("history", history);
+        foreach (var mount in new[] { NfsMount, LockingGuest.SmbMount })
+        {
+            await FillAsync(80);
+
+            // Five percent of the volume are three clips, and the last one has gone beyond the mark.
+            var deleted = await NumberAsync(mount, "prune 75");
+            TestContext.Progress.WriteLine($"measured: {deleted} clips deleted on {mount} with the history {history}");
+            Assert.That(deleted, Is.InRange(3, 5), mount);
+            Assert.That(await NumberAsync(mount, "set -- clip*; gain truncate -s 0 $1; rm $1"), Is.EqualTo(20).Within(8), mount);
+            Assert.That(await NumberAsync(mount, "set -- clip*; gain mv $1 $2"), Is.EqualTo(20).Within(8), mount);
+        }
+
+        await FillAsync(95);
+        Assert.That(await RunAsync(NfsMount, "prune 70 > /dev/null; record long $(($(free_mib) * 3 / 4))"), Is.Empty, "What is shown fits.");
+    }
+
+    // What is written while the nodes report counts twice until their next report. So the files themselves must reach the mark.
+    private async Task FillAsync(int percent)
+    {
+        const string excess = "echo $(($(df -m --output=used . | tail -1) - 20 * $(ls | grep -c clip)))";
+        for (var mark = percent % 20; mark < percent; mark += 20) Assert.That(await RunAsync(NfsMount, $"fill {mark}"), Is.Empty);
+        Assert.That(await Poll.UntilAsync(async () => Math.Abs(await NumberAsync(NfsMount, $"fill {percent}; {excess}")) < 8, Nasgate.StartMax));
+    }
+
+    private Task<string> RunAsync(string directory, string command) =>
+        _guest.RunAsync($"({Functions.ReplaceLineEndings("; ")}; umask 0; cd {directory} && {{ {command}; }}) 2>&1");
+
+    private async Task<int> NumberAsync(string directory, string command) =>
+        int.Parse(await RunAsync(directory, command), CultureInfo.InvariantCulture);
+}
