@@ -24,8 +24,11 @@ groups:
         for: 1h
         annotations:
           summary: "{{ $labels.node }} has not caught up with {{ $labels.volume }}"
+      - record: nasgate:available_ratio
+        expr: min by (volume) (last_over_time(nasgate_volume_available_bytes[1m]) / last_over_time(nasgate_volume_size_bytes[1m]))
+      # It lasts until an eighth is available, so that it does not come and go with each file.
       - alert: LittleRoom
-        expr: min by (volume) (last_over_time(nasgate_volume_available_bytes[1m]) / last_over_time(nasgate_volume_size_bytes[1m])) < 0.1
+        expr: nasgate:available_ratio < 0.1 or (nasgate:available_ratio < 0.125 and on (volume) ALERTS{alertname="LittleRoom"})
         for: 5m
         annotations:
           summary: "{{ $labels.volume }} is more than 90% full"

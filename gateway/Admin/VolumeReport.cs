@@ -69,6 +69,9 @@ internal sealed record VolumeReport
 
     public required long AvailableBytes { get; init; }
 
+    /// <summary>The part of the available space that the history has, or that the nodes are about to free.</summary>
+    public long ReclaimableBytes { get; init; }
+
     public required long OwedSlices { get; init; }
 
     /// <summary>Slices whose bytes are in the journal, because too few data nodes have them (only in volumes with a witness).</summary>

@@ -16,6 +16,9 @@ internal sealed class StatusAlerts
 
     private readonly Dictionary<string, (long Count, DateTimeOffset At)> _damage = [];
 
+    /// <summary>The volumes and nodes that were nearly full at the last look.</summary>
+    private readonly HashSet<string> _nearlyFull = [];
+
     /// <param name="authorityEnds">Null unless the machines have joined, and renew their certificates themselves.</param>
     public static IEnumerable<Alert> Find(IEnumerable<CertificateReport> certificates, DateTimeOffset? authorityEnds = null) =>
         from certificate in certificates
@@ -46,10 +49,11 @@ internal sealed class StatusAlerts
         foreach (var node in volume.Nodes.Where(HasDiverged)) yield return Diverged(volume, node);
         if (volume.Role != "owner") yield break;
 
+        var isNearlyFull = Remember(volume.Name, volume.AvailableBytes < LimitOf(volume.Name, volume.TotalBytes / 10));
         foreach (var alert in volume.Nodes.Where(node => !HasDiverged(node)).SelectMany(node => Find(volume, node, now)))
             yield return alert;
         if (volume.Layout is { IsCurrent: true, NeedsAbsentNodes: true } layout) yield return Unreadable(volume, layout);
-        if (IsNearlyFull(volume))
+        if (isNearlyFull)
         {
             yield return AlertRule.LittleRoom.Raise(
                 volume.Name, $"Volume {volume.Name} is more than 90% full",
@@ -87,14 +91,14 @@ internal sealed class StatusAlerts
                     + "If the old disks turn up, read them with: nasgate extract NODE-DIR TARGET --with OLD-NODE-DIR");
     }
 
-    private static bool IsNearlyFull(VolumeReport volume) => volume.AvailableBytes < volume.TotalBytes / 10;
-
-    // The other nodes may hide it: the volume has space until one of them fails.
-    private static bool IsNearlyFull(VolumeReport volume, NodeReport node)
+    // The history gives way only when the whole volume is short, so it does not help a node that fills up long before the others.
+    private static long ReclaimableOn(VolumeReport volume, NodeReport node, long? usedBytes)
     {
-        var usedBytes = volume.Layout?.Nodes.FirstOrDefault(stored => stored.Id == node.Id)?.UsedBytes ?? 0;
-        var lowBytes = Math.Max((usedBytes + node.AvailableBytes) / 10, Math.Min(volume.AvailableBytes, VolumeFacts.RoomBytesMin));
-        return node is { State: "up", IsUnchecked: false } && node.AvailableBytes < lowBytes && !IsNearlyFull(volume);
+        var freeBytes = volume.AvailableBytes - volume.ReclaimableBytes;
+        if (node.Role == "witness" || freeBytes >= volume.TotalBytes / 5) return 0;
+
+        var share = (double?)usedBytes / (volume.TotalBytes - freeBytes) ?? 1;
+        return (long)(share * volume.ReclaimableBytes);
     }
 
     private static string RiskOf(VolumeReport volume) => volume.Layout is { IsCurrent: true, Survives: < 0 } ? "Some files cannot be read. "
@@ -119,6 +123,28 @@ internal sealed class StatusAlerts
         "Two copies of a machine have run at once, and both histories are kept. Switch the copy off. Save the files of this node with "
         + "nasgate extract. Then replace it, or continue with its history: nasgate recover");
 
+    // The other nodes may hide it: the volume has space until one of them fails.
+    private bool IsNearlyFull(VolumeReport volume, NodeReport node, string subject)
+    {
+        if (node is not { State: "up", IsUnchecked: false } || _nearlyFull.Contains(volume.Name)) return false;
+
+        var usedBytes = volume.Layout?.Nodes.FirstOrDefault(stored => stored.Id == node.Id)?.UsedBytes;
+        var lowBytes = Math.Max(
+            LimitOf(subject, ((usedBytes ?? 0) + node.AvailableBytes) / 10),
+            Math.Min(volume.AvailableBytes - volume.ReclaimableBytes, LimitOf(subject, VolumeFacts.RoomBytesMin)));
+        return node.AvailableBytes + ReclaimableOn(volume, node, usedBytes) < lowBytes;
+    }
+
+    // It takes a quarter more to end the alert, so that it does not come and go with each file.
+    private long LimitOf(string subject, long lowBytes) => _nearlyFull.Contains(subject) ? lowBytes + lowBytes / 4 : lowBytes;
+
+    private bool Remember(string subject, bool isNearlyFull)
+    {
+        if (isNearlyFull) _nearlyFull.Add(subject);
+        else _nearlyFull.Remove(subject);
+        return isNearlyFull;
+    }
+
     private IEnumerable<Alert> Find(VolumeReport volume, NodeReport node, DateTimeOffset now)
     {
         var subject = $"{volume.Name}/{node.Id}";
@@ -140,7 +166,7 @@ internal sealed class StatusAlerts
                 $"{RiskOf(volume)}It catches up by itself. If it does not, restart it.");
         }
 
-        if (IsNearlyFull(volume, node))
+        if (Remember(subject, IsNearlyFull(volume, node, subject)))
         {
             yield return AlertRule.LittleRoom.Raise(
                 subject, $"Node {node.Id} of volume {volume.Name} is nearly full", $"{RiskOf(volume)}{FullAdvice}");

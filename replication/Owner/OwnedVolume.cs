@@ -58,7 +58,7 @@ public sealed class OwnedVolume : IAsyncDisposable
         site.ControlRecord.Replaced = _work.NodeCameBack;
         _change = new MembershipChange(site, _owner, recovered, _work, AppendConfigAsync, _logger);
         var history = new HistoryUpkeep(site.Rows!, recovered.Store, recovered.Slices, site.Time, _logger) { Writers = store };
-        _status = new VolumeStatusView(site.Options.Volume, _owner, site.Rows!, site.Peers, _work, recovered.Store, history);
+        _status = new VolumeStatusView(site.Options.Volume, _owner, site.Rows!, site.Peers, _work, recovered.Store, history, forecast);
         _fill = new ShardFill(recovered, site.Peers, _work.Heal.Pace);
         _trays = new TrayUpkeep(site, wake =>
             new TrayRound(site, recovered, _fill, new NodeAdmission(site, _work), new NodeUpkeep(site, _change, _logger), wake));

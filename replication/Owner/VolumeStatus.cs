@@ -29,8 +29,11 @@ public sealed record VolumeStatus
 
     public required TimeSpan LeaseRemaining { get; init; }
 
-    /// <summary>In bytes of clients, independent of the number of copies.</summary>
+    /// <summary>As clients see it, independent of the number of copies.</summary>
     public required StoreSpace Space { get; init; }
+
+    /// <summary>The part of the available space that the history has, or that the nodes are about to free.</summary>
+    public long ReclaimableBytes { get; init; }
 
     public required long WrittenBytes { get; init; }
 

@@ -15,7 +15,8 @@ internal sealed class VolumeStatusView(
     VolumePeers peers,
     VolumeWork work,
     VolumeStore store,
-    HistoryUpkeep history)
+    HistoryUpkeep history,
+    SpaceForecast forecast)
 {
     /// <summary>Status of a volume that this process does not own.</summary>
     public static VolumeStatus Unowned(string volume, string state, VolumePeers peers) => new()
@@ -44,6 +45,7 @@ internal sealed class VolumeStatusView(
     public VolumeStatus Read()
     {
         var (checkpoint, historyStatus, clockStep) = ReadRows();
+        var expected = forecast.Read();
         return new VolumeStatus
         {
             Volume = volume,
@@ -56,7 +58,8 @@ internal sealed class VolumeStatusView(
             ClockStep = clockStep,
             Rows = rows.Count,
             LeaseRemaining = owner.LeaseRemaining,
-            Space = work.Slices.Space,
+            Space = expected.Space,
+            ReclaimableBytes = expected.ReclaimableBytes,
             WrittenBytes = work.Slices.WrittenBytes,
             ReadBytes = work.Slices.ReadBytes,
             HedgedReads = work.Slices.Fetch.Hedged,

@@ -13,6 +13,7 @@ internal sealed record VolumeViews(VolumeReport Own, VolumeReport? Owned)
     {
         TotalBytes = Owned.TotalBytes,
         AvailableBytes = Owned.AvailableBytes,
+        ReclaimableBytes = Owned.ReclaimableBytes,
         OwedSlices = Owned.OwedSlices,
         SpilledSlices = Owned.SpilledSlices,
         SpilledBytes = Owned.SpilledBytes,

@@ -38,7 +38,7 @@ internal sealed record VolumeFacts(string Name, VolumeRecord Record, IReadOnlyLi
                },
         ])
     {
-        HasRoom = report.AvailableBytes >= RoomBytesMin,
+        HasRoom = report.AvailableBytes - report.ReclaimableBytes >= RoomBytesMin,
         Survives = report.Layout is { IsCurrent: true } layout ? layout.Survives : -1,
         Counted = [.. report.Layout?.Nodes.Where(node => !node.IsLacking).Select(node => node.Id) ?? []],
     };

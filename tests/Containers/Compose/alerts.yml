@@ -101,6 +101,17 @@ tests:
       - eval_time: 5m5s
         alertname: LittleRoom
         exp_alerts: [{exp_labels: {volume: files}, exp_annotations: {summary: "files is more than 90% full"}}]
+  - name: a volume stays around a tenth of free space
+    interval: 1m
+    input_series:
+      - {series: 'nasgate_volume_available_bytes{volume="files"}', values: '11x9 9x9 12x9 13x9'}
+      - {series: 'nasgate_volume_size_bytes{volume="files"}', values: '100x39'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: LittleRoom}
+      - eval_time: 29m
+        alertname: LittleRoom
+        exp_alerts: [{exp_labels: {volume: files}, exp_annotations: {summary: "files is more than 90% full"}}]
+      - {eval_time: 31m, alertname: LittleRoom}
   - name: corruption found before the first scrape
     interval: 5s
     input_series:

@@ -121,6 +121,30 @@ public sealed class StatusAlertsTests
         Assert.That((CountAt(0, 1), CountAt(59, 1), CountAt(60, 1), CountAt(61, 2)), Is.EqualTo((1, 1, 0, 1)));
     }
 
+    [Test]
+    public void A_nearly_full_volume_stays_an_alert_until_an_eighth_is_available()
+    {
+        var alerts = new StatusAlerts();
+        int CountAt(int percent) => alerts.Find(With(Up) with { TotalBytes = 100L << 30, AvailableBytes = (long)percent << 30 }, default).Count();
+        Assert.That((CountAt(11), CountAt(9), CountAt(12), CountAt(13), CountAt(11)), Is.EqualTo((0, 1, 1, 0, 0)));
+    }
+
+    [TestCase(9, ExpectedResult = "")]
+    [TestCase(40, ExpectedResult = "LittleRoom:files/n")]
+    public string A_node_full_of_history_is_an_alert_only_if_that_does_not_give_way(long freePercent)
+    {
+        var stored = new StorageNode("n", "host");
+        var layout = new VolumeLayout { Protection = Protection.Copies(3), Voters = 3, Nodes = [stored] };
+        var volume = With(Up with { AvailableBytes = 9L << 30 }) with
+        {
+            TotalBytes = 100L << 30,
+            AvailableBytes = (freePercent + 50) << 30,
+            ReclaimableBytes = 50L << 30,
+            Layout = LayoutReport.Of(new LayoutStatus { Layout = layout, Nodes = [new(new(stored, Presence.Up) { UsedBytes = 91L << 30 }, false, 1)] }),
+        };
+        return string.Join(' ', new StatusAlerts().Find(volume, default).Select(alert => alert.Id));
+    }
+
     [TestCase(15, ExpectedResult = 0)]
     [TestCase(13, ExpectedResult = 1)]
     public int A_certificate_is_an_alert_in_its_last_two_weeks(int days) =>

@@ -1,3 +1,4 @@
+using Gateway.Replication.Owner;
 using Gateway.Replication.Owner.Upkeep;
 using Gateway.Replication.Rows.History;
 using Gateway.Replication.Slices;
@@ -38,6 +39,7 @@ public sealed class ShortageTests
         Assert.That(IsStored(host, deleted), "It would not help the writer.");
         Assert.That(host.Status.History!.IsShortened, Is.False);
         Assert.That(host.Store.Space.AvailableBytes, Is.AtMost(SmallBytes), "It does not count as free either.");
+        Assert.That(host.Store.ShownSpace.AvailableBytes, Is.AtMost(SmallBytes));
     }
 
     [Test]
@@ -55,14 +57,14 @@ public sealed class ShortageTests
         await volume.NodeOf("n0").StopAsync();
         volume["n2"].IsFull = true;
         await volume.OpenAsync();
-        await TestCluster.UntilAsync(() => volume.Host.Status.Space.AvailableBytes == 0, "the full node decides");
+        await TestCluster.UntilAsync(() => FreeBytes(volume.Host.Status) == 0, "the full node decides");
         await LookAsync(volume.Host);
         Assert.That(IsStored(volume.Host, deleted));
 
         await volume.NodeOf("n0").StartAsync();
-        await TestCluster.UntilAsync(() => volume.Host.Status.Space.AvailableBytes > 0, "there is space again");
+        await TestCluster.UntilAsync(() => FreeBytes(volume.Host.Status) > 0, "there is space again");
         foreach (var node in volume.Cluster.Nodes) volume[node.Name].IsFull = true;
-        await TestCluster.UntilAsync(() => volume.Host.Status.Space.AvailableBytes == 0, "all nodes are full");
+        await TestCluster.UntilAsync(() => FreeBytes(volume.Host.Status) == 0, "all nodes are full");
         await LookAsync(volume.Host);
         Assert.That(IsStored(volume.Host, deleted), Is.False);
     }
@@ -80,13 +82,14 @@ public sealed class ShortageTests
         // If n1 reported first, the history would rightly go for it.
         volume["n2"].MissingBytes = 100 << 20;
         volume["n2"].IsFull = true;
-        await TestCluster.UntilAsync(() => volume.Host.Status.Space.AvailableBytes == 0, "n2 has reported");
+        await TestCluster.UntilAsync(() => FreeBytes(volume.Host.Status) == 0, "n2 has reported");
         volume["n1"].IsFull = true;
         await TestCluster.UntilAsync(() => volume.Host.Status.Nodes.Count(node => node.AvailableBytes == 0) == 2, "both have reported");
         await LookAsync(volume.Host);
         Assert.That(await volume.Host.Store.FindSpaceAsync(1), Is.EqualTo(StoreOutcome.NoSpace));
         Assert.That(IsStored(volume.Host, deleted), "It would help n1 only, and each of the three copies needs a node.");
         Assert.That(volume.Host.Store.Space.AvailableBytes, Is.Zero, "It does not count as free either.");
+        Assert.That(volume.Host.Store.ShownSpace.AvailableBytes, Is.Zero);
 
         volume["n2"].MissingBytes = 1;
         await TestCluster.UntilAsync(
@@ -107,6 +110,8 @@ public sealed class ShortageTests
             await TestCluster.UntilAsync(() => !((PatientStore)host.Store).Wanted.IsCompleted, "the look has begun");
         }
     }
+
+    private static long FreeBytes(VolumeStatus status) => status.Space.AvailableBytes - status.ReclaimableBytes;
 
     private static bool IsStored(VolumeHost host, SliceRef slice)
     {

@@ -164,6 +164,20 @@ public sealed class SpaceForecastTests
         Assert.That(store.ShownSpace.AvailableBytes - before, Is.EqualTo(share * (content - volume.ContentBytes)).Within(5).Percent);
     }
 
+    [Test]
+    public async Task The_status_counts_the_history_as_available()
+    {
+        const long capacity = 64 << 20;
+        await using var volume = await SpreadVolume.StartAsync(3, capacity);
+        await volume.Host.Store.ExecuteAsync(new SetHistory(3600, RowKinds.None));
+        await volume.WriteAsync(2);
+        var content = volume.ContentBytes;
+        await volume.FreeAsync(2);
+        await TestCluster.UntilAsync(
+            () => volume.Host.Status is var status && status.ReclaimableBytes == content && capacity - status.Space.AvailableBytes is >= 0 and < 50_000,
+            "only the next checkpoint takes space");
+    }
+
     private static (double Used, double Available) InSlices(StoreSpace space) =>
         ((double)(space.TotalBytes - space.AvailableBytes) / Slice, (double)space.AvailableBytes / Slice);
 
