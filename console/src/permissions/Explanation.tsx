@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
 import { type Api, url } from "../api";
-import { suggest, useAccounts } from "../domain/Accounts";
+import { useAccounts } from "../domain/Accounts";
 import { useResource } from "../polling";
 import { plain } from "../text";
-import { Field } from "../ui/Field";
-import { Failure } from "../ui/parts";
+import { Failure, Name } from "../ui/parts";
+import { matchesMax, matching, SearchBox } from "../ui/Roster";
 
 const verbs = { write: "may read and write", read: "may only read", none: "has no access" };
 
@@ -27,23 +27,27 @@ function Answer({ volume, path, user }: { volume: string; path: string; user: st
 /** What one user may do with a path as it is saved, and why. */
 export function Explanation({ volume, path }: { volume: string; path: string }) {
   const users = useResource<Api["UserReport"][]>("users", 0).value ?? [];
-  const [user, setUser] = useState("");
   const [text, setText] = useState("");
-  const { domain, found } = useAccounts(text);
-  const asked = text ? found.find((one) => one.name.toLowerCase() === text.toLowerCase())?.name : user;
-  const choices = [["", "Choose a user"], ...users.map(({ name }) => [name, plain(name)]), ["user:65534", "guests"]] as [string, string][];
+  const ofDomain = useAccounts(text).found.filter((one) => !one.isGroup);
+  const guests = { name: "guests" };
+  const matches = text.trim() ? [...new Set([...matching([...users, guests, ...ofDomain], text), ...ofDomain])] : [];
+  const asked = matches.find(({ name }) => name.toLowerCase() === text.trim().toLowerCase());
+  const others = matches.filter((one) => one !== asked).slice(0, matchesMax);
   return (
-    <>
-      <Field
-        form={{ label: "What may this user do now, and why?", choices, optional: true }}
-        value={user}
-        change={(name) => {
-          setUser(name);
-          setText("");
-        }}
-      />
-      {domain && <Field form={{ label: `Or a user of ${domain}`, optional: true, below: suggest("user") }} value={text} change={setText} />}
-      {asked && <Answer volume={volume} path={path} user={asked} />}
-    </>
+    <fieldset class="choices">
+      <legend>What may this user do now, and why?</legend>
+      <SearchBox label="User to explain" placeholder='A user, or "guests"' text={text} change={setText} />
+      {others.length > 0 && (
+        <div class="suggestions">
+          {others.map(({ name }) => (
+            <button type="button" onClick={() => setText(name)}>
+              <Name of={name} />
+            </button>
+          ))}
+        </div>
+      )}
+      {text.trim() && matches.length === 0 && <small>No name matches.</small>}
+      {asked && <Answer volume={volume} path={path} user={asked === guests ? "user:65534" : asked.name} />}
+    </fieldset>
   );
 }

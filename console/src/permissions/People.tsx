@@ -1,10 +1,11 @@
-import { useId, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import type { Api } from "../api";
 import { kindOf, useAccounts } from "../domain/Accounts";
 import { useResource } from "../polling";
 import { plain } from "../text";
 import type { FieldForm } from "../ui/Field";
-import { Failure, Name } from "../ui/parts";
+import { Failure } from "../ui/parts";
+import { Roster } from "../ui/Roster";
 
 type Entry = Api["PermissionEntry"];
 type Kind = Entry["kind"];
@@ -50,60 +51,43 @@ interface Choice {
   levels: (kind: Kind) => [Entry["access"], string][];
 }
 
-/** Beyond this, the list has a filter, and shows the first matches. */
-const rowsMax = 12;
-
 function People({ choice, value, change }: { choice: Choice; value: string; change: (value: string) => void }) {
   const [users, groups] = [useResource<Api["UserReport"][]>("users", 0), useResource<Api["GroupReport"][]>("groups", 0)];
   const [filter, setFilter] = useState("");
-  const id = useId();
   const { domain, found, error } = useAccounts(filter);
-  // An account of the domain keeps its row when the search moves on.
-  const [chosen, setChosen] = useState<Row[]>([]);
   if (!users.value || !groups.value) return <Failure error={users.error ?? groups.error} />;
 
   const levels = new Map(levelsOf(value));
-  const ofDomain = found.map((one) => ({ name: one.name, kind: kindOf(one) }));
-  const rows = [...rowsOf(users.value, groups.value), ...(choice.listed ?? []), ...ofDomain, ...chosen];
-  const all = [...new Map(rows.map((row) => [row.name, row])).values()];
-  const isWanted = ({ name }: Row) => name.toLowerCase().includes(filter.toLowerCase()) || found.some((one) => one.name === name);
-  const matches = all.filter((row) => !levels.has(row.name) && isWanted(row));
-  const shown = new Set(matches.slice(0, rowsMax));
   function set(name: string, access: string) {
-    setChosen([...chosen, ...ofDomain.filter((row) => row.name === name)]);
     const others = [...levels].filter(([other]) => other !== name);
     change(JSON.stringify(access ? [...others, [name, access]] : others));
   }
   return (
-    <fieldset class="people">
-      <legend>People</legend>
-      {(domain || all.length > rowsMax) && (
-        <input
-          type="search"
-          aria-label="Find a user or group"
-          placeholder={domain ? `Find a user or group, also in ${domain}` : "Find a user or group"}
-          onInput={(event) => setFilter(event.currentTarget.value)}
-        />
-      )}
-      {all
-        .filter((row) => levels.has(row.name) || shown.has(row))
-        .map(({ name, kind }, at) => (
-          <div key={name}>
-            <label for={`${id}-${at}`}>
-              <Name of={name} />
-            </label>
-            <small>{kind === "everyone" ? "" : kind}</small>
-            <select id={`${id}-${at}`} value={levels.get(name) ?? ""} onInput={(event) => set(name, event.currentTarget.value)}>
-              <option value="">Not listed</option>
-              {choice.levels(kind).map(([access, label]) => (
-                <option value={access}>{plain(label)}</option>
-              ))}
-            </select>
-          </div>
-        ))}
-      {matches.length > rowsMax && <small>{matches.length - rowsMax} more; type a name to find them.</small>}
+    <>
+      <Roster<Row>
+        title="People"
+        search={{
+          label: "Find a user or group",
+          placeholder: domain ? `Find a user or group, also in ${domain}` : undefined,
+          text: filter,
+          change: setFilter,
+        }}
+        rows={[...rowsOf(users.value, groups.value), ...(choice.listed ?? [])]}
+        found={found.map((one) => ({ name: one.name, kind: kindOf(one) }))}
+        isListed={({ name }) => levels.has(name)}
+        noteOf={({ kind }) => (kind === "everyone" ? "all users" : kind)}
+        empty='Nobody yet. Type a name, or "everyone".'
+        control={({ name, kind }, id) => (
+          <select id={id} value={levels.get(name) ?? ""} onInput={(event) => set(name, event.currentTarget.value)}>
+            <option value="">Not listed</option>
+            {choice.levels(kind).map(([access, label]) => (
+              <option value={access}>{plain(label)}</option>
+            ))}
+          </select>
+        )}
+      />
       <Failure error={error} />
-    </fieldset>
+    </>
   );
 }
 

@@ -1,5 +1,5 @@
 import { type ComponentChildren, isValidElement } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { refresh } from "../polling";
 import { plain } from "../text";
 import { Field, type FieldForm, firstValue } from "./Field";
@@ -30,6 +30,11 @@ export function Form({ of, done, cancel }: { of: Action; done?: (result: Compone
   const [values, setValues] = useState(() => Object.fromEntries(fields.map(([name, field]) => [name, firstValue(field)])));
   const [state, setState] = useState<{ busy?: boolean; error?: Error }>({});
   const [warning, setWarning] = useState<ComponentChildren>(null);
+  const answer = useRef<HTMLDivElement>(null);
+  // The buttons are always in view, so a long form could be confirmed without its warning being seen.
+  useLayoutEffect(() => {
+    if (warning || state.error) answer.current?.scrollIntoView({ block: "nearest" });
+  }, [warning, state.error]);
   async function submit(event: Event) {
     event.preventDefault();
     if (state.busy) return;
@@ -74,8 +79,12 @@ export function Form({ of, done, cancel }: { of: Action; done?: (result: Compone
           {fieldsOf(true)}
         </details>
       )}
-      {warning}
-      <Failure error={state.error} />
+      {(warning || state.error) && (
+        <div class="answer" ref={answer}>
+          {warning}
+          <Failure error={state.error} />
+        </div>
+      )}
       <div class="tools">
         {cancel && (
           <button type="button" onClick={cancel}>
