@@ -9,6 +9,15 @@ export const number = (value: number) => value.toLocaleString("en", { maximumFra
 
 export const count = (value: number, noun: string) => `${number(value)} ${noun}${value === 1 ? "" : "s"}`;
 
+const namesMax = 10;
+
+/** The first names of a list, for a cell of a table. */
+export const some = (names: string[]) =>
+  names.slice(0, namesMax).join(", ") + (names.length > namesMax ? ` and ${number(names.length - namesMax)} more` : "");
+
+/** The API gives the number for an id that no account has, also for that of guests. */
+export const ownerName = (name: string) => (name === "65534" ? "guests" : name);
+
 export function size(bytes: number) {
   const power = Math.min(units.length - 1, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   return `${number(bytes / 1024 ** power)} ${units[power]}`;

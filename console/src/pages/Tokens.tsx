@@ -40,13 +40,16 @@ const revoke = (name: string) =>
     run: () => ask(url`DELETE tokens/${name}`),
   });
 
+const makerOf = ({ madeBy }: Api["Session"]) =>
+  madeBy?.replace(/^machine:(.*)/, "$1 (on a gateway's machine)").replace(/^script:(.*)/, "$1 (a token)") ?? "unknown";
+
 export const Tokens = () => (
   <Card title="API tokens" tools={<Do needs="administrator" label="Create token" icon={Plus} action={create} />}>
     <Table
       of={useResource<Api["Session"][]>("tokens", 10)}
       keyOf={(token) => token.name}
       empty="No tokens."
-      columns={{ Name: (token) => token.name, Role: (token) => token.role, Expires: (token) => when(token.expires) }}
+      columns={{ Name: (token) => token.name, Role: (token) => token.role, "Made by": makerOf, Expires: (token) => when(token.expires) }}
       actions={(token) => <Do needs="administrator" label="Revoke" action={revoke(token.name)} />}
     />
   </Card>

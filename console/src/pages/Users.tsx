@@ -1,39 +1,31 @@
 import { Plus } from "lucide";
+import { useState } from "preact/hooks";
 import { type Api, ask, may, roles, url } from "../api";
 import { useResource } from "../polling";
-import { command } from "../text";
+import { command, number, some } from "../text";
 import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Badge, Card, Person } from "../ui/parts";
+import { matching, SearchBox } from "../ui/Roster";
 import { Table } from "../ui/Table";
+import { editMembers, gidsOf, groupsField, nameOf } from "./Members";
 import { roleHint, Tokens } from "./Tokens";
 
 type User = Api["UserReport"];
 type Group = Api["GroupReport"];
 
-const teamGid = 100;
+/** More would push the groups and tokens far down the page. */
+const usersMax = 20;
 const password = {
   label: "Password",
   type: "password",
   autocomplete: "new-password",
   hint: "Administrators need at least 8 characters.",
 } as const;
-const nameOf = (group: Group) => group.name ?? (group.gid === teamGid ? "default group" : `${group.gid}`);
-const gidsOf = (values: Record<string, string>) =>
-  Object.keys(values)
-    .filter((name) => name.startsWith("group ") && values[name])
-    .map((name) => Number(name.slice(6)));
 
 const rightsFields = (groups: Group[], user?: User) => ({
   role: { label: "Console role", value: user?.role, choices: roles, hint: `Every user can restore their own files. ${roleHint}` },
-  ...Object.fromEntries(
-    groups
-      .filter((group) => group.gid !== (user?.gid ?? teamGid))
-      .map((group) => [
-        `group ${group.gid}`,
-        { label: `Member of ${nameOf(group)}`, type: "checkbox", value: user?.groups.includes(group.gid) },
-      ]),
-  ),
+  groups: groupsField(groups, user),
 });
 
 const add = (groups: Group[]) =>
@@ -51,10 +43,10 @@ const add = (groups: Group[]) =>
       },
       ...rightsFields(groups),
     },
-    command: ({ name, uid, role, ...rest }) =>
-      command("user add", [name], { uid, role: role !== "none" && role, groups: gidsOf(rest).join() }),
-    run: ({ name, password, uid, role, ...rest }) =>
-      ask("POST users", { name, password, role, uid: uid ? Number(uid) : null, groups: gidsOf(rest) }),
+    command: ({ name, uid, role, groups }) =>
+      command("user add", [name], { uid, role: role !== "none" && role, groups: gidsOf(groups).join() }),
+    run: ({ name, password, uid, role, groups }) =>
+      ask("POST users", { name, password, role, uid: uid ? Number(uid) : null, groups: gidsOf(groups) }),
   });
 
 const change = (user: User, groups: Group[]) =>
@@ -62,8 +54,8 @@ const change = (user: User, groups: Group[]) =>
     title: `Edit ${user.name}`,
     verb: "Save",
     fields: rightsFields(groups, user),
-    command: (values) => command("user set", [user.name], { role: values.role, groups: [gidsOf(values).join()] }),
-    run: (values) => ask(url`PATCH users/${user.name}`, { role: values.role, groups: gidsOf(values) }),
+    command: (values) => command("user set", [user.name], { role: values.role, groups: [gidsOf(values.groups).join()] }),
+    run: (values) => ask(url`PATCH users/${user.name}`, { role: values.role, groups: gidsOf(values.groups) }),
   });
 
 const setPassword = ({ name }: User) =>
@@ -120,13 +112,18 @@ export function Users() {
   const users = useResource<User[]>("users", 10);
   const groups = useResource<Group[]>("groups", 10);
   const known = groups.value;
+  const [text, setText] = useState("");
+  const [showsAll, setShowsAll] = useState(false);
+  const matches = matching(users.value ?? [], text);
   return (
     <>
       <Card title="Local users" tools={known && <Do needs="administrator" label="Add user" icon={Plus} action={add(known)} />}>
+        {(text || matches.length > usersMax) && <SearchBox label="Filter by name" text={text} change={setText} />}
         <Table
           of={users}
+          arrange={() => (showsAll ? matches : matches.slice(0, usersMax))}
           keyOf={(user) => user.name}
-          empty="No users."
+          empty={text ? "No name matches." : "No users."}
           columns={{
             Name: (user) => <Person name={user.name} />,
             UID: (user) => user.uid,
@@ -147,14 +144,24 @@ export function Users() {
             </>
           )}
         />
+        {!showsAll && matches.length > usersMax && (
+          <button type="button" onClick={() => setShowsAll(true)}>
+            Show all {number(matches.length)}
+          </button>
+        )}
       </Card>
       <Card title="Groups" tools={<Do needs="administrator" label="Add group" icon={Plus} action={addGroup} />}>
         <Table
           of={groups}
           keyOf={(group) => `${group.gid}`}
           empty="No groups."
-          columns={{ Name: nameOf, GID: (group) => group.gid, Members: (group) => group.members.join(", ") }}
-          actions={({ name }) => name && <Do needs="administrator" label="Remove" action={remove("group", name)} />}
+          columns={{ Name: nameOf, GID: (group) => group.gid, Members: (group) => some(group.members) }}
+          actions={(group) => (
+            <>
+              {users.value && <Do needs="administrator" label="Members" action={editMembers(group, users.value)} />}
+              {group.name && <Do needs="administrator" label="Remove" action={remove("group", group.name)} />}
+            </>
+          )}
         />
       </Card>
       {may("administrator") && <Tokens />}
