@@ -2,7 +2,7 @@ import { ArrowDown, ArrowUp, File, FileSymlink, Folder } from "lucide";
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import type { Api } from "../api";
-import { count, join, number, parentOf, plain, size, when } from "../text";
+import { count, join, number, ownerName, parentOf, plain, size, when } from "../text";
 import { showFailure } from "../ui/Dialog";
 import { Badge, Icon, Name } from "../ui/parts";
 import { Table } from "../ui/Table";
@@ -200,7 +200,7 @@ export function Directory({ of, actions, selectionActions }: Props) {
           Name: nameOf,
           // Without an owner, the folder may be listed but not entered, and only the names are known.
           Size: (entry) => entry.owner && entry.type === "file" && size(entry.bytes),
-          Owner: (entry) => entry.owner,
+          Owner: (entry) => ownerName(entry.owner),
           Modified: (entry) => entry.owner && <time>{when(entry.modified)}</time>,
           ...(at && {
             Status: ({ fate, type }: Entry) =>

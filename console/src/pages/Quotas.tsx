@@ -3,7 +3,7 @@ import { type Api, ask, url } from "../api";
 import { suggest } from "../domain/Accounts";
 import type { PageProps } from "../place";
 import { useResource } from "../polling";
-import { command, exactSize, moment, number, size } from "../text";
+import { command, exactSize, moment, number, ownerName, size } from "../text";
 import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Badge, Card, Meter } from "../ui/parts";
@@ -90,7 +90,7 @@ export function Quotas({ volume: { name: volume } }: PageProps) {
         arrange={(all) => all.toSorted((one, other) => other.bytes - one.bytes)}
         empty="No quotas. Once you add one, usage per user and group is shown here too."
         columns={{
-          Name: (quota) => quota.name,
+          Name: (quota) => ownerName(quota.name),
           Type: (quota) => (quota.isMissing ? "deleted directory" : quota.kind),
           Space: ({ bytes, limits }) => usage(bytes, limits.softBytes, limits.hardBytes, size),
           Files: ({ files, limits }) => usage(files, limits.softFiles, limits.hardFiles, number),

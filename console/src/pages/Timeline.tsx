@@ -1,7 +1,7 @@
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { type Api, isUser, may, url } from "../api";
 import { Comparison } from "../files/Comparison";
-import { Directory } from "../files/Directory";
+import { Crumbs, Directory } from "../files/Directory";
 import { folderLink, useDirectory, viewOf } from "../files/listing";
 import { Restore } from "../files/Restore";
 import { usageLink } from "../files/Usage";
@@ -15,12 +15,22 @@ import { Table } from "../ui/Table";
 
 /** A directory at any point in time from `since` on: the first complete second of the history, in milliseconds. */
 export function Timeline({ volume, since, snapshots }: { volume: string; since: number; snapshots: Api["NamedTime"][] }) {
-  const [first] = useState(Math.max(since, Date.now() - 3600_000));
+  const [hourAgo] = useState(Math.max(since, Date.now() - 3600_000));
+  const [latest, setLatest] = useState<number | null>(null);
+  const first = latest ?? hourAgo;
   const [dragged, setDragged] = useState<number | null>(null);
   const [path, at] = [parameter("path") || "/", parameter("at") || utc(first)];
   const snapshot = snapshots.find((one) => one.name === at);
   const time = dragged ?? (Date.parse(snapshot?.made ?? at) || first);
   const directory = useDirectory(volume, path, at);
+  const [{ error }, isChosen] = [directory.listing, !!parameter("at")];
+  // A snapshot or a time that is not in the history has the same status, and is an error if the user has chosen it.
+  const isAbsent = error?.status === 404 && (!isChosen || error.message.includes(" does not exist"));
+  // A folder that is younger than an hour opens at the last complete second.
+  const isYounger = isAbsent && !isChosen && latest === null;
+  useEffect(() => {
+    if (isYounger) setLatest(Math.max(since, Date.now() - 1000));
+  }, [isYounger, since]);
   function go(to: number) {
     if (!Number.isNaN(to)) location.replace(folderLink(path, utc(to), viewOf()));
     setDragged(null);
@@ -30,12 +40,14 @@ export function Timeline({ volume, since, snapshots }: { volume: string; since: 
       <Card
         title={snapshot ? `Files in snapshot ${plain(at)}` : "Earlier versions"}
         tools={
-          <>
-            <a class="button" href={usageLink(path, at)}>
-              Space used
-            </a>
-            <Restore label={path === "/" ? "Restore volume" : "Restore folder"} volume={volume} path={path} at={at} />
-          </>
+          !isAbsent && (
+            <>
+              <a class="button" href={usageLink(path, at)}>
+                Space used
+              </a>
+              <Restore label={path === "/" ? "Restore volume" : "Restore folder"} volume={volume} path={path} at={at} />
+            </>
+          )
         }
       >
         <div class="timeline">
@@ -66,20 +78,29 @@ export function Timeline({ volume, since, snapshots }: { volume: string; since: 
             change={(text) => go(Date.parse(text))}
           />
         </div>
-        {directory.listing.error?.status === 404 && <p>Move the slider to a time at which this folder existed.</p>}
-        <Directory
-          of={directory}
-          actions={(entry, { path: whole }) => (
-            <>
-              {entry.fate === "changed" && entry.type === "file" && (
-                <button type="button" onClick={() => show(`Changes to ${entry.name}`, <Comparison volume={volume} path={whole} at={at} />)}>
-                  Compare
-                </button>
-              )}
-              <Restore label="Restore" volume={volume} path={whole} at={at} />
-            </>
-          )}
-        />
+        {isAbsent ? (
+          <>
+            <Crumbs volume={volume} path={path} linkTo={(folder) => folderLink(folder, at)} />
+            <p class="empty">{isYounger ? "Loading…" : "This folder did not exist at that time. Move the slider to another one."}</p>
+          </>
+        ) : (
+          <Directory
+            of={directory}
+            actions={(entry, { path: whole }) => (
+              <>
+                {entry.fate === "changed" && entry.type === "file" && (
+                  <button
+                    type="button"
+                    onClick={() => show(`Changes to ${entry.name}`, <Comparison volume={volume} path={whole} at={at} />)}
+                  >
+                    Compare
+                  </button>
+                )}
+                <Restore label="Restore" volume={volume} path={whole} at={at} />
+              </>
+            )}
+          />
+        )}
       </Card>
       {(may("operator") || isUser()) && <Deleted volume={volume} path={path} />}
     </>
