@@ -16,8 +16,27 @@ export const codeField = {
   hint: "The six digits that your authenticator app shows.",
 };
 
+let isChanging = false;
+
 /** A change ends all sessions of the user, and returns the one in which this page continues. */
-const change = async (operation: string, body: unknown) => session.set(await ask(operation, body));
+async function change(operation: string, body: unknown) {
+  isChanging = true;
+  try {
+    session.set(await ask(operation, body));
+  } finally {
+    isChanging = false;
+  }
+}
+
+/** Notices that a second factor is no longer required. */
+async function checkRequirement(signal: AbortSignal) {
+  // During a change the old token may be refused already, which would log the user out.
+  if (isChanging) return;
+
+  const asked = session.value;
+  const { role, secondFactor } = await ask<Api["Session"]>("GET session", undefined, signal);
+  if (asked && session.value === asked && secondFactor !== "missing") session.set({ ...asked, role, secondFactor });
+}
 
 const setPassword = action({
   title: "Change password",
@@ -108,6 +127,7 @@ export function Account() {
 export function Enrolment() {
   // A key that has been scanned must stay when the form is refused, and everything reloads.
   const { value, error } = usePolling<Api["FactorKey"]>("key", 0, async (_, last) => last ?? makeKey());
+  usePolling("requirement", 3, checkRequirement);
   return (
     <main class="entrance">
       <Brand />
