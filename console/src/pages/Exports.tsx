@@ -24,7 +24,8 @@ const format = (client: Client) =>
   [
     client.match,
     client.readOnly && "ro",
-    client.squash !== "none" && `${client.squash}_squash`,
+    // Spelled out, so that editing an export does not squash the clients that it has.
+    client.squash === "none" ? "no_root_squash" : `${client.squash}_squash`,
     client.privilegedPortsOnly && "secure",
     client.anonymousUserId !== nobody && `anonuid=${client.anonymousUserId}`,
     client.anonymousGroupId !== nobody && `anongid=${client.anonymousGroupId}`,
@@ -32,12 +33,38 @@ const format = (client: Client) =>
     .filter(Boolean)
     .join(",");
 
+function describe({ match, readOnly, squash, privilegedPortsOnly, anonymousUserId: uid, anonymousGroupId: gid }: Client) {
+  const guest = uid === nobody && gid === nobody ? "a guest" : `uid ${uid} and gid ${gid}`;
+  const root = { none: "root is trusted", root: `root is ${guest}`, all: `everyone is ${guest}` }[squash];
+  return { match, words: [readOnly && "read-only", root, privilegedPortsOnly && "privileged ports only"].filter(Boolean).join(", ") };
+}
+
+/** Neighbours with the same options share their description. The order stays, because the first match applies. */
+const describeAll = (clients: Client[]) =>
+  clients
+    .map(describe)
+    .map(({ match, words }, at, all) => (all[at + 1]?.words === words ? match : `${match} (${words})`))
+    .join(", ");
+
 /** The gateway parses each line, as it does for the command. */
 const linesOf = (text: string) =>
   text
     .split("\n")
     .map((line) => line.trim())
     .filter(Boolean);
+
+/** Gives each client that does not say how root is treated the form's choice. The gateway's default would trust root. */
+function withSquash(clients: string, trustsRoot: string) {
+  const option = trustsRoot ? "no_root_squash" : "root_squash";
+  // A line can have several clients. The form of /etc/exports, with parentheses, has its own defaults.
+  const words = linesOf(clients).flatMap((line) =>
+    line
+      .replace(/\s*([,)])/g, "$1")
+      .replace(/([,(])\s*/g, "$1")
+      .split(/\s+/),
+  );
+  return words.map((word) => (/\(|,(no_root|root|all)_squash\b/.test(word) ? word : `${word},${option}`)).join("\n");
+}
 
 const flavors = {
   sys: "Trust the user ids that clients send (sys)",
@@ -100,8 +127,9 @@ const set = (cluster: Api["Overview"], old?: Export) =>
         type: "lines",
         value: old && valuesOf(old).clients,
         optional: true,
-        hint: "One per line, such as 10.0.0.0/24,ro. Options: ro, root_squash, all_squash, secure, anonuid=N, anongid=N.",
+        hint: "One per line, such as 10.0.0.0/24,ro. Options: ro, root_squash, no_root_squash, all_squash, secure, anonuid=N, anongid=N.",
       },
+      trustsRoot: { label: "Trust root on clients without a squash option; otherwise it is a guest", type: "checkbox" },
       security: {
         label: "Security",
         value: (old ? valuesOf(old) : usual).security,
@@ -109,16 +137,20 @@ const set = (cluster: Api["Overview"], old?: Export) =>
       },
       tls: { label: "TLS", value: old?.tls, choices: Object.entries(tlsModes) },
     },
-    command: ({ path, clients, ...place }) =>
-      old
+    command({ path, trustsRoot, clients: typed, ...place }) {
+      const clients = withSquash(typed, trustsRoot);
+      return old
         ? setCommand(path, changed({ ...place, clients }, valuesOf(old)))
-        : command("export add", [path], { ...changed(place, usual), client: linesOf(clients) }),
-    run: async ({ path, ...values }) =>
-      review(
+        : command("export add", [path], { ...changed(place, usual), client: linesOf(clients) });
+    },
+    async run({ path, trustsRoot, ...typed }) {
+      const values = { ...typed, clients: withSquash(typed.clients, trustsRoot) };
+      return review(
         old
           ? await ask<Change>(url`PATCH exports?path=${path}`, bodyOf(changed(values, valuesOf(old))))
           : await ask<Change>("POST exports", { path, ...bodyOf(changed(values, usual)) }),
-      ),
+      );
+    },
   });
 
 const remove = ({ path }: Export) =>
@@ -142,7 +174,7 @@ export function Exports({ cluster }: { cluster: Api["Overview"] }) {
         columns={{
           Path: (one) => one.path,
           Folder: (one) => `${one.volume}/${one.directory}`,
-          Clients: (one) => one.clients.map(format).join(" · ") || "none",
+          Clients: (one) => describeAll(one.clients) || "none",
           Security: (one) => valuesOf(one).security + (valuesOf(one).tls === usual.tls ? "" : ` · TLS ${one.tls}`),
         }}
         actions={(one) => (
