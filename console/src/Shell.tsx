@@ -36,6 +36,8 @@ import { Snapshots } from "./pages/Snapshots";
 import { Users } from "./pages/Users";
 import { link, parameter, place } from "./place";
 import type { Answer } from "./polling";
+import { Remedies } from "./Remedies";
+import { AdviceButtons, type Advised } from "./ui/Advice";
 import { Dialog } from "./ui/Dialog";
 import { Badge, Brand, Failure, Icon, Person } from "./ui/parts";
 
@@ -71,28 +73,31 @@ export function Shell() {
     scrollTo(0, 0);
   }, [title]);
   const entries = pages.filter((page) => (page.Page !== Audit || may("operator")) && (page.Page !== Account || isUser()));
+  const remedies = (of: Advised) => cluster && volume && <Remedies of={of} here={title} cluster={cluster} volume={volume} />;
   return (
     <div class="shell">
       <Navigation key={title} here={title} entries={entries} alerts={cluster?.alerts.length ?? 0} />
-      <main ref={main} tabIndex={-1} aria-busy={!cluster}>
-        <Connection overview={overview} />
-        <header>
-          {title === home.title && cluster && !overview.error ? <Health of={cluster.health} /> : <h1>{title}</h1>}
-          {hasVolume && cluster && cluster.volumes.length > 1 && (
-            <select
-              aria-label="Volume"
-              value={volume?.name}
-              onInput={(event) => location.assign(link(title.toLowerCase(), { volume: event.currentTarget.value }))}
-            >
-              {cluster.volumes.map((one) => (
-                <option>{one.name}</option>
-              ))}
-            </select>
-          )}
-        </header>
-        {cluster && volume && <Page key={volume.name} cluster={cluster} volume={volume} />}
-        <Dialog />
-      </main>
+      <AdviceButtons.Provider value={remedies}>
+        <main ref={main} tabIndex={-1} aria-busy={!cluster}>
+          <Connection overview={overview} />
+          <header>
+            {title === home.title && cluster && !overview.error ? <Health of={cluster.health} alerts={cluster.alerts} /> : <h1>{title}</h1>}
+            {hasVolume && cluster && cluster.volumes.length > 1 && (
+              <select
+                aria-label="Volume"
+                value={volume?.name}
+                onInput={(event) => location.assign(link(title.toLowerCase(), { volume: event.currentTarget.value }))}
+              >
+                {cluster.volumes.map((one) => (
+                  <option>{one.name}</option>
+                ))}
+              </select>
+            )}
+          </header>
+          {cluster && volume && <Page key={volume.name} cluster={cluster} volume={volume} />}
+          <Dialog />
+        </main>
+      </AdviceButtons.Provider>
     </div>
   );
 }

@@ -1,8 +1,13 @@
-import { type Api, ask } from "../api";
+import { type Api, ask, url } from "../api";
+import { Job } from "../permissions/Job";
+import { withoutUndoField } from "../permissions/Permissions";
+import { previewAccess } from "../permissions/Preview";
+import { useResource } from "../polling";
 import { command, plain } from "../text";
-import { begin } from "../ui/Dialog";
+import { Advice } from "../ui/Advice";
+import { begin, Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
-import { Badge, Copyable } from "../ui/parts";
+import { Badge } from "../ui/parts";
 
 type Report = Api["DomainReport"];
 type Check = Api["DomainCheck"];
@@ -16,6 +21,7 @@ export const Checks = ({ of }: { of: Check[] }) => (
     {of.map((check) => (
       <p>
         <Badge tone={tones[check.result]} text={check.result} /> {plain(textOf(check))}
+        <Advice text={check.advice} />
       </p>
     ))}
   </>
@@ -34,14 +40,34 @@ export function findings({ checks }: Report) {
   return found.length > 0 ? <Checks of={found} /> : null;
 }
 
+function letWrite({ name: volume, history }: Api["VolumeReport"], group: string) {
+  const requestOf = (withoutUndo: string) => ({ write: [group], recursive: true, withoutUndo: !!withoutUndo });
+  return action({
+    title: `Let ${group} write in ${volume}`,
+    intro: "Other shares, and folders that have their own list, stay as they are.",
+    verb: "Save",
+    fields: { withoutUndo: withoutUndoField(!!history) },
+    command: ({ withoutUndo }) => command("permission set", ["/"], { write: group, recursive: true, yes: !!withoutUndo, volume }),
+    preview: ({ withoutUndo }) => previewAccess(url`POST volumes/${volume}/permissions/preview?path=/`, requestOf(withoutUndo)),
+    run: async ({ withoutUndo }) => (
+      <Job volume={volume} begun={await ask(url`PATCH volumes/${volume}/permissions?path=/`, requestOf(withoutUndo))} />
+    ),
+  });
+}
+
+function LetWrite({ group }: { group: string }) {
+  const volume = useResource<Api["VolumeReport"]>("volumes/files", 0).value;
+  return <div>{volume && <Do needs="administrator" label="Let them write there" action={letWrite(volume, group)} />}</div>;
+}
+
 const joined = (domain: Report) => (
   <>
     <p>{plain(`Joined ${domain.realm}. Clients connect to \\\\${domain.names[0]}, not to an address.`)}</p>
     {findings(domain)}
     {domain.shortName && (
       <>
-        <p>Everybody of the domain can now do what everyone may, such as read the default share. To let them write there:</p>
-        <Copyable text={command("permission set", ["/"], { write: `${domain.shortName}\\Domain Users`, recursive: true })} />
+        <p>Everybody of the domain can now do what everyone may, such as read the default share.</p>
+        <LetWrite group={`${domain.shortName}\\Domain Users`} />
       </>
     )}
   </>

@@ -122,7 +122,7 @@ const setBalance = (settings: Settings) =>
     run: ({ on }) => ask("PUT settings/balance", { on: !!on }),
   });
 
-const setNetwork = (settings: Settings) =>
+export const setNetwork = (settings: Settings) =>
   action({
     title: "Network access",
     intro: "All clients are disconnected. Most reconnect automatically.",
@@ -132,7 +132,7 @@ const setNetwork = (settings: Settings) =>
     run: ({ network }) => ask("PUT settings/network", { on: network === "on" }),
   });
 
-const setNfs = (settings: Settings) =>
+export const setNfs = (settings: Settings) =>
   action({
     title: "NFS",
     intro: "This replaces the clients of each volume's own export, such as /files. Other exports are under Shares.",
@@ -142,7 +142,7 @@ const setNfs = (settings: Settings) =>
     run: chooseNfs,
   });
 
-const setName = (settings: Settings) =>
+export const setName = (settings: Settings) =>
   action({
     title: "Server name",
     intro: "Computers that use the old name must connect again with the new one.",

@@ -9,7 +9,7 @@ import { Table } from "../ui/Table";
 
 type Disk = Api["DiskReport"];
 
-const add = (isSpread: boolean) =>
+export const add = (isSpread: boolean) =>
   action({
     title: "Add disk",
     intro: isSpread ? "Its space counts at once." : "A volume uses the disk once you have spread it.",

@@ -11,7 +11,7 @@ import { Table } from "../ui/Table";
 
 type Report = Api["DomainReport"];
 
-const rotate = action({
+export const rotate = action({
   title: "Rotate the keys",
   intro: "The computer account gets a new password. Earlier tickets stay valid.",
   verb: "Rotate",
@@ -29,16 +29,18 @@ const leave = ({ realm }: Report) =>
     run: () => ask("DELETE domain?confirmed=true"),
   });
 
-const alias = (old?: string) =>
+const alias = (old?: string, proposed?: string) =>
   action({
     title: old ? `Remove the name ${old}` : "Add a name",
     intro: old ? "Clients get no more tickets for it." : "Clients get tickets for it too. It also needs a record in DNS.",
     verb: old ? "Remove" : "Add",
     grave: !!old,
-    fields: { name: { label: "Host name", value: old, fixed: !!old }, ...credentials },
+    fields: { name: { label: "Host name", value: old ?? proposed, fixed: !!old }, ...credentials },
     command: ({ name, user }) => command(`domain alias ${old ? "remove" : "add"}`, [name], { user }),
     run: async (values) => findings(await ask("POST domain/aliases", { ...values, remove: !!old })),
   });
+
+export const addAlias = (name: string) => alias(undefined, name);
 
 /** The test asks a controller and may take seconds, so the page does not wait for it. */
 function Status({ of }: { of: Report }) {

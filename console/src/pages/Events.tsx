@@ -2,12 +2,16 @@ import { type Api, ask } from "../api";
 import type { PageProps } from "../place";
 import { useResource } from "../polling";
 import { age, command, plain, when } from "../text";
+import { Advice } from "../ui/Advice";
 import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Badge, Card, Name } from "../ui/parts";
 import { Table } from "../ui/Table";
 
 const tones = { notice: "calm", warning: "warning", critical: "bad" } as const;
+
+/** The subject of an alert about a volume begins with its name. */
+export const volumeOf = ({ subject }: Api["Alert"]) => subject.split("/")[0];
 
 const silence = ({ id, summary }: Api["Alert"]) =>
   action({
@@ -28,6 +32,7 @@ export const EventTable = ({ limit }: { limit: number }) => (
       Event: ({ severity, text }) => (
         <span>
           {severity !== "notice" && <Badge tone={tones[severity]} text={severity} />} <Name of={text} />
+          <Advice mention={text} />
         </span>
       ),
     }}
@@ -47,6 +52,7 @@ export const Events = ({ cluster }: PageProps) => (
               <Name of={alert.summary} />
               <br />
               <small>{plain(alert.advice)}</small>
+              <Advice text={alert.advice} volume={volumeOf(alert)} />
             </div>
           ),
           Severity: ({ severity }) => <Badge tone={tones[severity]} text={severity} />,

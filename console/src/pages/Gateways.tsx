@@ -38,6 +38,16 @@ const move = (volume: string, to: string) =>
     run: () => ask(url`POST volumes/${volume}/move`, { to }),
   });
 
+export const forget = (name: string) =>
+  action({
+    title: `Forget gateway ${name}`,
+    intro: "Only for a gateway that will not be started again. The cluster may then write what its version cannot read.",
+    verb: "Forget",
+    grave: true,
+    command: () => command("gateway remove", [name]),
+    run: () => ask(url`DELETE gateways/${name}`),
+  });
+
 export function Gateways({ cluster, volume }: PageProps) {
   const standbys = cluster.gateways.map((gateway) => gateway.name).filter((name) => name !== volume.gateway);
   return (

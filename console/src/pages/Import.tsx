@@ -1,29 +1,52 @@
 import { type Api, ask, url } from "../api";
+import { undo } from "../permissions/Job";
 import { command, plain } from "../text";
+import { Advice } from "../ui/Advice";
 import { Do } from "../ui/Dialog";
 import { type Action, action } from "../ui/Form";
 import { Badge, Name } from "../ui/parts";
+import { describeOptions } from "./ShareForms";
 
 type Report = Api["ImportReport"];
 type Values = Record<"smbConf" | "exports" | "root" | "force", string>;
 
 const states = { new: ["calm", "new"], made: ["good", "made"], exists: ["calm", "exists"], skipped: ["bad", "not made"] } as const;
 
+const inWords = (detail: string) => detail.replace(/^options: (.*)/s, (_, options) => `options: ${describeOptions(options.split(":"))}`);
+
+function Undo({ note, path }: { note: string; path: string }) {
+  const [, at, volume] = note.match(/nasgate permission restore .* --at (\S+) --volume (\S+)$/) ?? [];
+  return at && volume && Date.parse(at) ? (
+    <span class="remedies">
+      <Do needs="administrator" label="Restore permissions" action={undo(volume, { path }, at)} />
+    </span>
+  ) : null;
+}
+
 const Steps = ({ of }: { of: Report }) => (
   <>
     <p>
       <Name of={of.root} /> of the other server is the root of the volume.
     </p>
+    {of.warnings?.map((warning) => (
+      <p class="note warning">
+        {plain(`Warning: ${warning}.`)}
+        <Advice text={warning} />
+      </p>
+    ))}
     {of.items.map(({ kind, name, directory, state, problems, details, notes }) => (
       <div>
         <p>
           <Badge tone={states[state][0]} text={states[state][1]} /> {kind} <Name of={name} />
         </p>
-        {[...problems, ...(state === "new" || state === "made" ? [`folder: ${directory}`, ...details] : []), ...notes].map((line) => (
-          <p>
-            <small>{plain(line)}</small>
-          </p>
-        ))}
+        {[...problems, ...(state === "new" || state === "made" ? [`folder: ${directory}`, ...details.map(inWords)] : []), ...notes].map(
+          (line) => (
+            <p>
+              <small>{plain(line)}</small>
+              <Undo note={line} path={directory} />
+            </p>
+          ),
+        )}
       </div>
     ))}
   </>

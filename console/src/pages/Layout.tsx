@@ -3,6 +3,7 @@ import type { ComponentChildren } from "preact";
 import { type Api, ask, url } from "../api";
 import { useResource } from "../polling";
 import { command, count, duration, plain, size } from "../text";
+import { Advice } from "../ui/Advice";
 import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Badge, Card, Meter } from "../ui/parts";
@@ -31,7 +32,7 @@ export const protect = ({ name, layout }: Volume) =>
     run: ({ protection, cold }) => change(name, { spreads: true, protection, coldAfterSeconds: cold ? Number(cold) * hour : null }),
   });
 
-const join = (volume: string) =>
+export const join = (volume: string) =>
   action({
     title: "Add node",
     intro: "Start nasgate node on the new machine first. Its space counts at once.",
@@ -72,7 +73,7 @@ const remove = (volume: string, node: string) =>
     run: () => ask(url`POST volumes/${volume}/members`, { leaves: node }),
   });
 
-const lose = (volume: string, node: string) =>
+export const lose = (volume: string, node: string) =>
   action({
     title: `Give up ${node}`,
     intro: "Its content is rebuilt on other nodes now. Then the volume forgets it.",
@@ -96,7 +97,12 @@ const Work = ({ of }: { of: Api["LayoutWorkReport"] }) => (
 // The drive also needs etcd and a gateway, so the machines may tolerate less than the layout does.
 function Tolerance() {
   const list = useResource<Api["MachineList"]>("machines", 5).value;
-  return list?.isJoined ? <p class={`note ${list.tolerates > 0 ? "good" : "warning"}`}>{plain(list.summary)}</p> : null;
+  return list?.isJoined ? (
+    <p class={`note ${list.tolerates > 0 ? "good" : "warning"}`}>
+      {plain(list.summary)}
+      <Advice text={list.summary} />
+    </p>
+  ) : null;
 }
 
 const Summary = ({ volume, of }: { volume: Volume; of: Report }) => (

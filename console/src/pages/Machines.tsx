@@ -3,6 +3,7 @@ import { type Api, ask, may, url } from "../api";
 import type { PageProps } from "../place";
 import { useResource } from "../polling";
 import { command, count, plain, when } from "../text";
+import { Advice } from "../ui/Advice";
 import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Badge, Card, Copyable, Failure } from "../ui/parts";
@@ -11,7 +12,7 @@ import { Addresses } from "./Addresses";
 
 type Machine = Api["MachineReport"];
 
-const invite = (isFirst: boolean) =>
+export const invite = (isFirst: boolean) =>
   action({
     title: "Add a machine",
     intro: isFirst
@@ -61,7 +62,7 @@ function Plan({ name }: { name: string }) {
   return <p class="note calm">{plain([...value.moves, `Afterwards, ${value.afterwards}`].join(" "))}</p>;
 }
 
-const remove = (machine: string) =>
+export const remove = (machine: string) =>
   action({
     title: `Remove machine ${machine}`,
     intro: "Its volumes and copies move to other machines, and its certificates are revoked. This cannot be undone.",
@@ -110,7 +111,12 @@ export function Machines({ cluster }: PageProps) {
   return (
     <>
       <Card title="Machines of the cluster" tools={add}>
-        {list && <p class={`note ${list.tolerates > 0 ? "good" : machines.length > 1 ? "warning" : "calm"}`}>{plain(list.summary)}</p>}
+        {list && (
+          <p class={`note ${list.tolerates > 0 ? "good" : machines.length > 1 ? "warning" : "calm"}`}>
+            {plain(list.summary)}
+            <Advice mention={list.summary} />
+          </p>
+        )}
         {(!list || machines.length > 0) && (
           <Table
             of={{ value: list?.machines, error }}

@@ -29,7 +29,7 @@ export const nodeColumns = {
 
 const change = (volume: string, members: Partial<Api["MemberChange"]>) => ask(url`POST volumes/${volume}/members`, members);
 
-const join = (volume: string, leaves?: string) =>
+export const join = (volume: string, leaves?: string) =>
   action({
     title: leaves ? `Replace ${leaves}` : "Add node",
     intro: "Start nasgate node on the new machine first. The volume stays online while data is copied.",
@@ -68,7 +68,7 @@ const cancel = (volume: string) =>
     run: () => change(volume, { cancels: true }),
   });
 
-const verify = (volume: string) =>
+export const verify = (volume: string) =>
   action({
     title: `Verify ${volume}`,
     intro: "Reads every replica of every file and recounts quota usage. This can take hours.",
@@ -81,6 +81,24 @@ const verify = (volume: string) =>
           of={{ value: report.differences }}
           empty={`All replicas match (${size(report.bytesRead)} read).`}
           columns={{ Node: (one) => one.node, Object: (one) => one.what, Problem: (one) => one.problem }}
+        />
+      );
+    },
+  });
+
+export const heal = (volume: string) =>
+  action({
+    title: `Heal ${volume}`,
+    intro: "Copies the missing data at full speed. Clients may be slower meanwhile.",
+    verb: "Heal",
+    command: () => command("heal", [], { now: true }),
+    async run() {
+      const report = await ask<Api["HealReport"]>(url`POST volumes/${volume}/heal?now=true`);
+      return (
+        <Table
+          of={{ value: report.nodes }}
+          empty="No node is missing data."
+          columns={{ Node: (one) => one.node, State: (one) => one.state, "Still missing": (one) => size(one.bytes) }}
         />
       );
     },

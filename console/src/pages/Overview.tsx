@@ -5,15 +5,17 @@ import { type Api, ask, url } from "../api";
 import { link, type PageProps } from "../place";
 import { usePolling, useResource } from "../polling";
 import { count, number, plain, size } from "../text";
+import { Advice } from "../ui/Advice";
 import { Chart } from "../ui/Chart";
 import { Card, Icon, Meter, Tabs } from "../ui/parts";
 import { Table } from "../ui/Table";
 import { clientColumns } from "./Clients";
-import { EventTable } from "./Events";
+import { EventTable, volumeOf } from "./Events";
 import { Mounts } from "./Mounts";
 import { nodeColumns } from "./Nodes";
 
-export function Health({ of: { state, summary, reason } }: { of: Api["Health"] }) {
+export function Health({ of: { state, summary, reason }, alerts }: { of: Api["Health"]; alerts: Api["Alert"][] }) {
+  const cause = alerts.find((alert) => alert.summary === summary);
   const [tone, icon] = state === "well" ? ["good", Check] : state === "warning" ? ["warning", TriangleAlert] : ["bad", X];
   return (
     <div class="health" role="status">
@@ -23,6 +25,7 @@ export function Health({ of: { state, summary, reason } }: { of: Api["Health"] }
       <div>
         <h1>{summary}</h1>
         <p>{reason}</p>
+        <Advice text={reason} volume={cause && volumeOf(cause)} />
       </div>
     </div>
   );
@@ -58,7 +61,12 @@ export function Overview({ cluster, volume }: PageProps) {
   const axis = { times: load.map((sample) => sample.second), span: period === "Day" ? 86400 : 120 };
   return (
     <>
-      {cluster.health.warning && <p class="note warning">{plain(cluster.health.warning)}</p>}
+      {cluster.health.warning && (
+        <p class="note warning">
+          {plain(cluster.health.warning)}
+          <Advice text={cluster.health.warning} />
+        </p>
+      )}
       <div class="figures">
         <Figure title="Free space" value={volume.totalBytes ? size(volume.availableBytes) : "?"}>
           <Meter label="Space used" used={used} of={volume.totalBytes} />

@@ -14,29 +14,45 @@ type Share = Api["ShareOptions"];
 type Change = Api["SharingChangeShareOptions"];
 type Cluster = Api["Overview"];
 
-/** The field, its default, its label, and the option of the command for the other value. */
+/** The field, its default, its label, and for the other value the option of the command and its description. */
 const switches = [
-  ["readOnly", false, "Read-only", "ro"],
-  ["encrypt", false, "Require encryption", "encrypt"],
-  ["continuous", false, "Continuous availability (open files survive a failover)", "continuous"],
-  ["accessBased", false, "Access-based enumeration (hide what a user cannot read)", "accessbased"],
-  ["timeMachine", true, "Time Machine support", "notimemachine"],
-  ["macOS", true, "macOS extensions", "nomacos"],
-  ["streams", true, "Named streams", "nostreams"],
-  ["followLinks", true, "Follow symbolic links", "nofollow"],
-  ["keepInherited", false, "Keep the auto-inherited flag of ACLs", "keepinherited"],
-  ["bypassTraverse", false, "Bypass traverse checking for Windows ACLs", "bypasstraverse"],
-  ["macModes", false, "Allow macOS to set permission bits", "macmodes"],
-  ["writeBack", false, "Write-back (acknowledge writes before they are durable)", "writeback"],
+  ["readOnly", false, "Read-only", "ro", "read-only"],
+  ["encrypt", false, "Require encryption", "encrypt", "encryption required"],
+  ["continuous", false, "Continuous availability (open files survive a failover)", "continuous", "continuously available"],
+  ["accessBased", false, "Access-based enumeration (hide what a user cannot read)", "accessbased", "hides what a user cannot read"],
+  ["timeMachine", true, "Time Machine support", "notimemachine", "no Time Machine"],
+  ["macOS", true, "macOS extensions", "nomacos", "no macOS extensions"],
+  ["streams", true, "Named streams", "nostreams", "no named streams"],
+  ["followLinks", true, "Follow symbolic links", "nofollow", "does not follow links"],
+  ["keepInherited", false, "Keep the auto-inherited flag of ACLs", "keepinherited", "keeps the auto-inherited flag"],
+  ["bypassTraverse", false, "Bypass traverse checking for Windows ACLs", "bypasstraverse", "no traverse checking"],
+  ["macModes", false, "Allow macOS to set permission bits", "macmodes", "macOS sets permission bits"],
+  ["writeBack", false, "Write-back (acknowledge writes before they are durable)", "writeback", "write-back"],
 ] as const;
 type Switch = (typeof switches)[number][0];
 
 export const optionsOf = (share: Record<Switch, unknown> & Partial<Omit<Share, Switch>>) => [
   ...switches.filter(([name, usual]) => Boolean(share[name]) !== usual).map(([, , , option]) => option),
-  ...[share.guest && "guest", share.guestWrite && "guestwrite", share.perUser && "peruser"].filter(Boolean),
+  ...[share.guest && "guest", share.guestWrite && "guestwrite", share.perUser && "peruser"].flatMap((option) => option || []),
   ...(share.userQuota ? [`quota=${exactSize(share.userQuota)}`] : []),
   ...(share.hide ?? []).map((pattern) => `hide=${pattern}`),
 ];
+
+const optionWords = new Map<string, string>([
+  ...switches.map(([, , , option, words]) => [option, words] as const),
+  ["guest", "guests read"],
+  ["guestwrite", "guests read and write"],
+  ["peruser", "a folder for each person"],
+]);
+
+function wordsOf(option: string) {
+  const [name, value = ""] = option.split(/=(.*)/s);
+  if (name === "quota") return `${value.replace(/[KMGTP]$/, " $&iB")} each`;
+  return name === "hide" ? `hides ${value}` : (optionWords.get(option) ?? option);
+}
+
+/** The options of a command, in words. */
+export const describeOptions = (options: string[]) => options.map(wordsOf).join(", ");
 
 const flagsOf = (values: Record<Switch | "hide", string>) => ({
   ...(Object.fromEntries(switches.map(([name]) => [name, Boolean(values[name])])) as Record<Switch, boolean>),
@@ -83,10 +99,10 @@ function advancedFields(cluster: Cluster, folderHint: string, old?: Share) {
 
 const keepsHistory = (cluster: Cluster, volume?: string) => !!cluster.volumes.find((one) => one.name === volume)?.history;
 
-const result = (volume: string, job: Api["PermissionJobReport"], change: Parameters<typeof review>[0]) =>
+const result = (volume: string, job: Api["PermissionJobReport"], change: Parameters<typeof review>[0], share?: string) =>
   job.recursive || change.warnings.length + change.removed.length > 0 ? (
     <>
-      {review(change)}
+      {review(change, { volume, share })}
       {job.recursive && <Job volume={volume} begun={job} />}
     </>
   ) : null;
@@ -176,6 +192,16 @@ export const editShare = (cluster: Cluster, old: Share) =>
 
       const update = { share: changed<object>(share, old), guests, withoutUndo: !!withoutUndo };
       const done = await ask<Api["ShareUpdated"]>(url`PATCH volumes/${volume}/shares/${old.name}`, update);
-      return result(volume, done.permissions, done);
+      return result(volume, done.permissions, done, old.name);
     },
+  });
+
+export const removeShare = (name: string) =>
+  action({
+    title: `Remove share ${name}`,
+    intro: "Clients of this share are disconnected. No files are deleted.",
+    verb: "Remove",
+    grave: true,
+    command: () => command("share remove", [name]),
+    run: () => ask(url`DELETE shares/${name}`),
   });

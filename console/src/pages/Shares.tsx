@@ -3,28 +3,18 @@ import { type Api, ask, url } from "../api";
 import { openPermissions } from "../permissions/Permissions";
 import type { PageProps } from "../place";
 import { useResource } from "../polling";
-import { bytesOf, command, plain, size } from "../text";
+import { bytesOf, command, plain, size, some } from "../text";
 import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Badge, Card, Name } from "../ui/parts";
 import { Table } from "../ui/Table";
 import { Exports } from "./Exports";
 import { importServer } from "./Import";
-import { addShare, editShare, optionsOf, quotaField } from "./ShareForms";
+import { addShare, describeOptions, editShare, optionsOf, quotaField, removeShare } from "./ShareForms";
 
 type Share = Api["ShareOptions"];
 
 const homesName = "homes";
-
-const remove = ({ name }: Share) =>
-  action({
-    title: `Remove share ${name}`,
-    intro: "Clients of this share are disconnected. No files are deleted.",
-    verb: "Remove",
-    grave: true,
-    command: () => command("share remove", [name]),
-    run: () => ask(url`DELETE shares/${name}`),
-  });
 
 const homesOn = (volume: string, old?: Share) =>
   action({
@@ -45,7 +35,7 @@ function Homes({ volume, share }: { volume: string; share?: Share }) {
   const tools = share ? (
     <>
       <Do needs="administrator" label="Change limit" action={homesOn(volume, share)} />
-      <Do needs="administrator" label="Turn off" action={{ ...remove(share), command: () => command("homes off") }} />
+      <Do needs="administrator" label="Turn off" action={{ ...removeShare(share.name), command: () => command("homes off") }} />
     </>
   ) : (
     <Do needs="administrator" label="Turn on" action={homesOn(volume)} />
@@ -68,7 +58,7 @@ function PeopleOf({ share }: { share: Share }) {
   const notes = { write: "", read: share.perUser ? "" : " (read)", none: " (denied)" };
   if (!value) return error?.status === 404 ? <Badge tone="bad" text="folder is missing" /> : null;
 
-  const names = value.entries.map(({ name, access }) => name + notes[access]).join(", ") || `only ${value.owner}`;
+  const names = some(value.entries.map(({ name, access }) => name + notes[access])) || `only ${value.owner}`;
   return <Name of={share.perUser ? `a private ${share.timeMachine ? "Time Machine " : ""}folder for ${names}` : names} />;
 }
 
@@ -91,7 +81,7 @@ export function Shares({ cluster, volume }: PageProps) {
             Name: (share) => share.name,
             Folder: (share) => `${share.volume}/${share.directory}`,
             People: (share) => (share.directory ? <PeopleOf share={share} /> : "as each folder allows"),
-            Options: (share) => optionsOf(share).join(", "),
+            Options: (share) => describeOptions(optionsOf(share)),
             Comment: (share) => share.comment,
           }}
           actions={(share) => (
@@ -102,7 +92,7 @@ export function Shares({ cluster, volume }: PageProps) {
                 </button>
               )}
               <Do needs="administrator" label="Edit" action={editShare(cluster, share)} />
-              <Do needs="administrator" label="Remove" action={remove(share)} />
+              <Do needs="administrator" label="Remove" action={removeShare(share.name)} />
             </>
           )}
         />

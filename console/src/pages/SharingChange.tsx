@@ -1,7 +1,8 @@
 import { plain, quote } from "../text";
+import { Advice, type Advised } from "../ui/Advice";
 
 /** How a change affects access. Null if there is nothing to report, so that the form closes. */
-export const review = ({ removed, warnings }: { removed: string[]; warnings: string[] }) =>
+export const review = ({ removed, warnings }: { removed: string[]; warnings: string[] }, about?: Advised) =>
   removed.length + warnings.length === 0 ? null : (
     <>
       <p>Saved.</p>
@@ -11,6 +12,7 @@ export const review = ({ removed, warnings }: { removed: string[]; warnings: str
       {warnings.map((warning) => (
         <p>
           <strong>Warning:</strong> {plain(warning)}.
+          <Advice text={warning} {...about} />
         </p>
       ))}
     </>

@@ -14,7 +14,7 @@ const reasons = {
   full: "has no room in its list",
 };
 
-const undo = (volume: string, { path, recursive, undoOnly: only }: Report, at: string) =>
+export const undo = (volume: string, { path, recursive, undoOnly: only }: Pick<Report, "path"> & Partial<Report>, at: string) =>
   action({
     title: `Undo the change of ${path}`,
     intro: only

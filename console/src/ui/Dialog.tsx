@@ -9,7 +9,7 @@ import { Failure, Icon } from "./parts";
 
 const shown = new Store<{ title: string; content: ComponentChildren } | null>(null);
 const notice = new Store("");
-const close = () => shown.set(null);
+export const close = () => shown.set(null);
 
 /** Shows a result, with a button that closes it. */
 export function show(title: string, result: ComponentChildren) {

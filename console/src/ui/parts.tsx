@@ -1,7 +1,9 @@
 import { Check, Copy, type IconNode } from "lucide";
 import { type ComponentChildren, h } from "preact";
 import { useRef, useState } from "preact/hooks";
+import { Refusal } from "../api";
 import { plain } from "../text";
+import { Advice } from "./Advice";
 
 export type Tone = "good" | "warning" | "bad" | "calm";
 
@@ -37,6 +39,11 @@ export const Failure = ({ error }: { error?: Error }) =>
   error ? (
     <p class="note bad" role="alert">
       {plain(error.message)}
+      {error instanceof Refusal ? (
+        <Advice text={error.problem?.hint} mention={error.problem?.detail} />
+      ) : (
+        <Advice mention={error.message} />
+      )}
     </p>
   ) : null;
 
