@@ -92,6 +92,25 @@ public sealed class ConsoleAccountTests : ConsoleFixture
         }
     }
 
+    [Test]
+    public async Task Open_pages_stop_asking_for_a_second_factor_that_is_optional_again()
+    {
+        await Nasgate.ShellAsync("nasgate setting set second-factor everybody");
+        await using var later = await Browser.OpenAsync(Address);
+        try
+        {
+            await LogInAsync(later, Admin.User);
+            foreach (var page in new[] { Console, later }) await Expect(page.Main).ToContainTextAsync("Your administrator requires it");
+        }
+        finally
+        {
+            await Nasgate.ShellAsync("nasgate setting set second-factor off");
+        }
+
+        await later.Page.ReloadAsync();
+        foreach (var page in new[] { Console, later }) await Expect(page.Page.GetByLabel("Pages")).ToContainTextAsync("administrator");
+    }
+
     private static Task LogInAsync(ConsolePage page, SmbUser user) => ConsolePage.SubmitAsync(page.Main, $"Username={user.Name}", $"Password={user.Password}");
 
     private static string CodeOf(Totp app, int steps) => app.ComputeTotp(TimeProvider.System.GetUtcNow().UtcDateTime.AddSeconds(30 * steps));

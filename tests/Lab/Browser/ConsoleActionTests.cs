@@ -11,6 +11,7 @@ namespace Gateway.Lab.Browser;
 public sealed class ConsoleActionTests : ConsoleFixture
 {
     private const string Now = "Current files";
+    private const string TrustRoot = "Trust root on clients without a squash option; otherwise it is a guest=on";
     private const string Markup = "<script>alert(1)<script><img src=x onerror=alert(2)> \"it's\" & 100%#?";
 
     [Test]
@@ -128,18 +129,58 @@ public sealed class ConsoleActionTests : ConsoleFixture
         Assert.That(
             await Console.TryAsync(Console.Main, "Add export", "Export path=/second", "Allowed clients=10.77.0.*, root_squash"),
             Does.Contain("the export /files has the same files"));
-        await SeeAsync("NFS exports", "/second", "10.77.0.0/24,root_squash");
+        await SeeAsync("NFS exports", "/second", "10.77.0.0/24 (root is a guest)");
         using (var smb = Admin.Open(share: "archive")) Assert.That(() => smb.WriteAll("no", "x"u8), Throws.TypeOf<SmbStatusException>());
         Network.Mount(1000, path: "/second").Dispose();
 
         Assert.That(
-            await Console.TryAsync(Console.Row("NFS exports", "/second"), "Edit", "Allowed clients=10.99.0.0/24"),
+            await Console.TryAsync(Console.Row("NFS exports", "/second"), "Edit", "Allowed clients=10.99.0.0/24", TrustRoot),
             Does.Match(@"Removed: .* 10\.99\.0\.0/24"));
         await DoInRowAsync("SMB shares", "archive", "Remove");
         Assert.That(() => Network.Mount(2000, path: "/second"), Throws.TypeOf<IOException>());
         await DoInRowAsync("NFS exports", "/second", "Remove");
         Assert.That(() => Admin.Open(share: "archive"), Throws.TypeOf<SmbStatusException>());
         await ReplayAsync();
+    }
+
+    [Test]
+    public async Task New_clients_of_an_export_are_squashed_and_the_others_stay_as_they_are()
+    {
+        await Nasgate.ShellAsync("nasgate file mkdir /inbound; nasgate permission set /inbound --write guests");
+        await Console.GoAsync("Shares");
+        await Console.TryAsync(Console.Main, "Add export", "Export path=/inbound", "Folder=inbound", "Allowed clients=10.99.0.1", TrustRoot);
+        await SeeAsync("NFS exports", "/inbound", "10.99.0.1 (root is trusted)");
+        await ConsolePage.PressAsync(Console.Row("NFS exports", "/inbound"), "Edit");
+        var known = await Console.Dialog.GetByLabel("Allowed clients").InputValueAsync();
+        await ConsolePage.SubmitAsync(Console.Dialog, $"Allowed clients={known}\n10.77.0.* 10.99.0.2, ro\n10.99.0.3(rw, all_squash)");
+        await ConsolePage.PressAsync(Console.Dialog, "Close");
+        await SeeAsync(
+            "NFS exports", "/inbound", "10.99.0.1 (root is trusted), 10.77.0.0/24 (root is a guest), 10.99.0.2 (read-only, root is a guest), 10.99.0.3 (everyone is a guest");
+
+        using (var nfs = Network.Mount(3000, path: "/inbound")) Assert.That(nfs.Create(nfs.Root, "scan").Status, Is.EqualTo(Nfs3Status.Ok));
+        await DoInRowAsync("NFS exports", "/inbound", "Remove");
+        await Console.GoAsync("Files");
+        await Console.FollowAsync("inbound");
+        await SeeAsync(Now, "scan", "guests");
+    }
+
+    [Test]
+    public async Task The_earlier_versions_of_a_new_folder_open_without_an_error()
+    {
+        await Nasgate.ShellAsync("nasgate snapshot add early; nasgate file mkdir /young; echo x | nasgate file put /young/draft");
+        Assert.That(await Poll.UntilAsync(async () => (await Nasgate.RunAsync("file", "list", "/young", "--at", "2s")).Output.Contains("draft"), Soon));
+        await Console.GoAsync("Files");
+        await Console.FollowAsync("young");
+        await Expect(Console.Row(Now, "draft")).ToBeVisibleAsync();
+        await Console.FollowAsync("Earlier versions");
+        await SeeAsync("Earlier versions", "draft", "unchanged");
+
+        await Console.Row("History and snapshots", "early").GetByText("Browse").ClickAsync();
+        await Expect(Console.Main).ToContainTextAsync("This folder did not exist at that time");
+        await Expect(Console.Main.GetByRole(AriaRole.Alert)).ToHaveCountAsync(0);
+        await Console.InspectAsync("Versions-absent");
+        await DoInRowAsync("History and snapshots", "early", "Delete");
+        await Expect(Console.Main.GetByRole(AriaRole.Alert)).ToContainTextAsync("neither a snapshot nor a time");
     }
 
     [Test]
@@ -164,6 +205,7 @@ public sealed class ConsoleActionTests : ConsoleFixture
         await DoInRowAsync(users, "clerk", "Remove");
         await DoInRowAsync("Groups", "accounts", "Remove");
         Assert.That(await Console.TryAsync(Console.Main, "Create token", "Name=backup"), Does.Contain("nasgate_"));
+        await Expect(Console.Row("Tokens", "backup").Locator("[data-title='Made by']")).ToHaveTextAsync("admin");
         await DoInRowAsync("Tokens", "backup", "Revoke");
         await SeeNoAsync("Tokens", "backup");
 
@@ -189,7 +231,7 @@ public sealed class ConsoleActionTests : ConsoleFixture
         await Console.GoAsync("Events");
         await DoInRowAsync("Alerts", "/small", "Silence");
         await SeeAsync("Alerts", "/small", "silenced until");
-        await Console.GoAsync("Quotas");
+        await Console.FollowAsync("Open Quotas");
         await DoInRowAsync("Limits", "/small", "Remove");
         await SeeNoAsync("Limits", "/small");
         await ReplayAsync();

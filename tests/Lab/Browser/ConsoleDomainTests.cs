@@ -66,6 +66,11 @@ public sealed class ConsoleDomainTests
         await page.InspectAsync("domain-join");
         await ConsolePage.SubmitAsync(page.Dialog, Password);
         await Expect(page.Dialog).ToContainTextAsync("Joined CORP.TEST");
+        await page.InspectAsync("domain-advice");
+        await ConsolePage.PressAsync(page.Dialog, "Let them write there");
+        await Expect(page.Dialog).ToContainTextAsync(@"nasgate permission set / --write 'CORP\Domain Users' --recursive");
+        await ConsolePage.SubmitAsync(page.Dialog);
+        await Expect(page.Dialog).ToContainTextAsync("Changed the permissions of 1 item");
         await ConsolePage.PressAsync(page.Dialog, "Close");
     }
 

@@ -35,7 +35,7 @@ internal sealed class ConsolePage : IAsyncDisposable
     public static Task PressAsync(ILocator within, string button) =>
         within.GetByRole(AriaRole.Button, new() { Name = button, Exact = true }).First.ClickAsync();
 
-    /// <param name="values">Each as <c>Label=value</c>. A checkbox takes on or off.</param>
+    /// <param name="values">Each as <c>Label=value</c>. A checkbox takes on or off. A label after <c>?</c> is searched for first.</param>
     public static async Task SubmitAsync(ILocator form, params string[] values)
     {
         await FillAsync(form, values);
@@ -91,7 +91,7 @@ internal sealed class ConsolePage : IAsyncDisposable
             foreach (var found in (await Page.RunAxe()).Violations) _faults.Enqueue($"{name}, {width}: {found.Help}: {found.Nodes[0].Html}");
             NoteIf(await Page.EvaluateAsync<int>("document.documentElement.scrollWidth") > width, $"{name} is wider than {width}");
             var picture = Path.Combine(LabRun.Repository, "artifacts", "screens", $"{name}-{width}.png");
-            await Page.ScreenshotAsync(new() { Path = picture, FullPage = true, Caret = ScreenshotCaret.Initial });
+            await Page.ScreenshotAsync(new() { Path = picture, FullPage = await Dialog.CountAsync() == 0, Caret = ScreenshotCaret.Initial });
         }
     }
 
@@ -101,11 +101,12 @@ internal sealed class ConsolePage : IAsyncDisposable
         Assert.That(string.Join('\n', _faults), Is.Empty);
     }
 
-    private static async Task FillAsync(ILocator form, string[] values)
+    public static async Task FillAsync(ILocator form, string[] values)
     {
         foreach (var pair in values.Select(value => value.Split('=', 2)))
         {
-            var field = form.GetByLabel(pair[0], new() { Exact = true });
+            if (pair[0] is ['?', .. var name]) await form.GetByLabel("Find a ").FillAsync(name);
+            var field = form.GetByLabel(pair[0].TrimStart('?'), new() { Exact = true });
             if (await field.EvaluateAsync<bool>("field => !!field.closest('details:not([open])')")) await form.GetByText("Advanced", new() { Exact = true }).ClickAsync();
             await (await field.EvaluateAsync<string>("field => field.type") switch
             {

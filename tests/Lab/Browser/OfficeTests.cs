@@ -110,18 +110,21 @@ public sealed class OfficeTests
         await page.GoAsync("Shares");
         Assert.That(await page.TryAsync(page.Main, "Add share", "Name=Accounting"), Does.Contain("choose who may use the share"));
         await ConsolePage.PressAsync(page.Main, "Add share");
+        await ConsolePage.FillAsync(page.Dialog, ["Name=Accounting", "?accounting=write", "Find a user or group=a"]);
         await Expect(page.Dialog).ToContainTextAsync("auditors");
         await page.InspectAsync("AddShare");
         await ConsolePage.PressAsync(page.Dialog, "Cancel");
-        await page.DoAsync(page.Main, "Add share", "Name=Accounting", "accounting=write", "auditors=read");
+        await page.DoAsync(page.Main, "Add share", "Name=Accounting", "?accounting=write", "?auditors=read");
         Assert.That(page.Commands[^1], Is.EqualTo("nasgate share add Accounting --write accounting --read auditors"));
-        var warned = await page.TryAsync(page.Main, "Add share", "Name=Scans", "accounting=write", "dora=read", "Guests=write");
+        var warned = await page.TryAsync(page.Main, "Add share", "Name=Scans", "?accounting=write", "?dora=read", "Guests=write");
         Assert.That(warned, Does.Contain("--smb-signing enabled"));
         await page.DoAsync(
-            page.Main, "Add share", "Name=Backups", "ann=write", "Time Machine: give each person a private folder for backups=on", "Limit for each person=1G");
+            page.Main, "Add share", "Name=Backups", "?ann=write", "Time Machine: give each person a private folder for backups=on", "Limit for each person=1G");
         await page.DoAsync(page.Card("Home folders"), "Turn on", "Limit for each person=20M");
         await Expect(page.Row("SMB shares", "Accounting").First).ToContainTextAsync("accounting, auditors (read)");
         await Expect(page.Card("Home folders")).ToContainTextAsync("20 MiB");
+        await Expect(page.Row("SMB shares", "files/homes")).ToContainTextAsync("no Time Machine, a folder for each person, 20 MiB each");
+        await Expect(page.Row("SMB shares", "Scans")).ToContainTextAsync("guests read and write");
         await page.InspectAsync("Office");
     }
 
@@ -130,10 +133,11 @@ public sealed class OfficeTests
     {
         var row = page.Row("SMB shares", "files/Accounting");
         await ConsolePage.PressAsync(row, "People");
-        await page.Dialog.GetByLabel("What may this user do now, and why?").SelectOptionAsync("carl");
+        await page.Dialog.GetByLabel("User to explain").FillAsync("ca");
+        await ConsolePage.PressAsync(page.Dialog, "carl");
         await Expect(page.Dialog).ToContainTextAsync("carl may only read: carl is in the group auditors");
         await page.InspectAsync("Permissions");
-        await ConsolePage.SubmitAsync(page.Dialog, "ann=none");
+        await ConsolePage.SubmitAsync(page.Dialog, "?ann=none");
         await Expect(page.Dialog).ToContainTextAsync("Changed the permissions of 2 items");
         await page.InspectAsync("PermissionsChanged");
         await ConsolePage.PressAsync(page.Dialog, "Undo");
@@ -142,7 +146,7 @@ public sealed class OfficeTests
         await Expect(page.Dialog).ToContainTextAsync("Changed the permissions of 2 items");
         await ConsolePage.PressAsync(page.Dialog, "Close");
 
-        Assert.That(await page.TryAsync(row, "People", "bob=none"), Does.Contain("2 "));
+        Assert.That(await page.TryAsync(row, "People", "?bob=none"), Does.Contain("2 "));
         Assert.That(page.Commands[^1], Is.EqualTo("nasgate permission set /Accounting --deny bob --recursive"));
         await Expect(row).ToContainTextAsync("bob (denied), accounting, auditors (read)");
     }
