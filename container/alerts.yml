@@ -32,6 +32,10 @@ groups:
         for: 5m
         annotations:
           summary: "{{ $labels.volume }} is more than 90% full"
+      - alert: HistoryShortened
+        expr: max by (volume) (last_over_time(nasgate_volume_history_shortened[1m])) == 1
+        annotations:
+          summary: "the history of {{ $labels.volume }} was shortened because the nodes were nearly full"
       # If an owner finds damage before its first scrape, its counter starts above 0, which increase() does not show.
       - alert: Damage
         expr: |

@@ -3,6 +3,7 @@ using Gateway.Admin;
 using Gateway.Machines.Certificates;
 using Gateway.Machines.Failures;
 using Gateway.Replication.Wire;
+using Gateway.Settings;
 
 namespace Gateway.Alerts;
 
@@ -60,6 +61,7 @@ internal sealed class StatusAlerts
                 "Delete files or snapshots, or add a node: nasgate node add NEW --for space");
         }
 
+        if (volume.History is { IsShortened: true }) yield return Shortened(volume, volume.History);
         if (volume.ClockStep is { } step)
         {
             var span = TimeSpan.FromSeconds(step.Seconds).ToString(@"d\d\ hh\:mm\:ss", CultureInfo.InvariantCulture);
@@ -68,6 +70,12 @@ internal sealed class StatusAlerts
                 "Check the time on all gateways. Files and snapshots created while the clock was wrong keep their timestamps.");
         }
     }
+
+    private static Alert Shortened(VolumeReport volume, HistoryReport history) => AlertRule.HistoryShortened.Raise(
+        volume.Name,
+        $"The history of volume {volume.Name} is shorter than {DurationText.Format(TimeSpan.FromSeconds(history.WindowSeconds))}",
+        $"Versions before {history.Since:u} were discarded because the nodes were nearly full. Add space, move recordings and dumps "
+        + $"to a volume without history, or keep less: nasgate history on --keep TIME --volume {volume.Name}");
 
     private static Alert RowsDamaged(VolumeReport volume, RowDamageReport damage) => AlertRule.RowsDamaged.Raise(
         volume.Name,

@@ -28,6 +28,10 @@ internal sealed class VolumeMetrics : IDisposable
         OwnedGauge("nasgate.volume.size", "Total capacity", static volume => volume.Space.TotalBytes, "By");
         OwnedGauge("nasgate.volume.available", "Free space available to clients", static volume => volume.Space.AvailableBytes, "By");
         OwnedGauge("nasgate.volume.rows", "Metadata rows: names, attributes and locks", static volume => volume.Rows);
+        OwnedGauge(
+            "nasgate.volume.history.shortened",
+            "1 if the history is shorter than its window because space was low",
+            static volume => volume.History is { IsShortened: true } ? 1 : 0);
         OwnedCounter("nasgate.volume.read", "Data read from nodes or cache", static volume => volume.ReadBytes, "By");
         OwnedCounter("nasgate.volume.written", "Data written to nodes", static volume => volume.WrittenBytes, "By");
         OwnedCounter("nasgate.volume.healed", "Data copied to nodes by heal", static volume => volume.HealedBytes, "By");

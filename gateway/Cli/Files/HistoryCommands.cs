@@ -39,6 +39,7 @@ internal sealed class HistoryCommands(Verbs verbs)
         var kept = DurationText.Format(TimeSpan.FromSeconds(history.WindowSeconds));
         console.Print(
             $"{volume.Name}: every second since {history.Since:u}, for {kept}; {StatusTables.Size(history.Bytes)} used only by history");
+        if (history.IsShortened) console.Print($"  [yellow]shorter than {kept}[/], because the nodes were nearly full");
     }
 
     private Command On() =>

@@ -134,8 +134,9 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         var expired = MoveFloor.FindOldEnough(present, served, history.WindowSeconds);
 
         // The window is whole again when its age moves the floor, or holds it.
-        Volatile.Write(ref _isShortened, shortage?.Exists == true || (_isShortened && expired == 0));
-        return (history.WindowSeconds, expired, shortage?.FindFloor(present, history) ?? 0);
+        var shortened = shortage?.FindFloor(present, history) ?? 0;
+        Volatile.Write(ref _isShortened, shortened > Math.Max(history.Floor, expired) || (_isShortened && expired == 0));
+        return (history.WindowSeconds, expired, shortened);
     }
 
     private bool HasClockJumpedOverFloor()

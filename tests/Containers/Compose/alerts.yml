@@ -112,6 +112,17 @@ tests:
         alertname: LittleRoom
         exp_alerts: [{exp_labels: {volume: files}, exp_annotations: {summary: "files is more than 90% full"}}]
       - {eval_time: 31m, alertname: LittleRoom}
+  - name: the history gives way
+    interval: 5s
+    input_series:
+      - {series: 'nasgate_volume_history_shortened{volume="files",instance="a"}', values: '0x20 1x20'}
+    alert_rule_test:
+      - {eval_time: 1m, alertname: HistoryShortened}
+      - eval_time: 2m
+        alertname: HistoryShortened
+        exp_alerts:
+          - exp_labels: {volume: files}
+            exp_annotations: {summary: "the history of files was shortened because the nodes were nearly full"}
   - name: corruption found before the first scrape
     interval: 5s
     input_series:

@@ -145,6 +145,11 @@ public sealed class StatusAlertsTests
         return string.Join(' ', new StatusAlerts().Find(volume, default).Select(alert => alert.Id));
     }
 
+    [TestCase(false, ExpectedResult = null)]
+    [TestCase(true, ExpectedResult = "The history of volume files is shorter than 7 days")]
+    public string? A_shortened_history_is_an_alert(bool isShortened) =>
+        new StatusAlerts().Find(With(Up) with { History = new(7 * 86_400, default, 0, isShortened, 0, 0) }, default).SingleOrDefault()?.Summary;
+
     [TestCase(15, ExpectedResult = 0)]
     [TestCase(13, ExpectedResult = 1)]
     public int A_certificate_is_an_alert_in_its_last_two_weeks(int days) =>

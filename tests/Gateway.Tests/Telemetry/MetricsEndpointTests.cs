@@ -106,6 +106,7 @@ public sealed class MetricsEndpointTests
             Assert.That(read.Value("nasgate_volume_owned", "volume=\"more\""), Is.Zero);
             Assert.That(read.Value("nasgate_volume_behind", "volume=\"more\""), Is.EqualTo(3));
             Assert.That(read.Value("nasgate_volume_available_bytes", "volume=\"files\""), Is.EqualTo(600));
+            Assert.That(read.Value("nasgate_volume_history_shortened", "volume=\"files\""), Is.EqualTo(1));
             Assert.That(read.Find("nasgate_volume_available_bytes", "volume=\"more\""), Is.Empty);
             Assert.That(read.Value("nasgate_volume_written_bytes_total", "volume=\"files\""), Is.EqualTo(70));
             Assert.That(read.Value("nasgate_volume_node_up", "volume=\"files\"", "node=\"n1\""), Is.EqualTo(1));
@@ -207,6 +208,7 @@ public sealed class MetricsEndpointTests
         Rows = 1,
         LeaseRemaining = TimeSpan.FromSeconds(1),
         Space = new StoreSpace(1000, 700, 600),
+        History = new() { Window = TimeSpan.FromDays(7), Since = default, Bytes = 0, IsShortened = true, Names = 0, NamedBytes = 0 },
         WrittenBytes = 70,
         ReadBytes = 0,
         HedgedReads = 0,

@@ -62,6 +62,35 @@ public sealed class RecorderTests
         Assert.That(await RunAsync(NfsMount, "prune 70 > /dev/null; record long $(($(free_mib) * 3 / 4))"), Is.Empty, "What is shown fits.");
     }
 
+    [Test]
+    public async Task A_recorder_shortens_the_history_with_an_alert_unless_it_has_its_own_volume()
+    {
+        await _nasgate.ShellAsync(
+            """
+            nasgate volume add cameras
+            nasgate history off --volume cameras
+            nasgate quota set directory / --hard 300M --volume cameras
+            echo signed | nasgate file put /contract.txt
+            """);
+        Assert.That(await RunAsync("/mnt", "mkdir -p cameras; mount -t nfs -o vers=3 $LAB_HOST:/cameras cameras"), Is.Empty);
+        await RecordAsync("/mnt/cameras", clips: 20);
+        await _nasgate.RequireAsync("file", "remove", "/contract.txt");
+        await RecordAsync("/mnt/cameras", clips: 70);
+        Assert.That(await _nasgate.RequireAsync("deleted", "/"), Does.Contain("contract.txt"));
+        Assert.That(await _nasgate.RequireAsync("history"), Does.Not.Contain("shorter"));
+
+        await RecordAsync(NfsMount, clips: 70);
+        Assert.That(await _nasgate.RequireAsync("history"), Does.Contain("shorter than 7 days"));
+        var events = "";
+        await Poll.UntilAsync(async () => (events = await _nasgate.RequireAsync("event", "list", "--json")).Contains("shorter"), Nasgate.StartMax);
+        Assert.That(events, Does.Contain("volume files is shorter than 7 days").And.Not.Contain("files is more than 90% full"));
+    }
+
+    private async Task RecordAsync(string directory, int clips)
+    {
+        for (var clip = 0; clip < clips; clip++) Assert.That(await RunAsync(directory, $"record clip{clip % 5}"), Is.Empty);
+    }
+
     // What is written while the nodes report counts twice until their next report. So the files themselves must reach the mark.
     private async Task FillAsync(int percent)
     {

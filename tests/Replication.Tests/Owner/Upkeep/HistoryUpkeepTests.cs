@@ -112,6 +112,24 @@ public sealed class HistoryUpkeepTests
     }
 
     [Test]
+    public async Task The_history_is_shortened_from_its_first_loss_until_the_window_is_whole()
+    {
+        SetAvailable(SliceBytes);
+        await LookAsync(TimeSpan.FromSeconds(10));
+        Assert.That(Status.IsShortened, Is.False, "There was nothing to lose.");
+
+        await _history.DeleteAsync(_volume, await PutAsync());
+        await LookAsync(TimeSpan.FromSeconds(10));
+        SetAvailable(TotalBytes / 2);
+        await LookAsync(TimeSpan.FromDays(6));
+        Assert.That(Status.IsShortened);
+
+        await KeepAsync(86_400);
+        await LookAsync();
+        Assert.That(Status.IsShortened, Is.False);
+    }
+
+    [Test]
     public async Task Only_the_oldest_history_goes_and_no_more_while_its_space_is_on_its_way()
     {
         var slices = new List<SliceRef>();
