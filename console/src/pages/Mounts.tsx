@@ -9,7 +9,7 @@ function instructionOf({ system, protocol, line }: Api["MountLine"]) {
   if (system === "macOS") return "In Finder, choose Go > Connect to Server";
   if (system === "Windows") return line.includes("/TCPPORT") ? "In Command Prompt, on Windows 11 24H2 or later" : "In Command Prompt";
   if (protocol !== "NFS") return "SMB, as root, with a username and password";
-  return line.includes(",nolock ") ? "NFS, as root; without a port mapper on the server, locks stay on the client" : "NFS, as root";
+  return line.includes(",nolock ") ? "NFS, as root; locks stay on the client" : "NFS, as root";
 }
 
 export function Mounts({ volume }: { volume: string }) {
