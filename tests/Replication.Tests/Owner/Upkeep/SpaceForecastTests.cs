@@ -5,7 +5,6 @@ using Gateway.Replication.Store;
 using Gateway.Replication.Store.History;
 using Gateway.Replication.Tests.Owner.Spreading;
 using Gateway.Replication.Tests.Store;
-using Gateway.Replication.Wire;
 
 namespace Gateway.Replication.Tests.Owner.Upkeep;
 
