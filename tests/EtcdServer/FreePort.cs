@@ -23,8 +23,9 @@ public static class FreePort
             var port = First + (int)((uint)Interlocked.Increment(ref _next) % Count);
             try
             {
-                using var listener = new TcpListener(IPAddress.Loopback, port);
-                listener.Start();
+                // It does not listen: a child process that is just starting could keep the socket open for a moment.
+                using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+                socket.Bind(new IPEndPoint(IPAddress.Loopback, port));
                 return port;
             }
             catch (SocketException)

@@ -1,3 +1,4 @@
+using Gateway.EtcdServer;
 using Gateway.Replication.Links;
 using Gateway.Replication.Wire;
 using Microsoft.Extensions.Logging;
@@ -19,7 +20,7 @@ internal sealed class NodeUnderTest(
 {
     private NodeListener? _listener;
     private LocalNode? _local;
-    private int _port;
+    private readonly int _port = FreePort.Find();
 
     public string Address => kind.ToString();
 
@@ -41,7 +42,6 @@ internal sealed class NodeUnderTest(
         }
 
         _listener = await NodeListener.StartAsync(node, trust, _port, logger);
-        _port = _listener.Port;
     }
 
     public ValueTask<IFrameTransport> ConnectAsync(NodeLinkOptions link, CancellationToken cancellation)

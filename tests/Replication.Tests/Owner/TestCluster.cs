@@ -1,5 +1,4 @@
-using System.Net;
-using System.Net.Sockets;
+using Gateway.EtcdServer;
 using Gateway.Replication.Control;
 using Gateway.Replication.Links;
 using Gateway.Replication.Nodes;
@@ -139,14 +138,13 @@ internal sealed class TestNode(string name, string directory)
 {
     private NodeListener? _listener;
     private BackendNode? _node;
-    private int _port;
 
     public string Name { get; } = name;
 
     public string DataDirectory { get; } = directory;
 
-    /// <summary>Chosen when it is first needed.</summary>
-    public int Port => _port != 0 ? _port : _port = FreePort();
+    /// <summary>The same after a restart.</summary>
+    public int Port { get; } = FreePort.Find();
 
     /// <summary>Wraps the node's request handler, from the next start on.</summary>
     public Func<INodeRequests, INodeRequests> Through { get; set; } = requests => requests;
@@ -165,8 +163,7 @@ internal sealed class TestNode(string name, string directory)
             Failed = error => TestContext.Error.WriteLine($"{Name}: {error}"),
         };
         _node = BackendNode.Open(options, BootTimeProvider.Instance, TestLog.Instance.CreateLogger<BackendNode>());
-        _listener = await NodeListener.StartAsync(Through(_node.Requests), TestCluster.Trust, _port);
-        _port = _listener.Port;
+        _listener = await NodeListener.StartAsync(Through(_node.Requests), TestCluster.Trust, Port);
     }
 
     public async Task StopAsync()
@@ -177,11 +174,4 @@ internal sealed class TestNode(string name, string directory)
     }
 
     public void Empty() => Directory.Delete(DataDirectory, recursive: true);
-
-    private static int FreePort()
-    {
-        using var listener = new TcpListener(IPAddress.Loopback, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
-    }
 }
