@@ -47,10 +47,10 @@ public sealed class VolumeLifecycleTests : IAsyncDisposable
         var gateway = Add("a");
         gateway.Start();
         await TestCluster.UntilAsync(
-            () => gateway.Status.Waits.Contains("all 3 nodes", StringComparison.Ordinal)
-                && gateway.Status.Waits.Contains("n2 is unreachable (Connection refused", StringComparison.Ordinal),
-            "a new volume waits for all of them");
-        Assert.That(gateway.Status.Nodes.Single(node => node.Node == "n1").Problem, Does.StartWith("Connection refused"));
+            () => gateway.Status is var status && status.Waits.Contains("all 3 nodes", StringComparison.Ordinal)
+                && status.Waits.Contains("n2 is unreachable (Connection refused", StringComparison.Ordinal)
+                && status.Nodes.Any(node => node.Node == "n1" && node.Problem.StartsWith("Connection refused", StringComparison.Ordinal)),
+            "a new volume waits for all of them, and each node has its problem");
 
         await _cluster[1].StartAsync();
         await _cluster[2].StartAsync();

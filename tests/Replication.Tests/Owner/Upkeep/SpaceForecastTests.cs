@@ -148,15 +148,20 @@ public sealed class SpaceForecastTests
     [TestCase("2+1", 0.75)]
     public async Task A_spread_volume_shows_what_will_fit_as_copies(string protection, double share)
     {
-        await using var volume = await SpreadVolume.StartAsync(3, capacityBytes: 64 << 20);
+        const long capacity = 64 << 20;
+        await using var volume = await SpreadVolume.StartAsync(3, capacity);
         await volume.GrowAsync(3);
         await volume.ProtectAsync(protection);
         await volume.WriteAsync(6);
         await volume.SettleAsync(protection);
         await volume.UntilNothingIsWastedAsync();
         var store = volume.Host.Store;
+
+        // The used space is the same before and after the coding, so it does not tell that the space of the copies is back.
         await volume.UntilAsync(
-            () => Math.Abs(store.ShownSpace.TotalBytes - store.Space.AvailableBytes - volume.ContentBytes) < 20_000, "all is reported");
+            () => Math.Abs((3 * capacity - volume.StoredBytes) / 2 - store.Space.AvailableBytes) < 20_000
+                && Math.Abs(store.ShownSpace.TotalBytes - store.Space.AvailableBytes - volume.ContentBytes) < 20_000,
+            "all is reported");
 
         var (before, content) = (store.ShownSpace.AvailableBytes, volume.ContentBytes);
         await volume.FreeAsync(3);
