@@ -64,6 +64,9 @@ internal sealed class RestoreOperations(GatewayParts gateway)
 
     private static string ExplainMissing(RestoreResult done, RestoreOrder order)
     {
+        if (order.Path.Contains('\uFFFD', StringComparison.Ordinal))
+            return "a name that is not UTF-8 cannot be given here; restore its directory, or copy it out of .snapshots on a mount";
+
         var problem = $"{order.Path} did not exist at {DateTimeOffset.FromUnixTimeSeconds(done.Second):u}";
         if (PathNames.Of(done.Missing).Length < PathNames.Of(order.Path).Length)
             problem += $": there was no directory {done.Missing}";

@@ -69,6 +69,8 @@ public sealed class ChangingCommandsTests : CommandFixture
         Assert.That(Errors, Does.Contain("there was no directory /files. Paths are case-sensitive"));
         await RunAsync("restore /new --at open", code: 1);
         Assert.That(Errors, Does.Contain("/new did not exist at").And.Not.Contain("case-sensitive"));
+        await RunAsync("restore /\uFFFD.txt --at open", code: 1);
+        Assert.That(Errors, Does.Contain("not UTF-8"));
     }
 
     [Test]
