@@ -82,6 +82,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         if (!isGuest && user is null) (most, limit) = (AccessLevel.None, $"{Name} cannot log on");
         else if (folder is not null && names.ElementAtOrDefault(depth) != folder)
             (most, limit) = (AccessLevel.None, ShareReach.OnlyOwnFolder);
+        else if (isGuest && share.GuestWriteOnly) (most, limit) = (AccessLevel.None, "guests may only add new files here");
         return access > most ? new ShareAccess(share.Name, most, limit) : new ShareAccess(share.Name, access, reason);
     }
 

@@ -48,6 +48,12 @@ public sealed class SecurityToken
     /// <summary>Descriptors are not checked for the right to traverse directories (SeChangeNotifyPrivilege of Windows).</summary>
     public bool BypassesTraversal { get; private init; }
 
+    /// <summary>Set if opens may only add files.</summary>
+    internal DropBox? DropBox { get; private init; }
+
+    /// <summary>The same user with a new <see cref="DropBox"/>.</summary>
+    internal SecurityToken WithDropBox() => new(Caller, Sids, IsAnonymous) { BypassesTraversal = BypassesTraversal, DropBox = new() };
+
     /// <summary>The same user with <see cref="BypassesTraversal"/>.</summary>
     public SecurityToken WithTraversalBypass() => _bypassing ??= new SecurityToken(Caller, Sids, IsAnonymous) { BypassesTraversal = true };
 

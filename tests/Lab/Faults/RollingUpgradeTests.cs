@@ -155,7 +155,7 @@ public sealed class RollingUpgradeTests
     {
         var isRaised = await Poll.UntilAsync(
             async () => (await _cluster.Nasgate.RunAsync(["cluster", "export", "-", .. LabEtcd.Options])).Output.Contains(
-                "\"format\": 6,\n      \"cluster\"", StringComparison.Ordinal),
+                "\"format\": 7,\n      \"cluster\"", StringComparison.Ordinal),
             StepMax);
         Assert.That(isRaised, _cluster.Tails);
 
