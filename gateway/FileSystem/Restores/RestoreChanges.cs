@@ -14,6 +14,9 @@ internal sealed class RestoreChanges
     /// <summary>Files that no longer share their content with a hard link outside the restored path.</summary>
     public long SplitFiles { get; set; }
 
+    /// <summary>Names that are not restored or removed, because of files without history.</summary>
+    public long Skipped { get; set; }
+
     /// <summary>The first changes of each kind.</summary>
     public List<(RestoreChange Kind, string Path)> Paths { get; } = [];
 

@@ -69,6 +69,12 @@ internal sealed class RestorePlan
     private IEnumerable<RestoreStep> Entry(RestorePlace place, ulong source, PresentInode? present)
     {
         var past = _scope.ReadHistory(source);
+        if (_scope.Exclusions.Lacks(source, past) || present is not null && Blocks(present, source, past))
+        {
+            Changes.Skipped++;
+            yield break;
+        }
+
         past = _kept?.Apply(place, source, past, present) ?? past;
         if (Rights?.AllowsEntry(_scope, place, source, past, present) == false) yield return new Refuse(place);
         if (!past.Inode.IsDirectory) CountFile(place, source, past, present);
@@ -82,6 +88,12 @@ internal sealed class RestorePlan
         yield return new Descend(_files.Restore(place, source, past, present is { IsDirectory: true } ? null : present));
     }
 
+    // True if an inode that must stay would have to give up its name.
+    private bool Blocks(PresentInode present, ulong source, InodeVersion past) =>
+        !(present.IsDirectory && past.Inode.IsDirectory) && _scope.Exclusions.Pins(present)
+        && !(present.Number == source && past.Inode.Links == 1 && past.HasAttributesOf(present.Version)
+            && _scope.HasContentOf(present, source, past));
+
     private void CountFile(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
     {
         Growth?.Add(place, _scope.Historical, source, past.Inode);
@@ -90,7 +102,7 @@ internal sealed class RestorePlan
 
     private IEnumerable<RestoreStep> Directory(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
     {
-        var stays = present is { IsDirectory: true } && (present.Number == source || place.IsTop);
+        var stays = present is { IsDirectory: true } && (present.Number == source || place.IsTop || _scope.Exclusions.Pins(present));
         var moves = false;
         if (!stays && !_scope.Job.IsCopy && _scope.Find(source) is not null)
         {
@@ -185,6 +197,12 @@ internal sealed class RestorePlan
 
     private IEnumerable<RestoreStep> Remove(RestorePlace place, PresentInode present)
     {
+        if (_scope.Exclusions.Pins(present))
+        {
+            Changes.Skipped++;
+            yield break;
+        }
+
         if (Rights?.AllowsRemoval(place, present) == false) yield return new Refuse(place);
 
         var parks = present.IsDirectory && _scope.Top.Number != 0 && _scope.IsWanted(present.Number);
