@@ -7,7 +7,8 @@ using Gateway.Users.Domains;
 namespace Gateway.Realms;
 
 /// <summary>The cluster's side of a join or an import: whether it can take a domain, and the record that results. Any thread.</summary>
-internal sealed class DomainAdmission(IControlPlane control, UserDirectory users, ClusterFormats formats, Keyring keyring)
+internal sealed class DomainAdmission(
+    IControlPlane control, UserDirectory users, ClusterFormats formats, Keyring keyring, DomainSlices slices)
 {
     private const int FormerMax = 100;
 
@@ -67,10 +68,14 @@ internal sealed class DomainAdmission(IControlPlane control, UserDirectory users
     {
         await formats.RaiseAsync(control, DomainRecord.Need, CancellationToken.None);
         await users.Domain.ChangeAsync(before => Merge(before, next, keys), CancellationToken.None);
+        await slices.TryAssignAsync([]);
     }
 
     private static List<DomainRange> FormerOf(DomainRecord? before, DomainRecord next) =>
         [.. (before?.ListRanges() ?? []).Where(range => range.Sid != next.Sid)];
+
+    private static IReadOnlyDictionary<uint, uint>? SlicesOf(DomainSnapshot? before, DomainRecord next) =>
+        before?.Record.ListRanges().FirstOrDefault(range => range.Sid == next.Sid)?.Slices;
 
     private DomainRecord Merge(DomainSnapshot? before, DomainRecord next, KeySet keys)
     {
@@ -79,6 +84,7 @@ internal sealed class DomainAdmission(IControlPlane control, UserDirectory users
         return keyring.With(next, keyring.Replace(same?.Keys, keys)) with
         {
             FirstId = next.Sid is null ? 0 : IdRanges.Choose(next.Sid, before?.Record),
+            Slices = SlicesOf(before, next),
             Former = FormerOf(before?.Record, next),
             Blocked = same?.Blocked ?? [],
             BlockedNames = same?.BlockedNames ?? [],

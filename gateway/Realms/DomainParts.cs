@@ -14,8 +14,10 @@ internal sealed class DomainParts : IAsyncDisposable
         var (known, controllers, keyring) = (users.Domain, new Controllers(time), new Keyring(users.Domain.Secrets, time));
         _link = new DirectoryLink(controllers, keyring, time);
         var accounts = new CachedAccounts(known, _link, new PasswordTickets(controllers, users.Tickets), time);
-        var admission = new DomainAdmission(control, users, formats, keyring);
+        Slices = new DomainSlices(control, users, formats, time);
+        var admission = new DomainAdmission(control, users, formats, keyring, Slices);
         known.Accounts = accounts;
+        known.AssignIds = Slices.TryAssignAsync;
         Join = new DomainJoin(known, controllers, keyring, admission);
         Import = new KeytabImport(known, controllers, keyring, admission);
         Aliases = new DomainAliases(known, controllers);
@@ -31,6 +33,8 @@ internal sealed class DomainParts : IAsyncDisposable
     public DomainAliases Aliases { get; }
 
     public DomainBlocks Blocks { get; }
+
+    public DomainSlices Slices { get; }
 
     public KeyRotation Rotation { get; }
 

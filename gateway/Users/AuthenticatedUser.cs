@@ -76,4 +76,8 @@ internal sealed record AuthenticatedUser
         gid == Gid && Groups.Append(Gid).ToHashSet().SetEquals(groups.Append(gid)) && OtherSids.ToHashSet().SetEquals(otherSids)
             ? this
             : this with { Gid = gid, Groups = groups, OtherSids = otherSids };
+
+    /// <summary>The same, with a gid in place of each SID that has one.</summary>
+    public AuthenticatedUser WithGroups(uint gid, IReadOnlyList<uint> groups, IReadOnlyList<Sid> sids, DomainIds ids) =>
+        WithGroups(gid, [.. groups.Union(sids.Select(ids.IdOf).OfType<uint>())], [.. sids.Where(sid => ids.IdOf(sid) is null)]);
 }

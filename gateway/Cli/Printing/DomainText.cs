@@ -34,11 +34,14 @@ internal static class DomainText
         yield return "To let a group write: " + command($@"permission set / --write '{domain.ShortName}\Domain Users' --recursive");
     }
 
+    private static string RangeOf(uint first) => $"{first} to {first + DomainIds.Count - 1}";
+
     private static (string Name, object? Value)[] FieldsOf(DomainReport domain) =>
     [
         ("realm", $"{domain.Realm} ({domain.ShortName ?? "plain"})"), ("account", domain.Account),
         ("names", string.Join(", ", domain.Names)), ("SID", domain.Sid),
-        ("ids", domain.FirstId is { } first ? $"{first} to {first + DomainIds.Count - 1}" : null),
+        ("ids", domain.FirstId is { } first ? RangeOf(first) : null),
+        .. (domain.Slices ?? []).Select(slice => ($"from RID {slice.FirstRid}", (object?)RangeOf(slice.FirstId))),
         ("keys", $"{(domain.Rotates ? "changed" : "imported")} {domain.KeysChanged:u}"),
         ("blocked", string.Join(", ", domain.Blocked.Select(account => account.Name))),
         ("blocked by name", string.Join(", ", domain.BlockedNames)),

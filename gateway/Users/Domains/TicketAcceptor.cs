@@ -63,6 +63,9 @@ internal sealed class TicketAcceptor(KnownDomain domains, KnownUsers users, Acco
     private async ValueTask<TicketLogon> AdmitAsync(
         GssTicket ticket, DomainSnapshot domain, IPAddress client, CancellationToken cancellation)
     {
+        if (domain.Ids is { } ids)
+            domain = domain with { Ids = await domains.ExtendAsync(ids, TicketUsers.ListSids(ticket, domain.Record, ids.Domain)) };
+
         var own = domain.Ids is null ? await users.ReadOrRecallAsync(cancellation) : users.Newest;
         if (TicketUsers.Find(ticket, domain, own, out var refusal) is not { } user)
             return Refuse(client, refusal with { Advice = $"{UserName.ForLog(ticket.Principal)} {refusal.Advice}" });
