@@ -9,7 +9,8 @@ public sealed class DomainAdviceTests : JoinedFixture
 
     [Test]
     public async Task A_gateway_on_loopback_says_that_nobody_can_connect() => Assert.That(
-        (await Domain.ReportAsync(tests: false, default)).Checks.Select(check => check.Advice), Has.One.Contain("NFS clients"));
+        (await Domain.ReportAsync(tests: false, default)).Checks.Select(check => check.Advice),
+        Has.One.EqualTo("name the NFS clients with nasgate setting set nfs ADDRESS,…, and restart with --listen 0.0.0.0"));
 
     [Test]
     public Task An_empty_name_is_not_the_default() => Assert.ThatAsync(
