@@ -16,6 +16,9 @@ namespace Gateway.Hosting;
 /// </summary>
 internal sealed class PortmapPresence : IAsyncDisposable
 {
+    /// <summary>The name of its loop in the status.</summary>
+    public const string Work = "register with the port mapper";
+
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan UnregisterTimeout = TimeSpan.FromSeconds(1);
 
@@ -34,7 +37,7 @@ internal sealed class PortmapPresence : IAsyncDisposable
         (_options, _logger) = (options, loggers.CreateLogger<PortmapPresence>());
         _listen = () => PortmapServer.StartAsync(EndPointOf(options), services, metrics, loops.Time, loggers);
         _registration = new RpcbindRegistration(services, options.Listen, loggers.CreateLogger<RpcbindRegistration>());
-        _loop = new BackgroundLoop("register with the port mapper", loops, _logger);
+        _loop = new BackgroundLoop(Work, loops, _logger) { IsExpected = RpcbindRegistration.IsPeerTrouble };
     }
 
     /// <summary>Whether a plain <c>mount</c> finds this gateway.</summary>
@@ -75,8 +78,16 @@ internal sealed class PortmapPresence : IAsyncDisposable
         if (_options.Portmap == true) _server = await _listen();
         if (_server is not null || (CanAnswer(_options) && await TryAnswerAsync())) return;
 
-        await _registration.RegisterAsync(stop);
-        _loop.Start(LookAsync, Period);
+        try
+        {
+            await _registration.RegisterAsync(stop);
+            _loop.Start(LookAsync, Period);
+        }
+        catch (Exception error) when (RpcbindRegistration.IsPeerTrouble(error))
+        {
+            // The gateway serves without rpcbind. The loop tries again at once, and reports the error.
+            _loop.Start(LookAsync);
+        }
     }
 
     private async Task<TimeSpan> LookAsync(CancellationToken stop)

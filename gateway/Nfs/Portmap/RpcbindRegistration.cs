@@ -21,6 +21,9 @@ namespace Gateway.Nfs.Portmap;
 internal sealed class RpcbindRegistration(
     IReadOnlyList<PortmapService> services, IPAddress listen, ILogger<RpcbindRegistration> logger)
 {
+    private const string LocksRefused = "rpcbind lists another lock manager and refuses to replace it, so locks of NFS clients can hang; "
+        + "unmount NFSv3 on this machine and mount it with nolock, or remove the entry: sudo rpcinfo -d 100021 4";
+
     /// <summary>Mappings looked at in rpcbind's list.</summary>
     private const int KnownMax = 1024;
 
@@ -30,7 +33,6 @@ internal sealed class RpcbindRegistration(
     private readonly HashSet<RpcbindMapping> _refused = [];
     private volatile RpcbindMapping[] _registered = [];
     private bool _hasReplaced;
-    private bool _isFailing;
 
     /// <summary>Where rpcbind listens locally.</summary>
     public string SocketPath { get; init; } = "/run/rpcbind.sock";
@@ -45,8 +47,9 @@ internal sealed class RpcbindRegistration(
     public bool IsComplete => services.Where(service => service.Program is not (NsmProtocol.Program or RquotaProtocol.Program))
         .All(service => _registered.Any(mapping => mapping.Program == service.Program && mapping.Version == service.Version));
 
-    /// <summary>Registers what rpcbind does not list; false when there is no rpcbind. Each problem is logged when it begins.</summary>
+    /// <summary>Registers what rpcbind does not list; false when there is no rpcbind.</summary>
     /// <remarks>Only the first registration replaces stale entries, so that two servers never replace each other in turns.</remarks>
+    /// <exception cref="IOException">rpcbind keeps another lock manager. See also <see cref="IsPeerTrouble"/>.</exception>
     public async Task<bool> RegisterAsync(CancellationToken cancellation)
     {
         using var rpcbind = await TryConnectAsync(cancellation);
@@ -56,18 +59,11 @@ internal sealed class RpcbindRegistration(
             return false;
         }
 
-        try
-        {
-            await CompleteAsync(rpcbind, cancellation);
-            (_hasReplaced, _isFailing) = (true, false);
-        }
-        catch (Exception error) when (IsPeerTrouble(error))
-        {
-            if (!_isFailing && !cancellation.IsCancellationRequested) logger.RpcbindFailed(error.Message);
-            _isFailing = true;
-        }
+        var kept = await CompleteAsync(rpcbind, cancellation);
+        _hasReplaced = true;
 
-        return true;
+        // On its local socket, rpcbind lets only root remove the entry of another user, such as the kernel's.
+        return kept.Exists(one => one is { Program: Nlm4Protocol.Program, Version: 4 }) ? throw new IOException(LocksRefused) : true;
     }
 
     /// <summary>Removes what <see cref="RegisterAsync"/> registered.</summary>
@@ -89,7 +85,8 @@ internal sealed class RpcbindRegistration(
         _registered = [];
     }
 
-    private static bool IsPeerTrouble(Exception error) =>
+    /// <summary>True for the errors that rpcbind can cause.</summary>
+    public static bool IsPeerTrouble(Exception error) =>
         error is IOException or SocketException or OperationCanceledException or ProtocolViolationException;
 
     private async Task<RpcClient?> TryConnectAsync(CancellationToken cancellation)
@@ -129,7 +126,8 @@ internal sealed class RpcbindRegistration(
     // rpcbind decides on the owner of an entry itself.
     private static bool IsSame(RpcbindMapping ours, RpcbindMapping listed) => ours == listed with { Owner = ours.Owner };
 
-    private async Task CompleteAsync(RpcClient rpcbind, CancellationToken cancellation)
+    /// <returns>The entries of others that were to be replaced, and are still there.</returns>
+    private async Task<List<RpcbindMapping>> CompleteAsync(RpcClient rpcbind, CancellationToken cancellation)
     {
         var (wanted, listed) = (services.SelectMany(MappingsOf).ToList(), await ListAsync(rpcbind, cancellation));
         _registered = [.. wanted.Where(ours => listed.Exists(one => IsSame(ours, one)))];
@@ -146,6 +144,9 @@ internal sealed class RpcbindRegistration(
         var before = RegisteredCount;
         foreach (var mapping in missing.Where(ours => !taken.Contains(ours.Program))) await SetAsync(rpcbind, mapping, cancellation);
         if (RegisteredCount > before) logger.RpcbindRegistered(RegisteredCount);
+
+        var refused = missing.Except(_registered).Where(ours => !taken.Contains(ours.Program)).ToList();
+        return listed.FindAll(one => refused.Exists(ours => IsSame(ours, one with { Address = ours.Address })));
     }
 
     private async Task SetAsync(RpcClient rpcbind, RpcbindMapping mapping, CancellationToken cancellation)
