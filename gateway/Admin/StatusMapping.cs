@@ -24,6 +24,7 @@ internal static partial class StatusMapping
     [MapperIgnoreTarget(nameof(VolumeReport.Address))]
     [MapperIgnoreTarget(nameof(VolumeReport.Exports))]
     [MapperIgnoreTarget(nameof(VolumeReport.ProtectedExports))]
+    [MapperIgnoreTarget(nameof(VolumeReport.HasPortmap))]
     [MapperIgnoreTarget(nameof(VolumeReport.IsStopped))]
     [MapperIgnoreTarget(nameof(VolumeReport.Obstacle))]
     public static partial VolumeReport ToReport(this VolumeStatus status);

@@ -39,6 +39,10 @@ internal sealed record VolumeReport
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ProtectedExport>? ProtectedExports { get; init => field = value is [] ? null : value; }
 
+    /// <summary>Whether a port mapper leads clients to the owner; absent from the view of another gateway.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? HasPortmap { get; init; }
+
     /// <summary>Committed entries that a standby has not applied.</summary>
     public long BehindEntries { get; init; }
 

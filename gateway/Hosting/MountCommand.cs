@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.RegularExpressions;
 using Gateway.Admin;
 using Gateway.Settings;
@@ -9,21 +10,22 @@ namespace Gateway.Hosting;
 /// <summary>Builds the shell commands with which clients mount exports and shares.</summary>
 internal static partial class MountCommand
 {
-    /// <summary>Mounts over NFS without a port mapper. This always works, but locks are local to each client.</summary>
-    public static string Nfs(HostPort place, string path, IEnumerable<ProtectedExport>? needs = null)
+    /// <summary>Mounts over NFS. Without a port mapper, the command names the ports, and locks are local to each client.</summary>
+    /// <param name="hasPortmap">A port mapper on the gateway's machine leads to the gateway.</param>
+    public static string Nfs(HostPort place, string path, bool hasPortmap, IEnumerable<ProtectedExport>? needs = null)
     {
+        // The kernel of the server's own machine cannot take locks here (ADR 4).
+        if (hasPortmap && !IsLocal(place)) return $"mount -t nfs -o vers=3{Ending(place, path, needs)}";
+
         var protocol = IsIPv6(place.Host) ? "tcp6" : "tcp";
         return string.Create(
             CultureInfo.InvariantCulture,
             $"mount -t nfs -o vers=3,proto={protocol},port={place.Port},mountport={place.Port},nolock{Ending(place, path, needs)}");
     }
 
-    /// <summary>
-    /// Mounts over NFS with locks that are valid between clients. Needs a port mapper on the gateway's machine that knows the
-    /// gateway.
-    /// </summary>
-    public static string NfsWithLocks(HostPort place, string path, IEnumerable<ProtectedExport>? needs = null) =>
-        $"mount -t nfs -o vers=3{Ending(place, path, needs)}";
+    /// <summary>True if only the server's own machine can mount there.</summary>
+    public static bool IsLocal(HostPort place) =>
+        place.Host == "localhost" || (IPAddress.TryParse(place.Host, out var address) && IPAddress.IsLoopback(address));
 
     public static IReadOnlyList<ProtectedExport> ListProtected(FileServer server, string volume) =>
     [

@@ -121,20 +121,11 @@ internal sealed record ReadyNote
 
     private void AppendNfs(StringBuilder note)
     {
-        // The kernel of the server's own machine cannot take locks here (ADR 4).
-        var isLocal = IPAddress.IsLoopback(Nfs.Address);
-        foreach (var path in Exports)
-        {
-            var command = HasPortmap && !isLocal
-                ? MountCommand.NfsWithLocks(Place, path, ProtectedExports)
-                : MountCommand.Nfs(Place, path, ProtectedExports);
-            Append(note, $"  {command}");
-        }
-
+        foreach (var path in Exports) Append(note, $"  {MountCommand.Nfs(Place, path, HasPortmap, ProtectedExports)}");
         if (Exports.Count == 0) Append(note, $"It cannot be mounted over NFS, because it has no export. Claims need none.");
         note.AppendLine();
         if (Root is { } root) Append(note, $"{Writers(root)}");
-        if (Exports.Count == 0 || isLocal) return;
+        if (Exports.Count == 0 || MountCommand.IsLocal(Place)) return;
 
         note.AppendLine(HasPortmap
             ? "To mount on this machine itself, add the option nolock."

@@ -16,6 +16,7 @@ internal sealed class VolumeReports(GatewayParts gateway)
             Address = gateway.Volumes.Places.Of(status)?.ToString(),
             Exports = gateway.Server.PathsOf(status.Volume),
             ProtectedExports = MountCommand.ListProtected(gateway.Server, status.Volume),
+            HasPortmap = status.Role == "owner" ? gateway.Server.Protocols?.IsInPortmap : null,
             IsStopped = gateway.Server.IsStopped(status.Volume),
         }),
     ];

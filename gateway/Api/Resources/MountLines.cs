@@ -16,11 +16,8 @@ internal static class MountLines
         if (!HostPort.TryParse(volume.Address ?? "", out var place)) return [];
 
         place = place with { Host = HostOfVisitor(call, volume.Name) ?? place.Host };
-        var isLocal = IPAddress.TryParse(place.Host, out var address) && IPAddress.IsLoopback(address);
-        var nfs = (isLocal ? volume.Exports : server.NetworkPathsOf(volume.Name)).Select(path => new MountLine(
-            "Linux", "NFS", path, protocols.IsInPortmap && !isLocal
-                ? MountCommand.NfsWithLocks(place, path, volume.ProtectedExports ?? [])
-                : MountCommand.Nfs(place, path, volume.ProtectedExports ?? [])));
+        var nfs = (MountCommand.IsLocal(place) ? volume.Exports : server.NetworkPathsOf(volume.Name)).Select(path =>
+            new MountLine("Linux", "NFS", path, MountCommand.Nfs(place, path, protocols.IsInPortmap, volume.ProtectedExports)));
         if (protocols.SmbAddress is not { Port: var port }) return [.. nfs];
 
         var (smb, user) = (place with { Port = port }, UserOf(call));

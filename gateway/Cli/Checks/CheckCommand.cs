@@ -31,12 +31,14 @@ internal sealed class CheckCommand(
         return findings.Exists(finding => finding.Verdict == Verdict.Problem) ? ExitCode.Failure : ExitCode.Success;
     }
 
-    private async Task<IEnumerable<Finding>> CheckGatewayAsync(GatewayOptions options, ParseResult parse, CancellationToken stop) =>
-    [
-        PortChecks.CheckPortmap(options),
-        .. SecretCheck.Run(options.Process, common.SecretFile.IsSet(parse, sources(parse))),
-        .. await RunningGateway.IsAtAsync(options.HttpPort, stop)
-            ? await HealthCheck.RunAsync(verbs, parse, stop)
-            : PortChecks.Run(options),
-    ];
+    private async Task<IEnumerable<Finding>> CheckGatewayAsync(GatewayOptions options, ParseResult parse, CancellationToken stop)
+    {
+        var isRunning = await RunningGateway.IsAtAsync(options.HttpPort, stop);
+        return
+        [
+            PortChecks.CheckPortmap(options, isRunning ? await HealthCheck.FindStatusAsync(verbs, parse, stop) : null),
+            .. SecretCheck.Run(options.Process, common.SecretFile.IsSet(parse, sources(parse))),
+            .. isRunning ? await HealthCheck.RunAsync(verbs, parse, stop) : PortChecks.Run(options),
+        ];
+    }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Gateway.Admin;
 using Gateway.Alerts;
 using Gateway.Api.Client;
 using Gateway.Api.Resources;
@@ -27,6 +28,20 @@ internal static class HealthCheck
         catch (Exception error) when (Failure.IsOfCall(error))
         {
             return [new Finding(Verdict.Problem, "health", error.Message)];
+        }
+    }
+
+    /// <summary>Null if the gateway cannot be asked, which <see cref="RunAsync"/> reports.</summary>
+    public static async Task<StatusReport?> FindStatusAsync(Verbs verbs, ParseResult parse, CancellationToken stop)
+    {
+        try
+        {
+            using var api = verbs.Access.OpenLocal(parse);
+            return await api.AskAsync<StatusReport>($"GET status", null, stop);
+        }
+        catch (Exception error) when (Failure.IsOfCall(error))
+        {
+            return null;
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Gateway.Admin;
 using Gateway.Hosting;
 using Gateway.Protocol.Portmap;
 using Gateway.Settings;
@@ -23,12 +24,22 @@ internal static class PortChecks
             yield return Try(PortUse.Console, options.Listen, options.Https.Port, HttpsOptions.UsualPort);
     }
 
-    public static Finding CheckPortmap(GatewayOptions options) => options.Portmap == true || PortmapPresence.CanAnswer(options)
-        || IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(one => one.Port == PortmapProtocol.Port)
-            ? new(Verdict.Ok, "rpcbind", "a port mapper is available to NFS clients")
-            : new(
-                Verdict.Warning, "rpcbind", "without a port mapper, NFS clients must name the ports, and their locks stay local",
-                "sudo apt-get install rpcbind, or --portmap as root");
+    /// <param name="running">The status of this machine's gateway, whose rights may differ from this command's. Null without one.</param>
+    public static Finding CheckPortmap(GatewayOptions options, StatusReport? running)
+    {
+        if (running?.Loops?.FirstOrDefault(loop => loop is { Name: PortmapPresence.Work, FailingSince: not null }) is { } failing)
+            return new(Verdict.Warning, "rpcbind", $"the gateway cannot {failing.Name}", failing.LastError);
+
+        // Only a gateway that serves has tried.
+        var isTaken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(one => one.Port == PortmapProtocol.Port);
+        if (running?.Volumes.Max(volume => volume.HasPortmap) ?? (isTaken || options.Portmap == true || PortmapPresence.CanAnswer(options)))
+            return new(Verdict.Ok, "rpcbind", "a port mapper is available to NFS clients");
+
+        var (cause, help) = isTaken
+            ? ("the port mapper does not lead to this gateway, so", "rpcinfo -p shows which server it lists, and the gateway's log why")
+            : ("without a port mapper,", "sudo apt-get install rpcbind, or --portmap as root");
+        return new(Verdict.Warning, "rpcbind", $"{cause} NFS clients must name the ports, and their locks stay local", help);
+    }
 
     /// <param name="asked">Null if the gateway takes another port when the usual one is in use.</param>
     private static Finding Try(PortUse use, IPAddress address, int? asked, int usual = 0)

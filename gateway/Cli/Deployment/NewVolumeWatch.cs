@@ -23,7 +23,12 @@ internal static class NewVolumeWatch
             {
                 var status = await run.Api.AskAsync<StatusReport>($"GET status", null, limit.Token);
                 found = status.Volumes.FirstOrDefault(one => one.Name == volume);
-                if (found is not null && VolumeTables.IsServed(found)) return found;
+                if (found is not null && VolumeTables.IsServed(found))
+                {
+                    var owned = found.Role == "owner" ? [found] : await Reports.GetOwnedAsync(run, status);
+                    return found with { HasPortmap = owned.FirstOrDefault(one => one.Name == volume)?.HasPortmap };
+                }
+
                 await Task.Delay(Pause, limit.Token);
             }
         }

@@ -27,6 +27,6 @@ internal static class MountText
     /// <summary>Complete mount commands, one for each export. Empty while no gateway serves the volume.</summary>
     public static IReadOnlyList<string> Commands(VolumeReport volume) =>
         volume.Waits.Length == 0 && HostPort.TryParse(volume.Address ?? "", out var place)
-            ? [.. volume.Exports.Select(path => MountCommand.Nfs(place, path, volume.ProtectedExports ?? []))]
+            ? [.. volume.Exports.Select(path => MountCommand.Nfs(place, path, volume.HasPortmap == true, volume.ProtectedExports))]
             : [];
 }

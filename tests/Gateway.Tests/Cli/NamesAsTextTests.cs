@@ -38,7 +38,7 @@ public sealed class NamesAsTextTests
         new Failure(ErrorCode.NotFound, Odd, 1).Write(output, withJson: false);
 
         Assert.That(output.ToString().Split(Shown), Has.Length.EqualTo(4));
-        Assert.That(MountCommand.Nfs(new HostPort("h", 2049), $"/{Odd}").All(PlainText.IsPlain));
+        Assert.That(MountCommand.Nfs(new HostPort("h", 2049), $"/{Odd}", hasPortmap: false).All(PlainText.IsPlain));
     }
 
     [Test]

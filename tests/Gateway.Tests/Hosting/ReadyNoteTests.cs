@@ -53,7 +53,7 @@ public sealed class ReadyNoteTests
 
     [Test]
     public void The_server_itself_is_not_told_to_mount_with_locks() => Assert.That(
-        Commands(Note with { HasPortmap = true, Nfs = new IPEndPoint(IPAddress.Loopback, 2049) }).Single(line => line.Contains("-t nfs")),
+        Commands(Note with { HasPortmap = true, Place = new("127.0.0.1", 2049) }).Single(line => line.Contains("-t nfs")),
         Does.Contain("nolock"));
 
     [Test]
