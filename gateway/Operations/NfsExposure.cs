@@ -8,30 +8,24 @@ namespace Gateway.Operations;
 /// <summary>Finds exports that let whole networks past the permissions. NFSv3 trusts the user id that a computer sends.</summary>
 internal static class NfsExposure
 {
-    /// <summary>What follows when a gateway with the default export begins to serve the network.</summary>
-    public const string OfDefault = "Over NFS, every computer in a private network will be able to read and change all files, as root.";
-
     private const string Advice = "Name the computers that need NFS, or turn it off: nasgate setting set nfs";
+    private const string ExportAdvice = "Name the computers that need it: nasgate export set";
 
     /// <summary>Null if there is none, or if the gateway does not serve NFS to other machines.</summary>
     public static string? Describe(GatewayOptions options, IEnumerable<string> volumes)
     {
         if (options.NfsPort == 0 || IPAddress.IsLoopback(options.Listen)) return null;
 
-        var open = ExportTable.WithDefaults(options.Exports, volumes)
-            .Where(export => export.Clients.Any(IsWide) && export.Protection() is { NeedsTicket: false, Tls: not ExportTls.Certificate })
-            .ToList();
-        if (open.Count == 0) return null;
-
-        var rules = open.SelectMany(export => export.Clients).Where(IsWide).ToList();
-        var where = open.Exists(export => export.IsDefault()) ? "a private network" : List(rules.Select(rule => rule.Match));
-        var who = rules.Exists(rule => rule.Squash == Squash.None) ? "root" : "any user";
-        var advice = open.TrueForAll(IsOfVolume) ? Advice : "Name the computers that need it: nasgate export set";
-        return $"Over NFS, every computer in {where} can act as {who} in {List(open.Select(export => export.Path))}, "
-            + $"whatever the permissions say. {advice}";
-
-        static string List(IEnumerable<string> texts) => string.Join(", ", texts.Distinct());
+        var open = ListOpen(ExportTable.WithDefaults(options.Exports, volumes));
+        var advice = open.TrueForAll(IsOfVolume) ? Advice : ExportAdvice;
+        return open.Count == 0 ? null : $"{Describe(open, "can")} {advice}";
     }
+
+    /// <summary>What follows when a gateway with these exports begins to serve the network. Empty if they expose nothing.</summary>
+    /// <param name="advice">How to choose the clients of the volumes' own exports.</param>
+    public static string[] Foretell(IEnumerable<ExportOptions> exports, string advice) => ListOpen(exports) is [_, ..] open
+        ? [Describe(open, "will be able to"), open.TrueForAll(IsOfVolume) ? advice : ExportAdvice]
+        : [];
 
     /// <summary>Says what the gateway lacks to serve the export as it is configured.</summary>
     public static IEnumerable<string> ListMissing(GatewayParts gateway, ExportOptions export)
@@ -48,6 +42,20 @@ internal static class NfsExposure
 
     /// <summary>True for a volume's default export, even if its clients have been changed.</summary>
     public static bool IsOfVolume(ExportOptions export) => export.Directory.Length == 0 && export.IsAt("/" + export.Volume);
+
+    private static List<ExportOptions> ListOpen(IEnumerable<ExportOptions> exports) =>
+        [.. exports.Where(one => one.Clients.Any(IsWide) && one.Protection() is { NeedsTicket: false, Tls: not ExportTls.Certificate })];
+
+    private static string Describe(List<ExportOptions> open, string verb)
+    {
+        var rules = open.SelectMany(export => export.Clients).Where(IsWide).ToList();
+        var where = open.Exists(export => export.IsDefault()) ? "a private network" : List(rules.Select(rule => rule.Match));
+        var who = rules.Exists(rule => rule.Squash == Squash.None) ? "root" : "any user";
+        return $"Over NFS, every computer in {where} {verb} act as {who} in {List(open.Select(export => export.Path))}, "
+            + "whatever the permissions say.";
+
+        static string List(IEnumerable<string> texts) => string.Join(", ", texts.Distinct());
+    }
 
     private static bool IsWide(ExportClientOptions client) =>
         client.Squash != Squash.All && !client.IsLocal() && !AddressRange.ParseStored(client.Match).IsSingle;

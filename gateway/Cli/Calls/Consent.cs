@@ -16,24 +16,25 @@ internal static partial class Consent
     /// <summary>Any other answer than yes is a no, and so is the end of the input.</summary>
     public static bool Ask(string question, TextReader input, TextWriter output)
     {
-        Prompt(question, output);
+        Prompt(question, "y/N", output);
         return IsYes(input.ReadLine());
     }
 
-    /// <summary>Asks on the terminal. Null if nobody has begun to answer in that time.</summary>
-    public static async Task<bool?> AskAsync(string question, TimeSpan patience, CancellationToken stop)
+    /// <summary>Asks on the terminal. It is a yes if nobody has begun to answer in that time.</summary>
+    public static async Task<bool> AskOrAssumeAsync(string question, TimeSpan patience, CancellationToken stop)
     {
-        Prompt(question, Console.Error);
+        Prompt(question, $"y/n; Enter is no, but {patience.TotalSeconds:0} seconds without an answer are yes", Console.Error);
         for (var wait = new BoundedWait(patience, LookAgain, TimeProvider.System); await wait.TryPauseAsync(stop);)
         {
             if (Console.KeyAvailable) return IsYes(await Task.Run(Console.ReadLine, stop).WaitAsync(stop));
         }
 
         Console.Error.WriteLine();
-        return null;
+        return true;
     }
 
-    private static void Prompt(string question, TextWriter output) => output.Write(PlainText.Of($"{question} [y/N] "));
+    private static void Prompt(string question, string answers, TextWriter output) =>
+        output.Write(PlainText.Of($"{question} [{answers}] "));
 
     private static bool IsYes(string? answer) => answer?.Trim().ToLowerInvariant() is "y" or "yes";
 

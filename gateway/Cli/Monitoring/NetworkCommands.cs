@@ -4,6 +4,7 @@ using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Files;
 using Gateway.Cli.Printing;
+using Gateway.Nfs.Exports;
 using Gateway.Operations;
 using Gateway.Operations.Sharing;
 
@@ -13,7 +14,7 @@ namespace Gateway.Cli.Monitoring;
 internal sealed class NetworkCommands(Verbs verbs)
 {
     private readonly Argument<string> _state = Verbs.Argument("STATE", "on or off").AcceptOnlyFromAmong("on", "off");
-    private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask before all private networks may mount as root");
+    private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask before a whole network may mount over NFS");
 
     private readonly Option<string> _nfs =
         Verbs.Option<string>("--nfs", "the computers that may use NFS, whose root is squashed; or off for none", "ADDRESS,…");
@@ -46,9 +47,14 @@ internal sealed class NetworkCommands(Verbs verbs)
 
         // The clients come first, so that no other computer ever gets in. They stay as they are if the gateway will refuse the rest.
         var chosen = before.MayChooseNetwork && run.Get(_nfs) is { } clients ? await ChooseAsync(run, clients) : null;
-        var exposes = isOn && chosen is null && before is { MayChooseNetwork: true, ServesNetwork: false, Nfs.IsDefault: true };
-        if (exposes && AccessConsent.MayAsk(run, run.Get(_yes)))
-            AccessConsent.Tell([NfsExposure.OfDefault, "To prevent that, add --nfs ADDRESS,… or --nfs off."], asks: true);
+        if (isOn && before is { MayChooseNetwork: true, ServesNetwork: false } && AccessConsent.MayAsk(run, run.Get(_yes)))
+        {
+            // The clients that this command names need no confirmation.
+            var exports = await run.AskAsync<List<ExportOptions>>($"GET exports");
+            var lines = NfsExposure.Foretell(
+                exports.Where(one => chosen is null || !NfsExposure.IsOfVolume(one)), "To prevent that, add --nfs ADDRESS,… or --nfs off.");
+            if (lines.Length > 0) AccessConsent.Tell([.. lines], asks: true);
+        }
 
         await run.SendAsync($"PUT settings/network", new Switch(isOn));
         if ((await run.AskAsync<Health>($"GET health")).Warning is { } warning) SharingText.Warn([warning]);

@@ -6,7 +6,7 @@ namespace Gateway.Lab.Guides;
 [TestFixture, Category("Lab")]
 public sealed class FirstStepsTests
 {
-    private const string Question = "Go on? [y/N]";
+    private const string Question = "Go on? [y/";
     private const string Listen = "nasgate up --listen 0.0.0.0";
     private const string WriteAsRoot = "nfs-cp /etc/passwd nfs://10.0.0.1/files/$RANDOM$RANDOM";
 
@@ -72,6 +72,19 @@ public sealed class FirstStepsTests
 
         await _server.StartAsync(OnTerminal(Listen, "n"), ".*nasgate: ready");
         Assert.That(await OutputAsync(), Does.Not.Contain(Question));
+    }
+
+    [Test]
+    public async Task AnExportThatWasChangedAndIsStillOpenIsAskedAbout()
+    {
+        await _server.StartAsync("bash -c 'echo $$ > /run/up; exec nasgate up'", "nasgate: ready");
+        await _server.RunAsync("nasgate setting set nfs 10.0.0.0/8");
+        Assert.That(await _server.FailAsync(OnTerminal("nasgate setting network on", "")), Does.Contain("Go on? [y/N]").And.Contain("10.0.0.0/8"));
+
+        await _server.RunAsync("kill $(cat /run/up); tail --pid $(cat /run/up) -f /dev/null");
+        Assert.That(
+            await _server.FailAsync(OnTerminal(Listen, "")),
+            Does.Contain("Go on? [y/n; Enter is no, but 30 seconds without an answer are yes]").And.Contain("nothing was started"));
     }
 
     [TestCase(Listen, true, TestName = "UpStartsOnATerminalThatNobodyWatches")]
