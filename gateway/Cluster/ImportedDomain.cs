@@ -16,6 +16,7 @@ internal static class ImportedDomain
         var ranges = file.ListRanges().Concat(now.ListRanges()).ToList();
         var merged = file with
         {
+            ComputersAreEveryone = file.ComputersAreEveryone ?? (now.Sid == file.Sid ? now.ComputersAreEveryone : null),
             Slices = SlicesOf(ranges.Where(range => range.Sid == file.Sid)),
             Former =
             [

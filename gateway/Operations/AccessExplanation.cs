@@ -14,6 +14,8 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
 {
     private const AccessRights Wanted = AccessRights.Read | AccessRights.Lookup | AccessRights.Modify;
 
+    private string Unnamed => caller.MustBeNamed ? ", and computers do not count as everyone" : "";
+
     private string Name => trustees.NameOf(Trustee.User(caller.Uid));
 
     public static async Task<AccessReport> RunAsync(
@@ -125,17 +127,21 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
             return $"{Name} is in the group {trustees.NameOf(group)}, which {Verb(bits)}";
 
         var others = list.Find(Trustee.Everyone)!.Value;
-        return others == 0 ? $"the list has neither {Name} nor one of their groups" : $"everyone {Verb(others)}";
+        return others == 0 || caller.MustBeNamed
+            ? $"the list has neither {Name} nor one of their groups{Unnamed}"
+            : $"everyone {Verb(others)}";
     }
 
     private string Explain(SecurityDescriptor descriptor)
     {
-        if (descriptor.Dacl is not { } dacl) return "its Windows ACL allows everyone everything";
+        if (descriptor.Dacl is not { } dacl) return $"its Windows ACL allows everyone everything{Unnamed}";
 
         var token = SecurityToken.Of(caller, tree.Sids);
-        var entries = dacl.Entries.ToArray().Where(entry => entry.IsEffective && token.Contains(entry.Sid))
+        var entries = dacl.Entries.ToArray().Where(entry => entry.IsEffective && token.Matches(entry))
             .Select(entry => PermissionReport.Describe(entry, tree.Sids, trustees)).ToList();
-        return entries.Count == 0 ? $"its Windows ACL has no entry for {Name}" : $"its Windows ACL says: {string.Join("; ", entries)}";
+        return entries.Count == 0
+            ? $"its Windows ACL has no entry for {Name}{Unnamed}"
+            : $"its Windows ACL says: {string.Join("; ", entries)}";
     }
 
     private sealed record Step(string Path, AccessLevel Access, bool Passes, string Reason);

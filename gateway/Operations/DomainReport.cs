@@ -18,6 +18,8 @@ internal sealed record DomainReport(
 {
     public IReadOnlyList<SliceReport>? Slices { get; init; }
 
+    public bool? ComputersAreEveryone { get; init; }
+
     public static DomainReport Of(DomainRecord? domain, IReadOnlyList<DomainCheck> checks) => domain is null
         ? new(DomainState.None, null, null, null, null, null, [], false, null, [], [], [])
         : new(
@@ -25,6 +27,7 @@ internal sealed record DomainReport(
             domain.FindIds()?.First, domain.Account, domain.Names, domain.Keys?.Current.Password is not null, domain.Keys?.Current.Since,
             domain.Blocked, domain.BlockedNames, checks)
         {
+            ComputersAreEveryone = domain.Sid is null ? null : domain.ComputersAreEveryone ?? true,
             Slices = domain.Slices?.OrderBy(slice => slice.Key).Select(slice => new SliceReport(slice.Key, slice.Value)).ToList(),
         };
 }

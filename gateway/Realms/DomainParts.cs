@@ -15,16 +15,18 @@ internal sealed class DomainParts : IAsyncDisposable
         _link = new DirectoryLink(controllers, keyring, time);
         var accounts = new CachedAccounts(known, _link, new PasswordTickets(controllers, users.Tickets), time);
         Slices = new DomainSlices(control, users, formats, time);
-        var admission = new DomainAdmission(control, users, formats, keyring, Slices);
+        Admission = new DomainAdmission(control, users, formats, keyring, Slices);
         known.Accounts = accounts;
         known.AssignIds = Slices.TryAssignAsync;
-        Join = new DomainJoin(known, controllers, keyring, admission);
-        Import = new KeytabImport(known, controllers, keyring, admission);
+        Join = new DomainJoin(known, controllers, keyring, Admission);
+        Import = new KeytabImport(known, controllers, keyring, Admission);
         Aliases = new DomainAliases(known, controllers);
         Blocks = new DomainBlocks(known, accounts, time);
         Rotation = new KeyRotation(control, known, new PendingPassword(controllers, keyring).ApplyAsync, time);
         Health = new DomainHealth(known, new KeyTest(controllers, keyring), time);
     }
+
+    public DomainAdmission Admission { get; }
 
     public DomainJoin Join { get; }
 

@@ -56,6 +56,9 @@ internal sealed record AuthenticatedUser
     /// <inheritdoc cref="Caller.ManagesPermissions"/>
     public bool ManagesPermissions { get; init; }
 
+    /// <inheritdoc cref="Caller.MustBeNamed"/>
+    public bool MustBeNamed { get; init; }
+
     /// <summary>The stored secret at the time of the logon. It shows whether the password has been changed since.</summary>
     public ReadOnlyMemory<byte> Secret { get; init; }
 
@@ -69,6 +72,7 @@ internal sealed record AuthenticatedUser
     {
         OtherSids = OtherSids.Count == 0 ? null : [.. OtherSids.Select(sid => sid.ToBytes())],
         ManagesPermissions = ManagesPermissions,
+        MustBeNamed = MustBeNamed,
     };
 
     /// <summary>Returns the same object if it has these groups, in whatever order.</summary>

@@ -89,7 +89,7 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
     public async Task<AuthenticatedUser?> FindUserAsync(uint uid, CancellationToken cancellation) =>
         Contains(uid)
         && await AskAsync(accounts => accounts.FindStandingAsync(uid, cancellation), AccountStanding.Absent) is { Gids: [var gid, ..] } now
-            ? new AuthenticatedUser
+            ? domain.Newest!.ApplyTo(new AuthenticatedUser
             {
                 Name = NameOf(uid),
                 Uid = uid,
@@ -97,7 +97,7 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
                 Groups = now.Gids,
                 OtherSids = now.OtherSids,
                 IsDisabled = !now.IsEnabled,
-            }
+            })
             : null;
 
     /// <summary>A hint for a name that was not found; null unless an account of the domain may have been meant.</summary>

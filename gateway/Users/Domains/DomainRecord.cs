@@ -16,6 +16,8 @@ internal sealed record DomainRecord
 
     public static readonly FormatNeed SlicesNeed = new("an account with a high RID", 7);
 
+    public static readonly FormatNeed ComputersNeed = new("a domain whose computers do not count as everyone", 7);
+
     /// <summary>Such as <c>CORP.TEST</c>.</summary>
     public required string Realm { get; init; }
 
@@ -33,6 +35,9 @@ internal sealed record DomainRecord
 
     /// <summary>The first id of each further slice, by its first RID. Null for none. Entries are only ever added.</summary>
     public IReadOnlyDictionary<uint, uint>? Slices { get; init; }
+
+    /// <summary>Null for a plain realm, and for a domain that was joined before format 7, where they are.</summary>
+    public bool? ComputersAreEveryone { get; init; }
 
     /// <summary>All keys that open tickets, sealed by <see cref="UserSecrets.SealForDomain"/>.</summary>
     public byte[]? Keytab { get; init; }
@@ -76,7 +81,8 @@ internal sealed record DomainRecord
     public DomainIds? FindIds() => FileSystem.Security.Sid.TryParse(Sid ?? "", out var sid) ? new DomainIds(sid, FirstId, Slices) : null;
 
     /// <summary>What a gateway must know to read and write this record without loss.</summary>
-    public FormatNeed FindNeed() => ListRanges().Any(range => range.Slices is not null) ? SlicesNeed : Need;
+    public FormatNeed FindNeed() =>
+        ComputersAreEveryone is not null ? ComputersNeed : ListRanges().Any(range => range.Slices is not null) ? SlicesNeed : Need;
 
     public IReadOnlyList<DomainRange> ListRanges() => Sid is null ? Former : [.. Former, new(Sid, FirstId, Slices)];
 

@@ -13,10 +13,20 @@ internal sealed record DomainSnapshot(long Version, DomainRecord Record, DomainI
         ? domain.Record
         : throw OperationException.Conflict("the cluster is in no domain", "see nasgate domain status");
 
-    /// <summary>Gives a user of the domain the gids that groups have got since the logon. Returns the same object if none has.</summary>
-    public AuthenticatedUser ApplyTo(AuthenticatedUser user) => Ids is not null && user.OtherSids.Any(sid => Ids.IdOf(sid) is not null)
-        ? user.WithGroups(user.Gid, user.Groups, user.OtherSids, Ids)
-        : user;
+    /// <summary>
+    /// Gives a user of the domain the gids that groups have got since the logon, and the rule for computers. Returns the same object if
+    /// that changes nothing.
+    /// </summary>
+    public AuthenticatedUser ApplyTo(AuthenticatedUser user)
+    {
+        if (Ids is null) return user;
+        if (user.OtherSids.Any(sid => Ids.IdOf(sid) is not null)) user = user.WithGroups(user.Gid, user.Groups, user.OtherSids, Ids);
+
+        // Domain Computers, Domain Controllers and Read-only Domain Controllers (MS-DTYP 2.4.2.4) tell a computer that was renamed.
+        var isComputer = user.Name.EndsWith('$') || ((long)user.Gid - Ids.First) is 515 or 516 or 521;
+        var mustBeNamed = isComputer && Record.ComputersAreEveryone == false;
+        return mustBeNamed == user.MustBeNamed ? user : user with { MustBeNamed = mustBeNamed };
+    }
 
     public bool Blocks(AuthenticatedUser user) =>
         Record.Blocked.Any(account => account.Id == user.Uid || account.Id == user.Gid || user.Groups.Contains(account.Id))

@@ -75,7 +75,7 @@ internal sealed class TicketAcceptor(KnownDomain domains, KnownUsers users, Acco
         // A client whose clock is behind still presents a ticket that has just ended. It would otherwise log on again without end.
         var now = time.GetUtcNow();
         var end = ticket.End > now ? ticket.End : now + ticket.Valid;
-        user = user with { TicketEnd = end };
+        user = domain.ApplyTo(user) with { TicketEnd = end };
         if (!user.IsOfDomain) return new TicketLogon(LogonFailure.None, ticket.Reply, User: user);
         if (!await standings.CheckAsync(user, cancellation))
             return Refuse(client, new TicketRefusal(LogonFailure.Unavailable, $"{AccountStandings.AccountsMax} accounts are logged on"));

@@ -47,6 +47,34 @@ public sealed class DomainAdmissionTests : RealmFixture
     }
 
     [Test]
+    public async Task Only_a_new_domain_or_the_switch_takes_computers_out_of_everyone()
+    {
+        await MoveToAsync(Record);
+        Assert.That(Record.ComputersAreEveryone, Is.Null);
+
+        var export = ClusterDocument.Of(Guid.Empty, await Control.ListAsync("", default));
+        await Admission.SetComputersAsync(areEveryone: false, default);
+        await ClusterImport.RunAsync(Control, Guid.Empty, export, overwrites: true, default);
+        await MoveToAsync(Record);
+        Assert.That(Record.ComputersAreEveryone, Is.False);
+
+        await Admission.SetComputersAsync(areEveryone: true, default);
+        await MoveToAsync(Rebuilt);
+        Assert.That(Record.ComputersAreEveryone, Is.False);
+    }
+
+    [Test]
+    public async Task Beside_a_gateway_of_format_6_only_the_same_domain_can_be_joined()
+    {
+        await using var older = await Control.AnnounceAsync("gateways/b", """{"address":"","format":6}""", TimeSpan.FromHours(1), default);
+        await MoveToAsync(Record);
+
+        await Assert.ThatAsync(() => Admission.SetComputersAsync(areEveryone: false, default), Fails.With(ErrorCode.Conflict, "format 7"));
+        await Assert.ThatAsync(() => MoveToAsync(Rebuilt), Fails.With(ErrorCode.Conflict, "format 7"));
+        Assert.That(Record.FindNeed().Format, Is.EqualTo(6));
+    }
+
+    [Test]
     public async Task An_own_id_in_the_range_and_an_older_gateway_are_named()
     {
         await Users.AddAsync(new NewUser("eve", "password") { Groups = [IdRanges.OfSssd(Rebuilt.Sid!) + 513] }, default);
