@@ -77,6 +77,7 @@ public sealed class LeaseBreakTests
     public void Before_it_when_the_compound_waits_for_the_break()
     {
         using var holder = _host.Open(client: 1);
+        var first = holder.NextMessageId;
         holder.SendProtected(holder.Chain(
             related: true,
             (Smb2Command.Create, Bodies.Create("f", oplock: 0xFF, contexts: Bodies.LeaseContext(Key, ReadAndHandle))),
@@ -85,7 +86,9 @@ public sealed class LeaseBreakTests
             (Smb2Command.Close, Bodies.Close(SmbFileId.Related))));
         holder.AwaitNotification();
         holder.Ask(Smb2Command.OplockBreak, Bodies.LeaseAcknowledgment(Key, ReadOnly)).Require(NtStatus.Success);
-        Assert.That(holder.Receive()!.Select(reply => reply.Status), Is.All.EqualTo(NtStatus.Success));
+
+        // These replies may have come before that of the acknowledgment.
+        for (var id = first; id < first + 4; id++) Assert.That(holder.Await(id).Status, Is.EqualTo(NtStatus.Success));
     }
 
     private static void Lease(SmbSession session) =>
