@@ -121,6 +121,27 @@ public sealed class LastingPermissionsTests : OfficeFixture
     }
 
     [Test]
+    public async Task The_files_of_a_private_folder_stay_closed_in_a_new_one_of_its_name([Values("administrator", "ann")] string who)
+    {
+        var share = $"Anew{who}";
+        string[] files = [@"Payroll\f", @"Payroll\May\f", @"Payroll\June\f", @"Open\f"];
+        await RunAsync($"share add {share} --write sales");
+        await PutAsync($"/{share}/Open/", $"/{share}/Payroll/", $"/{share}/Payroll/May/", $"/{share}/Payroll/June/");
+        await PutAsync([.. files.Select(file => $"/{share}/{file.Replace('\\', '/')}")]);
+        await RunAsync($"permission set /{share}/Payroll --write ann --replace --recursive");
+        await RunAsync($"snapshot add {share}");
+        foreach (var folder in new[] { "Payroll", "Open" }) await RunAsync($"file remove /{share}/{folder} --recursive");
+        await PutAsync($"/{share}/Open/", $"/{share}/Payroll/", $"/{share}/Payroll/May/");
+
+        if (who == "administrator") await RunAsync($"restore /{share} --at {share} --keep-permissions");
+        else await AskAsync("POST volumes/files/restore", new { path = $"/{share}", at = share }, await LogOnAsync(who));
+        await RunAsync($"share set {share} --read carl");
+
+        Assert.That(files[..^1].Select(file => Try(share, file)), Is.All.EqualTo("ann write, bob none, carl none, dora none"));
+        Assert.That(Try(share, files[^1]), Is.EqualTo("ann write, bob write, carl read, dora none"));
+    }
+
+    [Test]
     public async Task An_administrator_restores_earlier_permissions_within_the_list_of_the_share()
     {
         await RunAsync("share add Past --write ann,dora");
