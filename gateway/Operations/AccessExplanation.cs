@@ -12,6 +12,7 @@ namespace Gateway.Operations;
 /// <param name="user">The name of the user; null if nobody can log on with the uid.</param>
 internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller caller, string? user, CancellationToken cancellation)
 {
+    private const string OnlyAdding = "guests may only add new files here";
     private const AccessRights Wanted = AccessRights.Read | AccessRights.Lookup | AccessRights.Modify;
 
     private string Unnamed => caller.MustBeNamed ? ", and computers do not count as everyone" : "";
@@ -72,7 +73,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         var around = shares.Where(share => texts.AsSpan().StartsWith(PathNames.Of(share.Directory)));
         var (fromRoot, ways) = (new ShareAccess("over NFS", access, reason), around.Select(share => Judge(share, texts, steps)).ToList());
         if (lacksTicket) fromRoot = fromRoot with { Access = AccessLevel.None, Reason = $"{Name} cannot log on, and NFS needs a ticket" };
-        var best = ways.MaxBy(way => (way.Access, way.Reason == reason)) ?? fromRoot;
+        var best = ways.MaxBy(way => (way.Access, way.Reason == reason, way.Reason == OnlyAdding)) ?? fromRoot;
         return new AccessReport(Name, steps[^1].Path, best.Access, best.Reason, ways, fromRoot);
     }
 
@@ -84,7 +85,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         if (!isGuest && user is null) (most, limit) = (AccessLevel.None, $"{Name} cannot log on");
         else if (folder is not null && names.ElementAtOrDefault(depth) != folder)
             (most, limit) = (AccessLevel.None, ShareReach.OnlyOwnFolder);
-        else if (isGuest && share.GuestWriteOnly) (most, limit) = (AccessLevel.None, "guests may only add new files here");
+        else if (isGuest && share.GuestWriteOnly) (most, limit) = (AccessLevel.None, OnlyAdding);
         return access > most ? new ShareAccess(share.Name, most, limit) : new ShareAccess(share.Name, access, reason);
     }
 

@@ -83,6 +83,12 @@ internal static class SharingReview
         }
     }
 
+    /// <summary>The options of a share do not apply to NFS, where a squashed root has the uid of the guests.</summary>
+    public static IEnumerable<string> ExportsAbove(ShareOptions share, IEnumerable<ExportOptions> exports) =>
+        from export in exports
+        where share.GuestWriteOnly && Holds(PlaceOf(export), (share.Volume, share.Directory)) && export.Clients.Any(one => !one.IsLocal())
+        select $"the NFS clients of the export {export.Path} can read what guests add";
+
     /// <summary>The rules of an export do not apply to SMB, and the default share has the whole volume.</summary>
     public static IEnumerable<string> SharesAbove(ExportOptions export, IEnumerable<ShareOptions> shares) =>
         from share in shares

@@ -97,7 +97,10 @@ public sealed class WriteOnlyShareTests : OfficeFixture
     {
         await RunAsync("share add Inbox --write sales --guests write");
         using (var scanner = Open("guest", "Inbox")) scanner.WriteAll("f", "x"u8);
-        Assert.That(await RunAsync("share set Inbox --guests write-only"), Does.Contain("share set Inbox --guests write"));
+        await RunAsync("share set Inbox --guests read");
+        await RunAsync("export set /inbox --directory Inbox --client 10.0.0.9");
+        Assert.That(await RunAsync("share set Inbox --guests write-only"), Does.Contain("share set Inbox --guests read"));
+        Assert.That(Errors, Does.Contain("the NFS clients of the export /inbox can read").And.Not.Contain("will be able to read"));
         await RunAsync("share set Inbox --options accessbased --read auditors");
         await RunAsync("share set Inbox --options guest:guestwriteonly", code: null);
         Assert.That(Errors, Does.Contain("cannot both"));
