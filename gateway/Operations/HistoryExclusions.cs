@@ -35,7 +35,8 @@ internal sealed class HistoryExclusions(GatewayParts gateway)
 
     private static OperationException Explain(ExclusionOutcome outcome, string volume, string path) => outcome switch
     {
-        ExclusionOutcome.NotDirectory => OperationException.Invalid($"{path} is not a directory"),
+        ExclusionOutcome.NotDirectory =>
+            new(ErrorCode.Invalid, $"{path} is not a directory", "a file gets a history when it is moved out of the excluded directory"),
         ExclusionOutcome.NotExcluded => OperationException.Conflict($"{path} is not excluded", "'nasgate history' lists those that are"),
         ExclusionOutcome.BelowAnother =>
             OperationException.Conflict($"{path} is excluded with a directory above it", "'nasgate history' lists that one"),

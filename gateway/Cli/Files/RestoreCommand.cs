@@ -72,6 +72,12 @@ internal sealed class RestoreCommand(Verbs verbs)
         var (path, began) = (restore.Path, TimeProvider.System.GetTimestamp());
         var done = await run.AskAsync<Restored>($"POST volumes/{run.Volume}/restore", restore);
         var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
+        if (done is { Files: 0, Difference: { Skipped: > 0, Added: 0, Changed: 0, Removed: 0, Moved: 0 } none })
+        {
+            run.Report(done, [.. Summarize(none, "Nothing was restored")]);
+            return;
+        }
+
         var what = restore.To is null ? $"Restored {path}" : $"Restored {path} to {restore.To}";
         List<string> lines = [Text($"{what} as of {done.At:u} ({CountText.Format(done.Files, "file")}, {seconds:0.0} s).")];
         if (restore.To is null)

@@ -39,6 +39,12 @@ internal sealed class RestoreChanges
         if (_counts[(int)kind]++ < PathsMax) Paths.Add((kind, place.Path));
     }
 
+    public void TakeBack(RestoreChange kind, RestorePlace place)
+    {
+        _counts[(int)kind]--;
+        Paths.Remove((kind, place.Path));
+    }
+
     /// <param name="latest">The current or last state of the historical inode. Null if that is not known.</param>
     public void ComparePermissions(RestorePlace place, InodeVersion past, InodeVersion? latest)
     {

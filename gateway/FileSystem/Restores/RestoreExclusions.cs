@@ -33,7 +33,10 @@ internal sealed class RestoreExclusions
     public bool Lacks(ulong source, InodeVersion version) =>
         _areUsed && !_isOfSnapshot && version.Inode.IsFile && ExclusionRows.Covers(_past, source);
 
-    /// <summary>True for a file without history, and for a directory that may have one below it.</summary>
+    /// <summary>
+    /// True for a file without history, and for a directory that may have one below it. Also for a file that had none then: it would be
+    /// removed from its new place, and not return to the old one.
+    /// </summary>
     public bool Pins(PresentInode present)
     {
         if (present.IsDirectory) return Pins(present.Number);
@@ -41,7 +44,7 @@ internal sealed class RestoreExclusions
 
         // The restore itself gives a file a history when it shares its content, which is too late for the undo.
         using var rows = _store.OpenSnapshot();
-        return ExclusionRows.Covers(rows, present.Number)
+        return ExclusionRows.Covers(rows, present.Number) || Lacks(present.Number, present.Version)
             || _undo is { } moment && WindowView.WasExcluded((IHistoryView)_past, present.Number, moment);
     }
 

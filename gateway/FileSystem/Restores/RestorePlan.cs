@@ -84,7 +84,10 @@ internal sealed class RestorePlan
             yield break;
         }
 
+        var skipped = Changes.Skipped;
         if (present is { IsDirectory: true }) yield return new Descend(Remove(place, present));
+        if (Changes.Skipped != skipped) yield break;
+
         yield return new Descend(_files.Restore(place, source, past, present is { IsDirectory: true } ? null : present));
     }
 
@@ -117,7 +120,17 @@ internal sealed class RestorePlan
             yield break;
         }
 
+        var skipped = Changes.Skipped;
         if (present is not null) yield return new Descend(Remove(place, present));
+        if (Changes.Skipped != skipped)
+        {
+            // It stays for a file in it, which the update counts again.
+            Changes.Skipped = skipped;
+            yield return new Commit();
+            yield return new Descend(Update(place, source, past, present!));
+            yield break;
+        }
+
         yield return new Descend(moves ? MoveBack(place, source, past) : MakeDirectory(place, source, past));
     }
 
@@ -207,13 +220,19 @@ internal sealed class RestorePlan
 
         var parks = present.IsDirectory && _scope.Top.Number != 0 && _scope.IsWanted(present.Number);
         if (!parks) Changes.Add(RestoreChange.Removed, place);
-        if (!parks) Growth?.Subtract(present, isKept: false);
-        var directory = new RestoredInode(present.Number);
+        var (directory, skipped) = (new RestoredInode(present.Number), Changes.Skipped);
         foreach (var (name, link) in present.IsDirectory && !parks ? _scope.ListPresent(present.Number) : [])
         {
             if (_scope.Find(link.Inode) is { } below) yield return new Descend(Remove(new RestorePlace(place, directory, name), below));
         }
 
+        if (Changes.Skipped != skipped)
+        {
+            Changes.TakeBack(RestoreChange.Removed, place);
+            yield break;
+        }
+
+        if (!parks) Growth?.Subtract(present, isKept: false);
         _files.NoteUnlinked(present, isReplaced: false);
         yield return new Unlink(place, present, parks);
     }

@@ -32,20 +32,14 @@ internal static class ExclusionRows
     public static bool Contains(IRowReader rows, ulong directory) => AreUsed(rows) && FindFirst(rows, directory) != Never;
 
     /// <summary>The excluded directories that still exist.</summary>
-    public static List<ulong> List(IRowReader rows)
-    {
-        if (!rows.TryGet(RowKeys.Exclusions, out var row)) return [];
-        if (row.Length % sizeof(ulong) != 1 || row[0] != Version) throw new InvalidDataException("The list of exclusions is malformed.");
-
-        var listed = new List<ulong>();
-        for (row = row[1..]; !row.IsEmpty; row = row[sizeof(ulong)..]) listed.Add(BinaryPrimitives.ReadUInt64LittleEndian(row));
-        return listed.FindAll(directory => Find(rows, directory) is { IsTop: true });
-    }
+    public static List<ulong> List(IRowReader rows) => ListTops(rows).FindAll(top => NameRows.TryGetPlace(rows, top, out _, out _));
 
     /// <summary>Files that are created below the directory from now on have no history.</summary>
     public static void Begin(MutationContext rows, ulong directory)
     {
         List<ulong> all = [.. List(rows), directory];
+        foreach (var deleted in ListTops(rows).Except(all)) rows.Delete(RowKeys.One(RowKeys.ExclusionPrefix, deleted));
+
         var row = new byte[1 + all.Count * sizeof(ulong)];
         row[0] = Version;
         foreach (var (at, one) in all.Index()) BinaryPrimitives.WriteUInt64LittleEndian(row.AsSpan(1 + at * sizeof(ulong)), one);
@@ -85,9 +79,21 @@ internal static class ExclusionRows
     }
 
     /// <summary>Call when nothing else of an inode is left.</summary>
+    /// <remarks>An excluded directory keeps its row for a restore, until another one is excluded.</remarks>
     public static void Forget(MutationContext rows, ulong number)
     {
-        if (Find(rows, number) is not null) rows.Delete(RowKeys.One(RowKeys.ExclusionPrefix, number));
+        if (Find(rows, number) is not null && !ListTops(rows).Contains(number)) rows.Delete(RowKeys.One(RowKeys.ExclusionPrefix, number));
+    }
+
+    // With those that were deleted.
+    private static List<ulong> ListTops(IRowReader rows)
+    {
+        if (!rows.TryGet(RowKeys.Exclusions, out var row)) return [];
+        if (row.Length % sizeof(ulong) != 1 || row[0] != Version) throw new InvalidDataException("The list of exclusions is malformed.");
+
+        var listed = new List<ulong>();
+        for (row = row[1..]; !row.IsEmpty; row = row[sizeof(ulong)..]) listed.Add(BinaryPrimitives.ReadUInt64LittleEndian(row));
+        return listed.FindAll(directory => Find(rows, directory) is { IsTop: true });
     }
 
     // The highest bound on the way up to the nearest top.

@@ -35,6 +35,10 @@ public sealed class HistoryExclusionTests : CommandFixture
     {
         await RunAsync("snapshot add before");
         await RunAsync("file mkdir /cam/today");
-        Assert.That(await RunAsync("restore /cam --at before"), Does.Contain("excluded from the history: 1."));
+        Assert.That(await RunAsync("restore /cam --at before"), Does.Contain("excluded from the history: 1.").And.Contain("Nothing was"));
+
+        var time = (await AskAsync("POST volumes/files/restore", new { path = "/cam", at = "before" }))["undo"];
+        await RunAsync($"restore /cam/clip --at {time}", code: ExitCode.Failure);
+        Assert.That(Errors, Does.Contain("from which /cam is excluded"));
     }
 }

@@ -124,6 +124,30 @@ public sealed class ExclusionTests : QuotaFixture
     }
 
     [Test]
+    public async Task A_clip_that_was_moved_to_safety_outlasts_a_restore_to_its_time()
+    {
+        var (clip, then) = (await PutAsync(_cam, "burglar"), Later());
+        var keep = await MakeDirectoryAsync(Tree.Root, "keep");
+        await MoveAsync(_cam, "burglar", keep, "burglar");
+        await PutAsync(keep, "later");
+
+        Assert.That((await RestoreAsync("/", then)).Changes.Paths, Is.EqualTo(new[] { (RestoreChange.Removed, "/keep/later") }));
+        Assert.That(await FindAsync(await FindAsync(Tree.Root, "keep"), "burglar"), Is.EqualTo(clip));
+    }
+
+    [Test]
+    public async Task A_restored_directory_is_excluded_if_it_was_when_it_was_deleted([Values] bool wasExcluded)
+    {
+        var then = Later();
+        await ExcludeAsync(_cam, wasExcluded);
+        await OkAsync(Tree.Names.RemoveAsync(Tree.Root, Bytes("cam"), _cam, Root));
+        Assert.That(Tree.History!.ListExcluded(), Is.Empty);
+
+        await RestoreAsync("/cam", then);
+        Assert.That(Tree.History.ListExcluded(), Has.Count.EqualTo(wasExcluded ? 1 : 0));
+    }
+
+    [Test]
     public async Task The_number_of_directories_is_limited_and_a_removed_one_does_not_count()
     {
         for (var count = 1; count < ExclusionRows.DirectoriesMax; count++)
