@@ -163,7 +163,7 @@ public sealed class RollingUpgradeTests
         var (code, output) = await _cluster.Nasgate.Of(_older).RunAsync(
             ["serve", "--id", "late", "--data", directory["late"], "--http-port", "8090", "--https-port", "none", .. LabEtcd.Options]);
         Assert.That(code, Is.EqualTo(2), output);
-        Assert.That(output, Does.Contain("the control plane has the form 6"));
+        Assert.That(output, Does.Contain("the control plane has the form 7"));
     }
 
     private async Task AssertNothingIsLostAsync()

@@ -30,7 +30,7 @@ internal sealed class AccessSteps(ClusterLife life)
 
     private async Task CloseAsync()
     {
-        await life.Site.Lab.ShellAsync((await life.Administrator.OwnerAsync()).Number, $"""
+        const string script = $"""
             nasgate group add books
             for user in clerk leaver; do echo {Password} | nasgate user add $user --groups books --password-stdin; done
             echo {Password} | nasgate user add auditor --password-stdin
@@ -41,7 +41,9 @@ internal sealed class AccessSteps(ClusterLife life)
             nasgate permission set /Books/Payroll --write clerk --replace --recursive
             nasgate share set Books --read auditor
             nasgate user set leaver --groups ''
-            """);
+            """;
+        var owner = await life.Administrator.OwnerAsync();
+        foreach (var line in script.Split('\n')) await life.Site.Lab.ShellAsync(owner.Number, line);
         _isClosed = true;
     }
 
