@@ -47,8 +47,10 @@ public sealed class MountTests
     public void WhoMakesAVolumeIsToldWhereItIs()
     {
         var port = PortOf(_madeAt);
-        Assert.That(_made.Split('\n'), Does.Contain(
-            $"  mount -t nfs -o vers=3,proto=tcp,port={port},mountport={port},nolock {LabNetwork.HostAddress}:/more /mnt"));
+
+        // Only one of the gateways on this host has port 111.
+        var options = $"{port}" == $"{Nasgate.NfsPort}" ? "" : $",proto=tcp,port={port},mountport={port},nolock";
+        Assert.That(_made.Split('\n'), Does.Contain($"  mount -t nfs -o vers=3{options} {LabNetwork.HostAddress}:/more /mnt"));
     }
 
     [Test]
