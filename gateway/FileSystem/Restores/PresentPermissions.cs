@@ -8,9 +8,6 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
 {
     private const uint SetId = Permissions.SetUid | Permissions.SetGid;
 
-    /// <summary>For deleted directories: whether they, or a deleted one above them, had their own list.</summary>
-    private readonly Dictionary<ulong, bool> _werePrivate = [];
-
     /// <summary>An operator restores without the right to read, and could have put a name or a directory of their own in the way.</summary>
     private bool MayRead => scope.Job.Rights is not null;
 
@@ -18,42 +15,42 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
     /// <param name="present">The inode that has the name now.</param>
     public InodeVersion Apply(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
     {
-        var last = (scope.FindLatest(source) ?? past).Permissions;
-        if (last.Origin.Follows && HasLostItsFolder(place, source)) last = last.With(ListOrigin.Own);
-        var isDirectory = past.Inode.IsDirectory;
-        var follows = last.Origin.Follows && (MayRead || scope.FindLastDirectory(source) == place.Directory.Number);
-        var chosen = present is not null && TakesOver(present, source, past, last, follows) ? present.Version.Permissions
-            : follows && FindParent(place) is { } parent ? Following.Inherit(last, parent, sids, isDirectory) ?? last
-            : last;
-        return past.With(isDirectory || (chosen.Mode & SetId) == 0 ? chosen : LimitPrivileges(chosen, source, past, present));
+        var chosen = present?.Number == source ? present.Version.Permissions : Choose(place, source, past, present);
+        return past.With(past.Inode.IsDirectory || (chosen.Mode & SetId) == 0 ? chosen : LimitPrivileges(chosen, source, past, present));
     }
 
-    // A private folder was deleted, and one of the same name that follows its parent has taken its place.
-    private bool HasLostItsFolder(RestorePlace place, ulong source)
+    private InodePermissions Choose(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
     {
-        var directory = scope.FindLastDirectory(source);
-        if (directory == place.Directory.Number || FindParent(place) is { Origin.IsOwn: true }) return false;
+        var (last, directory) = ((scope.FindLatest(source) ?? past).Permissions, scope.FindLastDirectory(source));
+        var isAtHome = directory == place.Directory.Number;
+        var (hasOtherList, staysPrivate) = isAtHome ? default : CompareSources(place, source, directory);
+        var follows = last.Origin.Follows && !staysPrivate && (MayRead || isAtHome);
+        if (present is not null && (!staysPrivate || present.Version.Permissions.Origin.IsOwn) && TakesOver(present, past, last, follows))
+            return present.Version.Permissions;
+        if (follows && FindParent(place) is { } parent) return Following.Inherit(last, parent, sids, past.Inode.IsDirectory) ?? last;
 
-        List<ulong> way = [];
-        bool wasPrivate;
-        while (!_werePrivate.TryGetValue(directory, out wasPrivate) && scope.Find(directory) is not { Links: > 0 }
-            && scope.FindLatest(directory) is { } deleted)
-        {
-            // The last places of deleted directories may form a cycle, which ends at this entry.
-            _werePrivate[directory] = deleted.Permissions.Origin.IsOwn;
-            way.Add(directory);
-            if (!_werePrivate[directory]) directory = scope.FindLastDirectory(directory);
-        }
+        // Otherwise the next change from above would open it.
+        return hasOtherList && last.Origin.Follows ? last.With(ListOrigin.Own) : last;
+    }
 
-        foreach (var one in way) _werePrivate[one] = wasPrivate;
-        return wasPrivate;
+    /// <param name="directory">Where the inode is now, or last was.</param>
+    private (bool HasOtherList, bool StaysPrivate) CompareSources(RestorePlace place, ulong source, ulong directory)
+    {
+        var sources = scope.ListSources;
+        var then = sources.FindHistorical(source);
+
+        // A directory that the restore creates stands for the historical one.
+        var here = place.Directory.IsNew ? then : sources.FindLatest(place.Directory.Number);
+        if (sources.FindLatest(directory) == here) return default;
+
+        // A private folder was deleted or renamed, and one of the same name that follows its parent has taken its place.
+        return (true, then != 0 && then != here && here != place.Directory.Number);
     }
 
     // A program that saves by renaming makes a new file, which users take for the same.
-    private bool TakesOver(PresentInode present, ulong source, InodeVersion past, InodePermissions last, bool follows) =>
-        present.Number == source
-        || (!present.IsDirectory && present.Version.Inode.Type == past.Inode.Type
-            && (MayRead || follows || present.Version.Inode.Uid == last.Uid));
+    private bool TakesOver(PresentInode present, InodeVersion past, InodePermissions last, bool follows) =>
+        !present.IsDirectory && present.Version.Inode.Type == past.Inode.Type
+        && (MayRead || follows || present.Version.Inode.Uid == last.Uid);
 
     // Earlier content must not run with privileges that it never had.
     private InodePermissions LimitPrivileges(InodePermissions chosen, ulong source, InodeVersion past, PresentInode? present)

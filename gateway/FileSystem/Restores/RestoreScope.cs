@@ -16,6 +16,8 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 
     public RestoreExclusions Exclusions { get; } = new(store, past, job);
 
+    public ListSources ListSources { get; } = new(store, past);
+
     public IRowReader Historical => past;
 
     /// <summary>The current directory that is restored. Its number is 0 until there is one.</summary>

@@ -121,24 +121,45 @@ public sealed class LastingPermissionsTests : OfficeFixture
     }
 
     [Test]
-    public async Task The_files_of_a_private_folder_stay_closed_in_a_new_one_of_its_name([Values("administrator", "ann")] string who)
+    public async Task The_files_of_a_private_folder_stay_closed_in_a_new_one_of_its_name([Values("administrator", "ann")] string who, [Values] bool isRenamed)
     {
-        var share = $"Anew{who}";
-        string[] files = [@"Payroll\f", @"Payroll\May\f", @"Payroll\June\f", @"Open\f"];
+        var share = $"Anew{who}{isRenamed}";
+        string[] files = [@"Payroll\f", @"Payroll\again", @"Payroll\May\f", @"Payroll\June\f", @"Open\f"];
         await RunAsync($"share add {share} --write sales");
         await PutAsync($"/{share}/Open/", $"/{share}/Payroll/", $"/{share}/Payroll/May/", $"/{share}/Payroll/June/");
         await PutAsync([.. files.Select(file => $"/{share}/{file.Replace('\\', '/')}")]);
         await RunAsync($"permission set /{share}/Payroll --write ann --replace --recursive");
         await RunAsync($"snapshot add {share}");
-        foreach (var folder in new[] { "Payroll", "Open" }) await RunAsync($"file remove /{share}/{folder} --recursive");
+        string[] folders = [$"/{share}/Payroll", $"/{share}/Open"];
+        foreach (var folder in folders) await RunAsync(isRenamed ? $"file move {folder} {folder}-old" : $"file remove {folder} --recursive");
         await PutAsync($"/{share}/Open/", $"/{share}/Payroll/", $"/{share}/Payroll/May/");
+        await AskAsync($"PUT volumes/files/content?path=/{share}/Payroll/again", new StringContent("y"));
 
-        if (who == "administrator") await RunAsync($"restore /{share} --at {share} --keep-permissions");
-        else await AskAsync("POST volumes/files/restore", new { path = $"/{share}", at = share }, await LogOnAsync(who));
+        foreach (var path in isRenamed ? folders : [$"/{share}"])
+        {
+            if (who == "administrator") await RunAsync($"restore {path} --at {share} --keep-permissions");
+            else await AskAsync("POST volumes/files/restore", new { path, at = share }, await LogOnAsync(who));
+        }
+
         await RunAsync($"share set {share} --read carl");
 
         Assert.That(files[..^1].Select(file => Try(share, file)), Is.All.EqualTo("ann write, bob none, carl none, dora none"));
         Assert.That(Try(share, files[^1]), Is.EqualTo("ann write, bob write, carl read, dora none"));
+    }
+
+    [Test]
+    public async Task An_operator_does_not_open_a_file_that_was_moved_to_a_private_folder()
+    {
+        await RunAsync("share add Away --write sales");
+        await PutAsync("/Away/f", "/Away/Payroll/");
+        await RunAsync("permission set /Away/Payroll --write ann --replace --recursive");
+        await RunAsync("snapshot add away");
+        await RunAsync("file move /Away/f /Away/Payroll/f");
+
+        await AskAsync("POST volumes/files/restore", new { path = "/Away/f", at = "away" }, await AddPersonAsync("otto", "operator"));
+        await RunAsync("share set Away --read carl");
+
+        Assert.That(Try("Away", "f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
     }
 
     [Test]
