@@ -17,14 +17,13 @@ internal static class NfsExposure
         if (options.NfsPort == 0 || IPAddress.IsLoopback(options.Listen)) return null;
 
         var open = ListOpen(ExportTable.WithDefaults(options.Exports, volumes));
-        var advice = open.TrueForAll(IsOfVolume) ? Advice : ExportAdvice;
-        return open.Count == 0 ? null : $"{Describe(open, "can")} {advice}";
+        return open.Count == 0 ? null : $"{Describe(open, "can")} {Advise(open, Advice)}";
     }
 
     /// <summary>What follows when a gateway with these exports begins to serve the network. Empty if they expose nothing.</summary>
     /// <param name="advice">How to choose the clients of the volumes' own exports.</param>
     public static string[] Foretell(IEnumerable<ExportOptions> exports, string advice) => ListOpen(exports) is [_, ..] open
-        ? [Describe(open, "will be able to"), open.TrueForAll(IsOfVolume) ? advice : ExportAdvice]
+        ? [Describe(open, "will be able to"), Advise(open, advice)]
         : [];
 
     /// <summary>Says what the gateway lacks to serve the export as it is configured.</summary>
@@ -45,6 +44,8 @@ internal static class NfsExposure
 
     private static List<ExportOptions> ListOpen(IEnumerable<ExportOptions> exports) =>
         [.. exports.Where(one => one.Clients.Any(IsWide) && one.Protection() is { NeedsTicket: false, Tls: not ExportTls.Certificate })];
+
+    private static string Advise(List<ExportOptions> open, string forVolumes) => open.TrueForAll(IsOfVolume) ? forVolumes : ExportAdvice;
 
     private static string Describe(List<ExportOptions> open, string verb)
     {

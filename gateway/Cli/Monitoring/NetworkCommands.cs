@@ -44,18 +44,19 @@ internal sealed class NetworkCommands(Verbs verbs)
     private async Task SetNetworkAsync(Invocation run)
     {
         var (isOn, before) = (run.Get(_state) == "on", await run.AskAsync<SettingsReport>($"GET settings"));
-
-        // The clients come first, so that no other computer ever gets in. They stay as they are if the gateway will refuse the rest.
-        var chosen = before.MayChooseNetwork && run.Get(_nfs) is { } clients ? await ChooseAsync(run, clients) : null;
+        var clients = run.Get(_nfs);
         if (isOn && before is { MayChooseNetwork: true, ServesNetwork: false } && AccessConsent.MayAsk(run, run.Get(_yes)))
         {
             // The clients that this command names need no confirmation.
             var exports = await run.AskAsync<List<ExportOptions>>($"GET exports");
             var lines = NfsExposure.Foretell(
-                exports.Where(one => chosen is null || !NfsExposure.IsOfVolume(one)), "To prevent that, add --nfs ADDRESS,… or --nfs off.");
+                exports.Where(one => clients is null || !NfsExposure.IsOfVolume(one)),
+                "To prevent that, add --nfs ADDRESS,… or --nfs off.");
             if (lines.Length > 0) AccessConsent.Tell([.. lines], asks: true);
         }
 
+        // The clients come first, so that no other computer ever gets in. They stay as they are if the gateway will refuse the rest.
+        var chosen = before.MayChooseNetwork && clients is not null ? await ChooseAsync(run, clients) : null;
         await run.SendAsync($"PUT settings/network", new Switch(isOn));
         if ((await run.AskAsync<Health>($"GET health")).Warning is { } warning) SharingText.Warn([warning]);
         run.Report(new { Done = true }, chosen is null ? [] : Describe(chosen));

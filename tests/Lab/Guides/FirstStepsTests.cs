@@ -6,7 +6,9 @@ namespace Gateway.Lab.Guides;
 [TestFixture, Category("Lab")]
 public sealed class FirstStepsTests
 {
-    private const string Question = "Go on? [y/";
+    private const string Question = "Go on?";
+    private const string QuestionOfSetting = $"{Question} [y/N]";
+    private const string QuestionOfUp = $"{Question} [y/n; Enter is no, but 30 seconds without an answer are yes]";
     private const string Listen = "nasgate up --listen 0.0.0.0";
     private const string WriteAsRoot = "nfs-cp /etc/passwd nfs://10.0.0.1/files/$RANDOM$RANDOM";
 
@@ -41,7 +43,7 @@ public sealed class FirstStepsTests
     public async Task TheNetworkStaysClosedAfterANoOrAWrongListOfClients()
     {
         await _server.StartAsync("nasgate up", "nasgate: ready");
-        Assert.That(await _server.FailAsync(OnTerminal("nasgate setting network on", "")), Does.Contain(Question).And.Contain("--nfs"));
+        Assert.That(await _server.FailAsync(OnTerminal("nasgate setting network on", "")), Does.Contain(QuestionOfSetting).And.Contain("--nfs"));
         foreach (var clients in new[] { "", "''", "--yes", "laptop", "10.0.0.2,", "10.0.0.2,no_root_squash" })
             await _server.FailAsync($"nasgate setting set network on --nfs {clients}");
 
@@ -64,7 +66,7 @@ public sealed class FirstStepsTests
     [Test]
     public async Task UpAsksUntilTheClientsAreChosen()
     {
-        Assert.That(await _server.FailAsync(OnTerminal(Listen, "n")), Does.Contain(Question).And.Contain("nothing was started"));
+        Assert.That(await _server.FailAsync(OnTerminal(Listen, "n")), Does.Contain(QuestionOfUp).And.Contain("nothing was started"));
         Assert.That(_server.DataDirectory, Does.Not.Exist);
 
         await _server.StartAsync(OnTerminal($"echo $$ > /run/up; exec {Listen}", "y"), "Over NFS, .* can act as root");
@@ -79,12 +81,22 @@ public sealed class FirstStepsTests
     {
         await _server.StartAsync("bash -c 'echo $$ > /run/up; exec nasgate up'", "nasgate: ready");
         await _server.RunAsync("nasgate setting set nfs 10.0.0.0/8");
-        Assert.That(await _server.FailAsync(OnTerminal("nasgate setting network on", "")), Does.Contain("Go on? [y/N]").And.Contain("10.0.0.0/8"));
+        Assert.That(await _server.FailAsync(OnTerminal("nasgate setting network on", "")), Does.Contain(QuestionOfSetting).And.Contain("10.0.0.0/8"));
 
         await _server.RunAsync("kill $(cat /run/up); tail --pid $(cat /run/up) -f /dev/null");
-        Assert.That(
-            await _server.FailAsync(OnTerminal(Listen, "")),
-            Does.Contain("Go on? [y/n; Enter is no, but 30 seconds without an answer are yes]").And.Contain("nothing was started"));
+        Assert.That(await _server.FailAsync(OnTerminal(Listen, "")), Does.Contain(QuestionOfUp).And.Contain("nothing was started"));
+    }
+
+    [Test]
+    public async Task ANoAboutAnotherExportLeavesTheClientsAsTheyWere()
+    {
+        await _server.StartAsync("nasgate up", "nasgate: ready");
+        await _server.RunAsync("nasgate file mkdir /media; nasgate export add /media --directory media --client 10.0.0.0/8");
+        var before = await _server.RunAsync("nasgate export list");
+
+        Assert.That(await _server.FailAsync(OnTerminal("nasgate setting set network on --nfs 10.0.0.2", "n")), Does.Contain("/media"));
+
+        Assert.That(await _server.RunAsync("nasgate export list"), Is.EqualTo(before));
     }
 
     [TestCase(Listen, true, TestName = "UpStartsOnATerminalThatNobodyWatches")]
