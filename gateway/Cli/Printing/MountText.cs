@@ -24,9 +24,14 @@ internal static class MountText
         return string.Join(", ", volume.Exports.Select(path => $"{host}:{path}")) + port;
     }
 
-    /// <summary>Complete mount commands, one for each export. Empty while no gateway serves the volume.</summary>
-    public static IReadOnlyList<string> Commands(VolumeReport volume) =>
-        volume.Waits.Length == 0 && HostPort.TryParse(volume.Address ?? "", out var place)
-            ? [.. volume.Exports.Select(path => MountCommand.Nfs(place, path, volume.HasPortmap == true, volume.ProtectedExports))]
-            : [];
+    /// <summary>Complete mount commands, one for each export, and their hint. Empty while no gateway serves the volume.</summary>
+    public static IReadOnlyList<string> Commands(VolumeReport volume)
+    {
+        if (volume.Waits.Length > 0 || !HostPort.TryParse(volume.Address ?? "", out var place)) return [];
+
+        var hasLocks = volume.HasPortmap == true && !MountCommand.IsLocal(place);
+        var lines = volume.Exports.Select(path => MountCommand.Nfs(place, path, hasLocks, volume.ProtectedExports)).ToList();
+        if (hasLocks && lines.Count > 0) lines.Add("On a machine that runs a gateway, add the option nolock.");
+        return lines;
+    }
 }
