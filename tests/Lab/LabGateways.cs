@@ -113,6 +113,9 @@ internal sealed class LabGateways : IDisposable
             "serve", "--id", $"gw{gateway}", "--data", _directory[$"gw{gateway}"], "--listen", LabNetwork.HostAddress,
             "--nfs-port", $"{PortOf(gateway)}", "--http-port", HttpPortOf(gateway), "--https-port", $"{8443 + gateway}", "--smb-port",
             _withSmb ? $"{SmbPortOf(gateway)}" : "none", .. LabEtcd.Options,
+
+            // Otherwise both would race for port 111.
+            .. gateway == 0 ? Array.Empty<string>() : ["--portmap", "false"],
         ]);
     }
 
