@@ -20,7 +20,7 @@ internal sealed class HangLimitAttribute(int seconds) : ExecutionHookAttribute, 
     /// <summary>For the long parts. Less than the limit of a whole suite, which names no test.</summary>
     public const int Long = 1400;
 
-    private static readonly ConcurrentDictionary<string, Timer> Running = new();
+    private static readonly ConcurrentDictionary<string, (Timer Timer, TimeSpan Limit)> Running = new();
 
     public int Seconds { get; } = int.TryParse(Environment.GetEnvironmentVariable("NASGATE_TEST_SECONDS_MAX"), out var given) ? given : seconds;
 
@@ -28,6 +28,12 @@ internal sealed class HangLimitAttribute(int seconds) : ExecutionHookAttribute, 
 
     /// <summary>Whether a limit runs for the test or fixture with this id.</summary>
     public static bool Watches(string id) => Running.ContainsKey(id);
+
+    /// <summary>Restarts the limit of the current test. For one with a fixed number of steps, which are slow on busy cores.</summary>
+    public static void NoteProgress()
+    {
+        if (Running.TryGetValue(TestContext.CurrentContext.Test.ID, out var watch)) watch.Timer.Change(watch.Limit, Timeout.InfiniteTimeSpan);
+    }
 
     public void BeforeTest(ITest test)
     {
@@ -46,7 +52,7 @@ internal sealed class HangLimitAttribute(int seconds) : ExecutionHookAttribute, 
 
     private static void End(string id)
     {
-        if (Running.TryRemove(id, out var timer)) timer.Dispose();
+        if (Running.TryRemove(id, out var watch)) watch.Timer.Dispose();
     }
 
     private static void EndFixture(HookData hook) => End($"{hook.Context.Test.ID} fixture");
@@ -56,7 +62,8 @@ internal sealed class HangLimitAttribute(int seconds) : ExecutionHookAttribute, 
     private void Begin(string id, string name)
     {
         End(id);
-        Running[id] = new Timer(_ => Fail(name), null, TimeSpan.FromSeconds(Seconds), Timeout.InfiniteTimeSpan);
+        var limit = TimeSpan.FromSeconds(Seconds);
+        Running[id] = (new Timer(_ => Fail(name), null, limit, Timeout.InfiniteTimeSpan), limit);
     }
 
     private void Fail(string name)

@@ -4,7 +4,7 @@ namespace Gateway.Tests.Model;
 /// Two users and an administrator take random steps over NFS, SMB and the API, and a model says what each must get. <c>MODEL_SEEDS</c>
 /// chooses other seeds: <c>7</c>, <c>100-199</c>, or <c>7,100-199</c>.
 /// </summary>
-/// <remarks>The seeds run one after another. Each keeps a core busy, so together they would reach the time limit of a test.</remarks>
+/// <remarks>The seeds run one after another. Each keeps a core busy, so together they would starve the other tests.</remarks>
 [Category("Slow")]
 public sealed class ModelTests
 {

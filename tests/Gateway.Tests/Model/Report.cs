@@ -1,4 +1,5 @@
 using System.Text;
+using Gateway.Assertions;
 
 namespace Gateway.Tests.Model;
 
@@ -43,7 +44,11 @@ internal sealed class Report(int seed)
 
     public bool IsClean => _violations.Count == 0;
 
-    public void Step(string text) => _lines.Add($"{++_steps,4} {text}");
+    public void Step(string text)
+    {
+        HangLimitAttribute.NoteProgress();
+        _lines.Add($"{++_steps,4} {text}");
+    }
 
     public void Note(string text) => _lines.Add($"       {text}");
 
