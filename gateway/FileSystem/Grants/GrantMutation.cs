@@ -60,6 +60,8 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
             : Demote(settled, inode);
         if (!hasList) return owned;
 
+        if (!isTop && !IsPrivate) grants = [.. grants, .. KeepListed(rows, owned)];
+
         // What had a descriptor has POSIX ACLs after a replacement.
         var edited = Edit(owned, grants, inode.IsDirectory);
         return job.Replaces ? edited?.With(isTop ? ListOrigin.Own : ListOrigin.Parent) : edited;
@@ -107,6 +109,23 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
             && !list.Entries.Any(other => other.Trustee.Kind > grant.Trustee.Kind && Grant.LevelOf(other.Bits) > Grant.LevelOf(bits)),
         _ => false,
     };
+
+    // A copied file has only a mode, so those on the list above use it as "everyone". They must not lose what that entry loses.
+    private IEnumerable<Grant> KeepListed(IRowReader rows, InodePermissions permissions)
+    {
+        if (job.Replaces || permissions.Descriptor is not null || job.Grants.All(grant => grant.Trustee != Trustee.Everyone)) return [];
+        if (InodePermissions.Find(rows, job.Top.Number)?.ToList(Sids) is not { } above) return [];
+
+        var list = permissions.ToList(Sids);
+        var (had, left) = (list.Find(Trustee.Everyone)!.Value, above.Find(Trustee.Everyone)!.Value);
+
+        // The entry of a user hides those of the groups.
+        var byGroups = list.Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group).Aggregate(had, (all, one) => all | one.Bits);
+        return from entry in above.Entries
+               where list.Find(entry.Trustee) is null && job.Grants.All(grant => grant.Trustee != entry.Trustee)
+               where Grant.LevelOf(entry.Bits & had) > Grant.LevelOf(left)
+               select new Grant(entry.Trustee, Grant.LevelOf(entry.Bits & (entry.Trustee.Kind == TrusteeKind.User ? byGroups : had)));
+    }
 
     // Stores whether it follows its parent, before the lists change and could no longer tell.
     private InodePermissions Settle(InodePermissions permissions, bool isTop)

@@ -162,6 +162,23 @@ public sealed class LastingPermissionsTests : OfficeFixture
         Assert.That(Try("Away", "f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
     }
 
+    [TestCase("666", "ann write, bob write, carl read, dora none")]
+    [TestCase("644", "ann read, bob read, carl read, dora none")]
+    [TestCase("600", "ann none, bob none, carl none, dora none")]
+    public async Task Those_on_the_list_keep_a_copied_file_when_everyone_is_removed(string mode, string expected)
+    {
+        var share = $"Copied{mode}";
+        using var nfs = Mount();
+        var file = nfs.Create(nfs.MkDir(nfs.Root, share, 0b111_111_111).Handle!.Value, "f").Handle!.Value;
+        nfs.SetAttributes(file, new Nfs3SetAttributes { UserId = 0, GroupId = 0, Mode = Convert.ToUInt32(mode, 8), Size = 1 });
+        await RunAsync($"permission set /{share} --write sales --read carl,everyone --replace");
+        await RunAsync($"share add {share} --directory {share}");
+
+        await RunAsync($"share set {share} --remove everyone");
+
+        Assert.That(Try(share, "f"), Is.EqualTo(expected));
+    }
+
     [Test]
     public async Task An_administrator_restores_earlier_permissions_within_the_list_of_the_share()
     {
