@@ -177,7 +177,7 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
 
         office.Report.Step($"permission set {Plan.PathOf(item)} --inherit");
         if (TryOrder($"PATCH {Volume}/permissions?path={Plan.PathOf(item)}", new { inherit = true }))
-            office.Plan = Plan.With(item with { Own = null, IsReverted = false });
+            office.Plan = Plan.With(item with { Own = null, IsUncertain = false, IsCopied = Plan.Items[item.Parent!].IsCopied });
         return Finish(item);
     }
 
@@ -198,7 +198,7 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
         using var root = office.Gateway.Mount("/files", "", Person.Admin);
         foreach (var item in items)
         {
-            office.Plan = Plan.With(item);
+            office.Plan = Plan.With(item with { IsCopied = item.Parent is not null });
             var mode = item.Own is { Entries.IsEmpty: true } ? 0b111_000_000u : 0b111_111_111u;
             if (item.IsFolder) root.MakeDirectory(Plan.PathOf(item), mode);
             else root.Write(Plan.PathOf(item), new Content(1, Content.HeadBytes), mode & 0b110_110_110);
@@ -241,7 +241,7 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
     {
         List<string> named = [];
         var refused = RefusedException.Catch(() => named = [.. office.Gateway.Api.Ask(operation, request)["ownLists"]!.AsArray().Select(path => (string)path!)]);
-        foreach (var lost in Plan.Below(top).Where(item => item is { Own: not null, IsReverted: false }))
+        foreach (var lost in Plan.Below(top).Where(item => item is { Own: not null, IsUncertain: false }))
         {
             if (!Plan.Line(lost).Any(one => named.Contains(Plan.PathOf(one))))
                 office.Report.Add(Violation.Unannounced, $"{Plan.PathOf(lost)} loses its list {refused?.Message}");

@@ -12,8 +12,11 @@ internal sealed record Item(string Name, string? Parent, bool IsFolder, AccessLi
 
     public bool IsDeleted { get; init; }
 
-    /// <summary>An administrator has restored it with earlier permissions, so only the lists above it are certain.</summary>
-    public bool IsReverted { get; init; }
+    /// <summary>It was copied with a mode, or made in such a folder. So it may be undecided, and pass no list on.</summary>
+    public bool IsCopied { get; init; }
+
+    /// <summary>It has the permissions of an earlier time or place, so only the lists above it are certain.</summary>
+    public bool IsUncertain { get; init; }
 }
 
 /// <summary>What the administrator meant, at one time. It knows no ACLs, modes or owners.</summary>
@@ -58,16 +61,27 @@ internal sealed record Plan(ImmutableSortedDictionary<string, Item> Items)
         (Level Least, Level Most) RangeByList(Item one)
         {
             var level = ListOf(one).LevelOf(member);
-            return one.IsReverted || one.IsDeleted ? (Level.None, Level.Write) : (level, one.Maker == member.Name ? Level.Write : level);
+            return IsUncertain(one) || one.IsDeleted ? (Level.None, Level.Write) : (level, one.Maker == member.Name ? Level.Write : level);
         }
     }
 
     /// <summary>A change of one entry with <c>--recursive</c>.</summary>
     public Plan Changed(Item top, string name, Level? level) => Below(top).Where(item => item.Own is not null).Aggregate(
-        With(top with { Own = ListOf(top).With(name, level) }), (plan, item) => plan.With(item with { Own = item.Own!.Narrowed(name, level) }));
+        With(top with { Own = ListOf(top).With(name, level), IsUncertain = IsUncertain(top) }),
+        (plan, item) => plan.With(item with { Own = item.Own!.Narrowed(name, level) }));
 
     /// <summary>A change with <c>--replace --recursive</c>. Root gets a folder.</summary>
     public Plan Replaced(Item top, AccessList list) => Below(top).Aggregate(
-        With(top with { Own = list, IsReverted = false, Maker = top.IsFolder ? null : top.Maker }),
-        (plan, item) => plan.With(item with { Own = null, IsReverted = false }));
+        With(top with { Own = list, IsUncertain = false, IsCopied = false, Maker = top.IsFolder ? null : top.Maker }),
+        (plan, item) => plan.With(item with { Own = null, IsUncertain = false, IsCopied = false }));
+
+    /// <summary>A move passes no list to what is undecided. A closed mode stays closed in a folder that has readers.</summary>
+    public Plan Moved(Item item, Item target)
+    {
+        var hasReaders = !target.IsCopied && !IsUncertain(target) && ListOf(target).Entries.Values.Any(level => level > Level.None);
+        var keepsOld = item.Own is null ? item.IsCopied || target.IsCopied : item.IsCopied && !hasReaders;
+        return With(item with { Parent = target.Name, IsUncertain = item.IsUncertain || keepsOld });
+    }
+
+    private bool IsUncertain(Item item) => Line(item).First(one => one.IsUncertain || one.Own is not null).IsUncertain;
 }

@@ -32,7 +32,7 @@ internal sealed class UserSteps(Office office)
         // The API answers the move of a folder when all moved folders have passed their lists on.
         var scratch = office.NewName("/scratch");
         office.Gateway.Api.Rename(_scratch, scratch);
-        (_scratch, office.Plan) = (scratch, Plan.With(item with { Parent = target.Name }));
+        (_scratch, office.Plan) = (scratch, Plan.Moved(item, target));
         return [item, .. Plan.Below(item)];
     }
 
@@ -58,7 +58,8 @@ internal sealed class UserSteps(Office office)
 
         var (path, desk) = (Plan.PathOf(file), Random.Chance(80) ? Random.Pick(office.Desks, one => MayWrite(one, Plan.Items[file.Parent!])) : null);
         office.Report.Step($"{desk?.Member.Name ?? "the administrator"} restores {path} at {at}");
-        var restored = file with { IsDeleted = false, IsReverted = file.IsReverted || desk is null };
+        var missedChanges = file is { IsDeleted: true, IsCopied: true };
+        var restored = file with { IsDeleted = false, IsUncertain = file.IsUncertain || desk is null || missedChanges };
         var refused = RefusedException.Catch(() => office.Wait(() => (desk?.Api ?? office.Gateway.Api).Ask($"POST {Volume}/restore", new { path, at })));
         if (refused is null && desk is not null && Plan.RangeOf(desk.Member, Plan.Items[file.Parent!]).Most < Level.Write)
             office.Report.Add(Violation.Permission, $"{desk.Member} may not write there");
@@ -80,7 +81,7 @@ internal sealed class UserSteps(Office office)
         var path = $"{Plan.PathOf(folder)}/{item.Name}";
         if (!Act($"make {path}", [folder], Create, out var maker)) return [];
 
-        office.Plan = Plan.With(item with { Maker = maker });
+        office.Plan = Plan.With(item with { Maker = maker, IsCopied = folder.IsCopied });
         return [item];
 
         // A Linux client leaves the umask out below a default ACL.
