@@ -83,5 +83,9 @@ internal sealed record Plan(ImmutableSortedDictionary<string, Item> Items)
         return With(item with { Parent = target.Name, IsUncertain = item.IsUncertain || keepsOld });
     }
 
+    /// <summary>A copied file has missed the changes that were made while it was deleted.</summary>
+    public Plan Restored(Item file, bool byAdministrator) =>
+        With(file with { IsDeleted = false, IsUncertain = file.IsUncertain || byAdministrator || file is { IsDeleted: true, IsCopied: true } });
+
     private bool IsUncertain(Item item) => Line(item).First(one => one.IsUncertain || one.Own is not null).IsUncertain;
 }

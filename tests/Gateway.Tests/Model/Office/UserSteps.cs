@@ -58,12 +58,10 @@ internal sealed class UserSteps(Office office)
 
         var (path, desk) = (Plan.PathOf(file), Random.Chance(80) ? Random.Pick(office.Desks, one => MayWrite(one, Plan.Items[file.Parent!])) : null);
         office.Report.Step($"{desk?.Member.Name ?? "the administrator"} restores {path} at {at}");
-        var missedChanges = file is { IsDeleted: true, IsCopied: true };
-        var restored = file with { IsDeleted = false, IsUncertain = file.IsUncertain || desk is null || missedChanges };
         var refused = RefusedException.Catch(() => office.Wait(() => (desk?.Api ?? office.Gateway.Api).Ask($"POST {Volume}/restore", new { path, at })));
         if (refused is null && desk is not null && Plan.RangeOf(desk.Member, Plan.Items[file.Parent!]).Most < Level.Write)
             office.Report.Add(Violation.Permission, $"{desk.Member} may not write there");
-        if (refused is null) office.Plan = Plan.With(restored);
+        if (refused is null) office.Plan = Plan.Restored(file, byAdministrator: desk is null);
         else if (desk is null || MayRestore(desk, then, file)) office.Report.Add(Violation.RestoreRefused, refused.Message);
         return [file];
     }
