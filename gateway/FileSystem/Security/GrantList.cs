@@ -57,7 +57,8 @@ internal sealed class GrantList
     public AccessLevel LevelOf(Caller caller) => Find(Trustee.User(caller.Uid)) is { } own
         ? Grant.LevelOf(own)
         : Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group && caller.IsMember(entry.Trustee.Id))
-            .Select(entry => entry.Bits).Concat(caller.IsMember(_gid) ? [_owningGroup] : []).DefaultIfEmpty(_others).Max(Grant.LevelOf);
+            .Select(entry => entry.Bits).Concat(caller.IsMember(_gid) ? [_owningGroup] : [])
+            .DefaultIfEmpty(caller.MustBeNamed ? 0 : _others).Max(Grant.LevelOf);
 
     /// <param name="bits">Null removes the entry.</param>
     public void Set(Trustee trustee, uint? bits)
