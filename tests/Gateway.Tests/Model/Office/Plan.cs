@@ -67,7 +67,7 @@ internal sealed record Plan(ImmutableSortedDictionary<string, Item> Items)
 
     /// <summary>A change of one entry with <c>--recursive</c>.</summary>
     public Plan Changed(Item top, string name, Level? level) => Below(top).Where(item => item.Own is not null).Aggregate(
-        With(top with { Own = ListOf(top).With(name, level), IsUncertain = IsUncertain(top) }),
+        Decided(top).With(top with { Own = ListOf(top).With(name, level), IsUncertain = IsUncertain(top) }),
         (plan, item) => plan.With(item with { Own = item.Own!.Narrowed(name, level) }));
 
     /// <summary>A change with <c>--replace --recursive</c>. Root gets a folder.</summary>
@@ -85,7 +85,12 @@ internal sealed record Plan(ImmutableSortedDictionary<string, Item> Items)
 
     /// <summary>A copied file has missed the changes that were made while it was deleted.</summary>
     public Plan Restored(Item file, bool byAdministrator) =>
-        With(file with { IsDeleted = false, IsUncertain = file.IsUncertain || byAdministrator || file is { IsDeleted: true, IsCopied: true } });
+        With(file with { IsDeleted = false, IsUncertain = file.IsUncertain || byAdministrator || file is { IsDeleted: true, IsCopied: true, Own: null } });
+
+    // The copied files that a change reaches follow from then on.
+    private Plan Decided(Item top) => Below(top)
+        .Where(item => !item.IsFolder && Line(item).TakeWhile(one => one.Name != top.Name).All(one => one is { Own: null, IsUncertain: false }))
+        .Aggregate(this, (plan, file) => plan.With(file with { IsCopied = false }));
 
     private bool IsUncertain(Item item) => Line(item).First(one => one.IsUncertain || one.Own is not null).IsUncertain;
 }
