@@ -104,7 +104,7 @@ public sealed class FirstStepsTests
     public async Task UpStartsWithoutAnAnswer(string command, bool asks)
     {
         await _server.StartAsync($"mkfifo /run/keys; {Terminal(command)} <> /run/keys", ".*nasgate: ready");
-        Assert.That((await OutputAsync()).Contains(Question, StringComparison.Ordinal), Is.EqualTo(asks));
+        Assert.That(await OutputAsync(), asks ? Does.Contain(QuestionOfUp) : Does.Not.Contain(Question));
         await _other.RunAsync(WriteAsRoot);
     }
 
