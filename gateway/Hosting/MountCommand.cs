@@ -10,12 +10,17 @@ namespace Gateway.Hosting;
 /// <summary>Builds the shell commands with which clients mount exports and shares.</summary>
 internal static partial class MountCommand
 {
+    /// <summary>Goes with commands that <see cref="SharesLocks">share locks</see>.</summary>
+    public const string LockHint = "On a machine that runs a gateway, add the option nolock.";
+
+    /// <summary>The kernel of the server's own machine cannot take locks here (ADR 4).</summary>
+    public static bool SharesLocks(HostPort place, bool hasPortmap) => hasPortmap && !IsLocal(place);
+
     /// <summary>Mounts over NFS. Without a port mapper, the command names the ports, and locks are local to each client.</summary>
     /// <param name="hasPortmap">A port mapper on the gateway's machine leads to the gateway.</param>
     public static string Nfs(HostPort place, string path, bool hasPortmap, IEnumerable<ProtectedExport>? needs = null)
     {
-        // The kernel of the server's own machine cannot take locks here (ADR 4).
-        if (hasPortmap && !IsLocal(place)) return $"mount -t nfs -o vers=3{Ending(place, path, needs)}";
+        if (SharesLocks(place, hasPortmap)) return $"mount -t nfs -o vers=3{Ending(place, path, needs)}";
 
         var protocol = IsIPv6(place.Host) ? "tcp6" : "tcp";
         return string.Create(

@@ -128,7 +128,7 @@ internal sealed record ReadyNote
         if (Exports.Count == 0 || MountCommand.IsLocal(Place)) return;
 
         note.AppendLine(HasPortmap
-            ? "To mount on this machine itself, add the option nolock."
+            ? MountCommand.LockHint
             : "No port mapper leads here, so clients must name the ports, and locks stay local. Run rpcbind, or --portmap as root.");
     }
 

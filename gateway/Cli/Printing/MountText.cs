@@ -29,9 +29,9 @@ internal static class MountText
     {
         if (volume.Waits.Length > 0 || !HostPort.TryParse(volume.Address ?? "", out var place)) return [];
 
-        var hasLocks = volume.HasPortmap == true && !MountCommand.IsLocal(place);
+        var hasLocks = MountCommand.SharesLocks(place, volume.HasPortmap == true);
         var lines = volume.Exports.Select(path => MountCommand.Nfs(place, path, hasLocks, volume.ProtectedExports)).ToList();
-        if (hasLocks && lines.Count > 0) lines.Add("On a machine that runs a gateway, add the option nolock.");
+        if (hasLocks && lines.Count > 0) lines.Add(MountCommand.LockHint);
         return lines;
     }
 }
