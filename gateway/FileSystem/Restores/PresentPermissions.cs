@@ -41,10 +41,11 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
 
         // A directory that the restore creates stands for the historical one.
         var here = place.Directory.IsNew ? then : sources.FindLatest(place.Directory.Number);
-        if (sources.FindLatest(directory) == here) return default;
+        if (sources.FindLatest(directory).Directory == here.Directory) return default;
 
-        // A private folder was deleted or renamed, and one of the same name that follows its parent has taken its place.
-        return (true, then != 0 && then != here && here != place.Directory.Number);
+        // A private folder was deleted or renamed, and another has taken its name. If that was given a list, the later decision holds.
+        var isDecided = here.Directory != 0 && here.Levels <= (scope.Job.IsCopy ? 0 : then.Levels);
+        return (true, then.Directory != 0 && then.Directory != here.Directory && !isDecided);
     }
 
     // A program that saves by renaming makes a new file, which users take for the same.

@@ -16,7 +16,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 
     public RestoreExclusions Exclusions { get; } = new(store, past, job);
 
-    public ListSources ListSources { get; } = new(store, past);
+    public ListSources ListSources { get; private set; } = new(store, past);
 
     public IRowReader Historical => past;
 
@@ -27,7 +27,7 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     public Ancestry UseAncestry() => _ancestry = _ancestry.Renew();
 
     /// <summary>Call after each commit, so that a directory that was closed or moved meanwhile stops a user's restore.</summary>
-    public void ForgetAncestry() => _ancestry = new Ancestry();
+    public void ForgetAncestry() => (_ancestry, ListSources) = (new Ancestry(), new ListSources(store, past));
 
     public InodeVersion ReadHistory(ulong number) =>
         InodeVersion.Read(past, number) ?? throw new InvalidDataException("A directory entry refers to a missing inode.");
