@@ -60,7 +60,7 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
             : Demote(settled, inode);
         if (!hasList) return owned;
 
-        if (!isTop && !IsPrivate) grants = [.. grants, .. KeepListed(rows, owned)];
+        if (!isTop) grants = KeepListed(grants, rows, owned);
 
         // What had a descriptor has POSIX ACLs after a replacement.
         var edited = Edit(owned, grants, inode.IsDirectory);
@@ -111,20 +111,14 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
     };
 
     // A copied file has only a mode, so those on the list above use it as "everyone". They must not lose what that entry loses.
-    private IEnumerable<Grant> KeepListed(IRowReader rows, InodePermissions permissions)
+    private IReadOnlyList<Grant> KeepListed(IReadOnlyList<Grant> grants, IRowReader rows, InodePermissions permissions)
     {
-        if (job.Replaces || permissions.Descriptor is not null || job.Grants.All(grant => grant.Trustee != Trustee.Everyone)) return [];
-        if (InodePermissions.Find(rows, job.Top.Number)?.ToList(Sids) is not { } above) return [];
+        if (IsPrivate || job.Replaces || permissions.Descriptor is not null || !Names(Trustee.Everyone)) return grants;
+        if (InodePermissions.Find(rows, job.Top.Number)?.ToList(Sids) is not { } above) return grants;
 
-        var list = permissions.ToList(Sids);
-        var (had, left) = (list.Find(Trustee.Everyone)!.Value, above.Find(Trustee.Everyone)!.Value);
+        return [.. grants, .. permissions.ToList(Sids).SpellOutEveryone(above).Where(kept => !Names(kept.Trustee))];
 
-        // The entry of a user hides those of the groups.
-        var byGroups = list.Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group).Aggregate(had, (all, one) => all | one.Bits);
-        return from entry in above.Entries
-               where list.Find(entry.Trustee) is null && job.Grants.All(grant => grant.Trustee != entry.Trustee)
-               where Grant.LevelOf(entry.Bits & had) > Grant.LevelOf(left)
-               select new Grant(entry.Trustee, Grant.LevelOf(entry.Bits & (entry.Trustee.Kind == TrusteeKind.User ? byGroups : had)));
+        bool Names(Trustee trustee) => grants.Any(grant => grant.Trustee == trustee);
     }
 
     // Stores whether it follows its parent, before the lists change and could no longer tell.

@@ -60,6 +60,23 @@ internal sealed class GrantList
             .Select(entry => entry.Bits).Concat(caller.IsMember(_gid) ? [_owningGroup] : [])
             .DefaultIfEmpty(caller.MustBeNamed ? 0 : _others).Max(Grant.LevelOf);
 
+    /// <summary>Entries for those on the list above, with what they get here as "everyone" whatever their groups are.</summary>
+    public IEnumerable<Grant> SpellOutEveryone(GrantList above)
+    {
+        var groups = Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group).ToList();
+        var most = groups.Aggregate(0u, (all, one) => all | one.Bits);
+
+        // Any of them may be in a group that is restricted only here.
+        var least = groups.Where(one => Grant.LevelOf(one.Bits) < Grant.LevelOf(above.Find(one.Trustee) ?? All))
+            .Aggregate(_others, (all, one) => all & one.Bits);
+        foreach (var (trustee, bits) in above.Entries)
+        {
+            var level = Grant.LevelOf(bits & least);
+            var hidesGroup = trustee.Kind == TrusteeKind.User && Grant.LevelOf(bits & most) > level;
+            if (Find(trustee) is null && level > Grant.LevelOf(above._others) && !hidesGroup) yield return new Grant(trustee, level);
+        }
+    }
+
     /// <param name="bits">Null removes the entry.</param>
     public void Set(Trustee trustee, uint? bits)
     {

@@ -179,6 +179,48 @@ public sealed class LastingPermissionsTests : OfficeFixture
         Assert.That(Try(share, "f"), Is.EqualTo(expected));
     }
 
+    [TestCase("664", "ann,dora", "ann write, bob none, carl read, dora read", "ann write, bob none, carl read, dora none")]
+    [TestCase("606", "ann,group:100", "ann none, bob none, carl read, dora write", "ann none, bob none, carl none, dora none")]
+    public async Task Nobody_gains_access_to_a_copied_file_when_everyone_is_removed(string mode, string writers, string before, string after)
+    {
+        var share = $"Grouped{mode}";
+        using var nfs = Mount();
+        var file = nfs.Create(nfs.MkDir(nfs.Root, share, 0b111_111_111).Handle!.Value, "f").Handle!.Value;
+        nfs.SetAttributes(file, new Nfs3SetAttributes { UserId = 0, GroupId = 200, Mode = Convert.ToUInt32(mode, 8), Size = 1 });
+        await RunAsync($"permission set /{share} --write {writers} --read carl --replace");
+        await RunAsync($"share add {share} --directory {share}");
+        await RunAsync($"share enforce {share}");
+        Assert.That(Try(share, "f"), Is.EqualTo(before));
+
+        await RunAsync($"share set {share} --remove everyone");
+
+        Assert.That(Try(share, "f"), Is.EqualTo(after));
+    }
+
+    [Test]
+    public async Task A_restore_keeps_the_list_of_a_folder_that_was_made_and_closed_again([Values("administrator", "ann")] string who)
+    {
+        var share = $"Reclosed{who}";
+        string[] files = [@"Payroll\f", @"Payroll\May\f"];
+        await RunAsync($"share add {share} --write sales,carl");
+        await MakePayrollAsync("old", "ann,bob");
+        await RunAsync($"snapshot add {share}");
+        await RunAsync($"file remove /{share}/Payroll --recursive");
+        await MakePayrollAsync("newer", "ann,carl");
+
+        if (who == "administrator") await RunAsync($"restore /{share} --at {share} --keep-permissions");
+        else await AskAsync("POST volumes/files/restore", new { path = $"/{share}", at = share }, await LogOnAsync(who));
+
+        Assert.That(files.Select(file => Try(share, file)), Is.All.EqualTo("ann write, bob none, carl write, dora none"));
+
+        async Task MakePayrollAsync(string content, string writers)
+        {
+            await PutAsync($"/{share}/Payroll/", $"/{share}/Payroll/May/");
+            foreach (var file in files) await AskAsync($"PUT volumes/files/content?path=/{share}/{file.Replace('\\', '/')}", new StringContent(content));
+            await RunAsync($"permission set /{share}/Payroll --write {writers} --replace --recursive");
+        }
+    }
+
     [Test]
     public async Task An_administrator_restores_earlier_permissions_within_the_list_of_the_share()
     {
