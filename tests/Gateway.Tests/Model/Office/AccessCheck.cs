@@ -86,7 +86,7 @@ internal sealed class AccessCheck(Office office)
     {
         var (path, now) = (then.PathOf(old), Plan.Items[old.Name]);
         var (before, today) = (then.RangeOf(desk.Member, old), Plan.RangeOf(desk.Member, now));
-        var isOpen = before.Least > Level.None && today.Least > Level.None && Plan.PathOf(now) == path;
+        var isOpen = before.Least > Level.None && today.Least > Level.None && Plan.PathOf(now) == path && Plan.WasOpenUntilDeleted(desk.Member, old);
         var isClosed = before.Most == Level.None || today.Most == Level.None;
         (string Way, bool Reads)[] found =
         [

@@ -12,6 +12,9 @@ internal sealed record Item(string Name, string? Parent, bool IsFolder, AccessLi
 
     public bool IsDeleted { get; init; }
 
+    /// <summary>The plan before each time that it was deleted.</summary>
+    public ImmutableList<Plan> Deletions { get; init; } = [];
+
     /// <summary>It was copied with a mode, or made in such a folder. So it may be undecided, and pass no list on.</summary>
     public bool IsCopied { get; init; }
 
@@ -64,6 +67,12 @@ internal sealed record Plan(ImmutableSortedDictionary<string, Item> Items)
             return IsUncertain(one) || one.IsDeleted ? (Level.None, Level.Write) : (level, one.Maker == member.Name ? Level.Write : level);
         }
     }
+
+    /// <summary>The last permissions of a deleted file count for its earlier versions, also after a restore.</summary>
+    public bool WasOpenUntilDeleted(Member member, Item old) => Items[old.Name].Deletions.ElementAtOrDefault(old.Deletions.Count) is not { } last
+        || last.RangeOf(member, last.Items[old.Name]).Least > Level.None;
+
+    public Plan Deleted(Item file) => With(file with { IsDeleted = true, Deletions = file.Deletions.Add(this) });
 
     /// <summary>A change of one entry with <c>--recursive</c>.</summary>
     public Plan Changed(Item top, string name, Level? level) => Below(top).Where(item => item.Own is not null).Aggregate(

@@ -41,7 +41,7 @@ internal sealed class UserSteps(Office office)
         if (Random.Pick(Plan.Files) is { } file
             && Act($"delete {Plan.PathOf(file)}", [Plan.Items[file.Parent!]], client => client.Remove(Plan.PathOf(file), isDirectory: false), out _))
         {
-            office.Plan = Plan.With(file with { IsDeleted = true });
+            office.Plan = Plan.Deleted(file);
         }
 
         return [];
@@ -68,7 +68,8 @@ internal sealed class UserSteps(Office office)
 
     // What a deleted file allowed is not in the plan, so only the restore of one that exists is certain to be allowed.
     private bool MayRestore(Desk desk, Plan then, Item file) =>
-        MayWrite(desk, Plan.Items[file.Parent!]) && MayWrite(desk, file) && then.RangeOf(desk.Member, then.Items[file.Name]).Least > Level.None;
+        MayWrite(desk, Plan.Items[file.Parent!]) && MayWrite(desk, file) && then.RangeOf(desk.Member, then.Items[file.Name]).Least > Level.None
+        && Plan.WasOpenUntilDeleted(desk.Member, then.Items[file.Name]);
 
     private bool MayWrite(Desk desk, Item item) => Plan.RangeOf(desk.Member, item).Least == Level.Write;
 
