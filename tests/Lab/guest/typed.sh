@@ -9,6 +9,8 @@ typed() {
   umount /mnt
 }
 
+# The guest has no init, which starts these on a real client.
+start_locking
 mark ready
 await line
 check typed typed
