@@ -7,7 +7,6 @@ import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Card } from "../ui/parts";
 import { Table } from "../ui/Table";
-import { Exclusions } from "./Exclusions";
 import { Timeline } from "./Timeline";
 
 const take = (volume: string) =>
@@ -104,7 +103,6 @@ export function Snapshots({ volume }: PageProps) {
           )}
         />
       </Card>
-      {history && <Exclusions volume={name} />}
     </>
   );
 }

@@ -66,14 +66,7 @@ internal static class ShareRoutes
     private static string Describe(ShareOptions share) => $"{share.Volume}:/{share.Directory} {ShareSettings.OptionsOf(share)}".TrimEnd();
 
     private static async Task<Func<ShareOptions, ShareOptions>> ReadPatchAsync(ApiCall call) =>
-        ReadPatch(await call.ReadAsync<JsonElement>());
-
-    // A program that knows only the two earlier fields can still lock guests out.
-    private static Func<ShareOptions, ShareOptions> ReadPatch(JsonElement body)
-    {
-        var patch = new SharingPatch<ShareOptions>(body);
-        return patch.Names("guestWrite") ? share => patch.ApplyTo(share with { GuestWriteOnly = false }) : patch.ApplyTo;
-    }
+        new SharingPatch<ShareOptions>(await call.ReadAsync<JsonElement>()).ApplyTo;
 
     private static async Task<SharingChange<ShareOptions>> AddAsync(ApiCall call, ShareOptions share)
     {
@@ -105,7 +98,7 @@ internal static class ShareRoutes
     {
         var body = await call.ReadAsync<JsonElement>();
         var update = new SharingPatch<ShareUpdate>(body).ApplyTo(new ShareUpdate());
-        return (update, update.Share is null ? share => share : ReadPatch(body.GetProperty("share")));
+        return (update, update.Share is null ? share => share : new SharingPatch<ShareOptions>(body.GetProperty("share")).ApplyTo);
     }
 
     private static async Task<AccessPreview> PreviewAsync(ApiCall call)

@@ -1,6 +1,5 @@
 using Gateway.Cluster;
 using Gateway.Hosting;
-using Gateway.Nfs.Exports;
 using Gateway.Settings;
 using Gateway.Users;
 
@@ -64,8 +63,7 @@ internal sealed class ShareOperations(GatewayParts gateway)
     {
         var change = SharingReview.Of(edit.Before, edit.After, edit.All);
         var obstacles = SharingReview.GuestObstacles(edit.Before, edit.After, gateway.Options.Smb);
-        var exports = gateway.Options.NfsPort == 0 ? [] : ExportTable.WithDefaults(gateway.Options.Exports, [edit.After.Volume]);
-        return change with { Warnings = [.. change.Warnings, .. obstacles, .. SharingReview.ExportsAbove(edit.After, exports)] };
+        return change with { Warnings = [.. change.Warnings, .. obstacles] };
     }
 
     private Func<ShareOptions?, ShareOptions> Changing(string name, Func<ShareOptions, ShareOptions> change) =>

@@ -25,12 +25,8 @@ internal sealed record ShareUpdate
     /// <inheritdoc cref="PermissionChange.WithoutUndo"/>
     public bool WithoutUndo { get; init; }
 
-    public ShareOptions ApplyTo(ShareOptions share) => Guests is not { } level ? share : share with
-    {
-        Guest = level == AccessLevel.Read,
-        GuestWrite = level == AccessLevel.Write && !share.GuestWriteOnly,
-        GuestWriteOnly = level == AccessLevel.Write && share.GuestWriteOnly,
-    };
+    public ShareOptions ApplyTo(ShareOptions share) =>
+        Guests is { } level ? share with { Guest = level == AccessLevel.Read, GuestWrite = level == AccessLevel.Write } : share;
 
     public PermissionChange ToPermissionChange(ShareOptions share)
     {

@@ -110,10 +110,10 @@ internal sealed class MajorityReads(IVolumeStore store, Func<bool> isOn) : IVolu
             context.Reference(slice);
         }
 
-        public override void Discard(SliceRef slice, bool isInWindow = true)
+        public override void Discard(SliceRef slice)
         {
             HasChanged = true;
-            context.Discard(slice, isInWindow);
+            context.Discard(slice);
         }
     }
 }

@@ -29,6 +29,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private readonly RunThinning _thinning = new(rows, store, slices);
     private readonly FreedSpace _freed = new(time);
     private volatile HistoryBytes _bytes = HistoryBytes.None;
+    private bool _isShortened;
     private long? _stepped;
     private long? _moved;
     private (ulong Index, long At, TimeSpan Pause)? _counted;
@@ -51,7 +52,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
             Window = TimeSpan.FromSeconds(history.WindowSeconds),
             Since = DateTimeOffset.FromUnixTimeSeconds(history.FloorSecond),
             Bytes = bytes.Window,
-            IsShortened = MarkShortened.IsSet(present),
+            IsShortened = Volatile.Read(ref _isShortened),
             Names = bytes.Alone.Count,
             NamedBytes = bytes.Named,
         };
@@ -108,9 +109,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private async Task StepAsync(bool isAsked, long wantedBytes)
     {
         _stepped = time.GetTimestamp();
-        var (window, expired, shortened, mark) = FindFloors(FindShortage(wantedBytes));
-        if (mark is not null && await store.ExecuteAsync(mark) != StoreOutcome.Ok) return;
-
+        var (window, expired, shortened) = FindFloors(FindShortage(wantedBytes));
         if (isAsked || shortened != 0 || IsOver(_moved, MovePeriod) || HasClockJumpedOverFloor())
         {
             _moved = time.GetTimestamp();
@@ -118,13 +117,15 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         }
     }
 
-    private (uint WindowSeconds, uint Expired, uint Shortened, MarkShortened? Mark) FindFloors(Shortage? shortage)
+    private (uint WindowSeconds, uint Expired, uint Shortened) FindFloors(Shortage? shortage)
     {
         using var present = rows.OpenSnapshot();
-        var wasShortened = MarkShortened.IsSet(present);
-
-        // It may be switched on before the floor is moved.
-        if (HistoryRow.Find(present) is not { } history) return (uint.MaxValue, 0, 0, wasShortened ? new(false) : null);
+        if (HistoryRow.Find(present) is not { } history)
+        {
+            // It may be switched on before the floor is moved.
+            Volatile.Write(ref _isShortened, false);
+            return (uint.MaxValue, 0, 0);
+        }
 
         // Without changes no moment says how long the volume has been served, and what was deleted last must go all the same.
         var last = Moment.FindPresent(present);
@@ -134,8 +135,8 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
 
         // The window is whole again when its age moves the floor, or holds it.
         var shortened = shortage?.FindFloor(present, history) ?? 0;
-        var isShortened = shortened > Math.Max(history.Floor, expired) || (wasShortened && expired == 0);
-        return (history.WindowSeconds, expired, shortened, isShortened == wasShortened ? null : new(isShortened));
+        Volatile.Write(ref _isShortened, shortened > Math.Max(history.Floor, expired) || (_isShortened && expired == 0));
+        return (history.WindowSeconds, expired, shortened);
     }
 
     private bool HasClockJumpedOverFloor()

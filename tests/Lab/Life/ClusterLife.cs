@@ -18,7 +18,6 @@ internal sealed class ClusterLife : IDisposable
     private readonly long _born = Stopwatch.GetTimestamp();
     private readonly List<string> _story = [];
     private readonly List<LifeStep> _steps;
-    private readonly AccessSteps _access;
     private readonly int _seed;
 
     // Draws only the steps, so that a seed gives the same ones however the owner moves.
@@ -30,9 +29,8 @@ internal sealed class ClusterLife : IDisposable
     {
         (_seed, _fate, Random) = (seed, new Random(seed), new Random(~seed));
         Administrator = new Administrator(Site, seed);
-        _access = new AccessSteps(this);
         _steps = [.. new MemberSteps(this).All, .. new PowerSteps(this).All, .. new CopySteps(this).All, .. new DiskSteps(this).All,
-            .. new NetworkSteps(this).All, .. new VolumeSteps(this).All, .. _access.All];
+            .. new NetworkSteps(this).All, .. new VolumeSteps(this).All];
     }
 
     public Site Site { get; } = new();
@@ -195,7 +193,6 @@ internal sealed class ClusterLife : IDisposable
         await Office.WhileIdleAsync(async () =>
         {
             await Office.CompareAsync();
-            await _access.CheckAsync();
             await Administrator.VerifyAsync();
             await Office.RememberSecondAsync();
         });
