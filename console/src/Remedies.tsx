@@ -3,6 +3,7 @@ import { importKeytab, join as joinDomain } from "./domain/Join";
 import { setName, setNetwork, setNfs } from "./pages/ClusterSettings";
 import { add as addDisk } from "./pages/Disks";
 import { addAlias, rotate } from "./pages/Domain";
+import { exclude } from "./pages/Exclusions";
 import { forget } from "./pages/Gateways";
 import { join as addSpace, lose, protect } from "./pages/Layout";
 import { invite, remove as removeMachine } from "./pages/Machines";
@@ -30,6 +31,7 @@ const forms: Remedy[] = [
   ["node add NEW --for space", "Add space", ({ volume }) => (volume.layout ? addSpace(volume.name) : protect(volume))],
   ["node replace NAME NEW", "Replace NAME", ({ volume, name }) => joinNode(volume.name, name)],
   ["node lost NAME", "Rebuild NAME", ({ volume, name }) => lose(volume.name, name)],
+  ["history exclude", "Exclude folder", ({ volume }) => exclude(volume.name)],
   ["disk add", "Add disk", ({ volume }) => addDisk(!!volume.layout)],
   ["invite(?! --cancel)", "Add a machine", async () => invite(!(await ask<Api["MachineList"]>("GET machines")).isJoined)],
   ["machine remove (?!on another)NAME", "Remove NAME", ({ name }) => removeMachine(name)],

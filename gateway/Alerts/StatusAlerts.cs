@@ -74,8 +74,9 @@ internal sealed class StatusAlerts
     private static Alert Shortened(VolumeReport volume, HistoryReport history) => AlertRule.HistoryShortened.Raise(
         volume.Name,
         $"The history of volume {volume.Name} is shorter than {DurationText.Format(TimeSpan.FromSeconds(history.WindowSeconds))}",
-        $"Versions before {history.Since:u} were discarded because the nodes were nearly full. Add space, move recordings and dumps "
-        + $"to a volume without history, or keep less: nasgate history on --keep TIME --volume {volume.Name}");
+        $"Versions before {history.Since:u} were discarded because the nodes were nearly full. Add space, keep recordings and dumps "
+        + $"out of the history (nasgate history exclude PATH --volume {volume.Name}), "
+        + $"or keep less: nasgate history on --keep TIME --volume {volume.Name}");
 
     private static Alert RowsDamaged(VolumeReport volume, RowDamageReport damage) => AlertRule.RowsDamaged.Raise(
         volume.Name,

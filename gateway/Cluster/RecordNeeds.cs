@@ -20,6 +20,7 @@ internal static class RecordNeeds
         ("bypassTraverse", "false", new("the share option bypasstraverse", 3)),
         ("guest", "false", new("a share for guests", 5)),
         ("guestWrite", "false", new("a share in which guests write", 5)),
+        ("guestWriteOnly", "false", new("a share in which guests only write", 7)),
         ("perUser", "false", new("a share with a folder for each user", 5)),
         ("userQuota", "0", new("a quota for each user of a share", 5)),
     ];
@@ -36,7 +37,7 @@ internal static class RecordNeeds
         {
             foreach (var (field, usual, _) in ShareFields)
             {
-                if (share[field]!.ToJsonString() == usual) share.Remove(field);
+                if (share[field]?.ToJsonString() == usual) share.Remove(field);
             }
         }
 

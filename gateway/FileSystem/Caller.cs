@@ -21,6 +21,9 @@ public readonly struct Caller(uint uid, uint gid, ReadOnlyMemory<uint> groups = 
     /// <summary>The caller is in BUILTIN\Administrators by a role, and manages permissions (ADR 57). It is not root.</summary>
     public bool ManagesPermissions { get; init; }
 
+    /// <summary>The caller is a computer that gets nothing from entries for everyone, or from the bits for others (ADR 51).</summary>
+    public bool MustBeNamed { get; init; }
+
     /// <summary>
     /// The caller acts through an open whose rights were already checked. Mode bits and ownership are not checked again, but new inodes
     /// still belong to the caller.

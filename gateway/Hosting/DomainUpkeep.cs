@@ -42,12 +42,13 @@ internal sealed class DomainUpkeep : IAsyncDisposable
 
     private async Task StepAsync(CancellationToken cancellation)
     {
-        if (_gateway.Users.Domain.Newest is null) return;
+        if (_gateway.Users.Domain.Newest?.Record.FindNeed() is not { } need) return;
 
         // A recovery may have put the record into a new control plane.
-        if (_gateway.Formats.Allows(DomainRecord.Need))
-            await _gateway.Formats.RaiseAsync(_gateway.Control, DomainRecord.Need, cancellation);
+        if (_gateway.Formats.Allows(need)) await _gateway.Formats.RaiseAsync(_gateway.Control, need, cancellation);
         if (await _gateway.Users.Domain.ReadAsync(cancellation) is not { Record.Keys: { } keys } domain) return;
+
+        await Domain.Slices.AssignAsync([], cancellation);
         if (Domain.Health.IsDue) await Domain.Health.TestAsync(cancellation);
         if (domain.Keytab is null || !_gateway.Gateways.IsFirst) return;
 

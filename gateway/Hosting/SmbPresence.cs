@@ -157,7 +157,7 @@ internal sealed class SmbPresence : IAsyncDisposable
     /// <summary>The shares of a volume; none without SMB.</summary>
     public static List<ShareOptions> OfferedIn(SmbOptions smb, string volume) => smb.Port == 0 ? [] : OptionsOf(smb.Shares, volume);
 
-    private static bool AdmitsGuests(IReadOnlyList<ShareOptions> shares) => shares.Any(share => share.Guest || share.GuestWrite);
+    private static bool AdmitsGuests(IReadOnlyList<ShareOptions> shares) => shares.Any(share => share.GuestAccess() != 0);
 
     private static ClientPort Listen(GatewayOptions options, SmbConnectionHandler connections, ILoggerFactory loggers)
     {
@@ -232,6 +232,7 @@ internal sealed class SmbPresence : IAsyncDisposable
         IsApple = options.MacOS,
         IsTimeMachine = options.TimeMachine,
         Guests = options.GuestAccess(),
+        GuestsOnlyWrite = options.GuestWriteOnly,
         IsPerUser = options.PerUser,
         UserQuotaBytes = options.UserQuota,
     };

@@ -12,7 +12,10 @@ namespace Gateway.Operations;
 /// <param name="user">The name of the user; null if nobody can log on with the uid.</param>
 internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller caller, string? user, CancellationToken cancellation)
 {
+    private const string OnlyAdding = "guests may only add new files here";
     private const AccessRights Wanted = AccessRights.Read | AccessRights.Lookup | AccessRights.Modify;
+
+    private string Unnamed => caller.MustBeNamed ? ", and computers do not count as everyone" : "";
 
     private string Name => trustees.NameOf(Trustee.User(caller.Uid));
 
@@ -70,7 +73,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         var around = shares.Where(share => texts.AsSpan().StartsWith(PathNames.Of(share.Directory)));
         var (fromRoot, ways) = (new ShareAccess("over NFS", access, reason), around.Select(share => Judge(share, texts, steps)).ToList());
         if (lacksTicket) fromRoot = fromRoot with { Access = AccessLevel.None, Reason = $"{Name} cannot log on, and NFS needs a ticket" };
-        var best = ways.MaxBy(way => (way.Access, way.Reason == reason)) ?? fromRoot;
+        var best = ways.MaxBy(way => (way.Access, way.Reason == reason, way.Reason == OnlyAdding)) ?? fromRoot;
         return new AccessReport(Name, steps[^1].Path, best.Access, best.Reason, ways, fromRoot);
     }
 
@@ -82,6 +85,7 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
         if (!isGuest && user is null) (most, limit) = (AccessLevel.None, $"{Name} cannot log on");
         else if (folder is not null && names.ElementAtOrDefault(depth) != folder)
             (most, limit) = (AccessLevel.None, ShareReach.OnlyOwnFolder);
+        else if (isGuest && share.GuestWriteOnly) (most, limit) = (AccessLevel.None, OnlyAdding);
         return access > most ? new ShareAccess(share.Name, most, limit) : new ShareAccess(share.Name, access, reason);
     }
 
@@ -125,17 +129,21 @@ internal sealed class AccessExplanation(FileTree tree, Trustees trustees, Caller
             return $"{Name} is in the group {trustees.NameOf(group)}, which {Verb(bits)}";
 
         var others = list.Find(Trustee.Everyone)!.Value;
-        return others == 0 ? $"the list has neither {Name} nor one of their groups" : $"everyone {Verb(others)}";
+        return others == 0 || caller.MustBeNamed
+            ? $"the list has neither {Name} nor one of their groups{Unnamed}"
+            : $"everyone {Verb(others)}";
     }
 
     private string Explain(SecurityDescriptor descriptor)
     {
-        if (descriptor.Dacl is not { } dacl) return "its Windows ACL allows everyone everything";
+        if (descriptor.Dacl is not { } dacl) return $"its Windows ACL allows everyone everything{Unnamed}";
 
         var token = SecurityToken.Of(caller, tree.Sids);
-        var entries = dacl.Entries.ToArray().Where(entry => entry.IsEffective && token.Contains(entry.Sid))
+        var entries = dacl.Entries.ToArray().Where(entry => entry.IsEffective && token.Matches(entry))
             .Select(entry => PermissionReport.Describe(entry, tree.Sids, trustees)).ToList();
-        return entries.Count == 0 ? $"its Windows ACL has no entry for {Name}" : $"its Windows ACL says: {string.Join("; ", entries)}";
+        return entries.Count == 0
+            ? $"its Windows ACL has no entry for {Name}{Unnamed}"
+            : $"its Windows ACL says: {string.Join("; ", entries)}";
     }
 
     private sealed record Step(string Path, AccessLevel Access, bool Passes, string Reason);

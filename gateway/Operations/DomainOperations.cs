@@ -75,6 +75,9 @@ internal sealed class DomainOperations(GatewayParts gateway)
     public Task<DomainReport> UnblockAsync(string name, CancellationToken cancellation) =>
         ReportAfterAsync(_parts.Blocks.UnblockAsync(name.Trim(), cancellation), tests: false, cancellation);
 
+    public Task<DomainReport> SetComputersAsync(bool areEveryone, CancellationToken cancellation) =>
+        ReportAfterAsync(_parts.Admission.SetComputersAsync(areEveryone, cancellation), tests: false, cancellation);
+
     /// <summary>Needs no controller. The ids stay reserved.</summary>
     public async Task<DomainReport> LeaveAsync(bool isConfirmed, CancellationToken cancellation)
     {

@@ -13,6 +13,8 @@ internal sealed class HistoryOperations(GatewayParts gateway)
 
     private static readonly FormatNeed Need = new("history", 2);
 
+    public HistoryExclusions Exclusions { get; } = new(gateway);
+
     /// <param name="retention">Null disables history.</param>
     public async Task SetAsync(string volume, TimeSpan? retention, CancellationToken cancellation)
     {

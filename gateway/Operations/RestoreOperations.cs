@@ -26,10 +26,19 @@ internal sealed class RestoreOperations(GatewayParts gateway)
         if (done.Undo != 0) changed?.Invoke(done);
         if (done.Status == FileStatus.Ok) return done;
 
+        if (done is { Status: FileStatus.NoEntry, Undo: 0 } && order.Second is not null
+            && history.ListExcluded().Select(top => tree.Paths.TextOf(top)).FirstOrDefault(top => IsBelow(order.Path, top)) is { } excluded)
+        {
+            throw new OperationException(
+                ErrorCode.NotFound, $"{order.Path} is not in the history, from which {excluded} is excluded", "a snapshot may have it");
+        }
+
         // Not "not found", which would suggest that nothing was changed.
         var partial = done.Status is FileStatus.Stale or FileStatus.NoEntry ? ErrorCode.Conflict : FileErrors.CodeOf(done.Status);
         throw done.Undo == 0 ? Explain(done, order, status) : new OperationException(partial, InterruptedRestores.DescribeEnd(done));
     }
+
+    private static bool IsBelow(string path, string top) => PathNames.Of(path) is [.. var above, _] && above.StartsWith(PathNames.Of(top));
 
     private static OperationException Explain(RestoreResult done, RestoreOrder order, VolumeStatus volume) => done.Status switch
     {

@@ -12,7 +12,7 @@ namespace Gateway.Operations;
 internal sealed class Trustees(UserSnapshot users, IReadOnlyDictionary<string, uint> groups, DomainTrustees domain)
 {
     private const string Everyone = "everyone";
-    private const string Guests = "guests";
+    public const string Guests = "guests";
     private const string UserPrefix = "user:";
     private const string GroupPrefix = "group:";
 

@@ -7,7 +7,7 @@ using Gateway.Users.Domains;
 namespace Gateway.Realms;
 
 /// <summary>The searches for users and groups. They throw <see cref="DomainUnavailableException"/>.</summary>
-internal sealed class AccountQueries(IDirectoryLink link, DomainRecord domain, DomainIds ids)
+internal sealed class AccountQueries(IDirectoryLink link, KnownDomain known, DomainRecord domain, DomainIds ids)
 {
     public const int IdsMax = 100;
 
@@ -30,7 +30,7 @@ internal sealed class AccountQueries(IDirectoryLink link, DomainRecord domain, D
     public async Task<DomainAccount?> FindPrincipalAsync(string name) =>
         await AskAsync(LdapFilter.Equal(PrincipalName, name)) is [var one]
         && one.Text(PrincipalName).Equals(name, StringComparison.OrdinalIgnoreCase)
-            ? AccountOf(one)
+            ? (await AccountsOfAsync([one])).FirstOrDefault()
             : null;
 
     public async Task<List<DomainAccount>> SearchAsync(string beginning) =>
@@ -42,7 +42,7 @@ internal sealed class AccountQueries(IDirectoryLink link, DomainRecord domain, D
     public async Task<AccountStanding> AskStandingAsync(uint uid, DateTimeOffset now)
     {
         if (await link.SearchAsync(domain, new("", FilterOf(uid), PrimaryGroup, Control, Expires)) is not [var user]
-            || NumberOf(user, PrimaryGroup) is not (> 0 and < DomainIds.Count and var rid))
+            || NumberOf(user, PrimaryGroup) is not (> 0 and <= DomainRange.RidMax and var rid))
         {
             return AccountStanding.Absent;
         }
@@ -56,11 +56,15 @@ internal sealed class AccountQueries(IDirectoryLink link, DomainRecord domain, D
         var groups = values.Select(SidOf).OfType<Sid>().Where(sid => sid is { Authority: 5, SubAuthorities: [21, _, _, _, _] }).ToList();
         if (groups.Count == 0) return new AccountStanding(isEnabled, null);
 
+        var primary = ids.Domain.With((uint)rid);
+        var all = await known.ExtendAsync(ids, groups.Prepend(primary));
+        if (all.IdOf(primary) is not { } gid) return AccountStanding.Absent;
+
         // A ticket with more groups is refused too.
-        uint[] gids = [.. groups.Select(ids.IdOf).OfType<uint>().Order().Prepend(ids.First + (uint)rid).Distinct()];
+        uint[] gids = [.. groups.Select(all.IdOf).OfType<uint>().Order().Prepend(gid).Distinct()];
         return new AccountStanding(isEnabled && groups.Count <= Caller.GroupsMax, gids)
         {
-            OtherSids = [.. groups.Where(sid => ids.IdOf(sid) is null)],
+            OtherSids = [.. groups.Where(sid => all.IdOf(sid) is null)],
         };
     }
 
@@ -69,19 +73,24 @@ internal sealed class AccountQueries(IDirectoryLink link, DomainRecord domain, D
 
     private static Sid? SidOf(byte[]? bytes) => Sid.TryParse(bytes, out var sid, out _) ? sid : null;
 
-    private LdapFilter FilterOf(uint id) => LdapFilter.Equal(ObjectSid, ids.SidOf(id)!.ToBytes());
+    private static Sid? SidOf(LdapEntry entry) => SidOf(entry.Values[ObjectSid].FirstOrDefault());
 
-    private uint? IdOf(byte[]? bytes) => SidOf(bytes) is { } sid ? ids.IdOf(sid) : null;
+    private LdapFilter FilterOf(uint id) => LdapFilter.Equal(ObjectSid, ids.SidOf(id)!.ToBytes());
 
     private Task<List<LdapEntry>> AskAsync(LdapFilter filter) =>
         link.SearchAsync(domain, new("", filter, AccountName, PrincipalName, ObjectSid, "groupType") { EntriesMax = IdsMax });
 
-    private async Task<List<DomainAccount>> ListAsync(LdapFilter filter) =>
-        [.. (await AskAsync(filter)).Select(AccountOf).OfType<DomainAccount>()];
+    private async Task<List<DomainAccount>> ListAsync(LdapFilter filter) => await AccountsOfAsync(await AskAsync(filter));
+
+    private async Task<List<DomainAccount>> AccountsOfAsync(List<LdapEntry> entries)
+    {
+        var all = await known.ExtendAsync(ids, entries.Select(SidOf).OfType<Sid>());
+        return [.. entries.Select(entry => AccountOf(entry, all)).OfType<DomainAccount>()];
+    }
 
     // Only security groups, whose type is negative, are in tickets. A block or a permission for a mailing list would have no effect.
-    private DomainAccount? AccountOf(LdapEntry entry) =>
-        entry.Text("groupType") is ([] or ['-', ..]) and var type && IdOf(entry.Values[ObjectSid].FirstOrDefault()) is { } id
+    private DomainAccount? AccountOf(LdapEntry entry, DomainIds all) =>
+        entry.Text("groupType") is ([] or ['-', ..]) and var type && SidOf(entry) is { } sid && all.IdOf(sid) is { } id
         && DomainNames.AccountOf($@"{domain.ShortName}\{entry.Text(AccountName)}", domain) is { Length: > 0 } name
             ? new DomainAccount($@"{domain.ShortName}\{name}", id, IsGroup: type.Length > 0)
             : null;

@@ -131,7 +131,7 @@ internal sealed class CachedAccounts(KnownDomain known, IDirectoryLink link, Pas
 
     private static string KeyOf(DomainSnapshot domain, string account) => $"{domain.Record.FirstId} {account.ToUpperInvariant()}";
 
-    private AccountQueries QueriesOf(DomainSnapshot domain) => new(link, domain.Record, domain.Ids!);
+    private AccountQueries QueriesOf(DomainSnapshot domain) => new(link, known, domain.Record, domain.Ids!);
 
     private async Task<T?> RefreshAsync<T>(Task<T?> asking, T? old, CancellationToken cancellation)
         where T : class

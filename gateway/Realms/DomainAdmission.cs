@@ -7,7 +7,8 @@ using Gateway.Users.Domains;
 namespace Gateway.Realms;
 
 /// <summary>The cluster's side of a join or an import: whether it can take a domain, and the record that results. Any thread.</summary>
-internal sealed class DomainAdmission(IControlPlane control, UserDirectory users, ClusterFormats formats, Keyring keyring)
+internal sealed class DomainAdmission(
+    IControlPlane control, UserDirectory users, ClusterFormats formats, Keyring keyring, DomainSlices slices)
 {
     private const int FormerMax = 100;
 
@@ -22,11 +23,13 @@ internal sealed class DomainAdmission(IControlPlane control, UserDirectory users
         }
     }
 
-    public async Task<DomainCheck> CheckFormatsAsync(CancellationToken cancellation)
+    public async Task<DomainCheck> CheckFormatsAsync(DomainRecord next, CancellationToken cancellation)
     {
         try
         {
-            await formats.RequireAsync(DomainRecord.Need, cancellation);
+            // The SID is not known yet.
+            var before = users.Domain.Newest?.Record;
+            await formats.RequireAsync(before?.Realm == next.Realm ? DomainRecord.Need : DomainRecord.ComputersNeed, cancellation);
             return DomainCheck.Ok("versions", "all gateways support domains");
         }
         catch (OperationException error)
@@ -58,19 +61,44 @@ internal sealed class DomainAdmission(IControlPlane control, UserDirectory users
         RequireNoOther(before, next);
         if (FormerOf(before?.Record, next).Count > FormerMax) throw OperationException.LimitExceeded(FormerMax, "earlier domains");
 
-        await formats.RequireAsync(DomainRecord.Need, cancellation);
+        await formats.RequireAsync(NeedOf(before?.Record, next), cancellation);
         if (next.Sid is not null) DomainCheck.Require(await CheckIdsAsync(next.Sid, cancellation));
     }
 
     /// <summary>It cannot be cancelled, because the domain may have the new keys already.</summary>
     public async Task WriteAsync(DomainRecord next, KeySet keys)
     {
-        await formats.RaiseAsync(control, DomainRecord.Need, CancellationToken.None);
+        await formats.RaiseAsync(control, NeedOf(users.Domain.Newest?.Record, next), CancellationToken.None);
         await users.Domain.ChangeAsync(before => Merge(before, next, keys), CancellationToken.None);
+        await slices.TryAssignAsync([]);
     }
+
+    /// <summary>Decides whether the computers of the domain count as everyone.</summary>
+    public async Task SetComputersAsync(bool areEveryone, CancellationToken cancellation)
+    {
+        if ((RequireDirectory(await users.Domain.ReadAsync(cancellation)).ComputersAreEveryone ?? true) == areEveryone) return;
+
+        await formats.RequireAsync(DomainRecord.ComputersNeed, cancellation);
+        await formats.RaiseAsync(control, DomainRecord.ComputersNeed, cancellation);
+        await users.Domain.ChangeAsync(now => RequireDirectory(now) with { ComputersAreEveryone = areEveryone }, cancellation);
+
+        static DomainRecord RequireDirectory(DomainSnapshot? now) => DomainSnapshot.RequireJoined(now) is { Sid: not null } domain
+            ? domain
+            : throw OperationException.Conflict("a plain realm has no accounts of computers");
+    }
+
+    // Joining the same domain again, as for new keys, changes nobody's access.
+    private static bool? ComputersOf(DomainRecord? before, DomainRecord next) =>
+        next.Sid is null ? null : before?.Sid == next.Sid ? before.ComputersAreEveryone : false;
+
+    private static FormatNeed NeedOf(DomainRecord? before, DomainRecord next) =>
+        ComputersOf(before, next) is null ? DomainRecord.Need : DomainRecord.ComputersNeed;
 
     private static List<DomainRange> FormerOf(DomainRecord? before, DomainRecord next) =>
         [.. (before?.ListRanges() ?? []).Where(range => range.Sid != next.Sid)];
+
+    private static IReadOnlyDictionary<uint, uint>? SlicesOf(DomainSnapshot? before, DomainRecord next) =>
+        before?.Record.ListRanges().FirstOrDefault(range => range.Sid == next.Sid)?.Slices;
 
     private DomainRecord Merge(DomainSnapshot? before, DomainRecord next, KeySet keys)
     {
@@ -79,7 +107,9 @@ internal sealed class DomainAdmission(IControlPlane control, UserDirectory users
         return keyring.With(next, keyring.Replace(same?.Keys, keys)) with
         {
             FirstId = next.Sid is null ? 0 : IdRanges.Choose(next.Sid, before?.Record),
+            Slices = SlicesOf(before, next),
             Former = FormerOf(before?.Record, next),
+            ComputersAreEveryone = ComputersOf(before?.Record, next),
             Blocked = same?.Blocked ?? [],
             BlockedNames = same?.BlockedNames ?? [],
 

@@ -90,7 +90,8 @@ internal sealed class DomainBlocks(KnownDomain known, CachedAccounts accounts, T
     // A deleted account still has its tickets, so what is remembered of it counts too.
     private async Task<DomainAccount?> FindAsync(string name, DomainRecord domain, CancellationToken cancellation)
     {
-        if (IdOf(name, domain) is { } id)
+        var named = Sid.TryParse(name, out var sid) ? (await known.ExtendAsync(domain.FindIds()!, [sid])).IdOf(sid) : IdOf(name, domain);
+        if (named is { } id)
             return await accounts.FindAsync([id], cancellation) is [var found] ? found : new DomainAccount($"{id}", id, IsGroup: false);
 
         var remembered = accounts.Recall(name);

@@ -52,11 +52,29 @@ internal sealed record DomainCheck(string Topic, CheckResult Result, string Text
                 : $"run: nasgate domain alias add {announced}; or announce another name: nasgate setting set name");
 
     /// <param name="pool">The value of rIDAvailablePool. Its lower half is the first RID that no controller has got yet.</param>
-    public static DomainCheck OfRids(long pool) => (pool & uint.MaxValue) is var next && next <= DomainIds.Count
-        ? Ok("ids", $"the domain has given out RIDs below {next}, and those below {DomainIds.Count} have ids")
-        : Warning(
-            "ids", $"the domain has given out RIDs below {next}, but only those below {DomainIds.Count} have ids",
-            "users with a higher RID cannot log on, and such groups can be named only in the Security tab");
+    public static DomainCheck OfRids(long pool, DomainRecord domain)
+    {
+        var next = pool & uint.MaxValue;
+        var given = $"the domain has given out RIDs below {next}";
+        if (domain.Slices is not { } slices)
+        {
+            return next <= DomainIds.Count ? Ok("ids", $"{given}, and they have ids") : Warning(
+                "ids", $"{given}, but only those below {DomainIds.Count} have ids",
+                "users with a higher RID cannot log on until all gateways are upgraded; see nasgate status");
+        }
+
+        if (slices.Count == DomainRange.SlicesMax)
+        {
+            return Warning(
+                "ids", $"{given}, and all {DomainRange.SlicesMax} further slices are in use",
+                "users outside the listed slices cannot log on, and such groups can be named only in the Security tab");
+        }
+
+        var moved = slices.Keys.Where(rid => rid < next && slices[rid] != IdRanges.OfSssd(domain.Sid!, rid)).Order().ToList();
+        return moved.Count == 0 ? Ok("ids", $"{given}, and they get ids") : Warning(
+            "ids", $"{given}, but the ids that SSSD prefers were taken for the slices from RID {string.Join(", ", moved)}",
+            "NFS clients may show these accounts as numbers, and must mount with Kerberos for them");
+    }
 
     public static async Task<DomainCheck> OfNameAsync(string name, CancellationToken cancellation) =>
         await DomainDns.ResolveAsync(name, cancellation) is { Length: > 0 } addresses

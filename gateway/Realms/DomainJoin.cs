@@ -16,7 +16,7 @@ internal sealed class DomainJoin(KnownDomain known, Controllers controllers, Key
     public async Task<List<DomainCheck>> CheckAsync(JoinTarget target, CancellationToken cancellation)
     {
         var domain = Plan(target, await known.ReadAsync(cancellation));
-        List<DomainCheck> checks = [DomainCheck.OfLibrary(), await admission.CheckFormatsAsync(cancellation)];
+        List<DomainCheck> checks = [DomainCheck.OfLibrary(), await admission.CheckFormatsAsync(domain, cancellation)];
         if (checks[0].Result == CheckResult.Problem) return checks;
 
         try

@@ -14,15 +14,19 @@ internal sealed class DomainParts : IAsyncDisposable
         var (known, controllers, keyring) = (users.Domain, new Controllers(time), new Keyring(users.Domain.Secrets, time));
         _link = new DirectoryLink(controllers, keyring, time);
         var accounts = new CachedAccounts(known, _link, new PasswordTickets(controllers, users.Tickets), time);
-        var admission = new DomainAdmission(control, users, formats, keyring);
+        Slices = new DomainSlices(control, users, formats, time);
+        Admission = new DomainAdmission(control, users, formats, keyring, Slices);
         known.Accounts = accounts;
-        Join = new DomainJoin(known, controllers, keyring, admission);
-        Import = new KeytabImport(known, controllers, keyring, admission);
+        known.AssignIds = Slices.TryAssignAsync;
+        Join = new DomainJoin(known, controllers, keyring, Admission);
+        Import = new KeytabImport(known, controllers, keyring, Admission);
         Aliases = new DomainAliases(known, controllers);
         Blocks = new DomainBlocks(known, accounts, time);
         Rotation = new KeyRotation(control, known, new PendingPassword(controllers, keyring).ApplyAsync, time);
         Health = new DomainHealth(known, new KeyTest(controllers, keyring), time);
     }
+
+    public DomainAdmission Admission { get; }
 
     public DomainJoin Join { get; }
 
@@ -31,6 +35,8 @@ internal sealed class DomainParts : IAsyncDisposable
     public DomainAliases Aliases { get; }
 
     public DomainBlocks Blocks { get; }
+
+    public DomainSlices Slices { get; }
 
     public KeyRotation Rotation { get; }
 

@@ -14,15 +14,28 @@ internal static class IdRanges
     /// <summary>The first id that SSSD gives with its default settings (sssd-ad(5), "ID mapping").</summary>
     public static uint OfSssd(string sid) => DomainIds.Count * (1 + (Murmur3(Encoding.ASCII.GetBytes(sid), 0xDEADBEEF) % Slices));
 
+    /// <summary>The same for a further slice, which SSSD names by the SID of its first RID.</summary>
+    public static uint OfSssd(string sid, uint firstRid) => OfSssd($"{sid}-{firstRid}");
+
     /// <summary>A domain gets the ids that it has had before, and never those of another one, whose files are still there.</summary>
     public static uint Choose(string sid, DomainRecord? before)
     {
         var used = before?.ListRanges() ?? [];
         if (used.FirstOrDefault(range => range.Sid == sid) is { } own) return own.FirstId;
 
-        var first = OfSssd(sid);
-        while (used.Any(range => range.FirstId == first)) first = (first % (Slices * DomainIds.Count)) + DomainIds.Count;
-        return first;
+        return FindFree(OfSssd(sid), used.SelectMany(range => range.ListTaken()).ToHashSet())
+            ?? throw OperationException.Conflict("earlier domains have all ranges of ids");
+    }
+
+    /// <summary>The wanted first id, or else the next one that is free, as SSSD resolves a collision. Null if all are taken.</summary>
+    public static uint? FindFree(uint first, IReadOnlySet<uint> taken)
+    {
+        for (var tried = 0; tried < Slices; tried++, first = (first % (Slices * DomainIds.Count)) + DomainIds.Count)
+        {
+            if (!taken.Contains(first)) return first;
+        }
+
+        return null;
     }
 
     private static uint Murmur3(ReadOnlySpan<byte> bytes, uint hash)

@@ -80,7 +80,7 @@ internal sealed class KeyTest(Controllers controllers, Keyring keyring)
             if (domain.Sid is null) return checks;
 
             using var ldap = await controller.BindAsync(tickets, limit);
-            if (await DomainSession.ReadRidPoolAsync(ldap, controller.Root, limit) is { } pool) checks.Add(OfRids(pool));
+            if (await DomainSession.ReadRidPoolAsync(ldap, controller.Root, limit) is { } pool) checks.Add(OfRids(pool, domain));
         }
         catch (KerberosException error) when (!Controllers.IsOutage(error))
         {

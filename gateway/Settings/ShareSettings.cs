@@ -31,6 +31,7 @@ internal static partial class ShareSettings
         ["notimemachine"] = share => share with { TimeMachine = false },
         ["guest"] = share => share with { Guest = true },
         ["guestwrite"] = share => share with { GuestWrite = true },
+        ["guestwriteonly"] = share => share with { GuestWriteOnly = true },
         ["peruser"] = share => share with { PerUser = true },
     };
 
@@ -78,7 +79,7 @@ internal static partial class ShareSettings
         share.Name.Equals(ComposedLetters.Compose(name), StringComparison.OrdinalIgnoreCase);
 
     public static AccessLevel GuestAccess(this ShareOptions share) =>
-        share.GuestWrite ? AccessLevel.Write : share.Guest ? AccessLevel.Read : AccessLevel.None;
+        share.GuestWrite || share.GuestWriteOnly ? AccessLevel.Write : share.Guest ? AccessLevel.Read : AccessLevel.None;
 
     public static ShareRules ToRules(this ShareOptions share) => new(share.ReadOnly, share.GuestAccess(), share.PerUser);
 
@@ -158,6 +159,7 @@ internal static partial class ShareSettings
         { Encrypt: true } when share.GuestAccess() != AccessLevel.None => "cannot require encryption and admit guests, who have no key",
         { PerUser: true } when share.GuestAccess() != AccessLevel.None => "has a folder for each user, so it cannot admit guests",
         { PerUser: true } when share.Directory.Trim('/').Length == 0 => "has a folder for each user, so it needs a directory of its own",
+        { GuestWriteOnly: true } and ({ Guest: true } or { GuestWrite: true }) => "cannot both let guests read and let them only write",
         { UserQuota: < 0 } => "has a negative quota",
         { UserQuota: > 0, PerUser: false } => "has a quota for each user, but no folder for each; for one limit, see nasgate quota set",
         _ => null,

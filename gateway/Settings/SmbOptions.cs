@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Gateway.Smb;
 using Gateway.Sockets;
 
@@ -97,6 +98,11 @@ internal sealed record ShareOptions
 
     /// <summary>They may also write.</summary>
     public bool GuestWrite { get; init; }
+
+    /// <summary>Clients without a password may add files, and neither read nor change others.</summary>
+    /// <remarks>Written only if it is set, because earlier versions refuse unknown fields.</remarks>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool GuestWriteOnly { get; init; }
 
     /// <summary>Each user gets a private subdirectory, and sees only that.</summary>
     public bool PerUser { get; init; }

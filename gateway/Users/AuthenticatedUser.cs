@@ -56,6 +56,9 @@ internal sealed record AuthenticatedUser
     /// <inheritdoc cref="Caller.ManagesPermissions"/>
     public bool ManagesPermissions { get; init; }
 
+    /// <inheritdoc cref="Caller.MustBeNamed"/>
+    public bool MustBeNamed { get; init; }
+
     /// <summary>The stored secret at the time of the logon. It shows whether the password has been changed since.</summary>
     public ReadOnlyMemory<byte> Secret { get; init; }
 
@@ -69,6 +72,7 @@ internal sealed record AuthenticatedUser
     {
         OtherSids = OtherSids.Count == 0 ? null : [.. OtherSids.Select(sid => sid.ToBytes())],
         ManagesPermissions = ManagesPermissions,
+        MustBeNamed = MustBeNamed,
     };
 
     /// <summary>Returns the same object if it has these groups, in whatever order.</summary>
@@ -76,4 +80,8 @@ internal sealed record AuthenticatedUser
         gid == Gid && Groups.Append(Gid).ToHashSet().SetEquals(groups.Append(gid)) && OtherSids.ToHashSet().SetEquals(otherSids)
             ? this
             : this with { Gid = gid, Groups = groups, OtherSids = otherSids };
+
+    /// <summary>The same, with a gid in place of each SID that has one.</summary>
+    public AuthenticatedUser WithGroups(uint gid, IReadOnlyList<uint> groups, IReadOnlyList<Sid> sids, DomainIds ids) =>
+        WithGroups(gid, [.. groups.Union(sids.Select(ids.IdOf).OfType<uint>())], [.. sids.Where(sid => ids.IdOf(sid) is null)]);
 }

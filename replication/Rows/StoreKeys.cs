@@ -57,6 +57,9 @@ internal static class StoreKeys
     /// <summary>Followed by the inverted second (8): a moment of the history.</summary>
     public static ReadOnlySpan<byte> Moment => [Prefix, (byte)'t'];
 
+    /// <summary>Exists while the history is shorter than its window, because space was low.</summary>
+    public static ReadOnlySpan<byte> HistoryShortened => [Prefix, (byte)'w'];
+
     /// <summary>Followed by epoch (8) and number (4): the nodes of a tray.</summary>
     public static ReadOnlySpan<byte> Tray => [Prefix, (byte)'y'];
 

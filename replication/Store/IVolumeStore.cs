@@ -181,5 +181,7 @@ public abstract class MutationContext : IRowReader
     /// To be called when the slice has lost its last reference. The nodes delete it once this mutation is durable and the history does not
     /// need it any longer.
     /// </summary>
-    public abstract void Discard(SliceRef slice);
+    /// <param name="slice">The slice.</param>
+    /// <param name="isInWindow">False if no view by time shows it. It then stays only for a snapshot.</param>
+    public abstract void Discard(SliceRef slice, bool isInWindow = true);
 }

@@ -16,6 +16,7 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
 
     /// <summary>Null after a snapshot has changed.</summary>
     private SnapshotTable? _snapshots;
+    private SliceId? _highestMark;
 
     public override ulong Epoch => epoch;
 
@@ -72,6 +73,8 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
         _batch.Released = _batch.Released.Plus(new ReleasedBytes(Window: 0, Discarded: slice.Length));
     }
 
+    protected override SliceId FindHighestMark() => _highestMark ??= base.FindHighestMark();
+
     protected override void CountDead(SliceId slice, uint death, int bytes)
     {
         _snapshots ??= SnapshotTable.Read(this);
@@ -80,7 +83,7 @@ internal sealed class SequencerContext(IRowStore rows, Overlay overlay, MomentCl
 
     private void Change(RowChange change, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
-        if (Snapshot.IsKey(key)) _snapshots = null;
+        if (Snapshot.IsKey(key)) (_snapshots, _highestMark) = (null, null);
         overlay.Set(_batch, _batch.Add(change, key, value));
     }
 }

@@ -85,7 +85,7 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
         PutRow(key, live);
     }
 
-    public sealed override void Discard(SliceRef slice)
+    public sealed override void Discard(SliceRef slice, bool isInWindow = true)
     {
         Span<byte> key = stackalloc byte[SystemRows.LiveSliceKeyBytes];
         SystemRows.WriteLiveSliceKey(slice.Id, key);
@@ -93,7 +93,7 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
         if (SystemRows.TryReadDeath(value, out var death)) CountDead(slice.Id, death, -slice.Length);
 
         // What was never visible is not in the history.
-        if (_isSystem || !moments.HasHistory || _new.Contains(slice.Id))
+        if (_isSystem || !moments.HasHistory || _new.Contains(slice.Id) || !isInWindow && slice.Id >= FindHighestMark())
         {
             DeleteRow(key);
             Free(slice);
@@ -122,6 +122,9 @@ internal abstract class StoreContext(MomentClock moments) : MutationContext
 
     /// <summary>The nodes may delete the slice once this mutation is durable.</summary>
     protected abstract void Free(SliceRef slice);
+
+    /// <inheritdoc cref="SnapshotMarks.FindHighest"/>
+    protected virtual SliceId FindHighestMark() => SnapshotMarks.FindHighest(this);
 
     /// <summary>The slice has entered the history, or has left it if the bytes are negative.</summary>
     protected virtual void CountDead(SliceId slice, uint death, int bytes)

@@ -85,6 +85,9 @@ internal sealed class LabDomain : IDisposable
         return _directory["files.keytab"];
     }
 
+    /// <param name="kind">"user" or "group".</param>
+    public void Add(string kind, string name, uint rid) => Run("add", kind, name, $"{rid}");
+
     /// <summary>Runs samba-tool, or kadmin.local.</summary>
     public string Administer(params string[] arguments) => Run(["admin", .. arguments]);
 

@@ -6,6 +6,7 @@
 #   domain.sh DIR serve                 runs until it is killed
 #   domain.sh DIR kinit USER            writes the ticket cache DIR/USER.cc; works on any client
 #   domain.sh DIR admin ARGUMENT...     samba-tool, or kadmin.local
+#   domain.sh DIR add CLASS NAME RID    adds a user or group with that RID to Active Directory
 #   domain.sh DIR keytab                gives files.corp.test new keys in DIR/files.keytab, for `nasgate domain keytab import`
 #
 # Clients use DIR/krb5.conf and DIR/resolv.conf; the machine ws1.corp.test has DIR/ws1.keytab. Administrator, ann and bob have the password
@@ -65,6 +66,7 @@ in_directory() {
 import os, secrets, sys
 import samba.dckeytab
 from samba.auth import system_session
+from samba.dcerpc.security import dom_sid
 from samba.ndr import ndr_pack
 from samba.net import Net
 from samba.param import LoadParm
@@ -121,12 +123,20 @@ kinit() { command kinit -c "FILE:$dir/$1.cc" "$1" <<<"$PASSWORD" >/dev/null; }
 
 admin() { if is_ad; then samba-tool "$@" -s "$dir/ad/etc/smb.conf"; else kadmin.local "$@"; fi; }
 
+add() {
+  in_directory "
+db.add({'dn': 'CN=$2,CN=Users,DC=corp,DC=test', 'objectClass': '$1', 'sAMAccountName': '$2',
+        'objectSid': ndr_pack(dom_sid(f'{db.get_domain_sid()}-$3'))}, ['relax:0'])
+if '$1' == 'user':
+    db.setpassword('sAMAccountName=$2', os.environ['PASSWORD'])"
+}
+
 keytab() {
   rm -f "$dir/files.keytab"
   if is_ad; then in_directory "computer('files', 'cifs', 'nfs')"; else admin ktadd -k "$dir/files.keytab" {cifs,nfs}/files.corp.test; fi
 }
 
 case ${2:-} in
-  create | serve | kinit | admin | keytab) "${@:2}" ;;
-  *) sed -n '2,12s/^# \?//p' "$0" >&2; exit 2 ;;
+  create | serve | kinit | admin | add | keytab) "${@:2}" ;;
+  *) sed -n '2,13s/^# \?//p' "$0" >&2; exit 2 ;;
 esac

@@ -81,7 +81,7 @@ const joinCommand = ({ domain, name, servers, ou, replace }: Values, more: Recor
 const finish = (values: Values, checks: Check[]) =>
   action({
     title: `Join ${values.domain}`,
-    intro: "All users and computers of the domain will get the access that everyone has. By default, everyone may read the first share.",
+    intro: "All users of the domain will get the access that everyone has. By default, everyone may read the first share.",
     details: <Checks of={checks} />,
     verb: "Join",
     fields: credentials,

@@ -51,6 +51,7 @@ function Changes({ of }: { of: Difference }) {
         </ul>
       )}
       <Permissions total={of.permissions ?? 0} paths={(of.permissionPaths ?? []).slice(0, pathsMax)} />
+      {!!of.skipped && <p>Skipped, because they are excluded from the history: {number(of.skipped)}.</p>}
       {of.splitFiles > 0 && <p>Hard links to names outside this path are broken for {count(of.splitFiles, "file")}.</p>}
     </>
   );

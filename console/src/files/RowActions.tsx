@@ -115,13 +115,15 @@ export function move(volume: string, chosen: Chosen[], destination: string) {
   });
 }
 
+export const restoreHint = "You can restore it under Snapshots, unless its folder is excluded from the history.";
+
 export function remove({ name: volume, history }: Volume, chosen: Chosen[]) {
   const { run, details } = batchOf(chosen);
   const folders = chosen.filter((one) => one.isFolder).length;
   const contents = folders === 0 ? "" : `Everything in ${folders === 1 ? "the folder" : `the ${number(folders)} folders`} is deleted too. `;
   return action({
     title: `Delete ${subjectOf(chosen)}`,
-    intro: contents + (history ? "You can restore it under Snapshots." : "This cannot be undone."),
+    intro: contents + (history ? restoreHint : "This cannot be undone."),
     details: withWarning(volume, chosen, details),
     verb: "Delete",
     grave: true,

@@ -7,7 +7,7 @@ import { Card, Failure } from "../ui/parts";
 import { Table } from "../ui/Table";
 import type { Upload } from "./pieces";
 import { dismiss, exists, retry, uploadQueue } from "./queue";
-import { Some } from "./RowActions";
+import { restoreHint, Some } from "./RowActions";
 
 const failuresMax = 20;
 
@@ -15,7 +15,7 @@ const replace = (volumes: Api["VolumeReport"][], some: Upload[]) =>
   action({
     title: `Replace ${count(some.length, "file")}`,
     intro: some.every((one) => volumes.find(({ name }) => name === one.volume)?.history)
-      ? "This overwrites their content. You can restore it under Snapshots."
+      ? `This overwrites their content. ${restoreHint}`
       : "This overwrites their content, and cannot be undone.",
     details: <Some paths={some.map((one) => one.path)} />,
     verb: "Replace",

@@ -19,6 +19,22 @@ export const rotate = action({
   run: async () => findings(await ask("POST domain/rotation")),
 });
 
+const computers = ({ computersAreEveryone }: Report) =>
+  action({
+    title: "Access of computers",
+    intro: "Whoever administers a computer of the domain can act as its account.",
+    verb: "Save",
+    fields: {
+      rule: {
+        label: "Computers get",
+        value: computersAreEveryone === false ? "named" : "everyone",
+        choices: Object.entries({ named: "Only what names them or their groups", everyone: "Also what everyone may" }),
+      },
+    },
+    command: ({ rule }) => command("domain computers", [rule]),
+    run: ({ rule }) => ask("PUT domain/computers", { areEveryone: rule === "everyone" }),
+  });
+
 const leave = ({ realm }: Report) =>
   action({
     title: `Leave ${realm}`,
@@ -54,6 +70,7 @@ function Status({ of }: { of: Report }) {
           Domain: ({ realm, shortName }) => (shortName ? `${realm} (${shortName})` : realm),
           Account: (one) => one.account,
           "First id": (one) => one.firstId,
+          Computers: (one) => one.sid && (one.computersAreEveryone === false ? "must be named" : "count as everyone"),
           "Keys changed": (one) => one.keysChanged && when(one.keysChanged),
         }}
       />
@@ -87,6 +104,7 @@ export function Domain() {
       ) : (
         <Do needs="administrator" label="Import keytab" action={importKeytab} />
       )}
+      {isMember && domain.sid && <Do needs="administrator" label="Computers" action={computers(domain)} />}
       {isMember && <Do needs="administrator" label="Leave" action={leave(domain)} />}
     </>
   );

@@ -33,7 +33,8 @@ type Switch = (typeof switches)[number][0];
 
 export const optionsOf = (share: Record<Switch, unknown> & Partial<Omit<Share, Switch>>) => [
   ...switches.filter(([name, usual]) => Boolean(share[name]) !== usual).map(([, , , option]) => option),
-  ...[share.guest && "guest", share.guestWrite && "guestwrite", share.perUser && "peruser"].flatMap((option) => option || []),
+  ...[share.guest && "guest", share.guestWrite && "guestwrite", share.guestWriteOnly && "guestwriteonly"].flatMap((one) => one || []),
+  ...(share.perUser ? ["peruser"] : []),
   ...(share.userQuota ? [`quota=${exactSize(share.userQuota)}`] : []),
   ...(share.hide ?? []).map((pattern) => `hide=${pattern}`),
 ];
@@ -42,6 +43,7 @@ const optionWords = new Map<string, string>([
   ...switches.map(([, , , option, words]) => [option, words] as const),
   ["guest", "guests read"],
   ["guestwrite", "guests read and write"],
+  ["guestwriteonly", "guests only add files"],
   ["peruser", "a folder for each person"],
 ]);
 
@@ -59,13 +61,17 @@ const flagsOf = (values: Record<Switch | "hide", string>) => ({
   hide: values.hide.split("/").filter(Boolean),
 });
 
-const guestsOf = (share: Share) => (share.guestWrite ? "write" : share.guest ? "read" : "none");
-const guestFlags = (guests: string) => ({ guest: guests === "read", guestWrite: guests === "write" });
+const guestsOf = (share: Share) => (share.guestWriteOnly ? "write-only" : share.guestWrite ? "write" : share.guest ? "read" : "none");
+const guestFlags = (guests: string) => ({
+  guest: guests === "read",
+  guestWrite: guests === "write",
+  ...(guests === "write-only" && { guestWriteOnly: true }),
+});
 
 const guestsField = (value: string, shown: FieldForm["shown"]): FieldForm => ({
   label: "Guests",
   value,
-  choices: Object.entries({ none: "No access", read: "Read only", write: "Read and write" }),
+  choices: Object.entries({ none: "No access", read: "Read only", write: "Read and write", "write-only": "Only add files (for scanners)" }),
   hint: "Devices that log on without a password, such as media players and scanners.",
   shown,
 });
@@ -187,10 +193,11 @@ export const editShare = (cluster: Cluster, old: Share) =>
     },
     async run({ volume, directory, comment, guests, quota, withoutUndo, ...rest }) {
       const isForGuests = guests !== guestsOf(old);
-      const share = { volume, directory, comment, ...flagsOf(rest), userQuota: bytesOf(quota), ...(isForGuests && guestFlags(guests)) };
-      if (!isForGuests || !directory) return review(await ask<Change>(url`PATCH shares/${old.name}`, changed<object>(share, old)));
+      const options = changed<object>({ volume, directory, comment, ...flagsOf(rest), userQuota: bytesOf(quota) }, old);
+      const share = { ...options, ...(isForGuests && guestFlags(guests)) };
+      if (!isForGuests || !directory) return review(await ask<Change>(url`PATCH shares/${old.name}`, share));
 
-      const update = { share: changed<object>(share, old), guests, withoutUndo: !!withoutUndo };
+      const update = { share, guests: guests === "write-only" ? "write" : guests, withoutUndo: !!withoutUndo };
       const done = await ask<Api["ShareUpdated"]>(url`PATCH volumes/${volume}/shares/${old.name}`, update);
       return result(volume, done.permissions, done, old.name);
     },

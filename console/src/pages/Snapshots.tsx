@@ -7,6 +7,7 @@ import { Do } from "../ui/Dialog";
 import { action } from "../ui/Form";
 import { Card } from "../ui/parts";
 import { Table } from "../ui/Table";
+import { Exclusions } from "./Exclusions";
 import { Timeline } from "./Timeline";
 
 const take = (volume: string) =>
@@ -103,6 +104,7 @@ export function Snapshots({ volume }: PageProps) {
           )}
         />
       </Card>
+      {history && <Exclusions volume={name} />}
     </>
   );
 }

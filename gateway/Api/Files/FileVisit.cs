@@ -124,10 +124,9 @@ internal sealed record FileVisit(FileTree Tree, Caller Caller, CancellationToken
     private static bool IsPrivate(in InodeAttributes directory) =>
         directory.Uid != 0 && (directory.Mode & PosixInheritance.SharedWrite) == 0;
 
-    private static Caller? UserOf(ApiCall call) => call.Identity.Kind == IdentityKind.Person
-        ? call.Identity.FindDomainUser()?.ToCaller()
-            ?? call.Gateway.Users.Known.Newest.Users.GetValueOrDefault(call.Identity.Name)?.ToCaller()
-        : null;
+    private static Caller? UserOf(ApiCall call) => call.Identity.Kind != IdentityKind.Person ? null
+        : call.Identity.FindDomainUser() is { } user ? call.Gateway.Users.Domain.Newest?.ApplyTo(user).ToCaller()
+        : call.Gateway.Users.Known.Newest.Users.GetValueOrDefault(call.Identity.Name)?.ToCaller();
 
     private static ReadOnlyMemory<byte>[] Split(string path)
     {

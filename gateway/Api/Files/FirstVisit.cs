@@ -12,6 +12,7 @@ internal static class FirstVisit
     {
         if (call.Identity.FindDomainUser() is not { } user || SharedFolders.OwnName(call) is not { } name) return;
 
+        user = call.Gateway.Users.Domain.Newest!.ApplyTo(user);
         foreach (var share in SharedFolders.SharesOf(call, volume).Where(share => share.PerUser))
         {
             var root = await RootWalk.FindAsync(tree, PathNames.Split(share.Directory), call.Aborted);

@@ -7,6 +7,8 @@ namespace Gateway.Api.Resources;
 
 internal sealed record NewBlock(string Name);
 
+internal sealed record ComputerChoice(bool AreEveryone);
+
 /// <summary>The cluster's membership in a domain.</summary>
 internal static class DomainRoutes
 {
@@ -31,6 +33,9 @@ internal static class DomainRoutes
         new Route("POST domain/aliases", Role.Administrator, "domain alias add", "Add or remove a further name of the cluster")
             .Answers<AliasChange, DomainReport>((call, asked) =>
                 About(call, asked.Remove ? "remove" : "add", asked.Name, "by", asked.User).ChangeAliasAsync(asked, call.Aborted)),
+        new Route("PUT domain/computers", Role.Administrator, "domain computers", "Choose whether computers count as everyone")
+            .Answers<ComputerChoice, DomainReport>((call, asked) =>
+                About(call, asked.AreEveryone ? "everyone" : "named").SetComputersAsync(asked.AreEveryone, call.Aborted)),
         new Route("POST domain/blocked", Role.Administrator, "domain block", "Refuse a user or group of the domain")
             .Answers<NewBlock, DomainReport>((call, asked) => About(call, asked.Name).BlockAsync(asked.Name, call.Aborted)),
         new Route("DELETE domain/blocked?name", Role.Administrator, "domain unblock", "Admit a blocked user or group again")

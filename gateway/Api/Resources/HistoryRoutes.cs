@@ -17,6 +17,12 @@ internal static class HistoryRoutes
             .Does<Window>(EnableAsync),
         new Route("DELETE volumes/{volume}/history", Role.Administrator, "history off", "Disable history and free its space")
             .Does(call => call.Operations.History.SetAsync(call["volume"], null, call.Aborted)),
+        new Route("GET volumes/{volume}/exclusions", Role.Viewer, "history", "List the directories whose new files have no history")
+            .Answers(ListExcludedAsync),
+        new Route("PUT volumes/{volume}/exclusions?path", Role.Administrator, "history exclude", "Keep a directory out of the history")
+            .Does(call => call.Operations.History.Exclusions.SetAsync(call["volume"], call["path"], excludes: true, call.Aborted)),
+        new Route("DELETE volumes/{volume}/exclusions?path", Role.Administrator, "history include", "Keep a directory's history again")
+            .Does(call => call.Operations.History.Exclusions.SetAsync(call["volume"], call["path"], excludes: false, call.Aborted)),
         new Route("GET volumes/{volume}/snapshots", Role.Viewer, "snapshot list", "List the snapshots, oldest first")
             .Answers(call => call.Operations.Snapshots.ListAsync(call["volume"], call.Aborted)),
         new Route("PUT volumes/{volume}/snapshots/{name}", Role.Operator, "snapshot add", "Take a snapshot")
@@ -39,6 +45,13 @@ internal static class HistoryRoutes
         window.Seconds > 0 && window.Seconds <= TreeHistory.WindowMax.TotalSeconds
             ? call.Operations.History.SetAsync(call["volume"], TimeSpan.FromSeconds(window.Seconds), call.Aborted)
             : throw ApiException.Invalid($"the retention must be from 1 second to {TreeHistory.WindowMax.Days} days");
+
+    private static async Task<ExclusionList> ListExcludedAsync(ApiCall call)
+    {
+        var (volume, mask) = (call.RequireServedVolume(), new PathMask(call));
+        var paths = await call.Operations.History.Exclusions.ListAsync(volume, call.Aborted);
+        return new([.. paths.Select(path => new Exclusion(mask.Apply(volume, path)))]);
+    }
 
     private static Task<ScheduleReport> GetScheduleAsync(ApiCall call) =>
         call.Operations.Snapshots.GetScheduleAsync(call["volume"], call.Aborted);

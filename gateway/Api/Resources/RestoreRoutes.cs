@@ -65,7 +65,7 @@ internal static class RestoreRoutes
             DateTimeOffset.FromUnixTimeSeconds(done.Second), done.Replaces, changes.CountOf(RestoreChange.Added),
             changes.CountOf(RestoreChange.Changed), changes.CountOf(RestoreChange.Removed), changes.SplitFiles, [.. paths],
             changes.CountOf(RestoreChange.Moved), changes.Permissions,
-            [.. changes.PermissionPaths.Select(path => mask.Apply(call["volume"], path)).Distinct()]);
+            [.. changes.PermissionPaths.Select(path => mask.Apply(call["volume"], path)).Distinct()], changes.Skipped);
     }
 }
 
@@ -87,8 +87,9 @@ internal sealed record Restored(long Files, DateTimeOffset At, DateTimeOffset Un
 /// <param name="Moved">Directories that move back. What is in them does not count.</param>
 /// <param name="Permissions">Files and directories that get an earlier owner, group, mode or ACL.</param>
 /// <param name="PermissionPaths">The first hundred of those.</param>
+/// <param name="Skipped">Names that are left as they are, because of files without history.</param>
 internal sealed record RestoreDifference(
     DateTimeOffset At, bool Replaces, long Added, long Changed, long Removed, long SplitFiles, IReadOnlyList<RestoredPath> Paths,
-    long Moved = 0, long Permissions = 0, IReadOnlyList<string>? PermissionPaths = null);
+    long Moved = 0, long Permissions = 0, IReadOnlyList<string>? PermissionPaths = null, long Skipped = 0);
 
 internal sealed record RestoredPath(RestoreChange Change, string Path);

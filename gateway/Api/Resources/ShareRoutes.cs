@@ -66,7 +66,14 @@ internal static class ShareRoutes
     private static string Describe(ShareOptions share) => $"{share.Volume}:/{share.Directory} {ShareSettings.OptionsOf(share)}".TrimEnd();
 
     private static async Task<Func<ShareOptions, ShareOptions>> ReadPatchAsync(ApiCall call) =>
-        new SharingPatch<ShareOptions>(await call.ReadAsync<JsonElement>()).ApplyTo;
+        ReadPatch(await call.ReadAsync<JsonElement>());
+
+    // A program that knows only the two earlier fields can still lock guests out.
+    private static Func<ShareOptions, ShareOptions> ReadPatch(JsonElement body)
+    {
+        var patch = new SharingPatch<ShareOptions>(body);
+        return patch.Names("guestWrite") ? share => patch.ApplyTo(share with { GuestWriteOnly = false }) : patch.ApplyTo;
+    }
 
     private static async Task<SharingChange<ShareOptions>> AddAsync(ApiCall call, ShareOptions share)
     {
@@ -98,7 +105,7 @@ internal static class ShareRoutes
     {
         var body = await call.ReadAsync<JsonElement>();
         var update = new SharingPatch<ShareUpdate>(body).ApplyTo(new ShareUpdate());
-        return (update, update.Share is null ? share => share : new SharingPatch<ShareOptions>(body.GetProperty("share")).ApplyTo);
+        return (update, update.Share is null ? share => share : ReadPatch(body.GetProperty("share")));
     }
 
     private static async Task<AccessPreview> PreviewAsync(ApiCall call)

@@ -26,10 +26,18 @@ internal sealed class SharingPatch<T>
         }
     }
 
+    public bool Names(string field) => _names.Contains(field);
+
     public T ApplyTo(T record)
     {
-        var fields = JsonSerializer.SerializeToNode(record, ApiJson.Options)!;
-        foreach (var name in _names) fields[name] = _values[name]?.DeepClone();
+        var fields = JsonSerializer.SerializeToNode(record, ApiJson.Options)!.AsObject();
+        foreach (var name in _names)
+        {
+            // Some fields are not written while they have their default.
+            if (_values[name] is { } value) fields[name] = value.DeepClone();
+            else fields.Remove(name);
+        }
+
         return fields.Deserialize<T>(ApiJson.Options)!;
     }
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
+using Gateway.Cli.Files;
 using Gateway.Cli.Printing;
 using Gateway.Operations;
 using Gateway.Realms;
@@ -15,6 +16,10 @@ internal sealed class DomainCommands(Verbs verbs)
     private readonly Argument<string> _account = Verbs.Argument("NAME", "a user or group of the domain, or its id or SID");
     private readonly Option<bool> _yes = Verbs.Option<bool>("--yes", "do not ask for confirmation");
 
+    private readonly Argument<string> _rule = Verbs
+        .Argument("RULE", "named: they get only what names them or their groups; everyone: also what everyone may")
+        .AcceptOnlyFromAmong("named", "everyone");
+
     public Command Domain() => new("domain", "Join Active Directory or a Kerberos realm")
     {
         _joining.Join(),
@@ -24,6 +29,7 @@ internal sealed class DomainCommands(Verbs verbs)
         _joining.Alias(),
         verbs.Make("block", "Refuse a user or group at once, even with a valid ticket", [_account, verbs.Json], BlockAsync),
         verbs.Make("unblock", "Admit a blocked user or group again", [_account, verbs.Json], UnblockAsync),
+        verbs.Make("computers", "Choose whether accounts of computers count as everyone", [_rule, _yes, verbs.Json], SetComputersAsync),
         new KeytabCommand(verbs).Keytab(),
         DomainAccountCommands.Find(verbs), DomainAccountCommands.Role(verbs),
     };
@@ -53,6 +59,16 @@ internal sealed class DomainCommands(Verbs verbs)
 
         var left = await run.AskAsync<DomainReport>($"DELETE domain?confirmed={isConfirmed}");
         run.Report(left, $"Left {left.Realm}. Delete the account of {left.Names[0]} there, so that clients stop getting tickets for it.");
+    }
+
+    private async Task SetComputersAsync(Invocation run)
+    {
+        var areEveryone = run.Get(_rule) == "everyone";
+        if (areEveryone && AccessConsent.MayAsk(run, run.Get(_yes)))
+            AccessConsent.Tell(["Root and the services of every computer in the domain will get what everyone may."], asks: true);
+
+        var domain = await run.AskAsync<DomainReport>($"PUT domain/computers", new ComputerChoice(areEveryone));
+        run.Report(domain, $"Computers {DomainText.OfComputers(domain)}.");
     }
 
     private async Task BlockAsync(Invocation run)

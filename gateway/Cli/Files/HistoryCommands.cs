@@ -4,6 +4,7 @@ using Gateway.Api.Resources;
 using Gateway.Cli.Calls;
 using Gateway.Cli.Printing;
 using Gateway.FileSystem.Trees;
+using Gateway.Operations;
 using Gateway.Settings;
 using Spectre.Console;
 
@@ -15,19 +16,38 @@ internal sealed class HistoryCommands(Verbs verbs)
     private readonly Option<TimeSpan?> _keep =
         ValueOptions.Duration("--keep", "retention, such as 12h, 4w or 1y; if omitted, the current one, or 7d");
 
-    public Command History() =>
-        verbs.MakeWithDefault("history", "Show how much history each volume keeps", "show", [verbs.Json], ShowAsync, On(), Off());
+    private readonly Argument<string> _path = new("PATH") { Description = "a directory, from the root of the volume" };
+
+    public Command History() => verbs.MakeWithDefault(
+        "history", "Show how much history each volume keeps", "show", [verbs.Json], ShowAsync, On(), Off(), Exclude(), Include());
 
     private static async Task ShowAsync(Invocation run)
     {
         var volumes = await Reports.ListVolumesAsync(run);
+        var excluded = new Dictionary<string, IReadOnlyList<string>>();
+        foreach (var volume in volumes.Select(volume => volume.ForText))
+            excluded[volume.Name] = volume.History is null || run.IsJson ? [] : await ListExcludedAsync(run, volume.Name);
+
         run.Show(volumes.Select(volume => volume.ForJson).ToList(), console =>
         {
-            foreach (var volume in volumes) Write(console, volume.ForText);
+            foreach (var volume in volumes) Write(console, volume.ForText, excluded[volume.ForText.Name]);
         });
     }
 
-    private static void Write(IAnsiConsole console, VolumeReport volume)
+    private static async Task<IReadOnlyList<string>> ListExcludedAsync(Invocation run, string volume)
+    {
+        try
+        {
+            return [.. (await run.AskAsync<ExclusionList>($"GET volumes/{volume}/exclusions")).Items.Select(one => one.Path)];
+        }
+        catch (OperationException error) when (error.Code == ErrorCode.Unsupported)
+        {
+            // A gateway of an earlier version has none.
+            return [];
+        }
+    }
+
+    private static void Write(IAnsiConsole console, VolumeReport volume, IReadOnlyList<string> excluded)
     {
         if (volume.History is not { } history)
         {
@@ -40,6 +60,7 @@ internal sealed class HistoryCommands(Verbs verbs)
         console.Print(
             $"{volume.Name}: every second since {history.Since:u}, for {kept}; {StatusTables.Size(history.Bytes)} used only by history");
         if (history.IsShortened) console.Print($"  [yellow]shorter than {kept}[/], because the nodes were nearly full");
+        foreach (var path in excluded) console.Print($"  excluded: {PlainText.Of(path)}");
     }
 
     private Command On() =>
@@ -58,6 +79,27 @@ internal sealed class HistoryCommands(Verbs verbs)
         string[] removed = before > kept ? [$"removed: history between {text} and {DurationText.Format(before.Value)} ago"] : [];
         run.Report(window, [$"{run.Volume}: every second is kept for {text}. Earlier versions: ls .snapshots", .. removed]);
     }
+
+    private Command Exclude() =>
+        verbs.Make("exclude", "Keep the new files of a directory out of the history", [_path, verbs.Volume, verbs.Json], async run =>
+        {
+            var path = run.Get(_path);
+            await run.SendAsync($"PUT volumes/{run.Volume}/exclusions?path={path}");
+            run.Report(
+                new { Done = true },
+                [
+                    $"{run.Volume}: files that are created in {PlainText.Of(path)} from now on have no history.",
+                    "Those that exist keep theirs. Snapshots still hold all files, and their space.",
+                    $"Undo: {run.FormatVolumeCommand($"history include {ShellWord.Quote(path)}")}",
+                ]);
+        });
+
+    private Command Include() =>
+        verbs.Make("include", "Keep the history of an excluded directory again", [_path, verbs.Volume, verbs.Json], async run =>
+        {
+            await run.SendAsync($"DELETE volumes/{run.Volume}/exclusions?path={run.Get(_path)}");
+            run.Report(new { Done = true }, $"{run.Volume}: the files in {PlainText.Of(run.Get(_path))} have a history from now on.");
+        });
 
     private Command Off() => verbs.Make("off", "Disable history and free its space", [verbs.Volume, verbs.Json], async run =>
     {

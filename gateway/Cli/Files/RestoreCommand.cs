@@ -42,6 +42,12 @@ internal sealed class RestoreCommand(Verbs verbs)
         yield return Text($"{lead}: {difference.Added:N0} added, {difference.Changed:N0} changed, {difference.Removed:N0} removed{moved}.");
         if (difference.SplitFiles > 0)
             yield return Text($"Files that are detached from their hard links outside the path: {difference.SplitFiles:N0}.");
+        if (difference.Skipped > 0)
+        {
+            yield return Text($"Skipped, because they are excluded from the history: {difference.Skipped:N0}.");
+            yield return "To get such a file from a snapshot, use --to, or run 'nasgate history include' first.";
+        }
+
         if (difference is not { Permissions: > 0, PermissionPaths: { } paths }) yield break;
 
         yield return $"Owner, group, mode or ACL are reverted for {CountText.Format(difference.Permissions, "path")}:";
@@ -66,6 +72,12 @@ internal sealed class RestoreCommand(Verbs verbs)
         var (path, began) = (restore.Path, TimeProvider.System.GetTimestamp());
         var done = await run.AskAsync<Restored>($"POST volumes/{run.Volume}/restore", restore);
         var seconds = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
+        if (done is { Files: 0, Difference: { Skipped: > 0, Added: 0, Changed: 0, Removed: 0, Moved: 0 } none })
+        {
+            run.Report(done, [.. Summarize(none, "Nothing was restored")]);
+            return;
+        }
+
         var what = restore.To is null ? $"Restored {path}" : $"Restored {path} to {restore.To}";
         List<string> lines = [Text($"{what} as of {done.At:u} ({CountText.Format(done.Files, "file")}, {seconds:0.0} s).")];
         if (restore.To is null)

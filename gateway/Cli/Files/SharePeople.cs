@@ -14,11 +14,13 @@ namespace Gateway.Cli.Files;
 /// <summary>The part of <c>share add</c> and <c>share set</c> that says who may use the share.</summary>
 internal sealed class SharePeople
 {
+    private const string WriteOnly = "write-only";
+
     private readonly PeopleOptions _people = new();
 
     private readonly Option<string> _guests =
-        Verbs.Option<string>("--guests", "what clients without a password may do: none, read or write", "ACCESS")
-            .AcceptOnlyFromAmong("none", "read", "write");
+        Verbs.Option<string>("--guests", "what clients without a password may do: none, read, write or write-only", "ACCESS")
+            .AcceptOnlyFromAmong("none", "read", "write", WriteOnly);
 
     private readonly Option<bool> _timeMachine = Verbs.Option<bool>("--time-machine", "give each user a private folder for backups");
 
@@ -38,9 +40,10 @@ internal sealed class SharePeople
         try
         {
             var report = await PermissionWait.ReadAsync(run, share.Volume, share.Directory);
+            string[] limit = share.GuestWriteOnly ? ["guests only add files, and can neither read nor change others"] : [];
             return share.PerUser
                 ? [$"a private folder for: {string.Join(", ", report.Entries.Where(one => one.Access > 0).Select(one => one.Name))}"]
-                : PermissionText.ListPeople(report);
+                : [.. PermissionText.ListPeople(report), .. limit];
         }
         catch (Exception error) when (Failure.IsOfCall(error))
         {
@@ -65,6 +68,8 @@ internal sealed class SharePeople
     public void AddFields(Invocation run, JsonObject fields)
     {
         if (run.Get(_guests) is { } guests) (fields["guest"], fields["guestWrite"]) = (guests == "read", guests == "write");
+        if (run.Get(_guests) == WriteOnly) fields["guestWriteOnly"] = true;
+        else if (run.Get(_guests) is not null) fields.Remove("guestWriteOnly");
         if (run.Get(_timeMachine)) (fields["perUser"], fields["timeMachine"]) = (true, true);
         if (ReadQuota(run) is { } bytes) fields["userQuota"] = bytes;
     }
@@ -113,7 +118,7 @@ internal sealed class SharePeople
             Read = people.Read,
             Deny = people.Deny,
             Remove = people.Remove,
-            Guests = guests is null ? null : Enum.Parse<AccessLevel>(guests, ignoreCase: true),
+            Guests = guests is null ? null : guests == WriteOnly ? AccessLevel.Write : Enum.Parse<AccessLevel>(guests, ignoreCase: true),
             WithoutUndo = run.Get(Yes),
         };
         await ReportAsync(run, known, await UpdateAsync(run, known, fields, update), people.Remove);
@@ -139,6 +144,8 @@ internal sealed class SharePeople
         }
     }
 
+    private static string GuestsOf(ShareOptions share) => share.GuestWriteOnly ? WriteOnly : ApiJson.NameOf(share.GuestAccess());
+
     private static async Task ReportAsync(Invocation run, ShareOptions before, ShareUpdated done, IReadOnlyList<string> removed)
     {
         var share = done.Result;
@@ -146,8 +153,8 @@ internal sealed class SharePeople
         await PermissionWait.WarnOfRemainingAsync(run, share.Volume, job.Path, removed);
 
         // Whether guests are admitted is an option of the share, which a restore of permissions does not touch.
-        var undo = run.FormatCommand($"share set {ShellWord.Quote(share.Name)} --guests {ApiJson.NameOf(before.GuestAccess())}");
-        string[] guests = before.GuestAccess() == share.GuestAccess() ? [] : [$"To undo it for guests: {undo}"];
+        var undo = run.FormatCommand($"share set {ShellWord.Quote(share.Name)} --guests {GuestsOf(before)}");
+        string[] guests = GuestsOf(before) == GuestsOf(share) ? [] : [$"To undo it for guests: {undo}"];
         string[] lines = [.. await DescribeAsync(run, share), .. PermissionText.Describe(run, share.Volume, job), .. guests];
         var change = new SharingChange<ShareOptions>(share, done.Removed, done.Warnings);
         SharingText.Report(run, change, [.. SharingText.Describe(share), .. lines]);

@@ -31,14 +31,22 @@ internal static class DomainText
         }
 
         yield return "Everybody of the domain can now do what 'everyone' may, such as read the default share.";
+        yield return $"Computers {OfComputers(domain)}.";
         yield return "To let a group write: " + command($@"permission set / --write '{domain.ShortName}\Domain Users' --recursive");
     }
+
+    public static string OfComputers(DomainReport domain) =>
+        domain.ComputersAreEveryone == false ? "get only what names them or one of their groups" : "count as everyone";
+
+    private static string RangeOf(uint first) => $"{first} to {first + DomainIds.Count - 1}";
 
     private static (string Name, object? Value)[] FieldsOf(DomainReport domain) =>
     [
         ("realm", $"{domain.Realm} ({domain.ShortName ?? "plain"})"), ("account", domain.Account),
         ("names", string.Join(", ", domain.Names)), ("SID", domain.Sid),
-        ("ids", domain.FirstId is { } first ? $"{first} to {first + DomainIds.Count - 1}" : null),
+        ("ids", domain.FirstId is { } first ? RangeOf(first) : null),
+        .. (domain.Slices ?? []).Select(slice => ($"from RID {slice.FirstRid}", (object?)RangeOf(slice.FirstId))),
+        ("computers", domain.Sid is null ? null : OfComputers(domain)),
         ("keys", $"{(domain.Rotates ? "changed" : "imported")} {domain.KeysChanged:u}"),
         ("blocked", string.Join(", ", domain.Blocked.Select(account => account.Name))),
         ("blocked by name", string.Join(", ", domain.BlockedNames)),

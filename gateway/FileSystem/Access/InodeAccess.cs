@@ -152,7 +152,7 @@ internal class InodeAccess(SidMap sids)
         if (caller.IsRoot) return (wanted & Permissions.Execute) == 0 || inode.IsDirectory || (inode.Mode & Permissions.AnyExecute) != 0;
 
         var shift = caller.Uid == inode.Uid ? 6 : caller.IsMember(inode.Gid) ? 3 : 0;
-        return ((uint)(inode.Mode >> shift) & wanted) == wanted;
+        return (shift != 0 || !caller.MustBeNamed) && ((uint)(inode.Mode >> shift) & wanted) == wanted;
     }
 
     private static bool HasDescriptor(in Inode inode) => (inode.Flags & InodeFlags.HasDescriptor) != 0;

@@ -41,6 +41,12 @@ internal sealed class CloneMutation(QuotaGuard quotas, InodeId source, long offs
         MustReclaim = (to.Flags & InodeFlags.Cutting) != 0 && targetOffset + length > to.Size;
         if (MustReclaim) return;
 
+        if (source != target)
+        {
+            ExclusionRows.Lift(context, source.Number);
+            ExclusionRows.Lift(context, target.Number);
+        }
+
         to.DataVersion++;
         var window = Window(context, out var extents);
         window = Clear(context, ref to, window);

@@ -20,7 +20,6 @@ internal sealed class InodeRemoval(MutationContext context)
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         if (inode.QuotaDirectory is not null) AccountRows.Release(context, number);
         context.Delete(RowKeys.One(key, RowKeys.InodePrefix, number));
-        if (!inode.IsStream) NameRows.DeleteOwn(context, number);
         var counters = InodeRows.GetCounters(context);
         InodeRows.PutCounters(context, counters with { Inodes = counters.Inodes - 1 });
         if (inode.Type == InodeType.SymbolicLink) context.Delete(RowKeys.One(key, RowKeys.TargetPrefix, number));
@@ -32,7 +31,10 @@ internal sealed class InodeRemoval(MutationContext context)
             foreach (var stream in StreamRows.List(context, number)) RemoveStream(number, stream);
         }
 
-        if (inode.IsFile) RemoveContent(number, ref inode);
+        // The place of a file decides whether its content goes into the history, so that is deleted last.
+        if (!inode.IsFile || RemoveContent(number, ref inode)) ExclusionRows.Forget(context, number);
+        else ExclusionRows.Detach(context, number);
+        if (!inode.IsStream) NameRows.DeleteOwn(context, number);
     }
 
     /// <summary>Removes a stream and its name. The caller updates the flag of the file.</summary>
@@ -44,7 +46,8 @@ internal sealed class InodeRemoval(MutationContext context)
         Remove(stream.Inode, ref inode);
     }
 
-    private void RemoveContent(ulong number, ref Inode inode)
+    // False if work is left for the background.
+    private bool RemoveContent(ulong number, ref Inode inode)
     {
         Files.Add(number);
         var whole = (inode.Flags & InodeFlags.Cutting) == 0;
@@ -56,6 +59,9 @@ internal sealed class InodeRemoval(MutationContext context)
             context.Delete(RowKeys.One(key, RowKeys.InlinePrefix, number));
         }
 
-        if (!whole || (inode.Flags & InodeFlags.WasLocked) != 0) ReclaimMutation.Mark(context, number);
+        if (whole && (inode.Flags & InodeFlags.WasLocked) == 0) return true;
+
+        ReclaimMutation.Mark(context, number);
+        return false;
     }
 }

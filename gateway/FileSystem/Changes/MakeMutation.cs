@@ -106,7 +106,7 @@ internal sealed class MakeMutation(
         }
 
         draft.Put(context, id.Number, ref inode);
-        InodeRows.Link(context, directory.Number, ref parent, name, id.Number, draft.Type);
+        InodeRows.Link(context, directory.Number, ref parent, name, id.Number, draft.Type, isNew: true);
         if (draft.Type == InodeType.Directory) parent.Links++;
         if (HasListeners) NotifyCreated(id);
         var changed = PutChanged(context, directory, ref parent, before);

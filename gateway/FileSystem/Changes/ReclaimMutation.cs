@@ -48,5 +48,6 @@ internal sealed class ReclaimMutation(ulong number) : Mutation
 
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         context.Delete(RowKeys.One(key, RowKeys.ReclaimPrefix, number));
+        if (!lives) ExclusionRows.Forget(context, number);
     }
 }

@@ -59,7 +59,7 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
 
     private void Replace(MutationContext context, ref Inode inode, RelocatedRun run, int first, int count)
     {
-        var since = ExtentRows.InlineSince(context, id.Number);
+        var (since, isExcluded) = (ExtentRows.InlineSince(context, id.Number), ExclusionRows.Covers(context, id.Number));
         var start = run.Extents[first].Start;
         var end = run.Extents[first + count - 1].End;
         for (var i = first; i < first + count; i++)
@@ -68,7 +68,7 @@ internal sealed class RelocateMutation(InodeId id, IReadOnlyList<RelocatedRun> r
             var extent = run.Extents[i];
             if (extent.IsInline && extent.Length > ExtentRows.InlineKeptBytes)
                 ExtentRows.KeepOldValue(context, id.Number, extent, slice, run.SliceOffset + (int)(extent.Start - run.Start), since);
-            ExtentRows.Remove(context, id.Number, ref inode, extent);
+            ExtentRows.Remove(context, id.Number, ref inode, extent, isExcluded);
         }
 
         var moved = new Extent

@@ -20,6 +20,7 @@ internal static class UnnamedInodes
     {
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         rows.Put(RowKeys.One(key, RowKeys.UnnamedPrefix, number), [1]);
+        if (inode.IsFile) ExclusionRows.Detach(rows, number);
         NameRows.DeleteOwn(rows, number);
         inode.Links = 0;
         inode.Flags |= InodeFlags.IsUnnamed;

@@ -24,7 +24,7 @@ internal sealed class DeletedNames(IVolumeStore store)
         {
             Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
             var prefix = RowKeys.One(key, RowKeys.NamePrefix, directory.Number);
-            var past = (IHistoryView)rows;
+            var past = WindowView.Of((IHistoryView)rows);
             var directories = DirectoriesMax;
             foreach (var gone in past.FindGone(prefix, countMax))
             {

@@ -29,9 +29,6 @@ internal sealed class DeletedRows
     /// <summary>A hash of the entries, below a billion.</summary>
     public int Mark { get; private init; }
 
-    /// <summary>True for the kinds of rows that lookups and listings use.</summary>
-    public static bool Has(byte kind) => kind is RowKeys.NamePrefix or RowKeys.EntryPrefix or RowKeys.FoldedPrefix;
-
     /// <param name="past">The rows at the floor.</param>
     /// <param name="directory">The directory whose deleted names are read.</param>
     /// <param name="gone">The moment in which the directory itself was deleted; 0 if it still exists.</param>

@@ -74,6 +74,7 @@ internal sealed class FileVersions
             && InodeRows.TryGetLink(past, directory, _name, out var link) && link.Type != InodeType.Directory
                 ? link.Inode
                 : _file.Number;
+        if (past is WindowView && ExclusionRows.Covers(past, number)) return null;
         return InodeRows.TryGet(past, number, out var inode) ? (number, inode.ChangeTime) : null;
     }
 

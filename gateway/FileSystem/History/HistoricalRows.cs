@@ -1,6 +1,5 @@
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
-using Gateway.Replication.Store.History;
 
 namespace Gateway.FileSystem.History;
 
@@ -19,7 +18,7 @@ internal static class HistoricalRows
     /// <inheritdoc cref="Open(IVolumeStore, long, out bool)"/>
     public static IRowView Open(IVolumeStore store, PointInTime time, out bool isIncomplete)
     {
-        var past = new HistoryStore(store, time.Moment);
+        var past = new HistoryStore(store, time);
         var opened = past.OpenSnapshot();
         isIncomplete = past.IsIncomplete;
         return opened;

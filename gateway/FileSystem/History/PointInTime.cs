@@ -24,6 +24,9 @@ internal readonly record struct PointInTime(long Second, Moment Moment)
     /// <summary>Created by <see cref="OfDeleted"/>.</summary>
     public bool IsOfDeleted => Second is <= Deleted and > Befores;
 
+    /// <summary>Created by <see cref="Of"/>.</summary>
+    public bool IsOfSnapshot => Second is <= -2 and > Deleted;
+
     /// <summary>The time of a snapshot. Distinct from every second, and from that of every other snapshot.</summary>
     public static PointInTime Of(Snapshot named) => new(-2 - (long)named.Number, new Moment(0, named.Number, 0, named.Run));
 

@@ -81,7 +81,7 @@ internal sealed class UnreadableSearch(IVolumeStore store, IReadOnlySet<SliceId>
             if (CanRead(rows, extent)) return;
 
             ConfirmInSnapshots(inode, extent.End, from, before);
-            if (before <= history.Floor) return;
+            if (before <= history.Floor || WindowView.WasExcluded(oldest, inode, before - 1)) return;
 
             // Extents outlast the removal of a large file. So its last moment may not have the file.
             ConfirmAt(Window, new Moment(0, Math.Max(from, history.Floor), 0, history.FloorRun), inode, extent.End);

@@ -25,9 +25,10 @@ internal sealed partial class OpenAttempt
         var claim = new CreationClaim(table, request, place, MakesDirectory ? InodeType.Directory : InodeType.File, GrantNew());
         var draft = Describe(directory, parent, name) with { Stream = request.Stream, Claim = claim.Enter, BirthTime = birthTime };
         var made = await table.Tree.Inodes.MakeAsync(draft, request.Token.Caller.Trusted(), cancellation);
-        return made.Status == FileStatus.Ok
-            ? await FinishAsync(claim.Open!, made.Inode.After!.Value, cancellation)
-            : Undo(claim, made.Status);
+        if (made.Status != FileStatus.Ok) return Undo(claim, made.Status);
+
+        request.Token.DropBox?.Add(claim.Open!.File.Number);
+        return await FinishAsync(claim.Open!, made.Inode.After!.Value, cancellation);
     }
 
     /// <summary>Creates a stream of an existing file.</summary>

@@ -45,6 +45,7 @@ internal sealed partial class OpenAttempt
     {
         var (status, rights) = await OpenRights.MaximalAsync(
             table.Tree, request, file, place.Name.Length == 0 ? null : place.Directory, cancellation);
+        if (WantsStream && request.Token.DropBox is { } box) rights &= box.RightsOn(file.Inode.Number, isDirectory: false);
         if (status == FileStatus.Ok && WantsStream && file.Type == InodeType.SymbolicLink)
         {
             // The mode of a link allows everything to everybody. Its streams are for those who could replace it.

@@ -97,8 +97,9 @@ internal sealed class FilePlan(RestoreScope scope, RestoreChanges changes)
         if (past.Inode.Links > 1) _linked.Add(source, (inode, past.Inode.Links - 1));
     }
 
-    private IEnumerable<RestoreStep> Content(RestoredInode inode, ulong source, InodeVersion past) =>
-        past.Inode.IsFile ? HistoryContent.Read(scope.Historical, source, past.Inode.Size).Select(part => new Fill(inode, part)) : [];
+    private IEnumerable<RestoreStep> Content(RestoredInode inode, ulong source, InodeVersion past) => past.Inode.IsFile
+        ? HistoryContent.Read(scope.Historical, source, past.Inode.Size).Select(part => new Fill(inode, source, part))
+        : [];
 
     // Another file may be the result of an earlier restore. Keeping it must not link names that were separate files.
     private bool CanStay(PresentInode present, ulong source, InodeVersion past)

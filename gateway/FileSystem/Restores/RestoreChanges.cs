@@ -14,6 +14,9 @@ internal sealed class RestoreChanges
     /// <summary>Files that no longer share their content with a hard link outside the restored path.</summary>
     public long SplitFiles { get; set; }
 
+    /// <summary>Names that are not restored or removed, because of files without history.</summary>
+    public long Skipped { get; set; }
+
     /// <summary>The first changes of each kind.</summary>
     public List<(RestoreChange Kind, string Path)> Paths { get; } = [];
 
@@ -34,6 +37,12 @@ internal sealed class RestoreChanges
     public void Add(RestoreChange kind, RestorePlace place)
     {
         if (_counts[(int)kind]++ < PathsMax) Paths.Add((kind, place.Path));
+    }
+
+    public void TakeBack(RestoreChange kind, RestorePlace place)
+    {
+        _counts[(int)kind]--;
+        Paths.Remove((kind, place.Path));
     }
 
     /// <param name="latest">The current or last state of the historical inode. Null if that is not known.</param>

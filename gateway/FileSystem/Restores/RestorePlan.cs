@@ -69,6 +69,12 @@ internal sealed class RestorePlan
     private IEnumerable<RestoreStep> Entry(RestorePlace place, ulong source, PresentInode? present)
     {
         var past = _scope.ReadHistory(source);
+        if (_scope.Exclusions.Lacks(source, past) || present is not null && Blocks(present, source, past))
+        {
+            Changes.Skipped++;
+            yield break;
+        }
+
         past = _kept?.Apply(place, source, past, present) ?? past;
         if (Rights?.AllowsEntry(_scope, place, source, past, present) == false) yield return new Refuse(place);
         if (!past.Inode.IsDirectory) CountFile(place, source, past, present);
@@ -78,9 +84,18 @@ internal sealed class RestorePlan
             yield break;
         }
 
+        var skipped = Changes.Skipped;
         if (present is { IsDirectory: true }) yield return new Descend(Remove(place, present));
+        if (Changes.Skipped != skipped) yield break;
+
         yield return new Descend(_files.Restore(place, source, past, present is { IsDirectory: true } ? null : present));
     }
+
+    // True if an inode that must stay would have to give up its name.
+    private bool Blocks(PresentInode present, ulong source, InodeVersion past) =>
+        !(present.IsDirectory && past.Inode.IsDirectory) && _scope.Exclusions.Pins(present)
+        && !(present.Number == source && past.Inode.Links == 1 && past.HasAttributesOf(present.Version)
+            && _scope.HasContentOf(present, source, past));
 
     private void CountFile(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
     {
@@ -90,7 +105,7 @@ internal sealed class RestorePlan
 
     private IEnumerable<RestoreStep> Directory(RestorePlace place, ulong source, InodeVersion past, PresentInode? present)
     {
-        var stays = present is { IsDirectory: true } && (present.Number == source || place.IsTop);
+        var stays = present is { IsDirectory: true } && (present.Number == source || place.IsTop || _scope.Exclusions.Pins(present));
         var moves = false;
         if (!stays && !_scope.Job.IsCopy && _scope.Find(source) is not null)
         {
@@ -105,7 +120,17 @@ internal sealed class RestorePlan
             yield break;
         }
 
+        var skipped = Changes.Skipped;
         if (present is not null) yield return new Descend(Remove(place, present));
+        if (Changes.Skipped != skipped)
+        {
+            // It stays for a file in it, which the update counts again.
+            Changes.Skipped = skipped;
+            yield return new Commit();
+            yield return new Descend(Update(place, source, past, present!));
+            yield break;
+        }
+
         yield return new Descend(moves ? MoveBack(place, source, past) : MakeDirectory(place, source, past));
     }
 
@@ -185,17 +210,29 @@ internal sealed class RestorePlan
 
     private IEnumerable<RestoreStep> Remove(RestorePlace place, PresentInode present)
     {
+        if (_scope.Exclusions.Pins(present))
+        {
+            Changes.Skipped++;
+            yield break;
+        }
+
         if (Rights?.AllowsRemoval(place, present) == false) yield return new Refuse(place);
 
         var parks = present.IsDirectory && _scope.Top.Number != 0 && _scope.IsWanted(present.Number);
         if (!parks) Changes.Add(RestoreChange.Removed, place);
-        if (!parks) Growth?.Subtract(present, isKept: false);
-        var directory = new RestoredInode(present.Number);
+        var (directory, skipped) = (new RestoredInode(present.Number), Changes.Skipped);
         foreach (var (name, link) in present.IsDirectory && !parks ? _scope.ListPresent(present.Number) : [])
         {
             if (_scope.Find(link.Inode) is { } below) yield return new Descend(Remove(new RestorePlace(place, directory, name), below));
         }
 
+        if (Changes.Skipped != skipped)
+        {
+            Changes.TakeBack(RestoreChange.Removed, place);
+            yield break;
+        }
+
+        if (!parks) Growth?.Subtract(present, isKept: false);
         _files.NoteUnlinked(present, isReplaced: false);
         yield return new Unlink(place, present, parks);
     }

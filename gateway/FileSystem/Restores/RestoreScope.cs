@@ -14,6 +14,8 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
 
     public RestoreJob Job => job;
 
+    public RestoreExclusions Exclusions { get; } = new(store, past, job);
+
     public ListSources ListSources { get; private set; } = new(store, past);
 
     public IRowReader Historical => past;
@@ -91,12 +93,12 @@ internal sealed class RestoreScope(IVolumeStore store, IRowReader past, RestoreJ
     /// <summary>True for a directory that was below the restored one then. It is moved back.</summary>
     public bool IsWanted(ulong directory) =>
         !job.IsCopy && directory != job.Source && directory != Top.Number
-        && Ancestors.Attached(past, directory).Any(one => one.Number == job.Source);
+        && Ancestors.Attached(past, directory).Any(one => one.Number == job.Source) && !Exclusions.Pins(directory);
 
     /// <summary>True for a current directory that can be moved without changing anything outside the restored one.</summary>
     public bool IsMovable(ulong directory)
     {
-        if (job.IsCopy || directory == Top.Number) return false;
+        if (job.IsCopy || directory == Top.Number || Exclusions.Pins(directory)) return false;
 
         using var rows = store.OpenSnapshot();
         return Ancestors.Attached(rows, directory).Any(one => one.Number == Top.Number || (one.Inode.Flags & InodeFlags.IsUnnamed) != 0);

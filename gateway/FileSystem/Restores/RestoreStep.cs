@@ -27,7 +27,8 @@ internal abstract record RestoreStep(int Bytes)
         : RestoreStep(InodeBytes + Historical.RowBytes);
 
     /// <summary>Adds a part of the content to a new inode.</summary>
-    public sealed record Fill(RestoredInode Inode, List<(Extent Extent, byte[]? Inline)> Extents)
+    /// <param name="Source">The file that had the content.</param>
+    public sealed record Fill(RestoredInode Inode, ulong Source, List<(Extent Extent, byte[]? Inline)> Extents)
         : RestoreStep(InodeBytes + Extents.Sum(one => 200 + (one.Inline?.Length ?? 0)));
 
     /// <summary>Links an inode to a name, replacing an existing entry. A directory is moved from its other location.</summary>

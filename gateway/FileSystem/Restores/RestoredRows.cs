@@ -44,6 +44,7 @@ internal static class RestoredRows
         var number = fill.Inode.Number;
         if (!InodeRows.TryGet(rows, number, out var inode)) return;
 
+        ExclusionRows.Lift(rows, fill.Source);
         foreach (var (extent, inline) in fill.Extents)
         {
             if (inline is not null)

@@ -33,14 +33,14 @@ public static class AccessCheck
     public static AccessMask Granted(SecurityDescriptor descriptor, SecurityToken token)
     {
         if (token.IsAdministrator) return AccessMask.FileAll | AccessMask.AccessSystemSecurity;
-        if (descriptor.Dacl is not { } dacl) return AccessMask.FileAll;
+        if (descriptor.Dacl is not { } dacl) return GrantedWithoutList(descriptor, token);
 
         var isOwner = IsOwner(descriptor, token);
         var granted = isOwner && !HasOwnerRightsEntry(dacl) ? ImplicitOfOwner : AccessMask.None;
         var denied = AccessMask.None;
         foreach (var entry in dacl.Entries)
         {
-            if (!entry.IsEffective || !Matches(entry.Sid, token, isOwner)) continue;
+            if (!entry.IsEffective || !Matches(entry, token, isOwner)) continue;
 
             var mask = MapGeneric(entry.Mask);
             if (entry.Allows) granted |= mask & ~denied;
@@ -126,8 +126,14 @@ public static class AccessCheck
     public static bool IsOwner(SecurityDescriptor descriptor, SecurityToken token) =>
         descriptor.Owner is { } owner && token.Contains(owner);
 
-    private static bool Matches(Sid sid, SecurityToken token, bool isOwner) =>
-        token.Contains(sid) || (isOwner && sid.Equals(WellKnownSids.OwnerRights));
+    // A missing DACL gives everyone everything.
+    private static AccessMask GrantedWithoutList(SecurityDescriptor descriptor, SecurityToken token) =>
+        !token.Caller.MustBeNamed || IsOwner(descriptor, token) ? AccessMask.FileAll
+        : token.ManagesPermissions ? SecurityToken.ManagingRights
+        : AccessMask.None;
+
+    private static bool Matches(AccessControlEntry entry, SecurityToken token, bool isOwner) =>
+        token.Matches(entry) || (isOwner && entry.Sid.Equals(WellKnownSids.OwnerRights));
 
     private static bool HasOwnerRightsEntry(AccessControlList dacl)
     {

@@ -57,7 +57,8 @@ internal sealed class GrantList
     public AccessLevel LevelOf(Caller caller) => Find(Trustee.User(caller.Uid)) is { } own
         ? Grant.LevelOf(own)
         : Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group && caller.IsMember(entry.Trustee.Id))
-            .Select(entry => entry.Bits).Concat(caller.IsMember(_gid) ? [_owningGroup] : []).DefaultIfEmpty(_others).Max(Grant.LevelOf);
+            .Select(entry => entry.Bits).Concat(caller.IsMember(_gid) ? [_owningGroup] : [])
+            .DefaultIfEmpty(caller.MustBeNamed ? 0 : _others).Max(Grant.LevelOf);
 
     /// <summary>Entries for those on the list above, with what they get here as "everyone" whatever their groups are.</summary>
     public IEnumerable<Grant> SpellOutEveryone(GrantList above)

@@ -35,7 +35,7 @@ internal static class PosixCheck
                     break;
 
                 case PosixTag.Others:
-                    return isNamed || isMember ? grants : hasAll;
+                    return isNamed || isMember ? grants : hasAll && !caller.MustBeNamed;
             }
         }
 

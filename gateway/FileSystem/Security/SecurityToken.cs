@@ -48,6 +48,12 @@ public sealed class SecurityToken
     /// <summary>Descriptors are not checked for the right to traverse directories (SeChangeNotifyPrivilege of Windows).</summary>
     public bool BypassesTraversal { get; private init; }
 
+    /// <summary>Set if opens may only add files.</summary>
+    internal DropBox? DropBox { get; private init; }
+
+    /// <summary>The same user with a new <see cref="DropBox"/>.</summary>
+    internal SecurityToken WithDropBox() => new(Caller, Sids, IsAnonymous) { BypassesTraversal = BypassesTraversal, DropBox = new() };
+
     /// <summary>The same user with <see cref="BypassesTraversal"/>.</summary>
     public SecurityToken WithTraversalBypass() => _bypassing ??= new SecurityToken(Caller, Sids, IsAnonymous) { BypassesTraversal = true };
 
@@ -60,7 +66,12 @@ public sealed class SecurityToken
         : this;
 
     /// <summary>Whether the token is that user or in that group.</summary>
-    public bool Contains(Sid sid) => Sids.Names(sid, _member) || sid.Equals(WellKnownSids.Everyone) || sid.Equals(WellKnownSids.Network)
-        || (IsAnonymous ? sid.Equals(User) : sid.Equals(WellKnownSids.AuthenticatedUsers) || sid.Equals(WellKnownSids.Users))
+    public bool Contains(Sid sid) => Sids.Names(sid, _member) || (!Caller.MustBeNamed && IsImplied(sid))
         || (ManagesPermissions && sid.Equals(WellKnownSids.Administrators));
+
+    /// <summary>Whether an entry is for the token. What is denied to everyone is also denied to a caller who must be named.</summary>
+    public bool Matches(AccessControlEntry entry) => Contains(entry.Sid) || (Caller.MustBeNamed && entry.Denies && IsImplied(entry.Sid));
+
+    private bool IsImplied(Sid sid) => sid.Equals(WellKnownSids.Everyone) || sid.Equals(WellKnownSids.Network)
+        || (IsAnonymous ? sid.Equals(User) : sid.Equals(WellKnownSids.AuthenticatedUsers) || sid.Equals(WellKnownSids.Users));
 }

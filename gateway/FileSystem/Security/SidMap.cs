@@ -62,8 +62,23 @@ public sealed class SidMap
         var isOwn = sid.IsIn(Domain);
         if (TryUser(sid, out var id)) return id == caller.Uid && (isOwn || id > AlgorithmicMax);
         if (TryGroup(sid, out id)) return caller.IsMember(id) && (isOwn || id > AlgorithmicMax);
-        if (Joined?.IdOf(sid) is { } either) return caller.Uid == either || caller.IsMember(either);
-        if (caller.OtherSids is not { } others || !IsForeign(sid)) return false;
+
+        // A group is among the other SIDs if its slice had no ids at the logon.
+        return Joined?.IdOf(sid) is { } either
+            ? caller.Uid == either || caller.IsMember(either) || IsAmong(sid, caller.OtherSids)
+            : IsAmong(sid, caller.OtherSids) && IsOfOtherAuthority(sid);
+    }
+
+    /// <summary>An account without an id that a ticket may name. No domain controller has a say about the cluster's own.</summary>
+    public bool IsForeign(Sid sid) => IsOfOtherAuthority(sid) && Joined?.IdOf(sid) is null;
+
+    /// <summary>True if the caller has SIDs that permission bits from before the join did not consider.</summary>
+    public bool IsOfJoined(in Caller caller) =>
+        Joined is { } ids && (ids.Contains(caller.Uid) || ids.Contains(caller.Gid) || ids.ContainsAny(caller.Groups.Span));
+
+    private static bool IsAmong(Sid sid, IReadOnlyList<byte[]>? others)
+    {
+        if (others is null) return false;
 
         Span<byte> bytes = stackalloc byte[Sid.BytesMax];
         bytes = bytes[..sid.Write(bytes)];
@@ -75,15 +90,8 @@ public sealed class SidMap
         return false;
     }
 
-    /// <summary>An account without an id that a ticket may name. No domain controller has a say about the cluster's own.</summary>
-    public bool IsForeign(Sid sid) =>
-        sid is { Authority: NtAuthority, SubAuthorities: [DomainRevision, _, _, _, _] } && !sid.IsIn(Domain)
-        && Joined is { } joined && joined.IdOf(sid) is null;
-
-    /// <summary>True if the caller has SIDs that permission bits from before the join did not consider.</summary>
-    public bool IsOfJoined(in Caller caller) => Joined is { } ids
-        && (ids.Contains(caller.Uid) || ids.Contains(caller.Gid)
-            || caller.Groups.Span.ContainsAnyInRange(ids.First, ids.First + DomainIds.Count - 1));
+    private bool IsOfOtherAuthority(Sid sid) =>
+        sid is { Authority: NtAuthority, SubAuthorities: [DomainRevision, _, _, _, _] } && !sid.IsIn(Domain) && Joined is not null;
 
     private bool TryRead(Sid sid, Sid unixDomain, uint parity, out uint id)
     {

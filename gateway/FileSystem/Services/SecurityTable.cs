@@ -76,9 +76,10 @@ public sealed class SecurityTable
     /// <inheritdoc cref="InodeAccess.Limit"/>
     internal AccessMask Limit(InodeId inode, InodeId? directory, SecurityToken token, AccessMask rights)
     {
-        if (Volume.IsWritable && !Volume.Limits.MayExist) return rights;
+        if (Volume.IsWritable && !Volume.Limits.MayExist && token.DropBox is null) return rights;
 
         using var rows = _store.OpenSnapshot();
+        if (token.DropBox is { } box) rights &= box.RightsOn(inode.Number, InodeRows.TryGet(rows, inode, out var own) && own.IsDirectory);
         return Access.Limit(rows, inode.Number, directory?.Number ?? 0, token, rights);
     }
 

@@ -56,13 +56,15 @@ internal static class ExtentRows
 
         scratch.Clear();
         Collect(rows, number, from, to, budget + 1, scratch);
+        var isExcluded = scratch.Count > 0 && ExclusionRows.Covers(rows, number);
         foreach (var extent in scratch)
         {
             if (budget <= 0) return Math.Max(from, extent.Start);
 
             // What remains of an inline extent is journaled again, so it costs by its size.
             budget -= extent.IsInline && (extent.Start < from || extent.End > to) ? 1 + (extent.Length >> 10) : 1;
-            Carve(rows, number, ref inode, extent, from, to);
+            if (extent.Start >= from && extent.End <= to) Remove(rows, number, ref inode, extent, isExcluded);
+            else Carve(rows, number, ref inode, extent, from, to);
         }
 
         return to;
@@ -98,12 +100,12 @@ internal static class ExtentRows
     }
 
     /// <summary>Drops one reference to the slice; the last one discards it.</summary>
-    public static void Release(MutationContext rows, SliceRef slice)
+    public static void Release(MutationContext rows, SliceRef slice, bool isExcluded)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         var sharedKey = RowKeys.SharedSlice(key, slice.Id);
         var held = CountOf(rows, sharedKey);
-        if (held == 1) rows.Discard(slice);
+        if (held == 1) rows.Discard(slice, isInWindow: !isExcluded);
         else if (held == 2) rows.Delete(sharedKey);
         else PutCount(rows, sharedKey, held - 1);
     }
@@ -131,13 +133,14 @@ internal static class ExtentRows
     }
 
     /// <summary>Removes a whole extent.</summary>
-    public static void Remove(MutationContext rows, ulong number, ref Inode inode, in Extent extent)
+    /// <param name="isExcluded">From <see cref="ExclusionRows.Covers"/>.</param>
+    public static void Remove(MutationContext rows, ulong number, ref Inode inode, in Extent extent, bool isExcluded)
     {
         Span<byte> key = stackalloc byte[RowKeys.TwoNumbersBytes];
         rows.Delete(RowKeys.Extent(key, number, extent.End));
         inode.Used -= extent.Length;
         if (extent.IsInline) TakeInline(rows, number, ref inode, extent.Length);
-        else Release(rows, extent.Slice);
+        else Release(rows, extent.Slice, isExcluded);
     }
 
     public static bool TryGet(IRowReader rows, ulong number, long end, out Extent extent)
@@ -153,12 +156,6 @@ internal static class ExtentRows
     {
         var left = (int)Math.Max(0, from - extent.Start);
         var right = (int)Math.Max(0, extent.End - to);
-        if (left == 0 && right == 0)
-        {
-            Remove(rows, number, ref inode, extent);
-            return;
-        }
-
         if (extent.IsInline) CarveInline(rows, number, ref inode, extent, left, right);
         else CarveSlice(rows, number, extent, left, right);
         inode.Used -= extent.Length - left - right;

@@ -59,15 +59,16 @@ internal static class InodeRows
 
     /// <summary>Adds a name. The directory's counts change in <paramref name="parent"/>; the caller writes it.</summary>
     /// <param name="cookie">From <see cref="NameLink.CookieFor"/> if the same mutation has removed the name; null for the next one.</param>
+    /// <param name="isNew">The inode was created with this name.</param>
     public static void Link(
         MutationContext rows, ulong directory, ref Inode parent, ReadOnlySpan<byte> name, ulong number, InodeType type,
-        ulong? cookie = null)
+        ulong? cookie = null, bool isNew = false)
     {
         var link = new NameLink(number, cookie ?? parent.NextCookie++, type);
         parent.Entries++;
         PutLink(rows, directory, name, link);
         NameRows.PutFolded(rows, directory, name, link);
-        NameRows.PutOwn(rows, directory, link);
+        NameRows.PutOwn(rows, directory, link, isNew);
     }
 
     /// <summary>Changes the inode type that is recorded with a name.</summary>

@@ -21,6 +21,13 @@ internal static class NameRows
     private const int OwnBytes = 1 + 8 + 8;
     private const ulong LimitFlag = 1ul << 63;
 
+    /// <summary>True for the kinds of rows that lookups and listings use.</summary>
+    public static bool IsName(byte kind) => kind is RowKeys.NamePrefix or RowKeys.EntryPrefix or RowKeys.FoldedPrefix;
+
+    /// <summary>Reads a row of any of those kinds, which all begin alike.</summary>
+    public static (ulong Inode, InodeType Type) ReadTarget(ReadOnlySpan<byte> row) =>
+        (BinaryPrimitives.ReadUInt64LittleEndian(row[2..]), (InodeType)row[1]);
+
     public static void PutFolded(MutationContext rows, ulong directory, ReadOnlySpan<byte> name, in NameLink link)
     {
         Span<byte> key = stackalloc byte[RowKeys.FoldedBytesMax];
@@ -52,8 +59,10 @@ internal static class NameRows
         rows.Delete(RowKeys.Folded(key, directory, folded, link.Cookie));
     }
 
-    public static void PutOwn(MutationContext rows, ulong directory, in NameLink link)
+    /// <param name="isNew">The inode was created with this name.</param>
+    public static void PutOwn(MutationContext rows, ulong directory, in NameLink link, bool isNew = false)
     {
+        if (!isNew) ExclusionRows.NoteMove(rows, directory, link);
         Span<byte> key = stackalloc byte[RowKeys.OneNumberBytes];
         Span<byte> row = stackalloc byte[OwnBytes];
         row[0] = Version;

@@ -42,12 +42,13 @@ internal static class RowKeys
     public const byte WaiterPrefix = (byte)'q';
     public const byte UploadPrefix = (byte)'u';
     public const byte WaitingQuotaPrefix = (byte)'w';
+    public const byte ExclusionPrefix = (byte)'x';
 
     /// <summary>The kinds of rows whose history is kept. Locks, opens, recorded replies and counters have none.</summary>
     public static ReadOnlySpan<byte> KindsWithHistory =>
     [
         InodePrefix, NamePrefix, EntryPrefix, ExtentPrefix, TargetPrefix, FoldedPrefix, ExtendedAttributesPrefix, StreamPrefix,
-        DescriptorPrefix, OwnNamePrefix,
+        DescriptorPrefix, OwnNamePrefix, ExclusionPrefix,
     ];
 
     public const int OneNumberBytes = 1 + 8;
@@ -82,6 +83,9 @@ internal static class RowKeys
 
     /// <summary>The directory of the claims, and their number.</summary>
     public static ReadOnlySpan<byte> Claims => "#claims"u8;
+
+    /// <summary>The directories whose new files have no history.</summary>
+    public static ReadOnlySpan<byte> Exclusions => "#exclusions"u8;
 
     /// <summary>State number of NSM.</summary>
     public static ReadOnlySpan<byte> MonitorState => "#nsm"u8;

@@ -125,7 +125,7 @@ internal sealed class DeletedFolder(IVolumeStore present, HistoryTrees trees, In
         if (HistoryRow.Find(rows) is { } history
             && Present.OpenHistory(new Moment(0, history.Floor, 0, history.FloorRun), out var past) == StoreOutcome.Ok)
         {
-            return (IHistoryView?)past;
+            return WindowView.Of((IHistoryView)past!);
         }
 
         // Old values are being loaded, or the floor has just moved.
@@ -167,7 +167,7 @@ internal sealed class DeletedFolder(IVolumeStore present, HistoryTrees trees, In
             if (key.Length < RowKeys.OneNumberBytes) return present.TryGet(key, out value);
 
             var number = RowKeys.FirstNumber(key);
-            if (number == InodeId.RootInode && DeletedRows.Has(key[0])) return folder.Listed.Names.Rows.TryGet(key, out value);
+            if (number == InodeId.RootInode && NameRows.IsName(key[0])) return folder.Listed.Names.Rows.TryGet(key, out value);
             if (number >= FirstEntry) return TryGetEntry(key[0], number, out value);
             if (number is not (InodeId.RootInode or Above)) return false;
 

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using Gateway.FileSystem.History;
 using Gateway.FileSystem.Tables;
 using Gateway.Replication.Store;
-using Gateway.Replication.Store.History;
 
 namespace Gateway.FileSystem.Trees;
 
@@ -45,7 +44,7 @@ internal sealed class HistoryTrees(
 
     public FileTree At(PointInTime time) => _times.GetOrAdd(time, () =>
     {
-        var rows = new HistoryStore(store, time.Moment);
+        var rows = new HistoryStore(store, time);
         var seal = new HistorySeal(identity.VolumeId, identity.HandleKey, time);
         var origin = time.StandsAlone
             ? new HistoryOrigin(this, seal, Key: 0) { Time = time, FileSystemId = KeyOf(time.Second) }

@@ -51,6 +51,21 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
         return status == FileStatus.Ok && keep.IsRefused ? FileStatus.NotEmpty : status;
     }
 
+    /// <summary>The directories whose new files have no history.</summary>
+    public List<ulong> ListExcluded()
+    {
+        using var rows = store.OpenSnapshot();
+        return ExclusionRows.List(rows);
+    }
+
+    /// <summary>Keeps the new files below a directory out of the history, or gives all its files a history from now on.</summary>
+    public async Task<(FileStatus Status, ExclusionOutcome Outcome)> ExcludeAsync(InodeId directory, bool excludes)
+    {
+        await UpgradeAsync();
+        var mutation = new ExclusionMutation(directory, excludes);
+        return (StoreStatus.Of(await store.ExecuteAsync(mutation)), mutation.Outcome);
+    }
+
     /// <summary>Enables history, unless it has been enabled or disabled before.</summary>
     public ValueTask<FileStatus> KeepFromNowAsync()
     {
@@ -68,7 +83,8 @@ internal sealed class TreeHistory(IVolumeStore store, HistoryTrees trees, TimePr
     {
         HistoryRow? history;
         using (var rows = store.OpenSnapshot()) history = HistoryRow.Find(rows);
-        if (history?.Kinds.Has(RowKeys.OwnNamePrefix) == false) await KeepAsync(TimeSpan.FromSeconds(history.WindowSeconds));
+        if (history is not null && !RowKeys.KindsWithHistory.ToArray().All(history.Kinds.Has))
+            await KeepAsync(TimeSpan.FromSeconds(history.WindowSeconds));
     }
 
     /// <summary>

@@ -19,7 +19,12 @@ internal sealed class ShareListOperations(GatewayParts gateway)
         string volume, string name, ShareUpdate update, Func<ShareOptions, ShareOptions> change, CancellationToken cancellation)
     {
         var (review, tree, job) = await PlanAsync(volume, name, update, change, cancellation);
-        return await _permissions.PreviewAsync(volume, tree, job, cancellation) with { Removed = review.Removed };
+        var preview = await _permissions.PreviewAsync(volume, tree, job, cancellation) with { Removed = review.Removed };
+
+        // Their entry says "read and write", which the share does not let them do.
+        return review.Result.GuestWriteOnly
+            ? preview with { Shifts = [.. preview.Shifts.Where(shift => shift.Name != Trustees.Guests)] }
+            : preview;
     }
 
     /// <summary>Changes the list of a share together with its options.</summary>

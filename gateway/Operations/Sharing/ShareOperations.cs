@@ -1,5 +1,6 @@
 using Gateway.Cluster;
 using Gateway.Hosting;
+using Gateway.Nfs.Exports;
 using Gateway.Settings;
 using Gateway.Users;
 
@@ -63,7 +64,8 @@ internal sealed class ShareOperations(GatewayParts gateway)
     {
         var change = SharingReview.Of(edit.Before, edit.After, edit.All);
         var obstacles = SharingReview.GuestObstacles(edit.Before, edit.After, gateway.Options.Smb);
-        return change with { Warnings = [.. change.Warnings, .. obstacles] };
+        var exports = gateway.Options.NfsPort == 0 ? [] : ExportTable.WithDefaults(gateway.Options.Exports, [edit.After.Volume]);
+        return change with { Warnings = [.. change.Warnings, .. obstacles, .. SharingReview.ExportsAbove(edit.After, exports)] };
     }
 
     private Func<ShareOptions?, ShareOptions> Changing(string name, Func<ShareOptions, ShareOptions> change) =>

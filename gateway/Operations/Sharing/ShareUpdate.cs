@@ -25,8 +25,12 @@ internal sealed record ShareUpdate
     /// <inheritdoc cref="PermissionChange.WithoutUndo"/>
     public bool WithoutUndo { get; init; }
 
-    public ShareOptions ApplyTo(ShareOptions share) =>
-        Guests is { } level ? share with { Guest = level == AccessLevel.Read, GuestWrite = level == AccessLevel.Write } : share;
+    public ShareOptions ApplyTo(ShareOptions share) => Guests is not { } level ? share : share with
+    {
+        Guest = level == AccessLevel.Read,
+        GuestWrite = level == AccessLevel.Write && !share.GuestWriteOnly,
+        GuestWriteOnly = level == AccessLevel.Write && share.GuestWriteOnly,
+    };
 
     public PermissionChange ToPermissionChange(ShareOptions share)
     {

@@ -21,6 +21,7 @@ internal static class SharingReview
         ["macmodes"] = "the protection of inherited permissions from macOS",
         ["guest"] = "the need for a password to read",
         ["guestwrite"] = "the need for a password to read and write",
+        ["guestwriteonly"] = "the need for a password to add files",
         ["writeback"] = "the wait until a write is durable",
     };
 
@@ -37,10 +38,17 @@ internal static class SharingReview
             where lacking.Count > 0
             let gains = lacking.Select(option => option == "ro" ? "is writable" : "does not require encryption")
             select $"the same files are also in the share '{other.Name}', which {string.Join(" and ", gains)}";
-        string[] whole = share.GuestAccess() != AccessLevel.None && share.Directory.Length == 0
+        string[] whole = (share.Guest || share.GuestWrite) && share.Directory.Length == 0
             ? ["guests reach all files of the volume that everyone may read, which new files allow by default"]
             : [];
-        return new(share, [.. removed], [.. whole, .. warnings]);
+        var readable =
+            from other in all
+            where Holds((other.Volume, other.Directory), (share.Volume, share.Directory))
+                || Holds((share.Volume, share.Directory), (other.Volume, other.Directory))
+            from pair in new[] { (Closed: share, Open: other), (Closed: other, Open: share) }
+            where pair.Closed.GuestWriteOnly && (pair.Open.Guest || pair.Open.GuestWrite)
+            select $"guests can read files of the write-only share '{pair.Closed.Name}' through the share '{pair.Open.Name}'";
+        return new(share, [.. removed], [.. whole, .. warnings, .. readable]);
     }
 
     /// <param name="before">Null for a new export.</param>
@@ -75,6 +83,12 @@ internal static class SharingReview
         }
     }
 
+    /// <summary>The options of a share do not apply to NFS, where a squashed root has the uid of the guests.</summary>
+    public static IEnumerable<string> ExportsAbove(ShareOptions share, IEnumerable<ExportOptions> exports) =>
+        from export in exports
+        where share.GuestWriteOnly && Holds(PlaceOf(export), (share.Volume, share.Directory)) && export.Clients.Any(one => !one.IsLocal())
+        select $"the NFS clients of the export {export.Path} can read what guests add";
+
     /// <summary>The rules of an export do not apply to SMB, and the default share has the whole volume.</summary>
     public static IEnumerable<string> SharesAbove(ExportOptions export, IEnumerable<ShareOptions> shares) =>
         from share in shares
@@ -107,6 +121,7 @@ internal static class SharingReview
     private static IEnumerable<string> Gains(ShareOptions first, ShareOptions second)
     {
         var (earlier, later) = (ShareSettings.ListOptions(first).ToList(), ShareSettings.ListOptions(second).ToList());
+        if (first.GuestWrite) later.Remove("guestwriteonly");
         return earlier.Except(later).Except(Lifting.Keys).Select(option => $"option {option}")
             .Concat(later.Except(earlier).Intersect(Lifting.Keys).Select(option => $"{Lifting[option]}, by option {option}"));
     }

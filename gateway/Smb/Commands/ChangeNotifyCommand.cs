@@ -31,7 +31,7 @@ internal static class ChangeNotifyCommand
     private static NtStatus Check(SmbOpen open)
     {
         if (open.File is not { IsDirectory: true } directory) return NtStatus.InvalidParameter;
-        if ((directory.Access & AccessMask.ReadData) == 0) return NtStatus.AccessDenied;
+        if ((directory.Access & AccessMask.ReadData) == 0 || directory.Token.DropBox is not null) return NtStatus.AccessDenied;
 
         return directory.Deletion.IsPending ? NtStatus.DeletePending : NtStatus.Success;
     }

@@ -16,7 +16,7 @@ internal static class CreateDurable
         var owner = call.Request.Session.Token.User;
         if (file.Persistence?.Grant is { } persistent)
             return new DurableGrant(2, persistent.Timeout, persistent.CreateGuid, owner, IsPersistent: true);
-        if (file.IsDirectory || !file.Caching.CachesHandle)
+        if (file.IsDirectory || !file.Caching.CachesHandle || call.Request.Tree.IsWriteOnly)
             return null;
         if (call.DurableV2 is not { } durable)
             return call.Contexts.DurableRequest ? new DurableGrant(1, DurableTimeout, Guid.Empty, owner) : null;

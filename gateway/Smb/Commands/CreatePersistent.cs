@@ -15,7 +15,7 @@ internal static class CreatePersistent
 
     /// <summary>True if both the share and the client support persistent opens.</summary>
     public static bool IsOffered(CreateCall call) =>
-        call.Request.Tree.Share.IsContinuous
+        call.Request.Tree.Share.IsContinuous && !call.Request.Tree.IsWriteOnly
         && (call.Request.Connection.Negotiation.ServerCapabilities & Smb2Capabilities.PersistentHandles) != 0;
 
     /// <summary>The timeout of a durable v2 open.</summary>

@@ -18,7 +18,7 @@ internal static class IoctlResiliency
 
     private static NtStatus Grant(IoctlCall call)
     {
-        if (call.Request.Connection.Dialect < Smb2Dialect.Smb210) return NtStatus.InvalidDeviceRequest;
+        if (call.Request.Connection.Dialect < Smb2Dialect.Smb210 || call.Request.Tree.IsWriteOnly) return NtStatus.InvalidDeviceRequest;
         if (call.Input.Length < RequestBytes) return NtStatus.InvalidParameter;
 
         var timeout = TimeSpan.FromMilliseconds(BinaryPrimitives.ReadUInt32LittleEndian(call.Input.Span));

@@ -10,6 +10,10 @@ internal static class ReconnectLookup
     /// <summary>A client that missed the response, and so lacks the id, may identify a persistent open by its CreateGuid.</summary>
     public static SmbOpen? Find(CreateCall call)
     {
+        // Guests cannot be told apart, so one could take the open of another.
+        if (call.Request.Tree.IsWriteOnly)
+            return null;
+
         var opens = call.Request.Server.Opens;
         if (opens.TryGetDurable((call.ReconnectV2?.File ?? call.Contexts.DurableReconnect!.Value).Persistent, out var open))
             return open;

@@ -31,7 +31,7 @@ internal static class SetNames
     public static ValueTask<NtStatus> LinkAsync(SmbRequest request, Open file, ReadOnlySpan<byte> buffer)
     {
         // No right that was granted at open covers this class.
-        if (request.Tree.Share.IsReadOnly) return new(NtStatus.AccessDenied);
+        if (request.Tree.Share.IsReadOnly || request.Tree.IsWriteOnly) return new(NtStatus.AccessDenied);
         var status = TryParse(buffer, extended: false, out var path, out var replaces);
         if (status != NtStatus.Success) return new(status);
         if (path.Names.Count == 0 || path.HasStreamSuffix || file.IsStream)

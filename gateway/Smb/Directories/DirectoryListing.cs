@@ -25,6 +25,9 @@ internal sealed class DirectoryListing
     /// <summary>Set when only what this user may read is shown.</summary>
     public SecurityToken? Reader { get; init; }
 
+    /// <summary>Set when a search shows no files of other clients.</summary>
+    public DropBox? DropBox { get; init; }
+
     /// <summary>Set when symbolic links are followed.</summary>
     public ListedLinks? Links { get; init; }
 
@@ -67,6 +70,7 @@ internal sealed class DirectoryListing
             ShareRoot = root,
             Hidden = share.Hidden,
             Reader = share.IsAccessBased ? request.Session.Token : null,
+            DropBox = directory.Token.DropBox,
             Links = share.FollowsLinks
                 ? new ListedLinks(directory.Tree.Paths, request.Tree.Root, directory.File, request.Tree.Token)
                 : null,

@@ -136,7 +136,8 @@ internal sealed class DirectoryScan : DirectoryVisitor, IDisposable
         if (_visited++ == EntriesPerTurn) return false;
 
         var name = _names.Show(entry.Name);
-        if (entry.IsReadable && IsMatch(name, entry.Name) && !Add(name, entry.Name, Attributes(entry), entry.FileId))
+        var isShown = entry.IsReadable && _listing.DropBox?.Shows(entry.FileId, entry.Type) != false;
+        if (isShown && IsMatch(name, entry.Name) && !Add(name, entry.Name, Attributes(entry), entry.FileId))
             return false;
 
         Cookie = entry.Cookie;

@@ -30,6 +30,9 @@ internal sealed record Share
     /// <summary>The most that clients without a password may do.</summary>
     public AccessLevel Guests { get; init; }
 
+    /// <summary>Guests add files, and reach no others.</summary>
+    public bool GuestsOnlyWrite { get; init; }
+
     /// <summary>Each user gets the subdirectory with their name.</summary>
     public bool IsPerUser { get; init; }
 

@@ -10,6 +10,7 @@ namespace Gateway.Smb.Trees;
 internal sealed class TreeConnect(uint id, Share share, SmbSession session, InodeId root)
 {
     private volatile bool _isDisconnected;
+    private SecurityToken? _dropping;
 
     /// <summary>Unique within the session.</summary>
     public uint Id { get; } = id;
@@ -25,7 +26,10 @@ internal sealed class TreeConnect(uint id, Share share, SmbSession session, Inod
     public InodeId Root { get; } = root;
 
     /// <summary>The user of the session, with the privileges that the share gives.</summary>
-    public SecurityToken Token => Share.BypassesTraversal ? Session.Token.WithTraversalBypass() : Session.Token;
+    public SecurityToken Token => IsWriteOnly ? LazyInitializer.EnsureInitialized(ref _dropping, UserToken.WithDropBox) : UserToken;
+
+    /// <summary>The session is that of a guest who may only add files.</summary>
+    public bool IsWriteOnly => Share.GuestsOnlyWrite && Session.IsAnonymous;
 
     /// <summary>The shared directory is in a snapshot. <see cref="Root"/> need not exist in <see cref="Files"/> then.</summary>
     public bool IsSnapshot { get; init; }
@@ -43,6 +47,8 @@ internal sealed class TreeConnect(uint id, Share share, SmbSession session, Inod
 
     /// <summary>No further requests are admitted.</summary>
     public bool IsDisconnected => _isDisconnected;
+
+    private SecurityToken UserToken => Share.BypassesTraversal ? Session.Token.WithTraversalBypass() : Session.Token;
 
     internal void Disconnect() => _isDisconnected = true;
 }

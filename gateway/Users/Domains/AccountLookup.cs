@@ -1,5 +1,4 @@
 using System.Globalization;
-using Gateway.FileSystem.Security;
 
 namespace Gateway.Users.Domains;
 
@@ -90,7 +89,7 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
     public async Task<AuthenticatedUser?> FindUserAsync(uint uid, CancellationToken cancellation) =>
         Contains(uid)
         && await AskAsync(accounts => accounts.FindStandingAsync(uid, cancellation), AccountStanding.Absent) is { Gids: [var gid, ..] } now
-            ? new AuthenticatedUser
+            ? domain.Newest!.ApplyTo(new AuthenticatedUser
             {
                 Name = NameOf(uid),
                 Uid = uid,
@@ -98,7 +97,7 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
                 Groups = now.Gids,
                 OtherSids = now.OtherSids,
                 IsDisabled = !now.IsEnabled,
-            }
+            })
             : null;
 
     /// <summary>A hint for a name that was not found; null unless an account of the domain may have been meant.</summary>
@@ -106,7 +105,7 @@ internal sealed class AccountLookup(KnownDomain domain, KnownUsers users)
     {
         var hasDomain = WithoutDomain(name) != name;
         if (Member is not { ShortName: { } prefix } record) return hasDomain ? NoMember : null;
-        if (Qualify(name) is not null) return $"check its logon name in {record.Realm}, and that its RID is below {DomainIds.Count}";
+        if (Qualify(name) is not null) return $"check its logon name in {record.Realm}, and the warnings of nasgate domain status";
         if (hasDomain) return $"only accounts of {prefix} can be named";
         if (await GuessAsync(name, cancellation) is { } same) return $"did you mean '{same.Name}'?";
 

@@ -17,13 +17,13 @@ internal sealed record AccountStanding(bool IsEnabled, IReadOnlyList<uint>? Gids
         IsEnabled == other.IsEnabled && (Gids ?? []).SequenceEqual(other.Gids ?? []) && OtherSids.SequenceEqual(other.OtherSids);
 
     /// <summary>Returns the same object if its ticket agrees.</summary>
-    public AuthenticatedUser ApplyTo(AuthenticatedUser user, Sid domain)
+    public AuthenticatedUser ApplyTo(AuthenticatedUser user, DomainIds ids)
     {
         if (!IsEnabled) return user with { IsDisabled = true };
         if (Gids is not [var primary, ..]) return user;
 
         // A controller may not know the groups of other domains, and to omit one would lift the entries that deny access to it.
-        var others = user.OtherSids.Where(sid => !sid.IsIn(domain)).Concat(OtherSids.Where(sid => sid.IsIn(domain)));
-        return user.WithGroups(primary, Gids, [.. others]);
+        var others = user.OtherSids.Where(sid => !sid.IsIn(ids.Domain)).Concat(OtherSids.Where(sid => sid.IsIn(ids.Domain)));
+        return user.WithGroups(primary, Gids, [.. others], ids);
     }
 }

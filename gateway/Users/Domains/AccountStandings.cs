@@ -30,7 +30,7 @@ internal sealed class AccountStandings(KnownDomain domain, TimeProvider time)
 
     /// <summary>Returns the same object if the controller agrees with it, or has not answered.</summary>
     public AuthenticatedUser Apply(AuthenticatedUser user) =>
-        Find(user.Uid) is { } known && domain.Newest?.Ids is { } ids ? known.ApplyTo(user, ids.Domain) : user;
+        domain.Newest is { Ids: { } ids } now ? now.ApplyTo(Find(user.Uid)?.ApplyTo(user, ids) ?? user) : user;
 
     /// <summary>The last answer about an account that is followed.</summary>
     public AccountStanding? Find(uint uid) => _entries.GetValueOrDefault(uid)?.Known;

@@ -4,9 +4,6 @@ using Gateway.FileSystem.Security;
 
 namespace Gateway.Users.Domains;
 
-/// <summary>The ids that a domain has or has had.</summary>
-internal sealed record DomainRange(string Sid, uint FirstId);
-
 /// <summary>The domain of the cluster, in the control plane. After <c>domain leave</c> it stays without keys, for its ids.</summary>
 internal sealed record DomainRecord
 {
@@ -16,6 +13,10 @@ internal sealed record DomainRecord
     public const string UnknownSid = "";
 
     public static readonly FormatNeed Need = new("a domain", 6);
+
+    public static readonly FormatNeed SlicesNeed = new("an account with a high RID", 7);
+
+    public static readonly FormatNeed ComputersNeed = new("a domain whose computers do not count as everyone", 7);
 
     /// <summary>Such as <c>CORP.TEST</c>.</summary>
     public required string Realm { get; init; }
@@ -31,6 +32,12 @@ internal sealed record DomainRecord
 
     /// <summary>The id of RID 0. Only with <see cref="Sid"/>.</summary>
     public uint FirstId { get; init; }
+
+    /// <summary>The first id of each further slice, by its first RID. Null for none. Entries are only ever added.</summary>
+    public IReadOnlyDictionary<uint, uint>? Slices { get; init; }
+
+    /// <summary>Null for a plain realm, and for a domain that was joined before format 7, where they are.</summary>
+    public bool? ComputersAreEveryone { get; init; }
 
     /// <summary>All keys that open tickets, sealed by <see cref="UserSecrets.SealForDomain"/>.</summary>
     public byte[]? Keytab { get; init; }
@@ -62,6 +69,7 @@ internal sealed record DomainRecord
         var record = JsonSerializer.Deserialize(json, DomainJson.Default.DomainRecord);
         if (record is not { Realm.Length: > 0, Names: [not null, ..] } || record.HasGaps())
             throw new JsonException("the realm, a name, a key or an entry of a list is missing");
+        if (!DomainRange.AreValid(record.ListRanges())) throw new JsonException("a slice is invalid, or has the ids of another");
 
         // Without this, a missing first id would give the accounts of the domain the ids of the cluster's own users.
         var hasIds = record is { ShortName.Length: > 0, FirstId: >= DomainIds.Count and <= UserDirectory.IdsEnd - DomainIds.Count };
@@ -70,12 +78,16 @@ internal sealed record DomainRecord
             : throw new JsonException("the SID, the short name or the first id is invalid");
     }
 
-    public DomainIds? FindIds() => FileSystem.Security.Sid.TryParse(Sid ?? "", out var sid) ? new DomainIds(sid, FirstId) : null;
+    public DomainIds? FindIds() => FileSystem.Security.Sid.TryParse(Sid ?? "", out var sid) ? new DomainIds(sid, FirstId, Slices) : null;
 
-    public IReadOnlyList<DomainRange> ListRanges() => Sid is null ? Former : [.. Former, new(Sid, FirstId)];
+    /// <summary>What a gateway must know to read and write this record without loss.</summary>
+    public FormatNeed FindNeed() =>
+        ComputersAreEveryone is not null ? ComputersNeed : ListRanges().Any(range => range.Slices is not null) ? SlicesNeed : Need;
+
+    public IReadOnlyList<DomainRange> ListRanges() => Sid is null ? Former : [.. Former, new(Sid, FirstId, Slices)];
 
     /// <summary>Whether an id belongs to this domain or to an earlier one.</summary>
-    public bool Reserves(uint id) => ListRanges().Any(range => id >= range.FirstId && id - range.FirstId < DomainIds.Count);
+    public bool Reserves(uint id) => ListRanges().Any(range => range.Contains(id));
 
     public DomainRecord WithoutKeys() => this with { Keytab = null, Keys = null };
 

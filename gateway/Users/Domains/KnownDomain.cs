@@ -13,6 +13,21 @@ internal sealed record DomainSnapshot(long Version, DomainRecord Record, DomainI
         ? domain.Record
         : throw OperationException.Conflict("the cluster is in no domain", "see nasgate domain status");
 
+    /// <summary>
+    /// Gives a user of the domain the gids that groups have got since the logon, and the rule for computers. Returns the same object if
+    /// that changes nothing.
+    /// </summary>
+    public AuthenticatedUser ApplyTo(AuthenticatedUser user)
+    {
+        if (Ids is null) return user;
+        if (user.OtherSids.Any(sid => Ids.IdOf(sid) is not null)) user = user.WithGroups(user.Gid, user.Groups, user.OtherSids, Ids);
+
+        // Domain Computers, Domain Controllers and Read-only Domain Controllers (MS-DTYP 2.4.2.4) tell a computer that was renamed.
+        var isComputer = user.Name.EndsWith('$') || ((long)user.Gid - Ids.First) is 515 or 516 or 521;
+        var mustBeNamed = isComputer && Record.ComputersAreEveryone == false;
+        return mustBeNamed == user.MustBeNamed ? user : user with { MustBeNamed = mustBeNamed };
+    }
+
     public bool Blocks(AuthenticatedUser user) =>
         Record.Blocked.Any(account => account.Id == user.Uid || account.Id == user.Gid || user.Groups.Contains(account.Id))
         || Record.BlockedNames.Contains(user.Name, UserName.Comparer);
@@ -37,6 +52,20 @@ internal sealed class KnownDomain(IControlPlane control, UserSecrets secrets)
 
     /// <summary>Set at the start of a gateway. Null in commands that work without one.</summary>
     public IDomainAccounts? Accounts { get; set; }
+
+    /// <summary>Gives ids to the slices of SIDs, as far as it can now. Set at the start of a gateway.</summary>
+    public Func<IReadOnlyList<Sid>, Task> AssignIds { private get; set; } = _ => Task.CompletedTask;
+
+    /// <summary>Returns the ids of the same domain, with slices for these SIDs if possible.</summary>
+    /// <param name="sids">From a controller or an administrator. SIDs that a client has made up must not use up the slices.</param>
+    public async ValueTask<DomainIds> ExtendAsync(DomainIds ids, IEnumerable<Sid> sids)
+    {
+        var missing = sids.Where(sid => sid.IsIn(ids.Domain) && ids.IdOf(sid) is null).ToList();
+        if (missing.Count == 0) return ids;
+
+        await AssignIds(missing);
+        return _newest?.Ids is { } now && now.Domain.Equals(ids.Domain) ? now : ids;
+    }
 
     /// <exception cref="ControlPlaneException">The control plane does not answer, or the record is invalid.</exception>
     public async ValueTask<DomainSnapshot?> ReadAsync(CancellationToken cancellation) =>
@@ -78,8 +107,9 @@ internal sealed class KnownDomain(IControlPlane control, UserSecrets secrets)
     }
 
     /// <summary>Whether an earlier logon by ticket would still succeed, apart from its end.</summary>
-    public bool Admits(AuthenticatedUser user) =>
-        _newest is { Keytab: not null } domain && !domain.Blocks(user) && (!user.IsOfDomain || domain.Ids?.Contains(user.Uid) == true);
+    /// <remarks>A session from another gateway may have a gid whose slice is not known here yet. Deny entries would miss it.</remarks>
+    public bool Admits(AuthenticatedUser user) => _newest is { Keytab: not null } domain && !domain.Blocks(user)
+        && (!user.IsOfDomain || (domain.Ids is { } ids && user.Groups.Append(user.Gid).Append(user.Uid).All(ids.Contains)));
 
     private DomainSnapshot Read(ControlValue value)
     {

@@ -63,6 +63,9 @@ internal sealed class TicketAcceptor(KnownDomain domains, KnownUsers users, Acco
     private async ValueTask<TicketLogon> AdmitAsync(
         GssTicket ticket, DomainSnapshot domain, IPAddress client, CancellationToken cancellation)
     {
+        if (domain.Ids is { } ids)
+            domain = domain with { Ids = await domains.ExtendAsync(ids, TicketUsers.ListSids(ticket, domain.Record, ids.Domain)) };
+
         var own = domain.Ids is null ? await users.ReadOrRecallAsync(cancellation) : users.Newest;
         if (TicketUsers.Find(ticket, domain, own, out var refusal) is not { } user)
             return Refuse(client, refusal with { Advice = $"{UserName.ForLog(ticket.Principal)} {refusal.Advice}" });
@@ -72,7 +75,7 @@ internal sealed class TicketAcceptor(KnownDomain domains, KnownUsers users, Acco
         // A client whose clock is behind still presents a ticket that has just ended. It would otherwise log on again without end.
         var now = time.GetUtcNow();
         var end = ticket.End > now ? ticket.End : now + ticket.Valid;
-        user = user with { TicketEnd = end };
+        user = domain.ApplyTo(user) with { TicketEnd = end };
         if (!user.IsOfDomain) return new TicketLogon(LogonFailure.None, ticket.Reply, User: user);
         if (!await standings.CheckAsync(user, cancellation))
             return Refuse(client, new TicketRefusal(LogonFailure.Unavailable, $"{AccountStandings.AccountsMax} accounts are logged on"));

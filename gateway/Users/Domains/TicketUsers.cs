@@ -31,6 +31,13 @@ internal static class TicketUsers
             : user;
     }
 
+    /// <summary>The SIDs of the holder and the groups. None for a ticket of another domain.</summary>
+    public static IEnumerable<Sid> ListSids(GssTicket ticket, DomainRecord record, Sid domain) =>
+        ticket.Principal.EndsWith($"@{record.Realm}", StringComparison.OrdinalIgnoreCase)
+        && PacLogon.TryParse(ticket.Logon) is { } logon && logon.DomainSid.Span.SequenceEqual(domain.ToBytes())
+            ? [domain.With(logon.UserRid), domain.With(logon.PrimaryGroupRid), .. GroupsOf(logon, domain)]
+            : [];
+
     private static AuthenticatedUser? FindOwn(string name, PacLogon? logon, UserSnapshot users, out TicketRefusal refusal)
     {
         // Linux mounts with the key of the machine.
@@ -51,7 +58,7 @@ internal static class TicketUsers
         if (logon.Account.Any(letter => char.IsControl(letter) || letter is '/' or '\\'))
             return Refuse(LogonFailure.Malformed, "has an invalid account name", out refusal);
         if (ids.IdOf(ids.Domain.With(logon.UserRid)) is not { } uid || ids.IdOf(ids.Domain.With(logon.PrimaryGroupRid)) is not { } gid)
-            return Refuse(LogonFailure.UnknownUser, $"or the primary group has a RID of {DomainIds.Count} or more", out refusal);
+            return Refuse(LogonFailure.UnknownUser, "or the primary group has a RID without id; see nasgate domain status", out refusal);
 
         // Omitting groups would lift the entries that deny access to them.
         var groups = GroupsOf(logon, ids.Domain).Distinct().ToList();

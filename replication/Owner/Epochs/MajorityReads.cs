@@ -110,10 +110,10 @@ internal sealed class MajorityReads(IVolumeStore store, Func<bool> isOn) : IVolu
             context.Reference(slice);
         }
 
-        public override void Discard(SliceRef slice)
+        public override void Discard(SliceRef slice, bool isInWindow = true)
         {
             HasChanged = true;
-            context.Discard(slice);
+            context.Discard(slice, isInWindow);
         }
     }
 }

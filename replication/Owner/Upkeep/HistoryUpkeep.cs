@@ -29,7 +29,6 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private readonly RunThinning _thinning = new(rows, store, slices);
     private readonly FreedSpace _freed = new(time);
     private volatile HistoryBytes _bytes = HistoryBytes.None;
-    private bool _isShortened;
     private long? _stepped;
     private long? _moved;
     private (ulong Index, long At, TimeSpan Pause)? _counted;
@@ -52,7 +51,7 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
             Window = TimeSpan.FromSeconds(history.WindowSeconds),
             Since = DateTimeOffset.FromUnixTimeSeconds(history.FloorSecond),
             Bytes = bytes.Window,
-            IsShortened = Volatile.Read(ref _isShortened),
+            IsShortened = MarkShortened.IsSet(present),
             Names = bytes.Alone.Count,
             NamedBytes = bytes.Named,
         };
@@ -109,7 +108,9 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
     private async Task StepAsync(bool isAsked, long wantedBytes)
     {
         _stepped = time.GetTimestamp();
-        var (window, expired, shortened) = FindFloors(FindShortage(wantedBytes));
+        var (window, expired, shortened, mark) = FindFloors(FindShortage(wantedBytes));
+        if (mark is not null && await store.ExecuteAsync(mark) != StoreOutcome.Ok) return;
+
         if (isAsked || shortened != 0 || IsOver(_moved, MovePeriod) || HasClockJumpedOverFloor())
         {
             _moved = time.GetTimestamp();
@@ -117,15 +118,13 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
         }
     }
 
-    private (uint WindowSeconds, uint Expired, uint Shortened) FindFloors(Shortage? shortage)
+    private (uint WindowSeconds, uint Expired, uint Shortened, MarkShortened? Mark) FindFloors(Shortage? shortage)
     {
         using var present = rows.OpenSnapshot();
-        if (HistoryRow.Find(present) is not { } history)
-        {
-            // It may be switched on before the floor is moved.
-            Volatile.Write(ref _isShortened, false);
-            return (uint.MaxValue, 0, 0);
-        }
+        var wasShortened = MarkShortened.IsSet(present);
+
+        // It may be switched on before the floor is moved.
+        if (HistoryRow.Find(present) is not { } history) return (uint.MaxValue, 0, 0, wasShortened ? new(false) : null);
 
         // Without changes no moment says how long the volume has been served, and what was deleted last must go all the same.
         var last = Moment.FindPresent(present);
@@ -135,8 +134,8 @@ internal sealed class HistoryUpkeep(IRowStore rows, IVolumeStore store, ISliceSt
 
         // The window is whole again when its age moves the floor, or holds it.
         var shortened = shortage?.FindFloor(present, history) ?? 0;
-        Volatile.Write(ref _isShortened, shortened > Math.Max(history.Floor, expired) || (_isShortened && expired == 0));
-        return (history.WindowSeconds, expired, shortened);
+        var isShortened = shortened > Math.Max(history.Floor, expired) || (wasShortened && expired == 0);
+        return (history.WindowSeconds, expired, shortened, isShortened == wasShortened ? null : new(isShortened));
     }
 
     private bool HasClockJumpedOverFloor()

@@ -47,7 +47,7 @@ internal sealed class HistoryView(IRowSnapshot present, IReadOnlyList<IRunReader
     public IRowCursor OpenCursor() =>
         new HistoryCursor(present.OpenCursor(), [.. runs.Select(run => run.OpenCursor())], moment);
 
-    public IReadOnlyList<GoneRow> FindGone(ReadOnlySpan<byte> prefix, int countMax)
+    public IReadOnlyList<GoneRow> FindGone(ReadOnlySpan<byte> prefix, int countMax, Predicate<GoneRow>? isWanted = null)
     {
         var newest = new PriorityQueue<GoneRow, uint>();
         GoneRow? last = null;
@@ -77,7 +77,7 @@ internal sealed class HistoryView(IRowSnapshot present, IReadOnlyList<IRunReader
 
         void End()
         {
-            if (last is not null && !present.TryGet(last.Key, out _)) newest.Enqueue(last, last.Gone);
+            if (last is not null && !present.TryGet(last.Key, out _) && isWanted?.Invoke(last) != false) newest.Enqueue(last, last.Gone);
             if (newest.Count > countMax) newest.Dequeue();
             last = null;
         }

@@ -6,7 +6,8 @@ public interface IHistoryView : IRowView
     /// <summary>Finds rows that were there after the moment and are not there now. Of too many, those that went last.</summary>
     /// <param name="prefix">Their keys begin with it. Rows of this kind must have a history.</param>
     /// <param name="countMax">How many are found, at most.</param>
-    IReadOnlyList<GoneRow> FindGone(ReadOnlySpan<byte> prefix, int countMax);
+    /// <param name="isWanted">Other rows do not count; null for all.</param>
+    IReadOnlyList<GoneRow> FindGone(ReadOnlySpan<byte> prefix, int countMax, Predicate<GoneRow>? isWanted = null);
 
     /// <summary>Finds a row as it was at the end of a later moment. After the last one it is the present one.</summary>
     bool TryGet(ReadOnlySpan<byte> key, uint later, out ReadOnlySpan<byte> value);

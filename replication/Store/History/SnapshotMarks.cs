@@ -33,6 +33,10 @@ public static class SnapshotMarks
         return mark;
     }
 
+    /// <summary>No snapshot needs a slice with this id or a higher one.</summary>
+    internal static SliceId FindHighest(IRowReader rows) =>
+        FindDoubtful(rows).Count > 0 ? Snapshot.Open : Snapshot.ReadAll(rows).Select(named => named.Mark).DefaultIfEmpty().Max();
+
     /// <summary>The snapshots that an earlier version has left without a mark, or with one that may be too low.</summary>
     internal static List<Snapshot> FindDoubtful(IRowReader rows)
     {

@@ -32,6 +32,29 @@ public sealed class DomainAccountTests : JoinedFixture
         Assert.That(entries["items"]!.AsArray().Select(one => $"{one!["owner"]}"), Is.EqualTo(new[] { "root", @"CORP\bob" }));
     }
 
+    [Test]
+    public async Task The_rule_for_computers_applies_to_running_sessions_and_to_no_user()
+    {
+        Accounts.AddUser("WS1$", Accounts.AddGroup("desks"));
+        Accounts.AddUser("uma");
+        await RunAsync("share add wide --read everyone --write nas");
+        await RunAsync("share add setup --read desks@corp.test");
+        var (computer, user) = (await LogOnAsync("WS1$@corp.test"), await LogOnAsync("uma@corp.test"));
+        Assert.That((bool)(await AskAsync("GET domain"))["computersAreEveryone"]!);
+
+        foreach (var (rule, status) in new[] { ("everyone", 200), ("named", 403), ("everyone", 200) })
+        {
+            await RunAsync($"domain computers {rule}");
+            foreach (var path in new[] { "/", "/wide" })
+            {
+                Assert.That(await StatusAsync($"GET volumes/files/entries?path={path}", null, computer), Is.EqualTo(status), path);
+                Assert.That(await StatusAsync($"GET volumes/files/entries?path={path}", null, user), Is.EqualTo(200), path);
+            }
+
+            Assert.That(await StatusAsync("GET volumes/files/entries?path=/setup", null, computer), Is.EqualTo(200));
+        }
+    }
+
     [TestCase("permission set / --write kim", @"did you mean 'CORP\kim'?")]
     [TestCase("permission set / --owner CORPkim", @"the shell has removed a backslash: write 'CORP\kim'")]
     [TestCase(@"permission set / --write OTHER\kim", "only accounts of CORP")]

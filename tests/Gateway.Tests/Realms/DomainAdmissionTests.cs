@@ -14,7 +14,7 @@ public sealed class DomainAdmissionTests : RealmFixture
 
     private ClusterFormats _formats = null!;
 
-    private DomainAdmission Admission => new(Control, Users, _formats, Keyring);
+    private DomainAdmission Admission => new(Control, Users, _formats, Keyring, new DomainSlices(Control, Users, _formats, Time));
 
     [SetUp]
     public async Task StartAsync() => _formats = await ClusterFormats.StartAsync(Control, "a", new BackgroundLoops(Time), NullLogger.Instance, false, default);
@@ -31,6 +31,47 @@ public sealed class DomainAdmissionTests : RealmFixture
 
         Assert.That((Record.FirstId, Record.Former.Single().Sid), Is.EqualTo((first.FirstId, Rebuilt.Sid)));
         Assert.That(await AdmitsAsync(first.Keys!.Current), Is.False);
+    }
+
+    [Test]
+    public async Task The_slices_of_a_former_domain_stay_reserved_and_come_back()
+    {
+        var first = Record;
+        await Users.Domain.ChangeAsync(_ => first with { Slices = new Dictionary<uint, uint> { [9_000_000] = IdRanges.OfSssd(Rebuilt.Sid!) } }, default);
+        await MoveToAsync(Rebuilt);
+        Assert.That(Record.FirstId, Is.EqualTo(IdRanges.OfSssd(Rebuilt.Sid!) + 200_000));
+        Assert.That(Record.Reserves(IdRanges.OfSssd(Rebuilt.Sid!)));
+
+        await MoveToAsync(first);
+        Assert.That(Record.Slices![9_000_000], Is.EqualTo(IdRanges.OfSssd(Rebuilt.Sid!)));
+    }
+
+    [Test]
+    public async Task Only_a_new_domain_or_the_switch_takes_computers_out_of_everyone()
+    {
+        await MoveToAsync(Record);
+        Assert.That(Record.ComputersAreEveryone, Is.Null);
+
+        var export = ClusterDocument.Of(Guid.Empty, await Control.ListAsync("", default));
+        await Admission.SetComputersAsync(areEveryone: false, default);
+        await ClusterImport.RunAsync(Control, Guid.Empty, export, overwrites: true, default);
+        await MoveToAsync(Record);
+        Assert.That(Record.ComputersAreEveryone, Is.False);
+
+        await Admission.SetComputersAsync(areEveryone: true, default);
+        await MoveToAsync(Rebuilt);
+        Assert.That(Record.ComputersAreEveryone, Is.False);
+    }
+
+    [Test]
+    public async Task Beside_a_gateway_of_format_6_only_the_same_domain_can_be_joined()
+    {
+        await using var older = await Control.AnnounceAsync("gateways/b", """{"address":"","format":6}""", TimeSpan.FromHours(1), default);
+        await MoveToAsync(Record);
+
+        await Assert.ThatAsync(() => Admission.SetComputersAsync(areEveryone: false, default), Fails.With(ErrorCode.Conflict, "format 7"));
+        await Assert.ThatAsync(() => MoveToAsync(Rebuilt), Fails.With(ErrorCode.Conflict, "format 7"));
+        Assert.That(Record.FindNeed().Format, Is.EqualTo(6));
     }
 
     [Test]
@@ -74,6 +115,10 @@ public sealed class DomainAdmissionTests : RealmFixture
     [TestCase(""" "sid": "S-1-5-21-1-2-3" """)]
     [TestCase(""" "keys": {} """)]
     [TestCase(""" "former": [null] """)]
+    [TestCase(""" "former": [{"sid": "a", "firstId": 400000, "slices": {"200000": 400000}}] """)]
+    [TestCase(""" "former": [{"sid": "a", "firstId": 400000, "slices": {"200000": 0}}] """)]
+    [TestCase(""" "former": [{"sid": "a", "firstId": 400000, "slices": {"200001": 600000}}] """)]
+    [TestCase(""" "former": [{"sid": "a", "firstId": 400000, "slices": {"200000": 600000, "400000": 600000}}] """)]
     public void An_invalid_record_is_not_imported(string member) => Assert.That(
         () => RecordCheck.RequireReadable(new(Guid.Empty, ControlValues.None.With("domain", $$"""{"realm":"A","names":["a"],{{member}}}""").All)),
         Throws.TypeOf<StartException>().With.Message.StartsWith("domain in the file"));

@@ -110,6 +110,10 @@ public sealed class ConsoleActionTests : ConsoleFixture
         await DoAsync("Schedule", "monthly=2");
         await Expect(Console.Main).ToContainTextAsync("for 3 days");
         await Expect(Console.Main).ToContainTextAsync("2 monthly");
+        await Nasgate.RequireAsync("file", "mkdir", "/cam");
+        await DoAsync("Exclude folder", "Folder=/cam");
+        await DoInRowAsync("Folders without history", "/cam", "Include");
+        await Expect(Console.Main).ToContainTextAsync("All folders have a history.");
 
         await Console.GoAsync("Audit");
         await ConsolePage.SubmitAsync(Console.Main, "Path=/lost.txt", "Action=remove");

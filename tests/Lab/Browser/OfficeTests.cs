@@ -56,9 +56,11 @@ public sealed class OfficeTests
 
         Assert.That(seen, Is.EquivalentTo(Meant()));
         report.AssertPassed("guests");
-        Assert.That(Listed(client, "-A", users[0].CredentialsFile), Is.EquivalentTo(["files", "Accounting", "Scans", "Backups", "ann"]));
+        Assert.That(Listed(client, "-A", users[0].CredentialsFile), Is.EquivalentTo(["files", "Accounting", "Scans", "Inbox", "Backups", "ann"]));
         Assert.That(Listed(client, "-A", users[3].CredentialsFile), Is.EquivalentTo(["files", "Scans", "dora"]));
-        Assert.That(Listed(client, "-N"), Is.EquivalentTo(["Scans"]));
+        Assert.That(Listed(client, "-N"), Is.EquivalentTo(["Scans", "Inbox"]));
+        Assert.That(client.Run($"//{LabNetwork.HostAddress}/Inbox", "-N", "-c", "put /etc/passwd next").Code, Is.Zero);
+        Assert.That(client.Run($"//{LabNetwork.HostAddress}/Inbox", "-A", users[0].CredentialsFile, "-c", "get scan -").Output, Does.Contain("page\nmore"));
         Assert.That(client.Run($"//{LabNetwork.HostAddress}/Scans", "-U", "guest%any", "-c", "ls page").Code, Is.Zero);
         var size = Regex.Match(client.Do(users[0], "ls", "Backups").Output, @"(\d+) blocks of size (\d+)").Groups;
         Assert.That(long.Parse(size[1].Value) * long.Parse(size[2].Value), Is.EqualTo(1L << 30));
@@ -118,6 +120,8 @@ public sealed class OfficeTests
         Assert.That(page.Commands[^1], Is.EqualTo("nasgate share add Accounting --write accounting --read auditors"));
         var warned = await page.TryAsync(page.Main, "Add share", "Name=Scans", "?accounting=write", "?dora=read", "Guests=write");
         Assert.That(warned, Does.Contain("--smb-signing enabled"));
+        await page.TryAsync(page.Main, "Add share", "Name=Inbox", "?accounting=write", "Guests=write-only");
+        await Expect(page.Row("SMB shares", "Inbox")).ToContainTextAsync("guests only add files");
         await page.DoAsync(
             page.Main, "Add share", "Name=Backups", "?ann=write", "Time Machine: give each person a private folder for backups=on", "Limit for each person=1G");
         await page.DoAsync(page.Card("Home folders"), "Turn on", "Limit for each person=20M");

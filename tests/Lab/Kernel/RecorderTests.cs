@@ -63,19 +63,26 @@ public sealed class RecorderTests
     }
 
     [Test]
-    public async Task A_recorder_shortens_the_history_with_an_alert_unless_it_has_its_own_volume()
+    public async Task A_recorder_shortens_the_history_with_an_alert_unless_it_is_excluded()
     {
         await _nasgate.ShellAsync(
             """
-            nasgate volume add cameras
-            nasgate history off --volume cameras
-            nasgate quota set directory / --hard 300M --volume cameras
+            nasgate file mkdir /cam
+            nasgate permission set /cam --write everyone
+            nasgate history exclude /cam
+            nasgate quota set directory /cam --hard 300M
             echo signed | nasgate file put /contract.txt
             """);
-        Assert.That(await RunAsync("/mnt", "mkdir -p cameras; mount -t nfs -o vers=3 $LAB_HOST:/cameras cameras"), Is.Empty);
-        await RecordAsync("/mnt/cameras", clips: 20);
+        await RecordAsync($"{NfsMount}/cam", clips: 20);
         await _nasgate.RequireAsync("file", "remove", "/contract.txt");
-        await RecordAsync("/mnt/cameras", clips: 70);
+        foreach (var mount in new[] { NfsMount, LockingGuest.SmbMount })
+        {
+            await RecordAsync($"{mount}/cam", clips: 35);
+            Assert.That(await RunAsync($"{mount}/cam", "rm clip*; ls .snapshots/deleted"), Is.Empty);
+        }
+
+        Assert.That(await _nasgate.RequireAsync("history"), Does.Contain("; 0 B used only by history"));
+        await _nasgate.RequireAsync("verify");
         Assert.That(await _nasgate.RequireAsync("deleted", "/"), Does.Contain("contract.txt"));
         Assert.That(await _nasgate.RequireAsync("history"), Does.Not.Contain("shorter"));
 

@@ -18,6 +18,7 @@ internal sealed class ClusterLife : IDisposable
     private readonly long _born = Stopwatch.GetTimestamp();
     private readonly List<string> _story = [];
     private readonly List<LifeStep> _steps;
+    private readonly AccessSteps _access;
     private readonly int _seed;
 
     // Draws only the steps, so that a seed gives the same ones however the owner moves.
@@ -29,8 +30,9 @@ internal sealed class ClusterLife : IDisposable
     {
         (_seed, _fate, Random) = (seed, new Random(seed), new Random(~seed));
         Administrator = new Administrator(Site, seed);
+        _access = new AccessSteps(this);
         _steps = [.. new MemberSteps(this).All, .. new PowerSteps(this).All, .. new CopySteps(this).All, .. new DiskSteps(this).All,
-            .. new NetworkSteps(this).All, .. new VolumeSteps(this).All];
+            .. new NetworkSteps(this).All, .. new VolumeSteps(this).All, .. _access.All];
     }
 
     public Site Site { get; } = new();
@@ -193,6 +195,7 @@ internal sealed class ClusterLife : IDisposable
         await Office.WhileIdleAsync(async () =>
         {
             await Office.CompareAsync();
+            await _access.CheckAsync();
             await Administrator.VerifyAsync();
             await Office.RememberSecondAsync();
         });

@@ -34,6 +34,17 @@ use() {
   as 10001 flock "$file" true
 }
 
+# Root has the machine's ticket. It mounts, but gets nothing of what everyone may.
+computer() {
+  as 10001 chmod 666 /mnt/krb5/krb5.file
+  df /mnt/krb5
+  if ls /mnt/krb5 || head -c 1 /mnt/krb5/krb5.file || touch /mnt/krb5/new; then return 1; fi
+  as 10001 mkdir -m 755 /mnt/krb5/below
+  umount /mnt/krb5
+  mount -t nfs -o vers=3,sec=krb5 files.corp.test:/files/below /mnt/krb5
+  as 10001 touch /mnt/krb5/new
+}
+
 refused() { ! mount -t nfs -o vers=3,sec=sys files.corp.test:/files "$share"; }
 
 # Holds a lock, and makes changes that fail if they run twice.
@@ -85,4 +96,5 @@ if [ -n "${LAB_COST:-}" ]; then
 fi
 check refused refused
 for flavor in $flavors; do require "$flavor" use "$flavor"; done
+[ -z "${LAB_COMPUTER:-}" ] || check computer computer
 [ -z "${LAB_FAILOVER:-}" ] || check failover failover

@@ -1,6 +1,6 @@
 #!/bin/bash
 # Tries each person of $LAB_WORK/people (name, uid, file of credentials) on each of LAB_FOLDERS, now and in the snapshot "day".
-# It writes what they could do to $LAB_WORK/seen. Then it mounts the share Scans as a guest.
+# It writes what they could do to $LAB_WORK/seen. Then it mounts the shares Scans and Inbox as a guest.
 . "$LAB_WORK/guest/common.sh"
 
 try() { # try CLIENT PERSON MOUNT COMMAND...
@@ -34,6 +34,16 @@ guests() {
     umount /mnt/smb
     if mount -t cifs "//$LAB_HOST/files" /mnt/smb -o "$options"; then return 1; fi
   done
+
+  mount -t cifs "//$LAB_HOST/Inbox" /mnt/smb -o guest
+  echo page > /mnt/smb/part
+  echo more >> /mnt/smb/part
+  mv /mnt/smb/part /mnt/smb/scan
+  umount /mnt/smb
+  mount -t cifs "//$LAB_HOST/Inbox" /mnt/smb -o guest
+  [ -z "$(ls /mnt/smb)" ]
+  if cat /mnt/smb/scan || rm -f /mnt/smb/scan || echo forged > /mnt/smb/scan; then return 1; fi
+  umount /mnt/smb
 }
 
 await people

@@ -125,11 +125,11 @@ internal sealed class TestCluster : IAsyncDisposable
         public override void Execute(MutationContext context) => context.Reference(slice);
     }
 
-    public sealed class Free(SliceRef slice) : Mutation
+    public sealed class Free(SliceRef slice, bool isInWindow = true) : Mutation
     {
         public override bool FreesSpace => true;
 
-        public override void Execute(MutationContext context) => context.Discard(slice);
+        public override void Execute(MutationContext context) => context.Discard(slice, isInWindow);
     }
 }
 

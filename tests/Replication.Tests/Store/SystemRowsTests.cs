@@ -29,7 +29,7 @@ public sealed class SystemRowsTests
         }
 
         volume.Journal.CommitsAtOnce = false;
-        var discard = volume.Execute(context => slices.Take(40).ToList().ForEach(context.Discard)).AsTask();
+        var discard = volume.Execute(context => slices.Take(40).ToList().ForEach(one => context.Discard(one))).AsTask();
         while (volume.Journal.LastIndex < 3) await Task.Yield();
         Assert.That(volume.Slices.Stored, Has.Count.EqualTo(100));
         volume.Journal.CommitThrough(3);

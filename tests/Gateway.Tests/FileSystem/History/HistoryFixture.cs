@@ -66,6 +66,18 @@ public abstract class HistoryFixture : TreeFixture
         return await waiting;
     }
 
+    /// <summary>One of few names, in a directory that exists.</summary>
+    protected async Task<(InodeId Directory, byte[] Name)> PickAsync(Random random)
+    {
+        for (var directory = Tree.Root; ;)
+        {
+            var name = Bytes($"n{random.Next(3)}");
+            var found = await Tree.Directories.LookupAsync(directory, name, Root);
+            if (found is not { Status: FileStatus.Ok, Attributes.Type: InodeType.Directory } || random.Next(3) == 0) return (directory, name);
+            directory = found.Attributes.Inode;
+        }
+    }
+
     protected Task ChmodAsync(InodeId inode, uint mode) => OkAsync(Tree.Attributes.SetAsync(inode, Mode(mode), null, Root));
 
     protected Task MoveAsync(InodeId from, string fromName, InodeId to, string toName) =>

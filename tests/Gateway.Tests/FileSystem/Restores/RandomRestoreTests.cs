@@ -49,15 +49,4 @@ public sealed class RandomRestoreTests : QuotaFixture
             _ => (Task)WriteAsync(found, random.Next(9), Pattern(random.Next(), random.Next(2) == 0 ? 9 : 50_000)),
         });
     }
-
-    private async Task<(InodeId Directory, byte[] Name)> PickAsync(Random random)
-    {
-        for (var directory = Tree.Root; ;)
-        {
-            var name = Bytes($"n{random.Next(3)}");
-            var found = await Tree.Directories.LookupAsync(directory, name, Root);
-            if (found is not { Status: FileStatus.Ok, Attributes.Type: InodeType.Directory } || random.Next(3) == 0) return (directory, name);
-            directory = found.Attributes.Inode;
-        }
-    }
 }

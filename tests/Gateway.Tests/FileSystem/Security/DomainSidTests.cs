@@ -45,6 +45,20 @@ public sealed class DomainSidTests : TreeFixture
     }
 
     [Test]
+    public void Entries_for_everyone_give_a_computer_nothing_and_still_deny()
+    {
+        var token = new SecurityToken(new Caller(Ann, Staff) { MustBeNamed = true }, Tree.Sids);
+        var named = Descriptors.Allow(SidOf(Staff), AccessMask.ReadData | AccessMask.WriteData);
+        foreach (var all in new[] { WellKnownSids.Everyone, WellKnownSids.AuthenticatedUsers, WellKnownSids.Users, WellKnownSids.Network })
+        {
+            var list = new AccessControlList(Descriptors.Deny(all, AccessMask.WriteData), Descriptors.Allow(all, AccessMask.FileAll), named);
+            Assert.That(AccessCheck.Granted(new() { Owner = all, Dacl = list }, token), Is.EqualTo(AccessMask.ReadData), $"{all}");
+        }
+
+        Assert.That(AccessCheck.Granted(new(), token), Is.EqualTo(AccessMask.None), "without a DACL");
+    }
+
+    [Test]
     public void A_ticket_gives_no_account_of_the_cluster()
     {
         Sid[] claimed = [Tree.Sids.OfUser(0), Tree.Sids.OfGroup(100), Tree.Sids.Domain.With(500), WellKnownSids.Administrators, Foreign];

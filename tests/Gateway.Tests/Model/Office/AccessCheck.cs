@@ -73,6 +73,7 @@ internal sealed class AccessCheck(Office office)
         if (!office.Shares.TryGetValue(top.Name, out var option) || option == Level.None) return;
 
         var (path, (least, most)) = (Plan.PathOf(file)[(top.Name.Length + 1)..], Plan.RangeOf(Member.Guest, file));
+        if (office.WriteOnly.Contains(top.Name)) option = Level.None;
         using var smb = office.Gateway.OpenSmb(Person.Nobody, top.Name);
         if (Probe(smb, path) is var level && (level < (least < option ? least : option) || level > most || level > option))
             office.Report.Add(Violation.Permission, $"guests get {level} on {Plan.PathOf(file)}");

@@ -123,7 +123,21 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
         var level = (Level)Random.Next(3);
         office.Order($"PATCH shares/{top.Name}", new { guest = level == Level.Read, guestWrite = level == Level.Write, readOnly = false });
         office.Shares[top.Name] = level;
+        office.WriteOnly.Remove(top.Name);
         return Change(top, Member.Guest.Name, level == Level.None ? null : level);
+    }
+
+    public List<Item> AdmitScanner()
+    {
+        if (Random.Pick(Plan.Tops.Where(top => office.Shares.ContainsKey(top.Name))) is not { } top) return [];
+
+        office.Report.Step($"share set {top.Name} --guests write-only");
+        var share = new { guest = false, guestWrite = false, guestWriteOnly = true, readOnly = false };
+        if (!TryOrder($"PATCH shares/{top.Name}", share)) return [];
+
+        office.Shares[top.Name] = Level.Write;
+        office.WriteOnly.Add(top.Name);
+        return Change(top, Member.Guest.Name, Level.Write);
     }
 
     public List<Item> ChangeShare() => ChangeEntry(Random.Pick(Plan.Tops)!);
@@ -162,9 +176,8 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
         if (Random.Pick(Plan.Present.Where(one => one is { Parent: not null, Own: not null })) is not { } item) return [];
 
         office.Report.Step($"permission set {Plan.PathOf(item)} --inherit");
-        if (RefusedException.Catch(() => office.Order($"PATCH {Volume}/permissions?path={Plan.PathOf(item)}", new { inherit = true })) is { } refused)
-            office.Report.Add(Violation.Refused, refused.Message);
-        else office.Plan = Plan.With(item with { Own = null, IsUncertain = false, IsCopied = Plan.Items[item.Parent!].IsCopied });
+        if (TryOrder($"PATCH {Volume}/permissions?path={Plan.PathOf(item)}", new { inherit = true }))
+            office.Plan = Plan.With(item with { Own = null, IsUncertain = false, IsCopied = Plan.Items[item.Parent!].IsCopied });
         return Finish(item);
     }
 
@@ -190,6 +203,14 @@ internal sealed class AdministratorSteps(Office office, AccessCheck check)
             if (item.IsFolder) root.MakeDirectory(Plan.PathOf(item), mode);
             else root.Write(Plan.PathOf(item), new Content(1, Content.HeadBytes), mode & 0b110_110_110);
         }
+    }
+
+    // The year goes on after a refusal, so that it also finds the faults of a version that lacks the request.
+    private bool TryOrder(string operation, object body)
+    {
+        var refused = RefusedException.Catch(() => office.Order(operation, body));
+        if (refused is not null) office.Report.Add(Violation.Refused, refused.Message);
+        return refused is null;
     }
 
     private List<string> PickGroups() => [.. AccessList.Groups.Where(_ => Random.Chance(45))];

@@ -23,6 +23,9 @@ internal sealed class Office(TestGateway gateway, Random random, Report report) 
     /// <summary>The shares that exist, each with the name of its folder, and what they allow guests.</summary>
     public Dictionary<string, Level> Shares { get; } = [];
 
+    /// <summary>The shares in which guests, if they are admitted, only add files.</summary>
+    public HashSet<string> WriteOnly { get; } = [];
+
     public string NewName(string kind) => $"{kind}{++_names}";
 
     /// <summary>A request of the administrator.</summary>

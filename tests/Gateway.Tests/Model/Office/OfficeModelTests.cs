@@ -7,7 +7,7 @@ namespace Gateway.Tests.Model.Office;
 /// <inheritdoc cref="ModelTests" path="/remarks"/>
 public sealed class OfficeModelTests
 {
-    private const string UsualSeeds = "1-4,105";
+    private const string UsualSeeds = "1-4,105,1013";
     private const int Steps = 70;
 
     private static IEnumerable<int> Seeds() => Dice.ReadSeeds(UsualSeeds);
@@ -36,7 +36,8 @@ public sealed class OfficeModelTests
         var (admin, users) = (new AdministratorSteps(office, check), new UserSteps(office));
         (int Weight, Func<List<Item>> Step)[] weighted =
         [
-            (2, admin.Hire), (4, admin.Regroup), (1, admin.Dismiss), (3, admin.AddShare), (2, admin.RemoveShare), (3, admin.AdmitGuests),
+            (2, admin.Hire), (4, admin.Regroup), (1, admin.Dismiss), (3, admin.AddShare), (2, admin.RemoveShare), (2, admin.AdmitGuests),
+            (1, admin.AdmitScanner),
             (7, admin.ChangeShare), (4, admin.Reconsider), (4, admin.ChangeFolder), (7, admin.Close), (2, admin.Inherit), (5, admin.TakeSnapshot),
             (14, users.MakeFile), (8, users.MakeFolder), (10, users.Move), (4, users.Delete), (8, users.Restore), (3, admin.Import),
         ];

@@ -99,8 +99,8 @@ public sealed class AccountStandingsTests : RealmFixture
         var (foreign, high) = (Sid.Parse("S-1-5-21-7-8-9-1000"), TestRealm.Ids.Domain.With(250_002));
         var user = AuthenticatedUser.Anonymous with { Groups = [Staff], OtherSids = [foreign, high] };
 
-        Assert.That(new AccountStanding(true, [400_513]).ApplyTo(user, TestRealm.Ids.Domain).OtherSids, Is.EqualTo([foreign]));
-        Assert.That(new AccountStanding(true, null).ApplyTo(user, TestRealm.Ids.Domain), Is.SameAs(user));
+        Assert.That(new AccountStanding(true, [400_513]).ApplyTo(user, TestRealm.Ids).OtherSids, Is.EqualTo([foreign]));
+        Assert.That(new AccountStanding(true, null).ApplyTo(user, TestRealm.Ids), Is.SameAs(user));
     }
 
     [Test]

@@ -28,7 +28,7 @@ internal sealed class Ledger(IReadOnlyList<Writer> writers)
     /// <param name="name">As in <c>.snapshots</c>.</param>
     public void AddSecond(string name)
     {
-        _seconds.Add((name, Present));
+        _seconds.Add((name, Present.RemoveRange(writers.SelectMany(writer => writer.Excluded ?? []))));
         if (_seconds.Count > SecondsKept) _seconds.RemoveAt(1);
     }
 

@@ -18,10 +18,13 @@ internal sealed class Office : IDisposable
 
     private readonly Writer[] _writers;
     private readonly NfsDrive _reader;
+    private readonly LabNetwork _network;
+    private readonly IPEndPoint _smb;
 
     public Office(LabNetwork network, SmbUser user, int seed)
     {
         var address = IPAddress.Parse(Site.ServiceAddress);
+        (_network, _smb) = (network, new IPEndPoint(address, SmbTarget.Port));
         var nfs = new IPEndPoint(address, Nasgate.NfsPort);
         using var share = network.Enter(() => NfsShare.Mount(nfs, Nasgate.NfsPort, "/files", 1));
         foreach (var name in (string[])["nfs", "smb"]) Assert.That(share.MkDir(share.Root, name, DirectoryMode).Status, Is.EqualTo(Nfs3Status.Ok));
@@ -29,12 +32,14 @@ internal sealed class Office : IDisposable
         _writers =
         [
             new Writer("nfs", new NfsDrive(network, nfs, share.Root, 0x2000_0000), seed + 1),
-            new Writer("smb", new SmbDrive(network, new IPEndPoint(address, SmbTarget.Port), user), seed + 2),
+            new Writer("smb", new SmbDrive(network, _smb, user.Name, user.Password), seed + 2),
         ];
         Ledger = new Ledger(_writers);
     }
 
     public Ledger Ledger { get; }
+
+    public IReadOnlyList<Writer> Writers => _writers;
 
     public int Acknowledged => _writers.Sum(writer => writer.Acknowledged);
 
@@ -99,6 +104,21 @@ internal sealed class Office : IDisposable
         for (long offset = 0; offset < bytes; offset += block.Length) await WithDriveAsync(stop => _reader.Write(name, offset, block, stop));
     }
 
+    /// <summary>Makes a call in a new session. Returns why it was refused, or null.</summary>
+    public Task<string?> TryAsync(string user, string password, string share, Action<SmbDrive, CancellationToken> call) => WithDriveAsync(stop =>
+    {
+        using var drive = new SmbDrive(_network, _smb, user, password, share);
+        try
+        {
+            call(drive, stop);
+            return null;
+        }
+        catch (DriveException refusal)
+        {
+            return refusal.Message;
+        }
+    });
+
     public Task RemoveAsync(string name) => WithDriveAsync(stop => _reader.Remove(name, stop));
 
     public void Dispose()
@@ -122,7 +142,7 @@ internal sealed class Office : IDisposable
         }
         catch (OperationCanceledException)
         {
-            throw new FindingException($"A call over NFS did not end within {PauseMax.TotalSeconds} s.");
+            throw new FindingException($"A call did not end within {PauseMax.TotalSeconds} s.");
         }
         catch (DriveException error)
         {

@@ -6,7 +6,7 @@ using Gateway.SmbClient;
 namespace Gateway.Lab.Life.Clients;
 
 /// <summary>A share without durable handles. After a lost connection it logs on again, and repeats the whole call.</summary>
-internal sealed class SmbDrive(LabNetwork network, IPEndPoint server, SmbUser user) : IDrive
+internal sealed class SmbDrive(LabNetwork network, IPEndPoint server, string user, string password, string share = "files") : IDrive
 {
     private const uint DeleteAccess = 0x1_0080;
     private const uint OpenExisting = 1;
@@ -33,6 +33,9 @@ internal sealed class SmbDrive(LabNetwork network, IPEndPoint server, SmbUser us
         session.Ask(Smb2Command.Flush, Bodies.Flush(file)).Require(NtStatus.Success);
         session.CloseFile(file);
     }, stop);
+
+    /// <summary>Creates a file as a scanner does: each attempt takes a new name.</summary>
+    public void Add(Func<string> nextName, CancellationToken stop) => Repeat(share, (session, _) => session.WriteAll(nextName(), "page"u8), stop);
 
     public byte[] Read(string path, CancellationToken stop)
     {
@@ -87,9 +90,9 @@ internal sealed class SmbDrive(LabNetwork network, IPEndPoint server, SmbUser us
     {
         _session = new SmbSession(ClientSocket.Connect(network, server), new SmbSessionOptions { ReplyMax = ClientSocket.ReplyMax });
         _session.Negotiate();
-        _session.LogOn(user.Name, user.Password, _lastSession).Require(NtStatus.Success);
+        _session.LogOn(user, password, _lastSession).Require(NtStatus.Success);
         _lastSession = _session.SessionId;
-        _session.Connect("files").Require(NtStatus.Success);
+        _session.Connect(share).Require(NtStatus.Success);
         return _session;
     }
 }

@@ -35,6 +35,9 @@ internal sealed class Writer : IDisposable
     /// <summary>The content of each path. It is exact while the writer is held.</summary>
     public ImmutableSortedDictionary<string, byte[]> Files => _files;
 
+    /// <summary>The paths of files without history; null while the directory is not excluded. Use it while the writer is held.</summary>
+    public HashSet<string>? Excluded { get; set; }
+
     /// <summary>The number of its changes.</summary>
     public int Acknowledged => _acknowledged;
 
@@ -108,6 +111,7 @@ internal sealed class Writer : IDisposable
             case 6:
                 var to = NextPath();
                 _drive.Rename(path, to, stop);
+                if (Excluded?.Remove(path) == true) Excluded.Add(to);
                 Record(_files.Remove(path).Add(to, content));
                 break;
             default:
@@ -123,6 +127,7 @@ internal sealed class Writer : IDisposable
         before.CopyTo(after, 0);
         _random.NextBytes(after.AsSpan(offset, length));
         _drive.Write(path, offset, after.AsMemory(offset, length), stop);
+        if (before.Length == 0) Excluded?.Add(path);
         Record(_files.SetItem(path, after));
     }
 

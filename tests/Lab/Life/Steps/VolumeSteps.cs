@@ -26,6 +26,7 @@ internal sealed class VolumeSteps(ClusterLife life)
         new("snapshot", () => life.Office.Ledger.Snapshots.Count < SnapshotsMax, TakeSnapshotAsync) { SuitsOlderVersion = true },
         new("expire-snapshot", () => life.Office.Ledger.Snapshots.Count > 0, ExpireSnapshotAsync) { SuitsOlderVersion = true },
         new("shorten-history", ShortenHistoryAsync) { SuitsOlderVersion = true },
+        new("exclude-history", ExcludeAsync),
         new("archive", () => !_hasArchive, ArchiveAsync),
     ];
 
@@ -86,6 +87,14 @@ internal sealed class VolumeSteps(ClusterLife life)
         life.Office.Ledger.RemoveSnapshot(name);
         await Administrator.RunAsync("snapshot", "remove", name);
     }
+
+    // The second time, it ends the exclusion.
+    private Task ExcludeAsync() => life.Office.WhileIdleAsync(async () =>
+    {
+        var writer = life.Office.Writers.FirstOrDefault(one => one.Excluded is not null) ?? life.OneOf(life.Office.Writers);
+        await Administrator.RunAsync("history", writer.Excluded is null ? "exclude" : "include", writer.Directory);
+        writer.Excluded = writer.Excluded is null ? [] : null;
+    });
 
     private async Task ShortenHistoryAsync()
     {

@@ -56,6 +56,20 @@ public sealed class SnapshotTests
         foreach (var (slice, bytes) in earlier) await TestCluster.CheckAsync(volume.Host.Store, slice, bytes);
     }
 
+    [Test]
+    public async Task A_slice_outside_the_window_stays_only_if_a_snapshot_may_need_it([Values] bool isDoubtful)
+    {
+        await using var volume = await StartAsync(3);
+        await volume.WriteAsync(2, 1000);
+        await volume.WriteAsync(1, 1000, contentClass: 1);
+        await volume.Host.Store.ExecuteAsync(new TestCluster.Free(volume.Written[0].Slice, isInWindow: false));
+        await ExecuteAsync(volume, isDoubtful ? new EarlierSnapshot(volume.Written[1].Slice.Id) : new CreateSnapshot("kept", 0));
+        await volume.WriteAsync(1, 1000);
+
+        foreach (var (slice, _) in volume.Written.Skip(1)) await volume.Host.Store.ExecuteAsync(new TestCluster.Free(slice, isInWindow: false));
+        Assert.That(volume.Written.Select(one => IsStored(volume, one.Slice)), Is.EqualTo(new[] { false, true, true, isDoubtful }));
+    }
+
     private static async Task<SpreadVolume> StartAsync(int nodes)
     {
         var volume = await SpreadVolume.StartAsync(nodes);

@@ -124,6 +124,10 @@ public sealed class HistoryUpkeepTests
         await LookAsync(TimeSpan.FromDays(6));
         Assert.That(Status.IsShortened);
 
+        var next = new HistoryUpkeep(_volume.Rows, _volume.Store, _volume.Slices, _time, new TestLog());
+        await next.LookAsync(default);
+        using (var rows = _volume.Rows.OpenSnapshot()) Assert.That(next.StatusOf(rows)!.IsShortened, "The next owner knows it too.");
+
         await KeepAsync(86_400);
         await LookAsync();
         Assert.That(Status.IsShortened, Is.False);
