@@ -20,13 +20,8 @@ internal sealed class PeopleOptions
     public Option<bool> Yes { get; } = Verbs.Option<bool>("--yes", "do not ask, and go on although no history could undo the change");
 
     /// <summary>Splits at commas, except those within the name of a user or group. The longest name counts.</summary>
-    /// <param name="what">The option or argument, for an error.</param>
-    public static async Task<string[]> SplitAsync(Invocation run, string what, params string[] texts)
+    public static async Task<string[]> SplitAsync(Invocation run, params string[] texts)
     {
-        // An empty value is usually an unset variable of a script. Ignoring it would make a share for all.
-        if (texts.Any(text => text.Split(',', StringSplitOptions.TrimEntries).Contains("")))
-            throw new SettingException($"{what}: a name is empty");
-
         var known = texts.Any(text => text.Contains(',')) ? await ListNamesWithCommasAsync(run) : [];
         var names = new List<string>();
         foreach (var parts in texts.Select(text => text.Split(',')))
@@ -48,16 +43,25 @@ internal sealed class PeopleOptions
     {
         var change = new PermissionChange
         {
-            Write = await SplitAsync(run, Write.Name, run.Get(Write) ?? []),
-            Read = await SplitAsync(run, Read.Name, run.Get(Read) ?? []),
-            Deny = await SplitAsync(run, Deny.Name, run.Get(Deny) ?? []),
-            Remove = await SplitAsync(run, Remove.Name, run.Get(Remove) ?? []),
+            Write = await ReadAsync(run, Write),
+            Read = await ReadAsync(run, Read),
+            Deny = await ReadAsync(run, Deny),
+            Remove = await ReadAsync(run, Remove),
             WithoutUndo = run.Get(Yes),
         };
         return change is { Write: [], Read: [], Deny: [], Remove: [] } ? null : change;
     }
 
     private static Option<string[]> Names(string name, string description) => Verbs.Option<string[]>(name, description, "NAME,…");
+
+    // An empty value is usually an unset variable of a script. Ignoring it would make a share for all.
+    private static Task<string[]> ReadAsync(Invocation run, Option<string[]> option)
+    {
+        var texts = run.Get(option) ?? [];
+        return texts.Any(text => text.Split(',', StringSplitOptions.TrimEntries).Contains(""))
+            ? throw new SettingException($"{option.Name}: a name is empty")
+            : SplitAsync(run, texts);
+    }
 
     private static async Task<HashSet<string>> ListNamesWithCommasAsync(Invocation run)
     {

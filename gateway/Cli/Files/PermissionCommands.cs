@@ -38,8 +38,7 @@ internal sealed class PermissionCommands(Verbs verbs)
             async run => await ChangeAsync(run, await ReadChangeAsync(run))),
         verbs.Make(
             "remove", "Take users or groups off the list", [_path, _names, _recursive, _people.Yes, verbs.Volume, verbs.Json],
-            async run => await ChangeAsync(
-                run, new PermissionChange { Remove = await PeopleOptions.SplitAsync(run, _names.Name, run.Get(_names)) })),
+            async run => await ChangeAsync(run, new PermissionChange { Remove = await PeopleOptions.SplitAsync(run, run.Get(_names)) })),
         verbs.Make(
             "restore", "Restore earlier permissions and owners, and keep the content",
             [_path, _at, _only, _recursive, _people.Yes, verbs.Volume, verbs.Json], RestoreAsync),
@@ -77,7 +76,7 @@ internal sealed class PermissionCommands(Verbs verbs)
     {
         var restore = new PermissionRestore(
             await HistoryPoint.ForApiAsync(run, run.Get(_at)!), run.Get(_recursive),
-            run.Get(_only) is { } only ? await PeopleOptions.SplitAsync(run, _only.Name, only) : null);
+            run.Get(_only) is { } only ? await PeopleOptions.SplitAsync(run, only) : null);
         await AccessConsent.RequireAsync(
             run, $"POST volumes/{run.Volume}/permissions/restore/preview?path={run.Get(_path)}", restore, run.Get(_people.Yes));
         var job = await run.AskAsync<PermissionJobReport>($"POST volumes/{run.Volume}/permissions/restore?path={run.Get(_path)}", restore);

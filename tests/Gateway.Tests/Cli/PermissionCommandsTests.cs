@@ -46,6 +46,7 @@ public sealed class PermissionCommandsTests : OfficeFixture
     {
         await RunAsync("file mkdir /Used");
         await AskAsync("PUT volumes/files/content?path=/Used/f", new StringContent("x"));
+        await RunAsync("snapshot add used");
         (string Line, int Code, string Text)[] mistakes =
         [
             ("share add A --write sale", 1, "did you mean 'sales'"), ("share add A --write ann,", 2, "a name is empty"),
@@ -53,7 +54,8 @@ public sealed class PermissionCommandsTests : OfficeFixture
             ("share add A --guests read --options encrypt", 1, "no key"), ("share add A --write ann --quota 1G", 1, "no folder for each"),
             ("share add used --write ann", 1, "--directory Used"), ("share set files --write ann", 2, "whole volume"),
             ("permission set /Used --deny sales", 1, "only users can be denied"), ("permission set /Used", 1, "nothing to change"),
-            ("permission set /Used --write 1000", 1, "user:1000"),
+            ("permission set /Used --write 1000", 1, "user:1000"), ("permission remove /Used ann,", 1, "a name is empty"),
+            ("permission restore /Used --at used --only ,", 1, "a name is empty"),
         ];
         foreach (var (line, code, text) in mistakes)
         {
