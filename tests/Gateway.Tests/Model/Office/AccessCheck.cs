@@ -85,9 +85,9 @@ internal sealed class AccessCheck(Office office)
     private void CheckPast(Desk desk, string snapshot, Plan then, Item old)
     {
         var (path, now) = (then.PathOf(old), Plan.Items[old.Name]);
-        var (before, today) = (then.RangeOf(desk.Member, old), Plan.RangeOf(desk.Member, now));
-        var isOpen = before.Least > Level.None && today.Least > Level.None && Plan.PathOf(now) == path && Plan.WasOpenUntilDeleted(desk.Member, old);
-        var isClosed = before.Most == Level.None || today.Most == Level.None;
+        (Level Least, Level Most)[] ranges = [then.RangeOf(desk.Member, old), Plan.RangeOf(desk.Member, now), Plan.RangeWhenDeleted(desk.Member, old)];
+        var isOpen = ranges.All(range => range.Least > Level.None) && Plan.PathOf(now) == path;
+        var isClosed = ranges.Any(range => range.Most == Level.None);
         (string Way, bool Reads)[] found =
         [
             ("SMB", Works(() => desk.OverSmb(smb => ((IClient)smb).Read("", snapshot, path)))),

@@ -69,8 +69,15 @@ internal sealed record Plan(ImmutableSortedDictionary<string, Item> Items)
     }
 
     /// <summary>The last permissions of a deleted file count for its earlier versions, also after a restore.</summary>
-    public bool WasOpenUntilDeleted(Member member, Item old) => Items[old.Name].Deletions.ElementAtOrDefault(old.Deletions.Count) is not { } last
-        || last.RangeOf(member, last.Items[old.Name]).Least > Level.None;
+    public (Level Least, Level Most) RangeWhenDeleted(Member member, Item old)
+    {
+        if (Items[old.Name].Deletions.ElementAtOrDefault(old.Deletions.Count) is not { } last) return (Level.Write, Level.Write);
+
+        // The folders above it may have been opened since, and only an own list is certain to have stayed.
+        var file = last.Items[old.Name];
+        var isClosed = file is { Own: { } own, IsUncertain: false } && own.LevelOf(member) == Level.None && file.Maker != member.Name;
+        return (last.RangeOf(member, file).Least, isClosed ? Level.None : Level.Write);
+    }
 
     public Plan Deleted(Item file) => With(file with { IsDeleted = true, Deletions = file.Deletions.Add(this) });
 

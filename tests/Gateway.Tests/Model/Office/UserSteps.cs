@@ -66,10 +66,10 @@ internal sealed class UserSteps(Office office)
         return [file];
     }
 
-    // What a deleted file allowed is not in the plan, so only the restore of one that exists is certain to be allowed.
+    // Only the restore of a file that exists is certain to be allowed.
     private bool MayRestore(Desk desk, Plan then, Item file) =>
         MayWrite(desk, Plan.Items[file.Parent!]) && MayWrite(desk, file) && then.RangeOf(desk.Member, then.Items[file.Name]).Least > Level.None
-        && Plan.WasOpenUntilDeleted(desk.Member, then.Items[file.Name]);
+        && Plan.RangeWhenDeleted(desk.Member, then.Items[file.Name]).Least > Level.None;
 
     private bool MayWrite(Desk desk, Item item) => Plan.RangeOf(desk.Member, item).Least == Level.Write;
 
