@@ -7,6 +7,7 @@ namespace Gateway.FileSystem.Restores;
 internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
 {
     private const uint SetId = Permissions.SetUid | Permissions.SetGid;
+    private const uint OwnerBits = 0b111_000_000;
 
     /// <summary>An operator restores without the right to read, and could have put a name or a directory of their own in the way.</summary>
     private bool MayRead => scope.Job.Rights is not null;
@@ -25,12 +26,12 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
         var isAtHome = directory == place.Directory.Number;
         var (hasOtherList, staysPrivate) = isAtHome ? default : CompareSources(place, source, directory);
         var follows = last.Origin.Follows && !staysPrivate && (MayRead || isAtHome);
-        if (present is not null && (!staysPrivate || present.Version.Permissions.Origin.IsOwn) && TakesOver(present, past, last, follows))
-            return present.Version.Permissions;
-        if (follows && FindParent(place) is { } parent) return Following.Inherit(last, parent, sids, past.Inode.IsDirectory) ?? last;
 
         // Otherwise the next change from above would open it.
-        return hasOtherList && last.Origin.Follows ? last.With(ListOrigin.Own) : last;
+        var kept = hasOtherList && last.Origin.Follows ? last.With(ListOrigin.Own) : last;
+        if (FindSuccessor(present, past, staysPrivate) is { } successor) return MayRead || follows ? successor : Reconcile(kept, successor);
+
+        return follows && FindParent(place) is { } parent ? Following.Inherit(last, parent, sids, past.Inode.IsDirectory) ?? last : kept;
     }
 
     /// <param name="directory">Where the inode is now, or last was.</param>
@@ -49,9 +50,29 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
     }
 
     // A program that saves by renaming makes a new file, which users take for the same.
-    private bool TakesOver(PresentInode present, InodeVersion past, InodePermissions last, bool follows) =>
-        !present.IsDirectory && present.Version.Inode.Type == past.Inode.Type
-        && (MayRead || follows || present.Version.Inode.Uid == last.Uid);
+    private static InodePermissions? FindSuccessor(PresentInode? present, InodeVersion past, bool staysPrivate) =>
+        present is { IsDirectory: false, Version: var version } && version.Inode.Type == past.Inode.Type
+        && (!staysPrivate || version.Permissions.Origin.IsOwn)
+            ? version.Permissions
+            : null;
+
+    // The earlier content must get no further readers, and the name must stay as closed as it is.
+    private InodePermissions Reconcile(InodePermissions last, InodePermissions successor)
+    {
+        if (successor.Uid != last.Uid) return last;
+        if (scope.Job.IsByRoot || successor == last) return successor;
+
+        var chosen = IsWithin(successor, last, Permissions.Read) ? successor
+            : IsWithin(last, successor, Permissions.Read | Permissions.Write) ? last
+            : null;
+        return chosen is null ? new InodePermissions(last.Uid, last.Gid, last.Mode & OwnerBits).With(ListOrigin.Own)
+            : !chosen.Origin.IsOwn && (last.Origin.IsOwn || successor.Origin.IsOwn) ? chosen.With(ListOrigin.Own)
+            : chosen;
+    }
+
+    // A Windows ACL can give more than the list that stands for it.
+    private bool IsWithin(InodePermissions inner, InodePermissions outer, uint rights) =>
+        inner.Descriptor is null && inner.ToList(sids).IsWithin(outer.ToList(sids), rights);
 
     // Earlier content must not run with privileges that it never had.
     private InodePermissions LimitPrivileges(InodePermissions chosen, ulong source, InodeVersion past, PresentInode? present)

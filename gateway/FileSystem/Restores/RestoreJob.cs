@@ -34,6 +34,9 @@ internal sealed record RestoreJob(Moment Moment, long Second, ulong Source, ulon
     /// <summary>Only content and names come back. Owners, modes and ACLs stay as they are now, or as they last were.</summary>
     public bool KeepsPermissions { get; init; }
 
+    /// <summary>An administrator has ordered it. It is not in the row, so a resumed restore counts as an operator's.</summary>
+    public bool IsByRoot { get; init; }
+
     /// <summary>Null if the restore may change anything. It is not in the row, so a resumed restore has none (ADR 45).</summary>
     public RestoreRights? Rights { get; init; }
 

@@ -38,6 +38,8 @@ internal sealed class GrantList
         orderby trustee.Kind, trustee.Id
         select (trustee, bits.Value);
 
+    private IEnumerable<(Trustee Trustee, uint Bits)> Groups => Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group);
+
     /// <summary>Null if the trustee is not listed.</summary>
     public uint? Find(Trustee trustee)
     {
@@ -60,14 +62,23 @@ internal sealed class GrantList
             .Select(entry => entry.Bits).Concat(caller.IsMember(_gid) ? [_owningGroup] : [])
             .DefaultIfEmpty(caller.MustBeNamed ? 0 : _others).Max(Grant.LevelOf);
 
+    /// <summary>True if nobody gets one of these rights who lacks it in the other list, whatever their groups are.</summary>
+    public bool IsWithin(GrantList other, uint rights)
+    {
+        var most = Groups.Aggregate(_others, (all, one) => all | one.Bits);
+        var least = other.Groups.Aggregate(other._others, (all, one) => all & one.Bits);
+        return Entries.Concat(other.Entries).All(one => ((Find(one.Trustee) ?? most) & ~(other.Find(one.Trustee) ?? least) & rights) == 0);
+    }
+
     /// <summary>Entries for those on the list above, with what they get here as "everyone" whatever their groups are.</summary>
     public IEnumerable<Grant> SpellOutEveryone(GrantList above)
     {
-        var groups = Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group).ToList();
+        var groups = Groups.ToList();
         var most = groups.Aggregate(0u, (all, one) => all | one.Bits);
 
-        // Any of them may be in a group that is restricted only here.
-        var least = groups.Where(one => Grant.LevelOf(one.Bits) < Grant.LevelOf(above.Find(one.Trustee) ?? All))
+        // Any of them may be in a group that is restricted only here, or by the mode.
+        var least = groups
+            .Where(one => !_named.ContainsKey(one.Trustee) || Grant.LevelOf(one.Bits) < Grant.LevelOf(above.Find(one.Trustee) ?? All))
             .Aggregate(_others, (all, one) => all & one.Bits);
         foreach (var (trustee, bits) in above.Entries)
         {

@@ -32,6 +32,7 @@ internal static class RestoreLookup
         var job = new RestoreJob(time.Moment, second, from.Attributes.Inode.Number, directory, result.Path, IsCopy: order.To is not null)
         {
             KeepsPermissions = order.KeepsPermissions || !order.IsByRoot,
+            IsByRoot = order.IsByRoot,
         };
         if (job.ReplacesClaims(trees.Store, past.Store)) return (result with { Status = FileStatus.CannotDelete }, null, null);
         if (order.OnBehalfOf is { } user)

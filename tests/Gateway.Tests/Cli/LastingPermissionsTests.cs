@@ -162,6 +162,30 @@ public sealed class LastingPermissionsTests : OfficeFixture
         Assert.That(Try("Away", "f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
     }
 
+    [TestCase("Wider", "ann,bob,dora", "ann write, bob write, carl none, dora none")]
+    [TestCase("Narrower", "ann", "ann write, bob none, carl none, dora none")]
+    [TestCase("Other", "ann,dora", "ann write, bob none, carl none, dora none")]
+    public async Task An_operator_does_not_open_a_private_file_through_another_of_its_owner(string share, string writers, string expected)
+    {
+        await RunAsync($"share add {share} --write sales,dora");
+        using (var ann = Open("ann", share))
+        {
+            ann.WriteAll("pay", "secret"u8);
+            ann.WriteAll("menu", "soup"u8);
+        }
+
+        await RunAsync($"permission set /{share}/pay --write ann,bob --replace");
+        await RunAsync($"permission set /{share}/menu --write {writers} --replace");
+        await RunAsync($"snapshot add {share}");
+        await RunAsync($"file remove /{share}/pay");
+        await RunAsync($"file move /{share}/menu /{share}/pay");
+
+        await AskAsync("POST volumes/files/restore", new { path = $"/{share}/pay", at = share }, await AddPersonAsync($"op{share}", "operator"));
+        await RunAsync($"share set {share} --read carl");
+
+        Assert.That(Try(share, "pay"), Is.EqualTo(expected));
+    }
+
     [TestCase("666", "ann write, bob write, carl read, dora none")]
     [TestCase("644", "ann read, bob read, carl read, dora none")]
     [TestCase("600", "ann none, bob none, carl none, dora none")]
@@ -195,6 +219,20 @@ public sealed class LastingPermissionsTests : OfficeFixture
         await RunAsync($"share set {share} --remove everyone");
 
         Assert.That(Try(share, "f"), Is.EqualTo(after));
+    }
+
+    [Test]
+    public async Task The_mode_of_a_copied_file_still_restricts_its_group_when_everyone_is_removed()
+    {
+        using var nfs = Mount();
+        var file = nfs.Create(nfs.MkDir(nfs.Root, "Odd", 0b111_111_111).Handle!.Value, "f").Handle!.Value;
+        nfs.SetAttributes(file, new Nfs3SetAttributes { UserId = 0, GroupId = 200, Mode = 0b110_100_110, Size = 1 });
+        await RunAsync("permission set /Odd --write ann --read sales,everyone --replace");
+        await RunAsync("share add Odd --directory Odd");
+
+        await RunAsync("share set Odd --remove everyone");
+
+        Assert.That(Try("Odd", "f"), Is.EqualTo("ann read, bob read, carl none, dora none"));
     }
 
     [Test]
