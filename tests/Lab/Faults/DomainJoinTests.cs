@@ -24,6 +24,8 @@ public sealed class DomainJoinTests : DomainFixture
         await Machines.ShellAsync(1, $"{LabDomain.JoinLine} --ou Servers --server 10.77.0.1 --server dc1.corp.test");
         Assert.That(Domain.Administer("ou", "listobjects", "OU=Servers"), Does.Contain("CN=FILES"));
         await RefusesAsync("block 'a*'", "does not exist");
+        Domain.Add("user", "ida", 5_000_001);
+        await Machines.RunAsync(1, "domain", "find", "ida");
         await ChangeAliasesAsync();
         await RotateByItselfAsync();
 
@@ -117,6 +119,7 @@ public sealed class DomainJoinTests : DomainFixture
             Assert.That($"{domain.GetProperty("state")} {domain.GetProperty("sid")}", Is.EqualTo($"{state} {LabDomain.Sid}"));
         }
 
-        await Machines.ShellAsync(1, $"{LabDomain.JoinLine} --replace; nasgate domain status");
+        await Machines.ShellAsync(1, $"{LabDomain.JoinLine} --replace");
+        Assert.That(await Machines.RunAsync(1, "domain", "status"), Does.Contain("1907400000 to"), "the slice of ids that ida has got");
     }
 }
