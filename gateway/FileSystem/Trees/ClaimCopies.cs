@@ -76,7 +76,8 @@ internal sealed class ClaimCopies(FileTree tree)
     private async Task CloneAsync(Claim claim, string source)
     {
         var name = TemporaryName(claim);
-        await ClaimHistory.BetweenRestoresAsync(tree, () => ClaimHistory.TakeAsync(tree, name, SnapshotKind.Clone), CancellationToken.None);
+        await ClaimHistory.ChangeSnapshotsAsync(
+            tree, () => ClaimHistory.TakeAsync(tree, name, SnapshotKind.Clone), deleted: null, CancellationToken.None);
         var snapshot = tree.History!.Snapshots.Find(Encoding.UTF8.GetBytes(name)) ?? throw OperationException.NotFound("snapshot", name);
         await ClaimHistory.FillAsync(tree, claim.Name, source, snapshot);
     }

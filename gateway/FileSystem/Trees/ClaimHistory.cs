@@ -11,18 +11,20 @@ namespace Gateway.FileSystem.Trees;
 /// <summary>What claims need of a volume's history. Failures are <see cref="OperationException"/>s.</summary>
 internal static class ClaimHistory
 {
-    public static async Task BetweenRestoresAsync(FileTree tree, Func<Task> change, CancellationToken patience) =>
-        ClaimErrors.Require(await tree.History!.Restore.BetweenRestoresAsync(
+    public static async Task ChangeSnapshotsAsync(FileTree tree, Func<Task> change, Func<Snapshot?>? deleted, CancellationToken patience) =>
+        ClaimErrors.Require(await tree.History!.Restore.ChangeSnapshotsAsync(
             async () =>
             {
                 await change();
                 return FileStatus.Ok;
             },
             FileStatus.Unavailable,
+            deleted,
             patience));
 
     /// <summary>
-    /// Takes a snapshot unless it exists. Enables history, unless an administrator has disabled it. Call between restores.
+    /// Takes a snapshot unless it exists. Enables history, unless an administrator has disabled it.
+    /// Call within <see cref="ChangeSnapshotsAsync"/>.
     /// </summary>
     public static async Task TakeAsync(FileTree tree, string name, SnapshotKind kind)
     {

@@ -1,5 +1,6 @@
 using Gateway.FileSystem.Claims;
 using Gateway.FileSystem.History;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store.History;
 
 namespace Gateway.FileSystem.Trees;
@@ -12,7 +13,7 @@ internal sealed class ClaimSnapshots(FileTree tree)
     /// <summary>Does nothing if the claim has a snapshot of this name.</summary>
     public async Task AddAsync(string name, string claim, CancellationToken patience)
     {
-        if (Table.FindSnapshot(name) is null) await BetweenRestoresAsync(TakeAsync, patience);
+        if (Table.FindSnapshot(name) is null) await ChangeSnapshotsAsync(TakeAsync, deleted: null, patience);
         if (Table.FindSnapshot(name)?.Claim != claim)
             throw OperationException.AlreadyExists("claim snapshot", name, "it belongs to another claim");
 
@@ -26,15 +27,16 @@ internal sealed class ClaimSnapshots(FileTree tree)
         }
     }
 
-    public Task RemoveAsync(string name, CancellationToken patience) => BetweenRestoresAsync(
+    public Task RemoveAsync(string name, CancellationToken patience) => ChangeSnapshotsAsync(
         async () =>
         {
             var snapshot = Table.FindSnapshot(name) ?? throw OperationException.NotFound("claim snapshot", name);
             if (Table.ListCopies().Find(one => one.Terms.FromSnapshot == name) is { } copy) throw ClaimErrors.InUse(name, copy);
             ClaimErrors.Require(StoreStatus.Of(await tree.Store.ExecuteAsync(new DeleteSnapshot(snapshot.Stored.Name))));
         },
+        () => Table.FindSnapshot(name)?.Stored,
         patience);
 
-    private Task BetweenRestoresAsync(Func<Task> change, CancellationToken patience) =>
-        ClaimHistory.BetweenRestoresAsync(tree, () => tree.Claims.InTurnAsync(change, patience), patience);
+    private Task ChangeSnapshotsAsync(Func<Task> change, Func<Snapshot?>? deleted, CancellationToken patience) =>
+        ClaimHistory.ChangeSnapshotsAsync(tree, () => tree.Claims.InTurnAsync(change, patience), deleted, patience);
 }

@@ -1,19 +1,30 @@
 using System.Diagnostics.CodeAnalysis;
+using Gateway.FileSystem.History;
 using Gateway.FileSystem.Restores;
+using Gateway.Replication.Rows.History;
 using Gateway.Replication.Store;
 
 namespace Gateway.FileSystem.Trees;
 
 /// <summary>Restores files from history, one restore at a time (ADR 31). Thread-safe.</summary>
-[SuppressMessage("Usage", "CA2213", Justification = "Neither has a timer or a wait handle, and requests may outlive the tree.")]
+[SuppressMessage("Usage", "CA2213", Justification = "None has a timer or a wait handle, and requests may outlive the tree.")]
 internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsyncDisposable
 {
-    /// <summary>Held during a restore, and while a snapshot is taken or deleted.</summary>
+    /// <summary>How long snapshots wait for the changes of a user's restore.</summary>
+    private static readonly TimeSpan SnapshotWait = TimeSpan.FromSeconds(5);
+
+    /// <summary>Held during a restore.</summary>
     private readonly SemaphoreSlim _turn = new(1);
+
+    /// <summary>Held while a snapshot is taken or deleted. A restore takes it after its turn, so snapshots do not queue.</summary>
+    private readonly SemaphoreSlim _snapshots = new(1);
 
     private readonly CancellationTokenSource _stopping = new();
     private RestoreResult? _resumed;
     private long _lastUndo;
+
+    /// <summary>The restore that has the turn, while it lets snapshots go ahead.</summary>
+    private RestoreJob? _yielding;
 
     private FileTree Tree => trees.Present;
 
@@ -52,17 +63,36 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
     public RestoreResult? TakeResumed() => Interlocked.Exchange(ref _resumed, null);
 
     /// <summary>
-    /// Changes the snapshots while no restore runs. A snapshot must not show half a restore, nor be deleted during a restore from it. It is
-    /// not taken in the second of an undo time either, because that time would then mean the snapshot.
+    /// Changes the snapshots while no restore runs, or beside a long one of a user (ADR 31). A snapshot is not taken in the second of an
+    /// undo time, because that time would then mean the snapshot.
     /// </summary>
-    public Task<T> BetweenRestoresAsync<T>(Func<Task<T>> change, T unavailable, CancellationToken patience = default) => TakeTurnAsync(
-        async () =>
+    /// <param name="deleted">Finds the snapshot that the change deletes. It stays until a restore from it has ended.</param>
+    public async Task<T> ChangeSnapshotsAsync<T>(
+        Func<Task<T>> change, T unavailable, Func<Snapshot?>? deleted = null, CancellationToken patience = default)
+    {
+        await _snapshots.WaitAsync(patience);
+        try
+        {
+            _stopping.Token.ThrowIfCancellationRequested();
+            if (_yielding is { } running ? !IsSource(deleted?.Invoke(), running) : FindJob() is null) return await ChangeAsync();
+        }
+        catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
+        {
+            return unavailable;
+        }
+        finally
+        {
+            _snapshots.Release();
+        }
+
+        return await TakeTurnAsync(ChangeAsync, unavailable, patience);
+
+        async Task<T> ChangeAsync()
         {
             await PassAsync(_lastUndo, _stopping.Token);
             return await change();
-        },
-        unavailable,
-        patience);
+        }
+    }
 
     /// <summary>For another change that history is to undo. The second shows everything before this call, and nothing after it.</summary>
     public Task<(FileStatus Status, long Second)> MarkUndoAsync(CancellationToken cancellation) => TakeTurnAsync(
@@ -79,9 +109,15 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
-        await _turn.WaitAsync();
-        _turn.Release();
+        foreach (var held in (SemaphoreSlim[])[_turn, _snapshots])
+        {
+            await held.WaitAsync();
+            held.Release();
+        }
     }
+
+    private static bool IsSource(Snapshot? snapshot, RestoreJob job) =>
+        snapshot is not null && PointInTime.Of(snapshot).Moment.Number == job.Moment.Number;
 
     private RestoreJob? FindJob()
     {
@@ -92,6 +128,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
     private async Task<T> TakeTurnAsync<T>(Func<Task<T>> work, T unavailable, CancellationToken cancellation)
     {
         await _turn.WaitAsync(cancellation);
+        await _snapshots.WaitAsync(CancellationToken.None);
         try
         {
             _stopping.Token.ThrowIfCancellationRequested();
@@ -110,7 +147,29 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         }
         finally
         {
+            _snapshots.Release();
             _turn.Release();
+        }
+    }
+
+    /// <summary>A walk of the restore that has the turn. That of a user keeps snapshots waiting for the given time only.</summary>
+    private async Task<FileStatus> WalkAsync(RestoreJob job, TimeSpan wait, Func<Task<FileStatus>> walk)
+    {
+        if (job.Rights is null) return await walk();
+
+        using var limit = new CancellationTokenSource(wait, clock);
+        var walking = Task.Run(walk);
+        await ((Task)walking).WaitAsync(limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _yielding = job;
+        _snapshots.Release();
+        try
+        {
+            return await walking;
+        }
+        finally
+        {
+            await _snapshots.WaitAsync();
+            _yielding = null;
         }
     }
 
@@ -122,8 +181,10 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
 
         // Buffered writes count as changes.
         var (status, run) = (await Tree.FlushAsync(), new RestoreRun(Tree, Tree.Opens, job));
-        if (status == FileStatus.Ok) status = await run.PreviewAsync(order.IsByRoot, cancellation);
+        if (status == FileStatus.Ok) status = await (order.IsDryRun ? CompareAsync() : WalkAsync(job, TimeSpan.Zero, CompareAsync));
         return (result with { Status = status, Changes = run.Changes }, status == FileStatus.Ok ? job : null, replaced);
+
+        Task<FileStatus> CompareAsync() => run.PreviewAsync(order.IsByRoot, cancellation);
     }
 
     private async Task<RestoreResult> BeginAsync(RestoreOrder order, CancellationToken cancellation)
@@ -151,7 +212,7 @@ internal sealed class TreeRestore(HistoryTrees trees, TimeProvider clock) : IAsy
         if (job.Undo != 0) _lastUndo = job.Undo;
         try
         {
-            status = await run.ApplyAsync(_stopping.Token);
+            status = await WalkAsync(job, SnapshotWait, () => run.ApplyAsync(_stopping.Token));
         }
         catch (OperationCanceledException)
         {

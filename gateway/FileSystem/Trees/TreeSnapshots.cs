@@ -14,9 +14,9 @@ internal sealed class TreeSnapshots(FileTree present, IVolumeStore store)
 
     /// <summary>Takes a snapshot of the current state.</summary>
     public Task<(FileStatus Status, NamingOutcome Naming)> TakeAsync(string name, SnapshotKind kind) =>
-        Restore.BetweenRestoresAsync(() => TakeNowAsync(name, kind), (FileStatus.Unavailable, default(NamingOutcome)));
+        Restore.ChangeSnapshotsAsync(() => TakeNowAsync(name, kind), (FileStatus.Unavailable, default(NamingOutcome)));
 
-    /// <summary>The same for a caller that is already between restores.</summary>
+    /// <summary>The same within <see cref="TreeRestore.ChangeSnapshotsAsync"/>.</summary>
     public async Task<(FileStatus Status, NamingOutcome Naming)> TakeNowAsync(string name, SnapshotKind kind)
     {
         // The snapshot must include all acknowledged writes.
@@ -28,14 +28,15 @@ internal sealed class TreeSnapshots(FileTree present, IVolumeStore store)
     }
 
     /// <summary>NoEntry if there is no snapshot of this name.</summary>
-    public Task<FileStatus> DeleteAsync(string name) => Restore.BetweenRestoresAsync(
+    public Task<FileStatus> DeleteAsync(string name) => Restore.ChangeSnapshotsAsync(
         async () =>
         {
             var forget = new DeleteSnapshot(name);
             var status = StoreStatus.Of(await store.ExecuteAsync(forget));
             return status == FileStatus.Ok && !forget.Existed ? FileStatus.NoEntry : status;
         },
-        FileStatus.Unavailable);
+        FileStatus.Unavailable,
+        () => List().Find(one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase)));
 
     /// <summary>The snapshot of this name or directory entry, ignoring case. Null if there is none.</summary>
     public Snapshot? Find(ReadOnlySpan<byte> name)

@@ -21,7 +21,7 @@ public sealed class RunningCloneTests : CsiFixture
         await nfs.WriteAsync(await nfs.FileAsync(await MountAsync(nfs, await CreateAsync("source")), "file"), 0, [7]);
         var tree = _gateway.Value.Trees.Single().Tree;
 
-        await ClaimHistory.BetweenRestoresAsync(tree, WhileCloningAsync, CancellationToken.None);
+        await ClaimHistory.ChangeSnapshotsAsync(tree, WhileCloningAsync, deleted: null, CancellationToken.None);
 
         var clone = await MountAsync(nfs, await CreateAsync("clone", FromClaim("files/source")));
         await DeleteAsync("files/source");

@@ -4,6 +4,7 @@ using Gateway.FileSystem.Restores;
 using Gateway.Replication.Rows;
 using Gateway.Replication.Store;
 using Gateway.Tests.FileSystem.Quotas;
+using Gateway.Tests.Model.Clients;
 
 namespace Gateway.Tests.FileSystem.Restores;
 
@@ -57,11 +58,52 @@ public sealed class RestoreRightsTests : QuotaFixture
     }
 
     [Test]
+    public async Task Snapshots_wait_for_a_long_restore_unless_it_is_a_users([Values] bool isByUser)
+    {
+        var (top, snapshots) = (await MakeDirectoryAsync(Tree.Root, "open", Root, 0x1FF), Tree.History!.Snapshots);
+        await snapshots.TakeAsync("older", default);
+        await CreateAsync(top, "f", Alice);
+        await snapshots.TakeAsync("source", default);
+        await MoveAsync(top, "f", top, "g");
+        using var goOn = new ManualResetEventSlim();
+        var stalled = StallRestoreAsync(goOn);
+        var order = new RestoreOrder("open", null, "source") { IsByRoot = false, OnBehalfOf = isByUser ? Alice : null };
+        var restoring = Tree.History.Restore.RunAsync(order, default);
+
+        // A timer continues the restore on the thread that advances the clock.
+        var ticking = Task.Run(() => TickUntilAsync(stalled));
+        await stalled;
+        var (source, taken, older) = (snapshots.DeleteAsync("source"), snapshots.TakeAsync("during", default), snapshots.DeleteAsync("older"));
+        Advance(5);
+        var hasPassed = !isByUser || Patience.Until(() => taken.IsCompleted && older.IsCompleted);
+        var names = string.Join(' ', snapshots.List().Select(one => one.Name));
+        goOn.Set();
+
+        Assert.That((hasPassed, names), Is.EqualTo((true, isByUser ? "source during" : "older source")));
+        Assert.That(new[] { (await restoring).Status, await source, (await taken).Status, await older }, Is.All.EqualTo(FileStatus.Ok));
+        Assert.That(await LookupStatusAsync(top, "f"), Is.EqualTo(FileStatus.Ok));
+        await ticking;
+    }
+
+    [Test]
     public async Task The_checks_of_a_deep_tree_grow_with_its_size([Values] bool isMoved)
     {
         var (shallow, deep) = (await CountReadsAsync("shallow", 30, isMoved), await CountReadsAsync("deep", 300, isMoved));
 
         Assert.That(deep, Is.InRange(5 * shallow, 11 * shallow));
+    }
+
+    /// <summary>Completes when a restore is about to make its first change.</summary>
+    private Task<bool> StallRestoreAsync(ManualResetEventSlim goOn)
+    {
+        var stalled = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Store.Interfere = call =>
+        {
+            using var rows = Store.OpenSnapshot();
+            if (call == StoreCall.Execute && RestoreJob.Find(rows) is not null && stalled.TrySetResult(true)) goOn.Wait();
+            return null;
+        };
+        return stalled.Task;
     }
 
     private async Task<int> CountReadsAsync(string name, int levels, bool isMoved)
