@@ -60,7 +60,7 @@ internal sealed partial class SmbServer
         }
     }
 
-    // By open and not by session: an open may wait for its client, or belong to a session that has logged on as somebody else since.
+    // By open and not by session: an open may wait for its client.
     private async Task ReviewOpensAsync()
     {
         Interlocked.Exchange(ref _isReviewDue, 0);

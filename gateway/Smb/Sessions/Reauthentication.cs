@@ -6,12 +6,10 @@ namespace Gateway.Smb.Sessions;
 /// <summary>A further logon in an established session.</summary>
 internal static class Reauthentication
 {
-    // The keys are kept (MS-SMB2 3.3.5.5.3), and the rights become those of the new logon. A session that turns anonymous keeps its opens,
-    // but cannot connect to other shares.
     public static NtStatus Complete(SmbRequest request, SmbSession session, AuthenticatedUser user)
     {
-        // The key of this ticket is never used, so the client may only have overheard it.
-        if (user.HasTicket && user.Uid != session.FirstUser!.Uid) return NtStatus.AccessDenied;
+        // The keys are kept (MS-SMB2 3.3.5.5.3), so the client never proves that it has the key of this logon. It may only have relayed it.
+        if (!IsSame(user, session.FirstUser!)) return NtStatus.AccessDenied;
 
         // The session keeps its opens, so a logon without a ticket must not extend its life.
         user = user with { TicketEnd = user.TicketEnd ?? session.User.TicketEnd };
@@ -20,4 +18,9 @@ internal static class Reauthentication
         request.ResponseSigner ??= session.ChannelOf(request.Connection)?.Signer;
         return NtStatus.Success;
     }
+
+    // An account of a domain may have been renamed.
+    private static bool IsSame(AuthenticatedUser user, AuthenticatedUser first) =>
+        (user.Uid, user.IsAnonymous, user.IsOfDomain) == (first.Uid, first.IsAnonymous, first.IsOfDomain)
+        && (user.IsOfDomain || user.Name == first.Name);
 }
