@@ -13,8 +13,8 @@ internal static class Negotiate
     private static readonly Smb2CipherId[] Ciphers =
         [Smb2CipherId.Aes128Gcm, Smb2CipherId.Aes256Gcm, Smb2CipherId.Aes128Ccm, Smb2CipherId.Aes256Ccm];
 
-    private static readonly Smb2SigningAlgorithm[] SigningAlgorithms =
-        [Smb2SigningAlgorithm.AesGmac, Smb2SigningAlgorithm.AesCmac, Smb2SigningAlgorithm.HmacSha256];
+    /// <summary>Not AES-GMAC: its nonces are message ids, which repeat under the session's key when a connection is bound.</summary>
+    private static readonly Smb2SigningAlgorithm[] SigningAlgorithms = [Smb2SigningAlgorithm.AesCmac, Smb2SigningAlgorithm.HmacSha256];
 
     public static ValueTask<NtStatus> RunAsync(SmbRequest request) => new(Run(request));
 

@@ -67,10 +67,7 @@ internal static class ResponseAssembly
         return new OutgoingFrame(bytes, null, buffer);
     }
 
-    /// <summary>
-    /// STATUS_PENDING for the current element. It is never signed: its message id, and so the nonce of a GMAC, is that of
-    /// the final response (MS-SMB2 3.3.4.2).
-    /// </summary>
+    /// <summary>STATUS_PENDING for the current element. It is never signed (MS-SMB2 3.3.4.2).</summary>
     public static OutgoingFrame Interim(SmbRequest request, MessageWindow window)
     {
         var buffer = TransferBuffers.Shared.Rent(InterimBytes);

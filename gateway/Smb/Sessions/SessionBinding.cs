@@ -35,12 +35,6 @@ internal static class SessionBinding
 
     private static NtStatus CheckConnection(Negotiation connection, SmbSession session)
     {
-        // GMAC must be used on all channels or none: its nonces are the message ids of one connection.
-        var ofSession = session.Negotiation.SigningAlgorithm;
-        if (connection.SigningAlgorithm != ofSession && ofSession == Smb2SigningAlgorithm.AesGmac)
-            return NtStatus.RequestOutOfSequence;
-        if (connection.SigningAlgorithm != ofSession && connection.SigningAlgorithm == Smb2SigningAlgorithm.AesGmac)
-            return NtStatus.NotSupported;
         if (!connection.Dialect.IsSmb3) return NtStatus.RequestNotAccepted;
 
         return connection.Cipher == session.Negotiation.Cipher && connection.Dialect == session.Dialect

@@ -9,5 +9,6 @@ public enum Smb2SigningAlgorithm : ushort
     /// <summary>The default of SMB 3.</summary>
     AesCmac = 1,
 
+    /// <summary>Clients offer it, but it is never chosen.</summary>
     AesGmac = 2,
 }

@@ -30,7 +30,7 @@ public sealed class ConnectionTests
     [TestCase(Smb2Dialect.Smb210, Smb2SigningAlgorithm.HmacSha256, Smb2CipherId.None, 8 << 20)]
     [TestCase(Smb2Dialect.Smb300, Smb2SigningAlgorithm.AesCmac, Smb2CipherId.Aes128Ccm, 8 << 20)]
     [TestCase(Smb2Dialect.Smb302, Smb2SigningAlgorithm.AesCmac, Smb2CipherId.Aes128Ccm, 8 << 20)]
-    [TestCase(Smb2Dialect.Smb311, Smb2SigningAlgorithm.AesGmac, Smb2CipherId.Aes128Gcm, 8 << 20)]
+    [TestCase(Smb2Dialect.Smb311, Smb2SigningAlgorithm.AesCmac, Smb2CipherId.Aes128Gcm, 8 << 20)]
     public async Task A_user_logs_on_with_each_dialect(
         Smb2Dialect dialect, Smb2SigningAlgorithm signing, Smb2CipherId cipher, int transferBytes)
     {

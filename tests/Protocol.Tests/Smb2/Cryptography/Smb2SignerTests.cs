@@ -27,7 +27,6 @@ public sealed class Smb2SignerTests
 
     [TestCase(Smb2SigningAlgorithm.HmacSha256)]
     [TestCase(Smb2SigningAlgorithm.AesCmac)]
-    [TestCase(Smb2SigningAlgorithm.AesGmac)]
     public void A_change_of_any_byte_is_noticed(Smb2SigningAlgorithm algorithm)
     {
         using var signer = new Smb2Signer(algorithm, Key);
@@ -43,32 +42,13 @@ public sealed class Smb2SignerTests
     }
 
     [Test]
-    public void Gmac_signs_a_request_and_its_cancel_with_different_nonces()
-    {
-        // Three messages equal in all but what the nonce is made of would otherwise leak the authentication key.
-        using var signer = new Smb2Signer(Smb2SigningAlgorithm.AesGmac, new byte[16]);
-        var request = new byte[64];
-        var response = new byte[64];
-        response[16] = 1;
-        var cancel = new byte[64];
-        cancel[12] = 0xC;
-        signer.Sign(request);
-        signer.Sign(response);
-        signer.Sign(cancel);
-
-        // GMAC with nonce N of a message A, computed by the framework.
-        Assert.Multiple(() =>
-        {
-            Assert.That(request.AsSpan(48, 16).ToArray(), Is.EqualTo(Gmac(request, 0)));
-            Assert.That(response.AsSpan(48, 16).ToArray(), Is.EqualTo(Gmac(response, 1)));
-            Assert.That(cancel.AsSpan(48, 16).ToArray(), Is.EqualTo(Gmac(cancel, 2)));
-        });
-    }
+    public void Gmac_is_refused() =>
+        Assert.That(() => new Smb2Signer(Smb2SigningAlgorithm.AesGmac, Key), Throws.TypeOf<ArgumentOutOfRangeException>());
 
     [Test]
     public void Many_threads_sign_at_the_same_time()
     {
-        foreach (var algorithm in Enum.GetValues<Smb2SigningAlgorithm>())
+        foreach (var algorithm in new[] { Smb2SigningAlgorithm.HmacSha256, Smb2SigningAlgorithm.AesCmac })
         {
             using var signer = new Smb2Signer(algorithm, Key);
             var wrong = 0;
@@ -88,17 +68,5 @@ public sealed class Smb2SignerTests
     {
         using var signer = new Smb2Signer(Smb2SigningAlgorithm.AesCmac, Key);
         for (var bytes = 0; bytes < 64; bytes++) Assert.That(signer.Verify(new byte[bytes]), Is.False);
-    }
-
-    private static byte[] Gmac(byte[] message, byte bits)
-    {
-        var copy = message.ToArray();
-        copy.AsSpan(48, 16).Clear();
-        var nonce = new byte[12];
-        nonce[8] = bits;
-        var tag = new byte[16];
-        using var gcm = new System.Security.Cryptography.AesGcm(new byte[16], 16);
-        gcm.Encrypt(nonce, default, default(Span<byte>), tag, copy);
-        return tag;
     }
 }
