@@ -210,6 +210,7 @@ public sealed class ConsoleActionTests : ConsoleFixture
         await DoInRowAsync("Groups", "accounts", "Remove");
         Assert.That(await Console.TryAsync(Console.Main, "Create token", "Name=backup"), Does.Contain("nasgate_"));
         await Expect(Console.Row("Tokens", "backup").Locator("[data-title='Made by']")).ToHaveTextAsync("admin");
+        await Console.InspectAsync("Tokens");
         await DoInRowAsync("Tokens", "backup", "Revoke");
         await SeeNoAsync("Tokens", "backup");
 

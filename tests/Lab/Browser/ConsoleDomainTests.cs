@@ -41,6 +41,9 @@ public sealed class ConsoleDomainTests
         await page.DoAsync(page.Main, "Add name", "Host name=nas.corp.test", Password);
         await page.DoAsync(page.Main, "Rotate keys");
         await Expect(page.Main).ToContainTextAsync("must be named");
+        await ConsolePage.PressAsync(page.Main, "Computers");
+        await page.InspectAsync("domain-computers");
+        await page.Page.Keyboard.PressAsync("Escape");
         await page.DoAsync(page.Main, "Computers", "Computers get=everyone");
         await Expect(page.Main).ToContainTextAsync("count as everyone");
         await page.DoAsync(page.Main, "Block", "User or group=ann@corp.test");
