@@ -102,8 +102,10 @@ public sealed class RecorderTests
     private async Task FillAsync(int percent)
     {
         const string excess = "echo $(($(df -m --output=used . | tail -1) - 20 * $(ls | grep -c clip)))";
-        for (var mark = percent % 20; mark < percent; mark += 20) Assert.That(await RunAsync(NfsMount, $"fill {mark}"), Is.Empty);
-        Assert.That(await Poll.UntilAsync(async () => Math.Abs(await NumberAsync(NfsMount, $"fill {percent}; {excess}")) < 8, Nasgate.StartMax));
+        for (var mark = percent % 20; mark <= percent; mark += 20) Assert.That(await RunAsync(NfsMount, $"fill {mark}"), Is.Empty);
+        var last = 0;
+        await Poll.UntilAsync(async () => Math.Abs(last = await NumberAsync(NfsMount, $"fill {percent}; {excess}")) < 8, Nasgate.StartMax);
+        Assert.That(last, Is.InRange(-7, 7), "MiB that df shows as used beyond the clips");
     }
 
     private Task<string> RunAsync(string directory, string command) =>
