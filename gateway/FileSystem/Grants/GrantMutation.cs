@@ -16,6 +16,11 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
     /// <summary>The inode has its own list, or is in a directory that has. Valid after the mutation has run.</summary>
     public bool IsPrivate { get; set; }
 
+    /// <summary>
+    /// Finds what keeps out those who lose the private directory above. After the mutation has run, it is for the content of the inode.
+    /// </summary>
+    public OwnLists? Losers { get; set; }
+
     /// <summary>Access was not given, because it is private.</summary>
     public bool HasWithheld { get; protected set; }
 
@@ -37,6 +42,7 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
         var before = InodePermissions.Read(context, id.Number, inode);
         if (Decide(context, id.Number, inode, before) is not { } after) return new ChangeResult { Status = FileStatus.TooManyLinks };
 
+        if (IsPrivate && inode.IsDirectory && after.Origin.IsOwn) Losers = new OwnLists(job, Sids).ForLosers(before, after);
         HasChanged = after != before;
         if (HasChanged)
         {
@@ -127,7 +133,8 @@ internal class GrantMutation(VolumeContext volume, InodeId id, PermissionJob job
         if (!job.ChangesLists) return permissions;
         if (isTop) return permissions.With(ListOrigin.Own) with { Limit = job.Limit == ShareLimit.None ? permissions.Limit : job.Limit };
         if (job.Replaces) return permissions with { Limit = ShareLimit.None };
-        if (IsPrivate || permissions.Origin != ListOrigin.Undecided) return permissions;
+        if (permissions.Origin != ListOrigin.Undecided) return permissions;
+        if (IsPrivate) return Losers?.Has(permissions) == true ? permissions.With(ListOrigin.Client) : permissions;
 
         return permissions.With(HasOwnList(permissions) ? ListOrigin.Client : ListOrigin.Parent);
     }

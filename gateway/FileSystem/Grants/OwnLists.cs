@@ -20,6 +20,18 @@ internal readonly struct OwnLists(PermissionJob job, SidMap sids)
         return permissions.Lists?.Default is { } passedOn && !job.Writers.All(new GrantList(passedOn, permissions.Gid).Writes);
     }
 
+    /// <summary>The same test below a private directory, for those who lose access to it. Null if nobody does.</summary>
+    public OwnLists? ForLosers(InodePermissions before, InodePermissions after)
+    {
+        var (old, now) = (before.ToList(sids), after.ToList(sids));
+        var losers = job with
+        {
+            Readers = [.. old.Trustees.Where(one => old.Admits(one) && !now.Admits(one))],
+            Writers = [.. old.Trustees.Where(one => old.Writes(one) && !now.Writes(one))],
+        };
+        return losers is { Readers: [], Writers: [] } ? null : new OwnLists(losers, sids);
+    }
+
     // A job that was interrupted meets descriptors from which it has removed a reader itself. They have all its grants.
     private bool IsShutOut(Trustee reader, InodePermissions permissions, GrantList list) => permissions.Descriptor is not null
         && job.Grants.Any(grant => grant.Trustee == reader && grant.Bits == 0)

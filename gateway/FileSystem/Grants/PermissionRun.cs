@@ -67,7 +67,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
     {
         if (job.Owner is not null || PreviewLists() is not var (before, after)) return [];
 
-        var isAtRisk = before.Entries.Concat(after.Entries).Select(entry => entry.Trustee).Any(one =>
+        var isAtRisk = before.Trustees.Concat(after.Trustees).Any(one =>
             !job.Grants.Any(grant => grant is { Trustee.Kind: TrusteeKind.User, Level: not null } && grant.Trustee == one)
             && Writes(before.Find(one) ?? before.Find(Trustee.Everyone)) && !Writes(after.Find(one)));
         return isAtRisk ? ListTree(cancellation).Select(FindOwner).OfType<uint>() : [];
@@ -138,6 +138,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
             var item = new Item(id, directory.Id.Number, path, inode.IsDirectory, directory.IsPrivate)
             {
                 FoundAs = inode.IsDirectory ? null : (directory.Id.Number, link),
+                Losers = directory.Losers,
             };
             if (IsExcluded(rows, link)) Keep(path, KeptReason.Share);
             else if (inode.IsDirectory || inode.Links == 1) items.Add(item);
@@ -173,7 +174,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
             else if (result.Status != FileStatus.Ok) return result.Status;
             else if (mutation.HasWithheld && !item.IsPrivate) Keep(item.Path, KeptReason.Private);
 
-            if (item.IsWalked && !mutation.EndsWalk) left.Push((item with { IsPrivate = mutation.IsPrivate }, 0));
+            if (item.IsWalked && !mutation.EndsWalk) left.Push((item with { IsPrivate = mutation.IsPrivate, Losers = mutation.Losers }, 0));
         }
 
         _progress = _progress with { Changed = _progress.Changed + mutations.Count(mutation => mutation.HasChanged) };
@@ -187,7 +188,7 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
         {
             mutations = items.ConvertAll(item => job.Inherits
                 ? new FollowMutation(volume, item.Id, job)
-                : new GrantMutation(volume, item.Id, job) { IsPrivate = item.IsPrivate });
+                : new GrantMutation(volume, item.Id, job) { IsPrivate = item.IsPrivate, Losers = item.Losers });
             return FileStatus.Ok;
         }
 
@@ -211,5 +212,8 @@ internal sealed class PermissionRun(TreeServices tree, PermissionJob job)
     {
         /// <inheritdoc cref="GrantMutation.FoundAs"/>
         public (ulong Directory, NameLink Link)? FoundAs { get; init; }
+
+        /// <inheritdoc cref="GrantMutation.Losers"/>
+        public OwnLists? Losers { get; init; }
     }
 }

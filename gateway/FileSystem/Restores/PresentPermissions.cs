@@ -7,7 +7,6 @@ namespace Gateway.FileSystem.Restores;
 internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
 {
     private const uint SetId = Permissions.SetUid | Permissions.SetGid;
-    private const uint OwnerBits = 0b111_000_000;
 
     /// <summary>An operator restores without the right to read, and could have put a name or a directory of their own in the way.</summary>
     private bool MayRead => scope.Job.Rights is not null;
@@ -59,13 +58,18 @@ internal sealed class PresentPermissions(RestoreScope scope, SidMap sids)
     // The earlier content must get no further readers, and the name must stay as closed as it is.
     private InodePermissions Reconcile(InodePermissions last, InodePermissions successor)
     {
-        if (successor.Uid != last.Uid) return last;
-        if (scope.Job.IsByRoot || successor == last) return successor;
+        if (successor.Uid == last.Uid) return scope.Job.IsByRoot || successor == last ? successor : Narrow(last, successor);
 
+        // The other owner could open the file.
+        return successor.Origin.IsOwn ? Narrow(last, successor with { Uid = last.Uid }) : last;
+    }
+
+    private InodePermissions Narrow(InodePermissions last, InodePermissions successor)
+    {
         var chosen = IsWithin(successor, last, Permissions.Read) ? successor
             : IsWithin(last, successor, Permissions.Read | Permissions.Write) ? last
             : null;
-        return chosen is null ? new InodePermissions(last.Uid, last.Gid, last.Mode & OwnerBits).With(ListOrigin.Own)
+        return chosen is null ? new InodePermissions(last.Uid, last.Gid, last.Mode & Permissions.OfOwner).With(ListOrigin.Own)
             : !chosen.Origin.IsOwn && (last.Origin.IsOwn || successor.Origin.IsOwn) ? chosen.With(ListOrigin.Own)
             : chosen;
     }

@@ -38,6 +38,8 @@ internal sealed class GrantList
         orderby trustee.Kind, trustee.Id
         select (trustee, bits.Value);
 
+    public IEnumerable<Trustee> Trustees => Entries.Select(entry => entry.Trustee);
+
     private IEnumerable<(Trustee Trustee, uint Bits)> Groups => Entries.Where(entry => entry.Trustee.Kind == TrusteeKind.Group);
 
     /// <summary>Null if the trustee is not listed.</summary>

@@ -91,8 +91,8 @@ internal sealed class TreePermissions(FileTree tree, TimeProvider clock) : IAsyn
         var owner = tree.Security.Find(job.Top.Number)?.Uid;
         return job with
         {
-            Readers = [.. before.Entries.Select(entry => entry.Trustee).Where(before.Admits)],
-            Writers = [.. before.Entries.Select(entry => entry.Trustee).Where(before.Writes)],
+            Readers = [.. before.Trustees.Where(before.Admits)],
+            Writers = [.. before.Trustees.Where(before.Writes)],
             Demoted = demoted.Select(user => user.Uid).Concat(named.Select(grant => grant.Trustee.Id)).Concat(job.Demoted).ToHashSet(),
 
             // Without a replacement or a new limit, only from an owner who loses nothing that the list gives today.

@@ -162,6 +162,43 @@ public sealed class LastingPermissionsTests : OfficeFixture
         Assert.That(Try("Away", "f"), Is.EqualTo("ann write, bob none, carl none, dora none"));
     }
 
+    [TestCase("Shut", "ann", "ann write, bob none, carl none, dora none")]
+    [TestCase("Widened", "ann,bob,dora", "ann write, bob write, carl none, dora none")]
+    public async Task An_operator_does_not_open_a_private_file_that_has_a_new_owner(string share, string writers, string expected)
+    {
+        await RunAsync($"share add {share} --write sales,dora");
+        using (var ann = Open("ann", share)) ann.WriteAll("pay", "secret"u8);
+        await RunAsync($"permission set /{share}/pay --write ann,bob --replace");
+        await RunAsync($"snapshot add {share}");
+        await RunAsync($"file remove /{share}/pay");
+        await PutAsync($"/{share}/pay");
+        await RunAsync($"permission set /{share}/pay --write {writers} --replace --owner dora");
+
+        await AskAsync("POST volumes/files/restore", new { path = $"/{share}/pay", at = share }, await AddPersonAsync($"op{share}", "operator"));
+
+        Assert.That(Try(share, "pay"), Is.EqualTo(expected));
+    }
+
+    [TestCase("600", "ann none, bob none, carl none, dora none")]
+    [TestCase("644", "ann write, bob write, carl none, dora none")]
+    public async Task A_copied_file_stays_closed_when_its_private_folder_loses_its_readers_and_regains_them(string mode, string expected)
+    {
+        var share = $"Emptied{mode}";
+        using var nfs = Mount();
+        var file = nfs.Create(nfs.MkDir(nfs.Root, $"copy{mode}", 0b111_101_101).Handle!.Value, "f").Handle!.Value;
+        nfs.SetAttributes(file, new Nfs3SetAttributes { UserId = 0, GroupId = 0, Mode = Convert.ToUInt32(mode, 8), Size = 1 });
+        await RunAsync($"share add {share} --write sales,carl");
+        await PutAsync($"/{share}/Payroll/");
+        await RunAsync($"permission set /{share}/Payroll --write sales --replace --recursive");
+        await RunAsync($"file move /copy{mode} /{share}/Payroll/copy");
+        await RunAsync($"share set {share} --remove sales");
+        await RunAsync($"share set {share} --write sales");
+
+        await RunAsync($"permission set /{share}/Payroll --write sales --recursive");
+
+        Assert.That(Try(share, @"Payroll\copy\f"), Is.EqualTo(expected));
+    }
+
     [TestCase("Wider", "ann,bob,dora", "ann write, bob write, carl none, dora none")]
     [TestCase("Narrower", "ann", "ann write, bob none, carl none, dora none")]
     [TestCase("Other", "ann,dora", "ann write, bob none, carl none, dora none")]
